@@ -29,6 +29,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   register: inventory
 "#,
     returns: &[
+        Ret::new("resolved", "dict", "O(resolved), for the next call."),
         Ret::new("unresolved", "dict", "With O(resolves), the C(names) that these C(hosts) have to resolve first, if there are any. With O(gathers), C(facts) if theirs are needed first."),
         Ret::new("clusters", "dict", "Each cluster: C(members), C(hosts), C(endpoints), C(initial_cluster), C(names), C(token), and C(bootstrap_problems): why authentication could not be enabled if it were created.")
             ,

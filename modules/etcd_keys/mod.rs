@@ -3,4 +3,4 @@
 /// The option table and documentation.
 mod spec;
 
-ansible_protocol::module!(EtcdKeys, spec::SPEC, etcd_snapshots::put_back::Params, etcd_snapshots::put_back::run);
+ansible_protocol::module!(EtcdKeys, spec::SPEC, etcd_sources::put_back::Params, etcd_sources::put_back::run);

@@ -31,7 +31,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             "V(usage_readers) chooses the members whose databases are read, and V(usage) reports what fills them.",
             "V(history) reports the changes that were read from recordings.",
         ])
-        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "keys", "usage_readers", "usage", "history", "worker"])
+        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "scanned", "keys", "usage_readers", "usage", "history", "worker"])
         .required(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them."]),
         Opt::new("read", Kind::Dict, &["Options to fill with the results that a task registered on the hosts of the batch: the option's name, and that of the variable."]),
@@ -66,7 +66,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         .suboptions(INQUIRY),
         Opt::new("query", Kind::Dict, &["RV(query). With O(state=history)."]),
         Opt::new("renamed", Kind::Bool, &["RV(renamed). With O(state=history)."]).default(Default::Bool(false)),
-        Opt::new("scanned", Kind::List(&Kind::Dict), &["The C(changes) of each of RV(scans). With O(state=history)."])
+        Opt::new("damaged", Kind::List(&Kind::Str), &["The files of recordings that were left out. With O(state=scanned)."]).default(Default::Strs(&[])),
+        Opt::new("done", Kind::List(&Kind::Str), &["The RV(summary) of the run's earlier rounds. With O(state=start)."]).default(Default::Strs(&[])),
+        Opt::new("scanned", Kind::List(&Kind::Dict), &["The C(changes) of each of RV(scans), with O(state=history). The results of the loops over RV(reads), with O(state=scanned)."])
             .default(Default::Strs(&[])),
         Opt::new("identity_file", Kind::Str, &["C(etcd_backup_identity), if the scans used it. With O(state=history)."])
             .default(Default::Str("")),
@@ -214,6 +216,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("recorded_revision", "int", "With RV(chosen), the highest revision in the recordings of its history."),
         Ret::new("scans", "list", "With O(inquiry), the parts of timelines that cover its period, like RV(chosen)."),
         Ret::new("query", "dict", "With O(inquiry), that option of M(quorum.etcd.etcd_storage)."),
+        Ret::new("reads", "dict", "RV(scans), by where they are read: C(on_hosts) or C(on_controller)."),
+        Ret::new("parts", "list", "With O(state=scanned), the changes of each, oldest first. If files are damaged, RV(steps) chooses again."),
         Ret::new("history", "list", "With RV(chosen), its cluster ID and those that it was restored from."),
         Ret::new("drills", "list", "With RV(chosen) and O(purpose=drill), that snapshot and the newest copy in each destination, in the same format."),
         Ret::new("unproved", "list", "With RV(drills), a message for each destination that has no copy."),

@@ -3,6 +3,6 @@
 /// The option table and documentation.
 mod spec;
 
-use etcd_recording::storage;
+use etcd_sources::storage;
 
 ansible_protocol::module!(EtcdStorage, spec::SPEC, storage::Params, storage::run);

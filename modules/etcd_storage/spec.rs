@@ -19,13 +19,16 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             "V(listed): returns the snapshots and recordings in O(dirs), and in the directories and on the hosts of O(copy_to).",
             "V(buckets_listed): the same for the buckets of O(copy_to).",
             "V(hashed): returns the size and the SHA-256 of the file O(src).",
+            "V(saved): writes O(source) to O(dest) as a plain, verified snapshot. With O(src), it reads that export of it.",
+            "V(exported): returns one file with O(source), as it is stored. That is O(dest), unless it is a file already.",
+            "V(located): reads nothing, and returns O(source) as RV(file).",
             "V(retrieved): copies O(src), which is C([USER@]HOST:/FILE), through ssh to O(dest), which it replaces, and returns the same.",
             "V(unpacked): downloads O(src), decrypts it with age, decompresses it with zstd or gzip, each as far as it needs that, and verifies it. Only then it becomes O(dest).",
             "V(gathered): replaces O(dest) with a tar archive of the files that O(selection) needs, as they are.",
             "V(rebuilt): writes a snapshot of O(selection) to O(dest), from its place or from the archive O(src).",
             "V(scanned): returns the changes in O(selection) likewise. O(dest) is a directory for temporary files.",
         ])
-        .choices(&["listed", "buckets_listed", "hashed", "retrieved", "unpacked", "gathered", "rebuilt", "scanned"])
+        .choices(&["listed", "buckets_listed", "hashed", "saved", "exported", "located", "retrieved", "unpacked", "gathered", "rebuilt", "scanned"])
         .required(),
         Opt::new("cluster", Kind::Str, &["The name of the cluster whose snapshots to list."]).default(Default::Str("etcd")),
         Opt::new("dirs", Kind::List(&Kind::Path), &["Directories with snapshots."]).default(Default::Strs(&[])),
@@ -34,6 +37,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("status_file", Kind::Path, &["With O(state=listed), the status of the host's scheduled backups."]).default(Default::Str("/var/lib/etcd-backup/status.json")),
         Opt::new("copy_to", Kind::List(&Kind::Raw), &["The destinations, as in C(etcd_backup_copy_to)."]).default(Default::Strs(&[])),
         Opt::new("credentials", Kind::List(&Kind::Dict), &["The keys for their stores, as in C(etcd_backup_credentials)."]).default(Default::Strs(&[])).suboptions(CREDENTIALS),
+        Opt::new("source", Kind::Dict, &["A snapshot or a part of a recording, as M(quorum.etcd.etcd_plan) has chosen it."]),
         Opt::new("src", Kind::Str, &["A file, or C(s3://BUCKET/KEY) in a bucket of O(copy_to)."]),
         Opt::new("origin", Kind::Str, &["What to call O(src) in messages. For a recording, the host that it comes from."]),
         Opt::new("selection", Kind::Dict, &["A part of a recording, as M(quorum.etcd.etcd_plan) has chosen it."]),
@@ -49,6 +53,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     fragments: &[],
     rules: &[
         Rule::RequiredIf("state", "hashed", &["src"]),
+        Rule::RequiredIf("state", "saved", &["source", "dest"]),
+        Rule::RequiredIf("state", "exported", &["source", "dest"]),
+        Rule::RequiredIf("state", "located", &["source"]),
         Rule::RequiredIf("state", "retrieved", &["src", "dest"]),
         Rule::RequiredIf("state", "unpacked", &["src", "dest"]),
         Rule::RequiredIf("state", "gathered", &["selection", "dest"]),
@@ -69,6 +76,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("etcd", "dict", "The C(snapshots), each with C(place), C(taken_at), C(revision), C(size), C(cluster_id), the IDs that this was C(restored_from), its C(destination), and whether it is C(deleted) there, so that only a version is left; in C(other_names) the newest backup of each cluster ID under each other name; all C(destinations), and the C(problems) of places that could not be listed. On a host also the C(cluster_id) of its data, the IDs of the cluster that it has last C(restored), and the path of the C(last) backup. With a recording, a summary of each of its C(timelines), and in C(other_recordings) the cluster IDs that were recorded under each other name.").when("O(state=listed) or O(state=buckets_listed)"),
         Ret::new("size", "int", "The size of O(src), in bytes.").when("O(state=hashed)"),
         Ret::new("sha256", "str", "Its SHA-256.").when("O(state=hashed)"),
+        Ret::new("path", "str", "The file to carry, which has RV(size) and RV(sha256).").when("O(state=exported)"),
+        Ret::new("file", "dict", "The C(host), C(path) and C(origin) of the plain snapshot.").when("O(state=saved) or O(state=located)"),
         Ret::new("rebuilt", "dict", "The C(revision) and C(time) that were reached, the C(proof), and a C(summary).")
             .when("O(state=rebuilt)"),
         Ret::new("recipe", "dict", "The C(timeline), C(base) and C(revision) that give the same file again.")

@@ -3,4 +3,4 @@
 /// The option table and documentation.
 mod spec;
 
-ansible_protocol::module!(EtcdUsage, spec::SPEC, etcd_snapshots::usage::Params, etcd_snapshots::usage::run);
+ansible_protocol::module!(EtcdUsage, spec::SPEC, etcd_sources::usage::Params, etcd_sources::usage::run);

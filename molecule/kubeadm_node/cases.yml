@@ -20,7 +20,11 @@ steps:
     args: [-e, "etcd_snapshot={{ bed_dir }}/saved.db", -e, etcd_force=in_use, --skip-tags, etcd_pause]
     says: [the API server is ready on, the previous data is kept]
     foreign: true
-    proves: "{{ tools }}; is_back_at saved"
+    proves: |
+      {{ tools }}
+      is_back_at saved
+      {{ shared }}/supervisor {{ bed }} etcd-1 pod
+      await are_ready
 
   # The rollback gives the node the first ID again, as kubeadm init would.
   - name: No snapshot is fetched of a cluster that its descendant has replaced

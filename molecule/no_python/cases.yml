@@ -20,7 +20,10 @@ cases:
     playbook: etcd-maintain.yml
     args: [-t, etcd_reboot, -e, etcd_maintain_tasks=molecule/shared/patch.yml, -e, etcd_maintain_tasks_after=molecule/shared/patch.yml,
            -e, ansible_user=admin, -l, "{{ addresses[2] }}"]
-    proves: on etcd-3 sh -c 'test ! -e /run/old && test $(wc -l </var/log/patches) = 2'
+    proves: |
+      on etcd-3 sh -c 'test ! -e /run/old && test $(wc -l </var/log/patches) = 2'
+      {{ shared }}/supervisor {{ bed }} etcd-2 ours
+      {{ shared }}/supervisor {{ bed }} etcd-4 package
 
   - name: A changed executable is detected before it runs, and replaced
     playbook: &call molecule/no_python/call.yml

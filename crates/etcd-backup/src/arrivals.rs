@@ -4,15 +4,14 @@
 //! member that copied there may be gone.
 
 use crate::config::Config;
-use crate::remote;
 use crate::status::{Failed, seconds};
 use ansible_protocol::clock;
 use etcd_facts::backup::{Backup, Copied};
-use etcd_snapshots::stores::{Client, fingerprint};
-use etcd_variables::{Destination, Place};
+use etcd_stores::fingerprint;
+use etcd_variables::Destination;
 use std::sync::mpsc;
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The time limit of a look into a destination.
 const LOOK: Duration = Duration::from_secs(20);
@@ -67,25 +66,11 @@ pub(crate) fn after_run(
 fn newest(config: &Config, destination: &Destination, last: &Backup) -> Option<Option<String>> {
     let series = config.series(u64::from_str_radix(&last.cluster_id, 16).ok()?);
     let (sender, receiver) = mpsc::channel();
-    let (job, place) = (config.clone(), destination.place.clone());
+    let store = config.store(destination, LOOK).ok()?;
     // A mount may hang.
-    thread::spawn(move || sender.send(names(&job, &place)));
+    thread::spawn(move || sender.send(store.list().ok()));
     let names = receiver.recv_timeout(LOOK).ok()??;
     let (suffix, now) = (destination.packing.suffix(), clock::now());
-    let entries = names.iter().filter_map(|name| series.entry(name.strip_suffix(&suffix)?));
+    let entries = names.keys().filter_map(|name| series.entry(name.strip_suffix(&suffix)?));
     Some(entries.map(|entry| entry.taken).filter(|taken| *taken <= now).max().map(|taken| taken.to_string()))
-}
-
-fn names(config: &Config, place: &Place) -> Option<Vec<String>> {
-    let until = Instant::now() + LOOK;
-    match place {
-        Place::Directory { path, .. } => Some(
-            std::fs::read_dir(path).ok()?.flatten().filter_map(|entry| entry.file_name().into_string().ok()).collect(),
-        ),
-        Place::Host { host, path } => remote::names(host, path, until).ok(),
-        Place::Bucket(bucket) => {
-            let objects = Client::new(bucket, &config.credentials().ok()?, until).ok()?.current().ok()?;
-            Some(objects.into_keys().collect())
-        }
-    }
 }

@@ -4,11 +4,11 @@ use crate::NAME;
 use crate::reports::Reports;
 use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Support, read_arguments};
 use etcd_cluster::connection::Connection;
-use etcd_history::Retention;
-use etcd_history::series::Series;
 use etcd_host::running;
-use etcd_snapshots::stores;
-use etcd_variables::{Destination, Place};
+use etcd_lineage::Retention;
+use etcd_lineage::series::Series;
+use etcd_stores::{Access, Store};
+use etcd_variables::Destination;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -143,7 +143,7 @@ impl Config {
         let is_scheduled = given.get(etcd_facts::Job::SCHEDULED).is_none_or(|value| value != false);
         let retention = Retention { keep: count(&given, "keep"), days: count(&given, "keep_days"), tiers: [0; 4] };
         let items = given.get("copy_to").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-        let (copy_to, unusable) = stores::read_destinations("copy_to", items);
+        let (copy_to, unusable) = etcd_stores::read_destinations("copy_to", items);
         for name in ["cluster", "member"] {
             if !text(&given, name).is_some_and(|word| Series::is_word(&word)) {
                 problems.push(format!(
@@ -204,13 +204,20 @@ impl Config {
     }
 
     /// The keys for object stores.
-    pub(crate) fn credentials(&self) -> Result<Vec<stores::Credentials>, Failure> {
-        stores::Credentials::read(&self.credentials_file)
+    pub(crate) fn credentials(&self) -> Result<Vec<etcd_stores::Credentials>, Failure> {
+        etcd_stores::Credentials::read(&self.credentials_file)
     }
 
     /// Those that a destination may need. A file that is invalid concerns only buckets.
-    pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<stores::Credentials>, Failure> {
-        if matches!(destination.place, Place::Bucket(_)) { self.credentials() } else { Ok(Vec::new()) }
+    pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<etcd_stores::Credentials>, Failure> {
+        if destination.place.bucket().is_some() { self.credentials() } else { Ok(Vec::new()) }
+    }
+
+    /// The store of a destination, for calls that take this long together.
+    pub(crate) fn store(&self, destination: &Destination, timeout: Duration) -> Result<Box<dyn Store>, Failure> {
+        let credentials = self.credentials_for(destination)?;
+        let access = Access { scratch: &self.dir, writer: Some(&self.member), ..Access::new(&credentials, timeout) };
+        etcd_stores::open(&destination.place, access)
     }
 
     /// The cluster's name with part of its ID. It distinguishes the files of clusters with the same name, such as a recreated one, or

@@ -4,16 +4,16 @@
 //! reach is installed, because the members need their own snapshots meanwhile.
 
 use crate::config::Config;
-use crate::copy::is_no_copy;
+use crate::destinations::is_no_copy;
 use crate::status::backup_status;
 use crate::untried::{copy_in, probe};
 use ansible_protocol::Failure;
 use etcd_advice::{Findings, refusal};
-use etcd_snapshots::stores::{Client, Credentials, read_destinations};
-use etcd_variables::{Bucket, Destination, Place};
+use etcd_stores::{Access, Credentials, Store, read_destinations};
+use etcd_variables::Destination;
 use serde_json::Value;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The destinations, and their keys.
 pub struct DesiredCopies {
@@ -31,14 +31,14 @@ impl DesiredCopies {
     pub fn read(copy_to: &[Value], credentials: &str, timeout: Duration) -> Result<Self, Failure> {
         let (copy_to, mut problems) = read_destinations("etcd_backup_copy_to", copy_to);
         for Destination { place, packing, .. } in &copy_to {
-            let problem = etcd_snapshots::stores::check_recipients(packing).err();
+            let problem = etcd_stores::check_recipients(packing).err();
             problems.extend(problem.map(|problem| format!("cannot encrypt for {place}: {problem}")));
         }
         let credentials = Credentials::parse(credentials.as_bytes());
-        for bucket in copy_to.iter().filter_map(bucket) {
-            let keys = credentials.as_ref().map_err(|failure| failure.msg.clone());
-            let client = keys.and_then(|keys| Client::new(bucket, keys, Instant::now()).map_err(|failure| failure.msg));
-            problems.extend(client.err());
+        for Destination { place, .. } in copy_to.iter().filter(|destination| destination.place.bucket().is_some()) {
+            let keys = credentials.as_ref().map_err(Failure::clone);
+            let store = keys.and_then(|keys| etcd_stores::open(place, Access::new(keys, timeout)));
+            problems.extend(store.err().map(|failure| failure.msg));
         }
         problems.dedup();
         refuse(problems)?;
@@ -61,8 +61,7 @@ impl DesiredCopies {
     /// The first backup may be days away. The mounts of installed ones are left alone, because one may hang.
     fn unusable(&self, installed: &[Destination], tries_buckets: bool) -> Vec<String> {
         let new = self.copy_to.iter().filter(|new| installed.iter().all(|old| old.place != new.place));
-        let tried =
-            new.filter(|new| matches!(new.place, Place::Directory { .. }) || tries_buckets && bucket(new).is_some());
+        let tried = new.filter(|new| new.place.directory().is_some() || tries_buckets && new.place.bucket().is_some());
         let failures = tried.filter_map(|new| probe(new, &self.credentials, self.timeout).err());
         failures.map(|failure| format!("backups will fail until etcd_backup_copy_to works: {failure}")).collect()
     }
@@ -99,8 +98,11 @@ impl DesiredCopies {
     /// Fails unless a bucket can be listed, and accepts an upload.
     fn try_copy(&self, destination: &Destination, keys: &[Credentials]) -> Result<(), Failure> {
         probe(destination, keys, self.timeout)?;
-        let Some(bucket) = bucket(destination) else { return Ok(()) };
-        Client::new(bucket, keys, Instant::now() + self.timeout)?.try_upload()
+        self.store(destination, keys)?.check_writable()
+    }
+
+    fn store(&self, destination: &Destination, keys: &[Credentials]) -> Result<Box<dyn Store>, Failure> {
+        etcd_stores::open(&destination.place, Access::new(keys, self.timeout))
     }
 
     /// Warns of each installed destination that gets no more copies.
@@ -123,7 +125,7 @@ impl DesiredCopies {
         installed_keys: &'a [Credentials],
     ) -> impl Iterator<Item = &'a Destination> {
         some.iter().filter(move |one| {
-            bucket(one).is_some_and(|bucket| {
+            one.place.bucket().is_some_and(|bucket| {
                 !others.iter().any(|other| other.place == one.place)
                     || !Credentials::are_same(&self.credentials, installed_keys, bucket)
             })
@@ -140,13 +142,9 @@ impl DesiredCopies {
         let by_other = status.and_then(|status| status.last.filter(|last| last.member != status.member));
         let mut warnings = Vec::new();
         for destination in &self.copy_to {
-            match (probe(destination, &self.credentials, self.timeout), bucket(destination)) {
-                (Ok(_), Some(bucket)) => {
-                    let client = Client::new(bucket, &self.credentials, Instant::now() + self.timeout)?;
-                    warnings.extend(client.versioning_warning());
-                }
-                (Ok(_), None) => {}
-                (Err(failure), _) => {
+            match probe(destination, &self.credentials, self.timeout) {
+                Ok(_) => warnings.extend(self.store(destination, &self.credentials)?.retention_warning()),
+                Err(failure) => {
                     let failure = failure.context("this host would not copy its snapshots");
                     if by_other.as_ref().and_then(|last| copy_in(last, destination)).is_none() {
                         return Err(failure);
@@ -156,13 +154,6 @@ impl DesiredCopies {
             }
         }
         Ok(warnings)
-    }
-}
-
-fn bucket(destination: &Destination) -> Option<&Bucket> {
-    match &destination.place {
-        Place::Bucket(bucket) => Some(bucket),
-        Place::Directory { .. } | Place::Host { .. } => None,
     }
 }
 

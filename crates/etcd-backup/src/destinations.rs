@@ -1,17 +1,19 @@
 //! Copies a snapshot to each destination, in its form, and deletes what has expired there.
 
 use crate::config::Config;
+use crate::expiry;
 use crate::status::Failed;
 use crate::taken::Taken;
-use crate::{copy, remote};
 use ansible_protocol::{Failure, Fault};
 use etcd_facts::backup::Copied;
-use etcd_history::Retention;
-use etcd_snapshots::disk;
-use etcd_snapshots::part::Part;
-use etcd_snapshots::stores::{Client, check_recipients, fingerprint, pack};
-use etcd_variables::{Bucket, Destination, Packing, Place};
+use etcd_host::disk;
+use etcd_host::part::sweep;
+use etcd_host::process::file_id;
+use etcd_lineage::Retention;
+use etcd_stores::{Content, Digest, Store, check_recipients, fingerprint};
+use etcd_variables::{Destination, Place};
 use std::panic::resume_unwind;
+use std::path::Path;
 use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -76,64 +78,64 @@ fn copy_to(
     warnings: &mut Vec<String>,
 ) -> Result<String, Failure> {
     let Destination { place, packing, keep, keep_days, tiers, .. } = destination;
-    if let Some(problem) = copy::is_no_copy(place, &config.dir) {
+    if let Some(problem) = is_no_copy(place, &config.dir) {
         return Err(Failure::invalid_option(problem));
     }
     check_recipients(packing)
         .map_err(|problem| Failure::invalid_option(format!("cannot encrypt for {place}: {problem}")))?;
+
     let own = Retention { keep: *keep, days: *keep_days, tiers: *tiers };
     let name = taken.name.to_owned() + &packing.suffix();
     let taken =
         Taken { name: &name, retention: if own == Retention::default() { config.retention } else { own }, ..*taken };
-    match place {
-        Place::Bucket(bucket) => upload(config, bucket, packing, &taken, warnings),
-        Place::Directory { path, anywhere } => {
-            with_file(config, packing, &taken, |file| copy::copy(file, path, *anywhere, warnings))
-        }
-        Place::Host { host, path } => {
-            with_file(config, packing, &taken, |file| remote::copy(config, file, host, path, warnings))
-        }
+
+    let store = config.store(destination, taken.until.saturating_duration_since(Instant::now()))?;
+    let mut content =
+        Content::of_file(taken.path, Digest { size: taken.size, sha256: taken.sha256.to_owned() }, packing)?;
+    if let Some(dir) = store.directory() {
+        store.check_writable()?;
+        let (file, digest) = content.spool(&config.dir)?;
+        make_room(dir, digest.size, &taken, warnings)?;
+        content = Content::File(file, digest);
     }
+
+    let address = format!("{}/{name}", place.to_string().trim_end_matches('/'));
+    let sent = store.write(&name, content)?;
+    rotate(store.as_ref(), &Taken { size: sent.size, ..taken }, &address, warnings).map(|()| address)
 }
 
-/// Calls `copy` with the snapshot, or with a temporary packed file beside it, whose digest the destination can compare.
-fn with_file(
-    config: &Config,
-    packing: &Packing,
-    taken: &Taken<'_>,
-    copy: impl FnOnce(&Taken<'_>) -> Result<String, Failure>,
-) -> Result<String, Failure> {
-    if !taken.is_packed() {
-        return copy(taken);
-    }
-    disk::check_room(&config.dir, taken.size, "packing the snapshot", "; the snapshot itself is kept")?;
-    let failed = |error| Failure::io(format_args!("pack the snapshot in {}", config.dir.display()), error);
-    let part = Part::create(&config.dir, taken.name).map_err(failed)?;
-    let packed = pack(taken.path, taken.sha256, packing, &mut part.file()).map_err(failed)?;
-    copy(&Taken { path: part.path(), size: packed.size, sha256: &packed.sha256, ..*taken })
+/// If a directory has no room for the copy, what has expired there is deleted first.
+fn make_room(dir: &Path, size: u64, taken: &Taken<'_>, warnings: &mut Vec<String>) -> Result<(), Failure> {
+    sweep(dir);
+    let check_room = || disk::check_room(dir, size, "the copy", ", or copy elsewhere; the snapshot itself is kept");
+    check_room().or_else(|_| {
+        expiry::make_room(dir, taken.retention, |name| taken.predecessor(name), warnings);
+        check_room()
+    })
 }
 
-fn upload(
-    config: &Config,
-    bucket: &Bucket,
-    packing: &Packing,
-    taken: &Taken<'_>,
-    warnings: &mut Vec<String>,
-) -> Result<String, Failure> {
-    let client = Client::new(bucket, &config.credentials()?, taken.until)?;
-    let sent = client.upload(taken.name, |output| pack(taken.path, taken.sha256, packing, output))?;
-    let (objects, address) = (client.current()?, client.address(taken.name));
-    if objects.get(taken.name) != Some(&sent.size) {
+/// Deletes the expired copies, if the store lists the new one.
+fn rotate(store: &dyn Store, copy: &Taken<'_>, address: &str, warnings: &mut Vec<String>) -> Result<(), Failure> {
+    let objects = store.list()?;
+    if objects.get(copy.name) != Some(&copy.size) {
         let msg = format!(
             "the store has accepted {address}, but does not list it with its {} bytes; check the store",
-            sent.size
+            copy.size
         );
         return Err(Failure::new(Fault::Io, msg));
     }
-    let deleted = client.delete(&taken.expired(objects.keys().map(String::as_str), warnings));
-    warnings.extend(
-        deleted.err().map(|failure| format!("{failure}; if the bucket forbids that, let its own rules delete them")),
-    );
-    warnings.extend(client.versioning_warning());
-    Ok(address)
+
+    if let Err(failure) = store.delete(&copy.expired(objects.keys().map(String::as_str), warnings)) {
+        warnings.push(format!("{failure}; if the store forbids that, let its own rules delete them"));
+    }
+    warnings.extend(store.retention_warning());
+    Ok(())
+}
+
+/// What is wrong with a destination that is the directory of the member's own snapshots, under any name.
+pub(crate) fn is_no_copy(place: &Place, own: &Path) -> Option<String> {
+    let path = place.directory()?;
+    (path == own || file_id(path).is_some_and(|found| Some(found) == file_id(own))).then(|| {
+        format!("{place} in etcd_backup_copy_to is etcd_backup_dir, which has the snapshots themselves: name another directory")
+    })
 }

@@ -17,15 +17,14 @@ mod server;
 use crate::config::Config;
 use crate::status::{Failed, backup_status};
 use crate::stored;
-use ansible_protocol::clock;
-use ansible_protocol::{Context, ErrorKind, Failure};
+use ansible_protocol::{Context, ErrorKind, Failure, clock};
 use compare::differences;
 use etcd_advice::refused;
+use etcd_database::Fingerprint;
 use etcd_facts::backup::{Drill, Snapshot};
-use etcd_history::Lineage;
 use etcd_host::files::resolve_user;
-use etcd_snapshots::database::Fingerprint;
-use etcd_snapshots::{Params, Restore, disk};
+use etcd_lineage::Lineage;
+use etcd_snapshots::{Params, Restore};
 pub use known::drill_status;
 pub(crate) use known::not_started;
 use scratch::Scratch;
@@ -142,7 +141,7 @@ fn restore_in(
 ) -> Result<Drill, Failure> {
     let name = path.display();
     let owner = owner(config)?;
-    let expected = disk::read(path, Fingerprint::read)?;
+    let expected = etcd_database::read_file(path, Fingerprint::read)?;
     let compare = |found: &Fingerprint, what: &str| match &differences(&expected, found)[..] {
         [] => Ok(()),
         differences => Err(refused!(VerificationFailed;
@@ -151,7 +150,7 @@ fn restore_in(
     restore(config, path, scratch.path(), owner)?;
     let restored_seconds = seconds(begin);
     // Without a valid login, this is the only comparison.
-    let restored = disk::read(&scratch.path().join(DATA).join("member/snap/db"), Fingerprint::read)?;
+    let restored = etcd_database::read_file(&scratch.path().join(DATA).join("member/snap/db"), Fingerprint::read)?;
     compare(&restored, "the restored database")?;
     let answer = server::serve(config, scratch.path(), owner, expected.revision)?;
     let served_seconds = seconds(begin);

@@ -3,10 +3,10 @@
 use crate::stored;
 use crate::taken::Taken;
 use ansible_protocol::clock;
-use etcd_history::Retention;
-use etcd_history::series::Entry;
+use etcd_host::disk::file_names;
 use etcd_host::files::{existing, remove};
-use etcd_snapshots::disk::file_names;
+use etcd_lineage::Retention;
+use etcd_lineage::series::Entry;
 use std::path::Path;
 
 /// Does so in a directory that contains this verified one.

@@ -25,8 +25,6 @@ mod cluster;
 mod command;
 /// The configuration file.
 mod config;
-/// Copies to a directory.
-mod copy;
 /// Checks destinations before they are installed.
 mod desired;
 /// Copies to all destinations.
@@ -41,8 +39,6 @@ mod keys;
 pub mod module;
 /// Runs the recorder.
 mod record;
-/// Copies to another host.
-mod remote;
 /// Where runs report their results.
 mod reports;
 /// One run.

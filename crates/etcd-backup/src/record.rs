@@ -6,7 +6,7 @@ pub(crate) mod bases;
 mod metrics;
 
 use crate::config::Config;
-use crate::copy::is_no_copy;
+use crate::destinations::is_no_copy;
 use crate::reports::Reports;
 use crate::{NAME, status};
 use ansible_protocol::{Failure, clock};
@@ -14,7 +14,7 @@ use etcd_cluster::connection::Connection;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_host::process::file_id;
 use etcd_recorder::{Recorder, Secrets, Settings};
-use etcd_snapshots::stores::Credentials;
+use etcd_stores::Credentials;
 use etcd_variables::Destination;
 use signal_hook::consts::SIGTERM;
 use std::collections::BTreeSet;

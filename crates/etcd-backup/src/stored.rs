@@ -2,20 +2,17 @@
 
 use crate::config::Config;
 use crate::{FOUND, status, to_value};
-use ansible_protocol::Failure;
-use ansible_protocol::clock;
+use ansible_protocol::{Failure, clock};
 use etcd_advice::refused;
+use etcd_database::Snapshot;
 use etcd_facts::backup::{self, Listing, Other};
-use etcd_history::{Histories, Lineage, Saved};
 use etcd_host::files::existing;
 use etcd_host::kubernetes::MemberPod;
-use etcd_host::{datadir, space};
-use etcd_snapshots::database::{self, Snapshot};
-use etcd_snapshots::{disk, origin};
+use etcd_host::{datadir, disk, space};
+use etcd_lineage::{Histories, Lineage, Saved};
+use etcd_snapshots::origin;
 use jiff::Timestamp;
-use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use serde_json::Value;
-use std::fs::File;
 use std::path::{Path, PathBuf};
 
 /// Verifies the file on the disk, not in the page cache.
@@ -24,15 +21,8 @@ use std::path::{Path, PathBuf};
 ///
 /// Kind `conflict` if it is damaged, `io` if it cannot be read.
 pub(crate) fn verify(path: &Path) -> Result<Snapshot, Failure> {
-    evict(path);
-    database::verify(path, false)
-}
-
-/// Drops a synced file from the page cache.
-pub(crate) fn evict(path: &Path) {
-    if let Ok(file) = File::open(path) {
-        let _ = posix_fadvise(&file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED);
-    }
+    disk::evict(path);
+    etcd_database::verify(path, false)
 }
 
 /// The snapshots of all clusters with the name, with their paths.
@@ -136,6 +126,6 @@ mod tests {
     #[test_case("20260102T030405Z-7.db", None; "without")]
     fn reads_ids(rest: &str, wanted: Option<&str>) {
         let found = saved("etcd-main", format!("/b/etcd-main-{rest}").into());
-        assert_eq!(found.as_ref().map(etcd_history::Saved::id), wanted);
+        assert_eq!(found.as_ref().map(etcd_lineage::Saved::id), wanted);
     }
 }

@@ -5,15 +5,13 @@ use crate::config::Config;
 use crate::status::Failed;
 use crate::taken::Taken;
 use crate::{destinations, expiry, keys, stored};
-use ansible_protocol::clock;
-use ansible_protocol::{Context, ErrorKind, Failure, Fault};
+use ansible_protocol::{Context, ErrorKind, Failure, Fault, clock};
 use etcd_cluster::{block_on, hex};
+use etcd_database::Snapshot;
 use etcd_facts::backup::Backup;
-use etcd_history::series::Series;
 use etcd_host::files;
-use etcd_snapshots::database::Snapshot;
-use etcd_snapshots::{Save, Saved, Written, stores};
-use etcd_snapshots::{origin, server_keys};
+use etcd_lineage::series::Series;
+use etcd_snapshots::{Save, Saved, Written, origin, server_keys};
 use jiff::Timestamp;
 use std::path::Path;
 use std::time::Instant;
@@ -72,7 +70,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         revision: found.contents.revision,
         verified: true,
         copies,
-        fingerprints: config.copy_to.iter().map(stores::fingerprint).collect(),
+        fingerprints: config.copy_to.iter().map(etcd_stores::fingerprint).collect(),
         warnings,
     })
 }

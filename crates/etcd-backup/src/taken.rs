@@ -1,8 +1,8 @@
 //! A snapshot that was taken.
 
 use ansible_protocol::clock;
-use etcd_history::series::{Entry, Series};
-use etcd_history::{Retention, Saved};
+use etcd_lineage::series::{Entry, Series};
+use etcd_lineage::{Retention, Saved};
 use std::path::Path;
 use std::time::Instant;
 

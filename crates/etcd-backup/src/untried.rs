@@ -1,12 +1,11 @@
 //! Checks destinations without copying a snapshot there, as on a member that has not taken the backup.
 
 use crate::config::Config;
-use crate::{copy, remote};
 use ansible_protocol::Failure;
 use etcd_facts::backup::Backup;
-use etcd_snapshots::stores::{Client, Credentials, fingerprint};
-use etcd_variables::{Destination, Place};
-use std::time::{Duration, Instant};
+use etcd_stores::{Access, Credentials, fingerprint};
+use etcd_variables::Destination;
+use std::time::Duration;
 
 /// Checks that this member could copy a snapshot. Returns warnings about destinations that only other members reach.
 ///
@@ -50,11 +49,11 @@ pub(crate) fn probe(
     keys: &[Credentials],
     timeout: Duration,
 ) -> Result<Option<Vec<String>>, Failure> {
-    etcd_snapshots::stores::check_recipients(&destination.packing).map_err(Failure::invalid_option)?;
-    let until = Instant::now() + timeout;
-    match &destination.place {
-        Place::Directory { path, anywhere } => copy::check(path, *anywhere).map(|()| None),
-        Place::Host { host, path } => remote::check(host, path, until).map(|()| None),
-        Place::Bucket(bucket) => Ok(Some(Client::new(bucket, keys, until)?.current()?.into_keys().collect())),
+    etcd_stores::check_recipients(&destination.packing).map_err(Failure::invalid_option)?;
+    let store = etcd_stores::open(&destination.place, Access::new(keys, timeout))?;
+    // The trial of an upload would be a write.
+    match destination.place.bucket() {
+        Some(_) => Ok(Some(store.list()?.into_keys().collect())),
+        None => store.check_writable().map(|()| None),
     }
 }

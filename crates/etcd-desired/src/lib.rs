@@ -211,7 +211,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         configures: params.configures,
         certifies: params.configures && steps.certify,
         removes: params.removes,
-        resolved: params.resolved,
+        resolved: params.resolved.clone(),
         plain_peers: params.plain_peers,
     };
     if let Some(unresolved) = inventory.unresolved().filter(|_| params.resolves) {
@@ -274,6 +274,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let members = clusters.values().flat_map(|cluster| &cluster.hosts).filter_map(|host| hosts.get(host.as_str()));
     let targets: Vec<File> = members.map(|host| host.desired.target.file()).collect();
     let outcome = Outcome::new(false)
+        .with("resolved", &params.resolved)
         .with("removal", scope)
         .with("missing_authorities", inventory.authorities.missing())
         .with("clusters", &clusters)

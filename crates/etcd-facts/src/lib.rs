@@ -37,6 +37,8 @@ mod inventory;
 mod job;
 /// The parts of Kubernetes on a host.
 pub mod kubernetes;
+/// Where a source of keys is.
+pub mod location;
 /// Whom a member lets in.
 mod logins;
 /// Host names on a host.

@@ -10,6 +10,8 @@ pub mod beside;
 pub mod daemons;
 /// The identity and the log of a data directory.
 pub mod datadir;
+/// Directories for large files.
+pub mod disk;
 /// The etcdutl that belongs to an etcd.
 pub mod etcdutl;
 /// Metrics in the format of Prometheus.
@@ -32,6 +34,10 @@ pub mod mark;
 pub mod mounts;
 /// The record of a host's member.
 pub mod own;
+/// Syncs a large file while it is written.
+pub mod paced;
+/// A large file under a temporary name.
+pub mod part;
 /// What a package upgrade must leave alone, and whether it needs a reboot.
 pub mod patching;
 /// Running processes.

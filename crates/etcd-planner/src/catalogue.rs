@@ -15,6 +15,8 @@ mod latest;
 mod relatives;
 /// The backups under other names.
 mod renamed;
+/// What follows the reading of a period.
+pub(crate) mod scanned;
 /// Chooses the timeline for a target, or refuses to.
 mod targets;
 /// The timelines of recordings, and their table.
@@ -25,11 +27,11 @@ use crate::status::size;
 use ansible_protocol::{Failure, Outcome, clock};
 use etcd_advice::{Command, Findings, Refusal, refusal};
 use etcd_facts::backup::{Form, Index, Indexed};
-use etcd_facts::timelines::Selection;
+use etcd_facts::location::Location;
 use etcd_facts::{Cluster, Job};
-use etcd_history::series::Entry;
-use etcd_history::{Histories, Lineage, Saved};
-use serde::{Deserialize, Serialize};
+use etcd_lineage::series::Entry;
+use etcd_lineage::{Histories, Lineage, Saved};
+use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use timelines::Recorded;
 
@@ -66,31 +68,6 @@ enum Purpose {
     Compare,
     Restore,
     Drill,
-}
-
-/// A snapshot, or a part of a recording.
-#[derive(Debug, Deserialize, Serialize, PartialEq, Eq)]
-struct Location {
-    /// Empty for the controller and for buckets.
-    host: String,
-    path: String,
-    #[serde(default)]
-    form: Form,
-    /// Whether the host has to get it from an SSH destination first.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    remote: bool,
-    /// What to read of a recording. Then the path is only for messages.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    selection: Option<Selection>,
-}
-
-impl Location {
-    fn of(found: &Found<'_>) -> Self {
-        let (host, indexed) = found.item;
-        let remote = is_remote(indexed);
-        let form = if remote { Form::Packed } else { Form::of(&indexed.place) };
-        Self { host: host.to_owned(), path: indexed.place.clone(), form, remote, selection: None }
-    }
 }
 
 /// A snapshot with the host that has found it.
@@ -141,6 +118,13 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
     }
     findings.report()?;
     Ok(outcome.with("table", table))
+}
+
+fn location(found: &Found<'_>) -> Location {
+    let (host, indexed) = found.item;
+    let remote = is_remote(indexed);
+    let form = if remote { Form::Packed } else { Form::of(&indexed.place) };
+    Location { host: host.to_owned(), path: indexed.place.clone(), form, remote, selection: None }
 }
 
 /// As it is named in `etcd_snapshot`.
@@ -251,7 +235,7 @@ impl<'a> Catalogue<'a> {
             let chosen = self.choose(request, &file.path)?;
             findings.warnings.extend(self.doubts(&chosen));
             let lines = chosen.lines().into_iter().chain(self.copies(&chosen)).chain(self.later(&chosen)).collect();
-            (lines, Location::of(chosen.snapshot), self.histories.lineage(chosen.snapshot.id()), Some(chosen))
+            (lines, location(chosen.snapshot), self.histories.lineage(chosen.snapshot.id()), Some(chosen))
         };
         if request.purpose == Purpose::Restore {
             findings.warnings.extend(history.id().and_then(|id| self.beside_parent(id)));

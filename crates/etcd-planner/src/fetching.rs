@@ -6,8 +6,8 @@ use ansible_protocol::{clock, grouped, listed};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Backup, Listing, Snapshot};
-use etcd_history::series::Entry;
-use etcd_history::{Histories, Lineage, Saved};
+use etcd_lineage::series::Entry;
+use etcd_lineage::{Histories, Lineage, Saved};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

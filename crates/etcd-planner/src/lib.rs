@@ -165,6 +165,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Monitor(request) => monitoring::run(&request, context, &mut findings)?,
         Params::Consumers(request) => consumers::run(&request, context, &mut findings)?,
         Params::Catalogue(request) => catalogue::run(&request, &mut findings)?,
+        Params::Scanned(request) => catalogue::scanned::run(request),
         Params::History(scanned) => catalogue::history::report(scanned),
         Params::Worker(request) => worker::run(&request)?,
         Params::Keys(request) => keys::run(&request, &mut findings)?,

@@ -63,6 +63,8 @@ pub enum Params {
     Takeover(takeover::Request),
     /// List snapshots, or choose one.
     Catalogue(catalogue::Request),
+    /// Put the changes that were read in order, or choose other timelines.
+    Scanned(catalogue::scanned::Request),
     /// Show the changes that were read from recordings.
     History(catalogue::history::Scanned),
     /// Check a request to put keys back.
@@ -110,7 +112,7 @@ impl Params {
             | Self::Worker(crate::worker::Request { clusters, .. })
             | Self::Fetch(Fetch { clusters, .. })
             | Self::Takeover(takeover::Request { clusters, .. }) => Some(clusters),
-            Self::RestoreReady(_) => None,
+            Self::RestoreReady(_) | Self::Scanned(_) => None,
         }
     }
 }
@@ -138,6 +140,8 @@ pub struct Start {
     pub(crate) forks: usize,
     /// How many rounds of a move to TLS or a rotation the run has had.
     pub(crate) round: usize,
+    /// The summary of those rounds.
+    pub(crate) done: Vec<String>,
     /// Whether a recovery has called the role, after changes of its own.
     pub(crate) recovers: bool,
 }

@@ -10,12 +10,12 @@ use ansible_protocol::Failure;
 use etcd_client::Member;
 use etcd_cluster::block_on;
 use etcd_cluster::client::MemberClient;
-use etcd_history::recording::{Kind, Piece, Point};
+use etcd_database::{Access, Damage, changes};
 use etcd_host::files::write_atomic;
-use etcd_recording::segment::Linker;
-use etcd_snapshots::database::{self, Access, Damage, changes};
+use etcd_lineage::recording::{Kind, Piece, Point};
+use etcd_segments::segment::Linker;
 use etcd_snapshots::origin;
-use etcd_snapshots::stores::fingerprint;
+use etcd_stores::fingerprint;
 use itertools::Itertools;
 use jiff::{RoundMode, Timestamp, TimestampRound, Unit};
 use std::fs::File;
@@ -102,7 +102,7 @@ async fn configuration(shared: &Shared, client: &MemberClient) -> Result<String,
 fn keep(shared: &Shared, current: &Current, saved: &Saved<'_>, is_first: bool) -> Result<(), Failure> {
     let file = saved.part.file();
     let revision =
-        database::read_revision(file).map_err(|damage| Failure::io("read the snapshot of the member", damage))?;
+        etcd_database::read_revision(file).map_err(|damage| Failure::io("read the snapshot of the member", damage))?;
     let tag = tag(file, revision, current.cluster_id).map_err(|damage| shared.unwritable(damage))?;
     let time =
         saved.time.round(TimestampRound::new().smallest(Unit::Second).mode(RoundMode::Ceil)).unwrap_or(saved.time);

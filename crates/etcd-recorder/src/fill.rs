@@ -4,9 +4,9 @@ use crate::spool::{Change, Spool, Stop};
 use crate::state::{Current, Shared};
 use crate::tail::{Tail, as_io};
 use ansible_protocol::Failure;
-use etcd_history::recording::Point;
-use etcd_recording::segment::Record;
-use etcd_snapshots::database::changes;
+use etcd_database::changes;
+use etcd_lineage::recording::Point;
+use etcd_segments::segment::Record;
 use std::fs::File;
 
 /// Continues the previous timeline of the cluster up to this base, as far as its changes follow from that.

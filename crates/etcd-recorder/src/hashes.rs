@@ -5,8 +5,8 @@ use crate::saved::{Saved, is_confirmed, save};
 use crate::state::{Current, Shared, Task};
 use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
-use etcd_recording::segment::Record;
-use etcd_snapshots::database::draft::Reported;
+use etcd_database::draft::Reported;
+use etcd_segments::segment::Record;
 use etcd_snapshots::digest::SMALL;
 use std::time::{Duration, Instant};
 

@@ -5,18 +5,17 @@ use crate::state::{Shared, Stock, Task};
 use crate::tail::as_io;
 use ansible_protocol::Failure;
 use etcd_facts::recorder::Gap;
-use etcd_history::recording::{self, Piece, Span, Timeline};
 use etcd_host::files::sync_dir;
-use etcd_recording::{UNFINISHED, Unfinished};
-use etcd_snapshots::{disk, part};
+use etcd_host::{disk, part};
+use etcd_lineage::recording::{self, Piece, Span, Timeline};
+use etcd_segments::{UNFINISHED, Unfinished};
 use etcd_variables::Packing;
 use itertools::Itertools;
 use jiff::Timestamp;
 use std::fs::File;
-use std::io;
 use std::sync::{Mutex, PoisonError};
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{io, thread};
 
 /// The form of the files on a member, which has the same data unencrypted anyway.
 pub(crate) static COMPRESSED: Packing = Packing { compresses: true, recipients: Vec::new() };

@@ -35,7 +35,7 @@ mod tail;
 use ansible_protocol::{Failure, Fault};
 use etcd_cluster::connection::Connection;
 use etcd_facts::recorder::RecorderStatus;
-use etcd_snapshots::stores::Credentials;
+use etcd_stores::Credentials;
 use etcd_variables::Destination;
 use state::{Shared, TICK};
 use std::fs::{File, TryLockError};

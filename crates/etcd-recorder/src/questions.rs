@@ -7,7 +7,7 @@ use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{GetOptions, ResponseHeader};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::polling;
-use etcd_recording::segment::Record;
+use etcd_segments::segment::Record;
 use futures_util::{StreamExt, stream};
 use jiff::Timestamp;
 use std::convert::Infallible;

@@ -5,11 +5,12 @@ use ansible_protocol::{Failure, Fault, clock};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_facts::recorder::{Gap, RecorderStatus, Shipped};
-use etcd_history::Lineage;
-use etcd_history::recording::Point;
-use etcd_recording::segment::Record;
-use etcd_recording::{DIRECTORY, Store};
-use etcd_snapshots::disk;
+use etcd_host::disk;
+use etcd_lineage::Lineage;
+use etcd_lineage::recording::Point;
+use etcd_segments::DIRECTORY;
+use etcd_segments::RecordingFiles;
+use etcd_segments::segment::Record;
 use itertools::Itertools;
 use jiff::Timestamp;
 use std::collections::{BTreeMap, BTreeSet};
@@ -116,8 +117,8 @@ impl Shared {
     }
 
     /// The recording on this host.
-    pub(crate) fn store(&self) -> Store {
-        Store::local(&self.settings.cluster, &self.settings.dir)
+    pub(crate) fn store(&self) -> RecordingFiles {
+        RecordingFiles::local(&self.settings.cluster, &self.settings.dir)
     }
 
     pub(crate) fn make_dir(&self) -> Result<(), Failure> {

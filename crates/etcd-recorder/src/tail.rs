@@ -2,10 +2,10 @@
 
 use crate::state::Current;
 use ansible_protocol::Failure;
-use etcd_history::recording::{Piece, Timeline};
-use etcd_recording::Store;
-use etcd_recording::segment::{Link, Reader, Record};
-use etcd_snapshots::stores::layers;
+use etcd_lineage::recording::{Piece, Timeline};
+use etcd_segments::RecordingFiles;
+use etcd_segments::segment::{Link, Reader, Record};
+use etcd_stores::layers;
 use jiff::Timestamp;
 use std::io::{self, Read};
 
@@ -23,7 +23,7 @@ pub(crate) struct Tail {
 
 impl Tail {
     /// Reads the last segment. None if that is damaged, so that the timeline cannot go on.
-    pub(crate) fn read(store: &mut Store, timeline: &Timeline) -> Option<Self> {
+    pub(crate) fn read(store: &mut RecordingFiles, timeline: &Timeline) -> Option<Self> {
         let last = timeline
             .segments()
             .max_by_key(|segment| segment.end())
@@ -47,11 +47,14 @@ impl Tail {
 }
 
 /// The content of a file on this host.
-pub(crate) fn unpacked<'a>(store: &'a mut Store, piece: &Piece) -> io::Result<Box<dyn Read + 'a>> {
+pub(crate) fn unpacked<'a>(store: &'a mut RecordingFiles, piece: &Piece) -> io::Result<Box<dyn Read + 'a>> {
     layers(store.open(piece).map_err(as_io)?, None).map_err(io::Error::other)
 }
 
-pub(crate) fn read_segment<'a>(store: &'a mut Store, segment: &Piece) -> io::Result<Reader<Box<dyn Read + 'a>>> {
+pub(crate) fn read_segment<'a>(
+    store: &'a mut RecordingFiles,
+    segment: &Piece,
+) -> io::Result<Reader<Box<dyn Read + 'a>>> {
     Reader::new(unpacked(store, segment)?)
 }
 

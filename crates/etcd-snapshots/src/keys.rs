@@ -1,8 +1,7 @@
 //! The states `listed` and `compared`: the keys of snapshot files, without a server.
 
-use crate::database::{self, Keys, Stored};
-use crate::disk;
 use ansible_protocol::{Failure, Outcome};
+use etcd_database::{Keys, Stored};
 use etcd_keyspace::{Difference, differences, shown};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -26,9 +25,9 @@ impl Params {
 }
 
 /// Verifies a file, and reads the keys that match. Returns its revision too.
-pub(crate) fn read(path: &Path, matches: &dyn Fn(&[u8]) -> bool, without_hash: bool) -> Result<(i64, Keys), Failure> {
-    let revision = database::verify(path, without_hash)?.contents.revision;
-    Ok((revision, disk::read(path, |file| database::read_matching(file, matches))?))
+pub fn read(path: &Path, matches: &dyn Fn(&[u8]) -> bool, without_hash: bool) -> Result<(i64, Keys), Failure> {
+    let revision = etcd_database::verify(path, without_hash)?.contents.revision;
+    Ok((revision, etcd_database::read_file(path, |file| etcd_database::read_matching(file, matches))?))
 }
 
 fn described(stored: &Stored, values: bool) -> Value {

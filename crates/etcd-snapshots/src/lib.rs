@@ -1,58 +1,40 @@
-//! Saves, verifies, restores and expires snapshots of a cluster.
+//! Saves snapshots of a cluster, and restores them to data directories.
 //!
-//! A snapshot gets its final name only after it is complete, synced and verified ([`part`], [`save()`]). The choice of
-//! the member ([`choose`]) and of expired snapshots ([`etcd_history`]) is pure. A restored data directory gets its final name
+//! A snapshot gets its final name only after it is complete, synced and verified ([`save()`]). The choice of
+//! the member ([`choose`]) and of expired snapshots ([`etcd_lineage`]) is pure. A restored data directory gets its final name
 //! only after it is complete ([`restore`]).
 
-/// The users and roles of a running cluster.
-mod access;
 /// Chooses the member to save from.
 mod choose;
-/// Reads and verifies the database in a snapshot or a data directory.
-pub mod database;
+/// The member to save from, with a connection.
+mod chosen;
 pub mod digest;
-/// Paths, directories and free space on the host.
-pub mod disk;
 /// The keys of files.
-mod keys;
-/// How Kubernetes stores objects.
-pub mod kubernetes;
-/// The facts in the database of a member.
-pub mod member;
+pub mod keys;
 /// Where the data of a cluster or a snapshot came from.
 pub mod origin;
-/// Syncs a large file while it is written.
-mod paced;
 /// The options of the state `saved`.
 mod params;
-/// A snapshot file under a temporary name.
-pub mod part;
-/// Puts keys back into a running cluster.
-pub mod put_back;
 /// The state `restored`.
 mod restore;
 /// The state `saved`.
 mod save;
 /// The snapshot of a member in a file without a name.
-mod scratch;
-/// The keys of a selection.
-pub mod selector;
+pub mod scratch;
 /// The keys that Kubernetes needs for a snapshot.
 pub mod server_keys;
-/// The member to save from, with a connection.
-mod source;
-/// Copies in object stores and on other hosts.
-pub mod stores;
-/// What fills a database.
-pub mod usage;
+/// The path that a snapshot is written to.
+pub mod target;
+/// Makes a snapshot of a packed copy.
+pub mod unpack;
 
 pub use params::Save;
 pub use restore::Restore;
 pub use save::{Saved, Written, save};
 
-use crate::database::Snapshot;
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::block_on;
+use etcd_database::Snapshot;
 use serde::Deserialize;
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -85,14 +67,14 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 }
 
 fn verify(path: &Path, without_hash: bool) -> Result<Outcome, Failure> {
-    let found = database::verify(path, without_hash)?;
+    let found = etcd_database::verify(path, without_hash)?;
     let mut outcome = Outcome::new(false);
     describe(path, &found, &server_keys::read(path)?, &mut outcome);
     Ok(outcome)
 }
 
 /// A file that was found whole, in the result.
-fn describe(path: &Path, found: &Snapshot, keys: &database::Keys, outcome: &mut Outcome) {
+fn describe(path: &Path, found: &Snapshot, keys: &etcd_database::Keys, outcome: &mut Outcome) {
     let contents = &found.contents;
     let snapshot = etcd_facts::Snapshot {
         path: path.display().to_string(),

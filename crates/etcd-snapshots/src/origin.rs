@@ -3,7 +3,6 @@
 //! A restore gives a cluster a new ID, and a snapshot has none. So each backup first makes sure that the cluster has its ID in a key.
 //! A cluster that finds another one there was restored from that, by whatever tool.
 
-use crate::{database, disk, member};
 use ansible_protocol::Failure;
 use etcd_advice::{Findings, refusal};
 use etcd_client::{Client, GetOptions, ResponseHeader};
@@ -11,9 +10,10 @@ use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, hex};
+use etcd_database::member;
 use etcd_facts::{Force, Phase};
-use etcd_history::Lineage;
 use etcd_host::{datadir, files};
+use etcd_lineage::Lineage;
 use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -24,7 +24,7 @@ const HISTORY: &str = "history";
 /// The record of the last backup, which earlier releases wrote too.
 const LAST: &str = "last";
 /// Where role `etcd_restore` records the last restore of a host.
-pub(crate) const RESTORE_RECORD: &str = "/var/lib/etcd-restore/restore.json";
+pub const RESTORE_RECORD: &str = "/var/lib/etcd-restore/restore.json";
 
 /// What those keys and that record say about lineages.
 #[derive(Debug, Default, Deserialize)]
@@ -45,7 +45,7 @@ fn recorded(json: &[u8]) -> Lineage {
 }
 
 /// The lineage of the cluster that this host's last restore has created. Empty without a readable record.
-pub(crate) fn last_restore() -> Lineage {
+pub fn last_restore() -> Lineage {
     recorded(&std::fs::read(RESTORE_RECORD).unwrap_or_default())
 }
 
@@ -63,7 +63,7 @@ fn displaced_by(record: &[u8], held: &Lineage) -> Option<String> {
 }
 
 /// The cluster ID that this host's last rollback has given up.
-pub(crate) fn rolled_back() -> Option<String> {
+pub fn rolled_back() -> Option<String> {
     recorded(&std::fs::read(etcd_facts::timelines::ROLLBACK_RECORD).ok()?).id().map(str::to_owned)
 }
 
@@ -91,11 +91,11 @@ pub fn contradiction(data_dir: &Path, wal_dir: Option<&Path>, backup_status: &Pa
 
 /// The lineage in the keys of a snapshot. Empty if its cluster has never had a backup.
 pub(crate) fn saved(path: &Path) -> Result<Lineage, Failure> {
-    Ok(in_keys(&disk::read(path, |file| database::read_keys(file, BACKUPS.as_bytes()))?))
+    Ok(in_keys(&etcd_database::read_file(path, |file| etcd_database::read_keys(file, BACKUPS.as_bytes()))?))
 }
 
 /// The same in keys that were read from it.
-pub(crate) fn in_keys(keys: &database::Keys) -> Lineage {
+pub(crate) fn in_keys(keys: &etcd_database::Keys) -> Lineage {
     let [history, last] = [HISTORY, LAST].map(|name| {
         let key = keys.get(format!("{BACKUPS}{name}").as_bytes());
         key.map(|key| recorded(&key.value)).unwrap_or_default()
@@ -137,7 +137,7 @@ pub async fn record(client: &MemberClient, accepts_writes: bool) -> Result<Linea
 /// The refusal, and those of reading the file and the cluster.
 pub fn refuse_foreign(connection: &Connection, path: &Path, origin: &str) -> Result<(), Failure> {
     // The caller verifies the file, and has the better message for a damaged one.
-    let Ok(snapshot) = database::verify(path, true) else { return Ok(()) };
+    let Ok(snapshot) = etcd_database::verify(path, true) else { return Ok(()) };
     let saved = Lineage::of_path(origin).then(&saved(path)?);
     let (own, members) = block_on(async {
         let client = Session::new(connection)?.connect_any().await?;

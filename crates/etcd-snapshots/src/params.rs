@@ -3,9 +3,9 @@
 use crate::choose::From;
 use ansible_protocol::Failure;
 use etcd_cluster::connection::Connection;
-use etcd_history::Retention;
-use etcd_history::series::Series;
 use etcd_host::files::read_mode;
+use etcd_lineage::Retention;
+use etcd_lineage::series::Series;
 use serde::Deserialize;
 use serde_json::Value;
 use std::path::{Component, PathBuf};

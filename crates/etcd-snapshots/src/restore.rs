@@ -16,14 +16,12 @@ mod tool;
 /// The checked options.
 mod wanted;
 
-use crate::database::{self, Contents, SavedMember, Snapshot};
-use crate::member;
-use ansible_protocol::clock;
-use ansible_protocol::{Context, Diff, Failure, Outcome};
+use ansible_protocol::{Context, Diff, Failure, Outcome, clock};
 use etcd_advice::{Setting, refused};
 use etcd_cluster::hex;
 use etcd_cluster::membership::parse_id;
 use etcd_config::version::Version;
+use etcd_database::{Contents, SavedMember, Snapshot, member};
 use etcd_facts::Restored;
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::storage::{self, Asked, Guard, Plan, Seen, State, Step};
@@ -43,12 +41,12 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
     let path = params.path.as_path();
     let (snapshot, comes) = match context.check_mode.then(|| predicted_snapshot(params)).flatten() {
         Some(snapshot) if !path.exists() => (snapshot, true),
-        _ => (database::verify(path, params.without_hash)?, false),
+        _ => (etcd_database::verify(path, params.without_hash)?, false),
     };
     let seen = Seen::observe(&wanted.data_dir, wanted.wal_dir.as_deref())?;
     let target = Target::of(&seen);
     let mut outcome = Outcome::new(false);
-    crate::describe(path, &snapshot, &database::Keys::new(), &mut outcome);
+    crate::describe(path, &snapshot, &etcd_database::Keys::new(), &mut outcome);
     let mut restored = Restored {
         data_dir: wanted.data_dir.clone(),
         wal_dir: wanted.wal_dir.clone(),

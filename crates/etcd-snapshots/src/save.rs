@@ -1,18 +1,17 @@
 //! The state `saved`: saves the database of a member to a file.
 
-use crate::database::{Contents, Damage, read_contents};
-use crate::disk;
+use crate::chosen::Chosen;
 use crate::params::{Save, Wanted};
-use crate::part::{Part, sweep};
-use crate::source::Source;
-use ansible_protocol::clock;
-use ansible_protocol::{Context, Diff, Failure, Fault, Outcome};
+use ansible_protocol::{Context, Diff, Failure, Fault, Outcome, clock};
 use etcd_advice::refused;
 use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
 use etcd_cluster::snapshot::{Patience, SEAL_LENGTH, Sink, Streamed, stream};
-use etcd_history::series::{Entry, Series};
+use etcd_database::{Contents, Damage, read_contents};
+use etcd_host::disk;
 use etcd_host::files::{is_missing, parent, sync_dir};
+use etcd_host::part::{Part, sweep};
+use etcd_lineage::series::{Entry, Series};
 use itertools::Itertools;
 use jiff::Timestamp;
 use serde::Serialize;
@@ -61,11 +60,11 @@ pub struct Written {
 pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), Failure> {
     let wanted = params.wanted()?;
     match params.path {
-        Some(_) => disk::check_file(&wanted.path)?,
-        None => disk::check_dir(&wanted.path)?,
+        Some(_) => crate::target::check_file(&wanted.path)?,
+        None => crate::target::check_dir(&wanted.path)?,
     }
     let session = Session::new(&params.connection)?;
-    let source = Source::find(params, &session).await?;
+    let source = Chosen::find(params, &session).await?;
     let target = Target::of(params, &wanted.path, &source);
     let before = target.names()?;
     let (begin, taken) = (Instant::now(), clock::now());
@@ -113,7 +112,7 @@ struct Target {
 }
 
 impl Target {
-    fn of(params: &Save, path: &Path, source: &Source) -> Self {
+    fn of(params: &Save, path: &Path, source: &Chosen) -> Self {
         if params.path.is_some() {
             let stem = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
             return Self { dir: parent(path).to_owned(), stem, series: None };
@@ -165,7 +164,7 @@ impl Target {
 
 /// Returns a snapshot that is complete and synced, but still has its temporary name.
 async fn fetch(
-    source: &Source,
+    source: &Chosen,
     target: &Target,
     mode: u32,
     patience: Patience,
@@ -211,7 +210,7 @@ fn place(mut part: Part, target: &Target, taken: Timestamp, revision: i64) -> Re
 }
 
 /// The SHA-256 matches, so the member's own database is damaged.
-fn damaged(source: &Source, target: &Target, damage: Damage) -> Failure {
+fn damaged(source: &Chosen, target: &Target, damage: Damage) -> Failure {
     match damage {
         Damage::Io(error) => target.failure("read the snapshot", &error),
         Damage::Structure(what) => {

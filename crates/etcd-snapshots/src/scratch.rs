@@ -1,16 +1,16 @@
 //! The snapshot of a member in a file without a name, so that nothing is left if the process is killed.
 
-use crate::disk;
 use crate::save::SILENCE;
 use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::snapshot::{Patience, Sink, stream};
+use etcd_host::disk;
 use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
 use tokio::time::Instant;
 
-const WHAT: &str = "save a snapshot to compare";
+const WHAT: &str = "write a temporary snapshot";
 
 struct Scratch<'a> {
     directories: &'a [PathBuf],
@@ -20,8 +20,11 @@ struct Scratch<'a> {
 impl Sink for Scratch<'_> {
     fn expect(&mut self, size: u64) -> Result<(), Failure> {
         for directory in self.directories {
-            let room = disk::check_room(directory, size, "a snapshot to compare", "");
-            self.file = room.and_then(|()| tempfile::tempfile_in(directory).map_err(|error| Failure::io(WHAT, error)));
+            let room = disk::check_room(directory, size, "a temporary snapshot", "");
+            self.file = room.and_then(|()| {
+                tempfile::tempfile_in(directory)
+                    .map_err(|error| Failure::io(format_args!("{WHAT} in {}", directory.display()), error))
+            });
             if self.file.is_ok() {
                 break;
             }
@@ -35,7 +38,11 @@ impl Sink for Scratch<'_> {
 }
 
 /// Saves it in the first of these directories that has room.
-pub(crate) async fn save(client: &MemberClient, directories: &[PathBuf], deadline: Instant) -> Result<File, Failure> {
+///
+/// # Errors
+///
+/// Kind `io` if none has; those of the member.
+pub async fn save(client: &MemberClient, directories: &[PathBuf], deadline: Instant) -> Result<File, Failure> {
     let mut scratch = Scratch { directories, file: Err(Failure::io(WHAT, "there is no directory for it")) };
     stream(client, Patience { deadline, silence: SILENCE }, &mut scratch).await?;
     scratch.file

@@ -3,12 +3,12 @@
 //! Any snapshot shows the names of the keys for encryption, and the cluster's CA. A backup beside an API server first writes the
 //! fingerprints of that server's keys into the cluster, so that its snapshot has those too.
 
-use crate::database::{self, Keys as Stored};
-use crate::disk;
 use ansible_protocol::Failure;
 use etcd_client::Client;
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
+use etcd_database::Keys as Stored;
+use etcd_database::kubernetes::ENCRYPTED;
 use etcd_facts::kubernetes::Keys;
 use etcd_host::kubernetes::{Component, Manifests, keys};
 use std::path::Path;
@@ -18,8 +18,6 @@ const RECORD: &str = "kubernetes";
 /// The ends of the keys of the object with the CA, and of one that each Kubernetes has.
 const AUTHORITY: &[u8] = b"/configmaps/kube-system/kube-root-ca.crt";
 const NAMESPACE: &[u8] = b"/namespaces/kube-system";
-/// An encrypted value begins with this and `PROVIDER:VERSION:NAME:`.
-pub(crate) const ENCRYPTED: &[u8] = b"k8s:enc:";
 
 /// The keys of this host's API server, if that is a static pod.
 #[must_use]
@@ -44,7 +42,7 @@ pub async fn record(client: &MemberClient, server: &Keys) -> Result<(), Failure>
 
 /// Reads what a snapshot says about its origin, in one pass: the keys of backups, and those for [`needed`].
 pub(crate) fn read(path: &Path) -> Result<Stored, Failure> {
-    disk::read(path, |file| database::read_parts(file, relevant))
+    etcd_database::read_file(path, |file| etcd_database::read_parts(file, relevant))
 }
 
 fn relevant<'a>(key: &[u8], value: &'a [u8]) -> Option<&'a [u8]> {

@@ -122,6 +122,23 @@ impl Packing {
 }
 
 impl Place {
+    /// Its settings, if it is reached with keys. Then the controller reaches it too, and otherwise only the members do.
+    #[must_use]
+    pub fn bucket(&self) -> Option<&Bucket> {
+        if let Self::Bucket(bucket) = self { Some(bucket) } else { None }
+    }
+
+    /// Its path, if it is on the member's own host.
+    #[must_use]
+    pub fn directory(&self) -> Option<&Path> {
+        if let Self::Directory { path, .. } = self { Some(path) } else { None }
+    }
+
+    /// A directory that need not be a mount point.
+    pub fn local(path: impl Into<PathBuf>) -> Self {
+        Self::Directory { path: path.into(), anywhere: true }
+    }
+
     /// Whether the path or address of a copy is directly in it.
     #[must_use]
     pub fn has(&self, copy: &str) -> bool {

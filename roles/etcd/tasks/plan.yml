@@ -5,6 +5,7 @@
     starts: "{{ _etcd_inventory.steps.starts }}"
     inspected: "{{ _etcd_inspected | default(false) }}"
     round: "{{ _etcd_round | default(0) }}"
+    done: "{{ _etcd_done_before | default([]) }}"
     recovers: "{{ not _etcd_summarizes }}"
     forks: "{{ ansible_forks }}"
     monitors: "{{ _etcd_inventory.monitors | map(attribute='host') }}"

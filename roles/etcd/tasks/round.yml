@@ -3,7 +3,6 @@
 - name: Begin round {{ _etcd_plan.next_round.number }}
   ansible.builtin.set_fact:
     _etcd_round: "{{ _etcd_plan.next_round.number }}"
-    _etcd_done_before: "{{ _etcd_done }}"
     _etcd_plain_peers: "{{ _etcd_plan.next_round.plain_peers }}"
 
 - name: Read the inventory again
@@ -19,3 +18,5 @@
 
 - name: Plan the round, and carry it out
   ansible.builtin.import_tasks: plan_again.yml
+  vars:
+    _etcd_done_before: "{{ _etcd_done }}"

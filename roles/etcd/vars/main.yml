@@ -17,5 +17,4 @@ _etcd_predicted: "{{ [_etcd_written | default({}), _etcd_copied | default({})] i
 
 # The changes of the run. Restarts have a plan of their own, because only the hosts know which changes need one.
 _etcd_done: >-
-  {{ _etcd_done_before | default([]) + _etcd_plan.summary
-  + (_etcd_waves.summary if 'plan_restarts' in _etcd_plan.steps | map(attribute='name') else []) }}
+  {{ _etcd_plan.summary + (_etcd_waves.summary if 'plan_restarts' in _etcd_plan.steps | map(attribute='name') else []) }}

@@ -8,7 +8,7 @@
       quorum.etcd.etcd_backup:
         state: drilled
         path: "{{ _etcd_borrowed.path }}"
-        origin: "{{ _etcd_obtained.origin }}"
+        origin: "{{ _etcd_obtained.file.origin }}"
       register: _etcd_backup_drilled
       when: inventory_hostname == _etcd_borrowed.host
 
@@ -23,4 +23,4 @@
         state: absent
       check_mode: false
       changed_when: false
-      when: inventory_hostname in [_etcd_borrowed.host | default(''), _etcd_chosen.host]
+      when: inventory_hostname == _etcd_borrowed.host

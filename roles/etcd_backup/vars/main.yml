@@ -9,4 +9,4 @@ _etcd_backup_dest: "{{ _etcd_parsed_fetch_dir | default(_etcd_inventory.files.ba
 _etcd_backup_is_named: "{{ _etcd_source_value != '' and ['etcd_fetch', 'etcd_drill'] | intersect(ansible_run_tags) | length > 0 }}"
 _etcd_backup_kept: >-
   {{ _etcd_parsed_fetch_dir | default(_etcd_inventory.files.backups, true) }}/{{
-  _etcd_obtained.name | default(_etcd_obtained.origin) | basename | regex_replace('([.](gz|zstd?))?([.]age)?$', '') }}
+  _etcd_obtained.name | default(_etcd_obtained.file.origin) | basename | regex_replace('([.](gz|zstd?))?([.]age)?$', '') }}

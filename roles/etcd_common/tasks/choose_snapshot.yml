@@ -8,4 +8,4 @@
   vars:
     _etcd_chooses: true
   # The plan also refuses several clusters.
-  when: _etcd_located.form | default('') in ['time', 'recorded'] or _etcd_inventory.clusters | length > 1
+  when: _etcd_needs_choice or _etcd_inventory.clusters | length > 1

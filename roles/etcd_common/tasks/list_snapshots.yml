@@ -5,7 +5,7 @@
     state: buckets_listed
     cluster: "{{ _etcd_parsed_cluster }}"
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
-    damaged: "{{ _etcd_damaged | default([]) }}"
+    damaged: "{{ _etcd_damaged }}"
     credentials: "{{ _etcd_credentials }}"
     dest: "{{ lookup('quorum.etcd.etcd_scratch') if _etcd_may_offer else omit }}"
     identity: "{{ _etcd_private_key | default(omit, true) if _etcd_may_offer else omit }}"
@@ -27,7 +27,7 @@
     dirs: "{{ [_etcd_parsed_backup_dir, _etcd_parsed_rm_snapshot_dir] | select | unique }}"
     dest: "{{ _etcd_parsed_backup_dir if _etcd_may_offer else omit }}"
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
-    damaged: "{{ _etcd_damaged | default([]) }}"
+    damaged: "{{ _etcd_damaged }}"
     timeout: "{{ _etcd_parsed_backup_timeout }}"
   ignore_unreachable: true
   ignore_errors: true

@@ -20,17 +20,12 @@
   register: _etcd_looked_up_outside  # noqa: var-naming[no-role-prefix]
   tags: [always, etcd_assert]
 
-- name: Keep the answers for all later tasks
-  ansible.builtin.set_fact:
-    _etcd_resolved:  # noqa: var-naming[no-role-prefix]
+- name: Read the inventory with the addresses
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/read_inventory.yml
+  vars:
+    _etcd_resolved:
       asked: "{{ _etcd_inventory.unresolved }}"
       results: >-
         {{ ansible_play_batch | zip(ansible_play_batch | map('extract', hostvars) | map(attribute='_etcd_looked_up.etcd', default={})) | list
         + _etcd_outside | map(attribute='item') | zip(_etcd_outside | map(attribute='etcd', default={})) | list }}
-  vars:
     _etcd_outside: "{{ _etcd_looked_up_outside.results | default([]) }}"
-  run_once: true
-  tags: [always, etcd_assert]
-
-- name: Read the inventory with the addresses
-  ansible.builtin.import_tasks: ../../etcd_common/tasks/read_inventory.yml

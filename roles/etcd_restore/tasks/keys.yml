@@ -75,9 +75,9 @@
     - name: Compare the keys, and write those that are missing
       quorum.etcd.etcd_keys:
         path: "{{ _etcd_borrowed.path }}"
-        origin: "{{ _etcd_borrowed.origin }}"
+        origin: "{{ _etcd_obtained.file.origin }}"
         until_path: "{{ _etcd_restore_until_file if _etcd_parsed_restore_until else omit }}"
-        recorded: "{{ _etcd_scanned if _etcd_parsed_restore_until and _etcd_catalogue.scans else omit }}"
+        recorded: "{{ _etcd_scanned.parts if _etcd_parsed_restore_until else omit }}"
       when: _etcd_restore_needs_file and inventory_hostname == _etcd_borrowed.host
       register: _etcd_restore_put
 
@@ -95,4 +95,4 @@
         loop_var: _etcd_restore_lent
       check_mode: false
       changed_when: false
-      when: inventory_hostname == _etcd_borrowed.host | default('')
+      when: _etcd_obtained is defined and inventory_hostname == _etcd_borrowed.host

@@ -12,7 +12,7 @@
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_restore_verified
-  when: _etcd_restore_reads
+  when: _etcd_located is truthy
 
 # The plan reports hosts that cannot be reached or inspected, together with all other problems.
 - name: Inspect the host and its cluster
@@ -45,13 +45,13 @@
     revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
     clusters: "{{ _etcd_inventory.clusters }}"
     hosts: "{{ ansible_play_hosts_all }}"
-    rollback: "{{ _etcd_restore_rollback }}"
-    snapshot: "{{ _etcd_restore_named }}"
+    rollback: "{{ _etcd_restore_mode == 'etcd_rollback' }}"
+    snapshot: "{{ _etcd_restore_file.origin | default(_etcd_snapshot_names.named) }}"
     file: "{{ _etcd_restore_file }}"
-    history: "{{ _etcd_restore_choice.history | default([]) }}"
-    recorded_revision: "{{ _etcd_restore_choice.recorded_revision | default(0) }}"
-    rebuilt: "{{ _etcd_restore_file.recipe | default(omit) }}"
-    target: "{{ _etcd_inventory.file.path if _etcd_restore_file.recipe is defined else '' }}"
+    history: "{{ _etcd_choice.history | default([]) }}"
+    recorded_revision: "{{ _etcd_choice.recorded_revision | default(0) }}"
+    rebuilt: "{{ _etcd_restore_source.recipe | default(omit) }}"
+    target: "{{ _etcd_inventory.file.path if _etcd_restore_source.recipe is defined else '' }}"
     verified: "{{ _etcd_restore_verified }}"
     bump: "{{ _etcd_parsed_restore_bump }}"
     recovers: "{{ _etcd_recovers | default(false) }}"

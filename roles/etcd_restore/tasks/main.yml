@@ -9,7 +9,7 @@
     public: true
   vars:
     _etcd_role: etcd_restore
-    _etcd_reads: "{{ _etcd_source_names if _etcd_restore_reads else {} }}"
+    _etcd_reads: "{{ _etcd_source_names if _etcd_source_value != '' and _etcd_restore_mode in ['etcd_restore', 'etcd_keys'] else {} }}"
   tags: [always, etcd_safeguard]
 
 - name: Show what happened to keys
@@ -17,7 +17,7 @@
     file: ../../etcd_common/tasks/history.yml
     apply:
       tags: [always]
-  when: _etcd_restore_history
+  when: _etcd_restore_mode == 'etcd_history'
   tags: [never, etcd_history]
 
 - name: Put keys back
@@ -25,7 +25,7 @@
     file: keys.yml
     apply:
       tags: [always]
-  when: _etcd_restore_keys
+  when: _etcd_restore_mode == 'etcd_keys'
   tags: [never, etcd_keys]
 
 - name: Obtain the snapshot
@@ -36,7 +36,7 @@
   vars:
     _etcd_snapshot_purpose: restore
     _etcd_usable_on: "{{ groups.all + [''] }}"
-  when: _etcd_restore_is_obtained
+  when: _etcd_restore_mode == 'etcd_restore' and _etcd_located.form is defined
   tags: [always, etcd_safeguard]
 
 - name: Restore a cluster
@@ -44,7 +44,7 @@
     quorum.etcd.etcd_auth: "{{ _etcd_connection }}"
     quorum.etcd.etcd_info: "{{ _etcd_info_options }}"
     quorum.etcd.etcd_service: "{{ _etcd_service_options }}"
-  when: _etcd_restore_whole
+  when: _etcd_restore_mode in ['etcd_restore', 'etcd_rollback']
   any_errors_fatal: true
   block:
     - name: Check what is safe

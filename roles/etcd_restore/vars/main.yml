@@ -15,16 +15,10 @@ _etcd_restore_nodes: >-
 _etcd_restore_all: "{{ _etcd_restore_plan.restore }}"
 _etcd_restore_this: "{{ _etcd_restore_plan.hosts[inventory_hostname] }}"
 
-_etcd_restore_rollback: "{{ 'etcd_rollback' in ansible_run_tags }}"
-_etcd_restore_history: "{{ 'etcd_history' in ansible_run_tags }}"
-_etcd_restore_keys: "{{ 'etcd_keys' in ansible_run_tags and not _etcd_restore_history }}"
-_etcd_restore_whole: "{{ not _etcd_restore_keys and not _etcd_restore_history }}"
-_etcd_restore_reads: "{{ _etcd_source_value != '' and not _etcd_restore_rollback and not _etcd_restore_history }}"
-# The plan that has chosen the snapshot, if the user has not named a file.
-_etcd_restore_choice: "{{ _etcd_catalogue if _etcd_restore_is_obtained and _etcd_inventory.file.form != 'packed' else {} }}"
-# The snapshot for messages; the host that has it as a plain file, empty for this machine; and its path.
-_etcd_restore_is_obtained: "{{ _etcd_restore_whole and (_etcd_inventory.file or {}).form is defined }}"
-_etcd_restore_named: "{{ _etcd_obtained.origin if _etcd_restore_is_obtained else _etcd_snapshot_names.named }}"
-_etcd_restore_file: "{{ _etcd_obtained if _etcd_restore_is_obtained else _etcd_inventory.file or {'host': '', 'path': ''} }}"
+# What the run does, by its tag.
+_etcd_restore_mode: "{{ ['etcd_history', 'etcd_keys', 'etcd_rollback'] | select('in', ansible_run_tags) | first | default('etcd_restore') }}"
+# The plain snapshot: the file that the user has named, or the one that the run has made of any other source.
+_etcd_restore_source: "{{ _etcd_obtained if _etcd_located.form is defined else {'file': _etcd_located or {'host': '', 'path': ''} } }}"
+_etcd_restore_file: "{{ _etcd_restore_source.file }}"
 # A unique name, so that no other file is ever replaced or removed.
 _etcd_restore_copy: "{{ _etcd_parsed_restore_dir }}/.quorum-restore-{{ _etcd_restore_all.digest }}.db"

@@ -1,18 +1,6 @@
 ---
-- name: Forget the snapshots of an earlier call of the role
-  ansible.builtin.set_fact:
-    _etcd_status_databases: {}
-  run_once: true
-
 - name: Read the named snapshots
-  ansible.builtin.include_tasks:
-    file: usage_snapshot.yml
-    apply:
-      tags: [always]
-  loop: [file, earlier_file]
-  loop_control:
-    loop_var: _etcd_status_which
-  when: _etcd_inventory[_etcd_status_which] is truthy
+  ansible.builtin.import_tasks: usage_snapshots.yml
 
 # The report names the clusters that could not be read.
 - name: Read one member of each cluster
@@ -57,7 +45,7 @@
     top: "{{ _etcd_parsed_usage_top }}"
     page: "{{ _etcd_parsed_status_html | length > 0 }}"
     status: "{{ _etcd_status_plan.status | default({}) }}"
-    databases: "{{ _etcd_status_databases }}"
+    databases: "{{ {'file': _etcd_status_file.etcd | default(none), 'earlier_file': _etcd_status_earlier_file.etcd | default(none)} }}"
     read: {measured: _etcd_status_usage_measured}
   delegate_to: localhost
   connection: local

@@ -2,10 +2,11 @@
 
 use anyhow::{Context as _, Result, ensure};
 use etcd_client::{Client, EventType, WatchOptions};
-use etcd_history::Lineage;
-use etcd_history::recording::{Kind, Piece};
-use etcd_recording::segment::{Header, Link, Record, Writer};
-use etcd_recording::{DIRECTORY, Recording, Store};
+use etcd_lineage::Lineage;
+use etcd_lineage::recording::{Kind, Piece};
+use etcd_segments::RecordingFiles;
+use etcd_segments::segment::{Header, Link, Record, Writer};
+use etcd_segments::{DIRECTORY, Recording};
 use etcd_testbed::Cluster;
 use etcd_variables::Packing;
 use jiff::Timestamp;
@@ -128,7 +129,7 @@ impl Tape {
 
     /// The bases and the ended segments.
     pub fn recording(&self) -> Result<Recording> {
-        Ok(Recording::open(Store::local(CLUSTER, &self.dir), TIMELINE, None)?)
+        Ok(Recording::open(RecordingFiles::local(CLUSTER, &self.dir), TIMELINE, None)?)
     }
 
     fn store(&self, kind: Kind, after: i64, content: impl std::io::Read + Send) -> Result<PathBuf> {
@@ -137,7 +138,7 @@ impl Tape {
         let piece =
             Piece { lineage, timeline, kind, time, after, last, tag: 0, unwatched: None, name: String::new(), size: 0 };
         let packing = Packing { compresses: true, recipients: Vec::new() };
-        let piece = Store::local(CLUSTER, &self.dir).put(piece, &packing, || Ok(content))?;
+        let piece = RecordingFiles::local(CLUSTER, &self.dir).put(piece, &packing, || Ok(content))?;
         Ok(self.dir.join(DIRECTORY).join(piece.name))
     }
 }

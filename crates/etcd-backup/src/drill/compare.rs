@@ -1,6 +1,6 @@
 //! Compares the expected data with the restored data. Pure.
 
-use etcd_snapshots::database::Fingerprint;
+use etcd_database::Fingerprint;
 use std::collections::BTreeMap;
 
 /// All differences, as messages.
@@ -45,7 +45,7 @@ fn named<T: PartialEq>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use etcd_snapshots::database::{Access, Permission};
+    use etcd_database::{Access, Permission};
     use test_case::test_case;
 
     fn saved() -> Fingerprint {

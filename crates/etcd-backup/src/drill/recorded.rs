@@ -7,10 +7,11 @@ use crate::stored;
 use ansible_protocol::{Failure, clock};
 use etcd_advice::{Code, refused};
 use etcd_facts::backup::Drill;
-use etcd_history::recording::{Piece, Target, Timeline};
 use etcd_host::programs::quoted;
-use etcd_recording::rebuild::rebuild;
-use etcd_recording::{DIRECTORY, Recording, Store, abridged};
+use etcd_lineage::recording::{Piece, Target, Timeline};
+use etcd_segments::RecordingFiles;
+use etcd_segments::rebuild::rebuild;
+use etcd_segments::{DIRECTORY, Recording, abridged};
 use itertools::Itertools;
 use std::time::Instant;
 
@@ -28,8 +29,8 @@ pub(super) fn drill(config: &Config) -> Result<Option<(String, Drill)>, Failure>
     })
 }
 
-fn store(config: &Config) -> Store {
-    Store::local(&config.cluster, &config.dir)
+fn store(config: &Config) -> RecordingFiles {
+    RecordingFiles::local(&config.cluster, &config.dir)
 }
 
 fn bases(timelines: &[Timeline]) -> impl Iterator<Item = &Piece> {
@@ -47,7 +48,7 @@ fn timelines(config: &Config) -> Result<Vec<Timeline>, Failure> {
 fn attempt(config: &Config, timelines: &[Timeline]) -> Result<Option<(String, Drill)>, Failure> {
     let Some(newest) = timelines.last() else { return Ok(None) };
     for piece in timelines.iter().flat_map(Timeline::pieces) {
-        stored::evict(&config.dir.join(DIRECTORY).join(&piece.name));
+        etcd_host::disk::evict(&config.dir.join(DIRECTORY).join(&piece.name));
     }
     // The recorder writes the segments of a new timeline while it still takes the base.
     let Some(chosen) = timelines.iter().rfind(|timeline| timeline.bases().next().is_some()) else {

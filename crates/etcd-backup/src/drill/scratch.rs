@@ -3,7 +3,7 @@
 
 use ansible_protocol::Failure;
 use etcd_advice::refused;
-use etcd_snapshots::disk;
+use etcd_host::disk;
 use nix::fcntl::OFlag;
 use std::fs::{DirBuilder, File, OpenOptions, Permissions, TryLockError};
 use std::io;

@@ -3,7 +3,8 @@
 use crate::Config;
 use etcd_facts::Job;
 use etcd_facts::recorder::RecorderStatus;
-use etcd_recording::Store;
+use etcd_segments::RecordingFiles;
+use etcd_stores::Access;
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
@@ -29,7 +30,11 @@ pub fn look_for_bases(status: &mut RecorderStatus) {
 
 fn exists(config: &Config, place: &str, name: &str) -> Option<bool> {
     let destination = config.copy_to.iter().find(|destination| destination.place.to_string() == place)?;
-    let mut store =
-        Store::new(&config.cluster, &destination.place, &config.credentials_for(destination).ok()?, PATIENCE).ok()?;
+    let mut store = RecordingFiles::new(
+        &config.cluster,
+        &destination.place,
+        Access::new(&config.credentials_for(destination).ok()?, PATIENCE),
+    )
+    .ok()?;
     Some(!store.page(name, "").ok()?.pieces.is_empty())
 }

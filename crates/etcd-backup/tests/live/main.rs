@@ -189,7 +189,7 @@ fn snapshots(dir: &Path) -> Vec<PathBuf> {
     let mut found: Vec<PathBuf> = paths.filter(|path| path.extension().is_some_and(|end| end == "db")).collect();
     found.sort();
     for path in &found {
-        etcd_snapshots::database::verify(path, false).unwrap();
+        etcd_database::verify(path, false).unwrap();
     }
     found
 }

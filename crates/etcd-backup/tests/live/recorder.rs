@@ -9,9 +9,10 @@ mod shipping;
 
 use super::Site;
 use etcd_facts::recorder::{RECORDER_STATUS, RecorderStatus};
-use etcd_history::recording::{Timeline, gaps};
-use etcd_recording::segment::Record;
-use etcd_recording::{Recording, Store};
+use etcd_lineage::recording::{Timeline, gaps};
+use etcd_segments::Recording;
+use etcd_segments::RecordingFiles;
+use etcd_segments::segment::Record;
 use etcd_testbed::{Options, Tmpfs, Version, wait_for};
 use etcd_trial::chance::Chance;
 use serde_json::{Value, json};
@@ -61,7 +62,7 @@ fn put(site: &Site, key: &str) -> i64 {
 }
 
 fn timelines(dir: &Path) -> Vec<Timeline> {
-    Store::local("main", dir).timelines().unwrap()
+    RecordingFiles::local("main", dir).timelines().unwrap()
 }
 
 /// The first and the last revision of all that can be restored.
@@ -82,7 +83,7 @@ fn reaches(dir: &Path, revision: i64) {
 fn count(dir: &Path, matches: impl Fn(Record<'_>) -> bool) -> usize {
     let mut count = 0;
     for timeline in timelines(dir) {
-        let mut recording = Recording::open(Store::local("main", dir), &timeline.id, None).unwrap();
+        let mut recording = Recording::open(RecordingFiles::local("main", dir), &timeline.id, None).unwrap();
         let read = recording.read(timeline.pieces()[0].after, |record| {
             count += usize::from(matches(record));
             Ok(ControlFlow::Continue(()))

@@ -77,9 +77,9 @@ impl Offsite {
     }
 
     /// Unpacks a file without the collection. Returns the verified snapshot.
-    fn by_hand(&self, packed: &Path) -> etcd_snapshots::database::Snapshot {
+    fn by_hand(&self, packed: &Path) -> etcd_database::Snapshot {
         shell(r#"age -d -i "$1" <"$2" | zstd -d >"$3""#, &[&self.path("identity"), packed, &self.path("plain.db")]);
-        etcd_snapshots::database::verify(&self.path("plain.db"), false).unwrap()
+        etcd_database::verify(&self.path("plain.db"), false).unwrap()
     }
 
     fn download(&self, name: &str) -> PathBuf {
@@ -103,7 +103,7 @@ impl Offsite {
             "credentials": keys(Store::SECRET), "identity": fs::read_to_string(self.path("identity")).unwrap(),
             "max_size": 1 << 30, "without_hash": false, "timeout": 60, "damaged": [],
         });
-        etcd_recording::storage::run(serde_json::from_value(options).unwrap(), &Context::default())
+        etcd_sources::storage::run(serde_json::from_value(options).unwrap(), &Context::default())
     }
 
     /// Puts empty objects there with the names of a cluster's snapshots, one for each hour before 2020.

@@ -18,7 +18,7 @@ pub(crate) struct Unresolved {
 }
 
 /// The option `resolved`.
-#[derive(Deserialize)]
+#[derive(Deserialize, Serialize)]
 struct Registered {
     asked: Unresolved,
     /// Each host with what `etcd_resolve` returned as `etcd`, which is empty if it has failed.
@@ -26,8 +26,8 @@ struct Registered {
 }
 
 /// The answers of the hosts that could be asked.
-#[derive(Debug, Default, Deserialize)]
-#[serde(from = "Registered")]
+#[derive(Clone, Debug, Default, Deserialize, Serialize)]
+#[serde(from = "Registered", into = "Registered")]
 pub(crate) struct Resolved {
     asked: Unresolved,
     lookups: BTreeMap<String, Lookup>,
@@ -37,6 +37,12 @@ impl From<Registered> for Resolved {
     fn from(registered: Registered) -> Self {
         let lookup = |(host, result): (String, Value)| Some((host, Lookup::deserialize(result).ok()?));
         Self { asked: registered.asked, lookups: registered.results.into_iter().filter_map(lookup).collect() }
+    }
+}
+
+impl From<Resolved> for Registered {
+    fn from(Resolved { asked, lookups }: Resolved) -> Self {
+        Self { asked, results: lookups.into_iter().map(|(host, lookup)| (host, serde_json::json!(lookup))).collect() }
     }
 }
 

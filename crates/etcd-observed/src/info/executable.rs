@@ -5,7 +5,6 @@ use etcd_config::version::{KNOWN, Version};
 use etcd_facts::UnitEtcd;
 use etcd_host::systemd::Unit;
 use etcd_host::{programs, unit_file};
-use etcd_snapshots::database;
 use std::fs::File;
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::MetadataExt;
@@ -55,5 +54,5 @@ pub(crate) fn replaced(params: &Params, installed: Version, running: Option<&str
 }
 
 fn cluster_version(params: &Params) -> Option<String> {
-    database::read_cluster_version(&File::open(params.data_dir.join("member/snap/db")).ok()?).ok()?
+    etcd_database::read_cluster_version(&File::open(params.data_dir.join("member/snap/db")).ok()?).ok()?
 }

@@ -10,7 +10,7 @@ use etcd_host::files::sync_dir;
 use etcd_host::programs;
 use etcd_host::release::{MODE, PROGRAMS};
 use etcd_host::space::FileSystem;
-use etcd_snapshots::stores::Digest;
+use etcd_stores::Digest;
 use flate2::read::GzDecoder;
 use std::ffi::OsStr;
 use std::fs::{File, OpenOptions, Permissions};

@@ -4,8 +4,8 @@ use super::{Catalogue, Found, Purpose, Request, address, is_remote};
 use ansible_protocol::clock;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_facts::backup::Indexed;
-use etcd_history::series::Entry;
-use etcd_history::{Lineage, Query, Saved, Undecided};
+use etcd_lineage::series::Entry;
+use etcd_lineage::{Lineage, Query, Saved, Undecided};
 
 /// The variable that chooses among histories.
 const VARIABLE: &str = "etcd_snapshot_cluster_id";

@@ -3,10 +3,11 @@
 use super::choosing::Chosen;
 use super::targets::Reach;
 use super::timelines::{Recorded, best};
-use super::{Catalogue, Location, Request, address};
+use super::{Catalogue, Request, address};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
-use etcd_history::Lineage;
-use etcd_history::recording::Target;
+use etcd_facts::location::Location;
+use etcd_lineage::Lineage;
+use etcd_lineage::recording::Target;
 use serde::Serialize;
 use std::collections::BTreeSet;
 
@@ -37,7 +38,7 @@ impl Catalogue<'_> {
     }
 
     pub(super) fn drills(&self, chosen: &Chosen<'_>, decrypts: bool, findings: &mut Findings) -> Drills {
-        let mut plan = Drills { drills: vec![Location::of(chosen.snapshot)], unproved: Vec::new() };
+        let mut plan = Drills { drills: vec![super::location(chosen.snapshot)], unproved: Vec::new() };
         for destination in self.written_destinations() {
             let mut copies =
                 self.histories.line(chosen.id()).filter(|copy| copy.item.1.destination.as_ref() == Some(destination));
@@ -52,12 +53,12 @@ impl Catalogue<'_> {
                 ));
             }
             match newest {
-                Some(copy) if plan.drills.contains(&Location::of(copy)) => {}
+                Some(copy) if plan.drills.contains(&super::location(copy)) => {}
                 Some(copy) if copy.item.1.place.ends_with(".age") && !decrypts => findings.warnings.push(format!(
                     "the drill does not prove {destination}, because {} is encrypted: set etcd_backup_identity to the file with the private key",
                     address(copy)
                 )),
-                Some(copy) => plan.drills.push(Location::of(copy)),
+                Some(copy) => plan.drills.push(super::location(copy)),
                 None if has_any => findings.warnings.push(format!(
                     "the drill does not prove {destination}, because all copies there are later than etcd_snapshot"
                 )),

@@ -3,17 +3,18 @@
 use super::eras::eras;
 use super::targets::TIMELINE;
 use super::timelines::{Recorded, described_gaps, moment};
-use super::{Catalogue, Location, Planned, Request};
+use super::{Catalogue, Planned, Request};
 use ansible_protocol::Outcome;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::changes::{Changes, Query};
+use etcd_facts::location::Location;
 use etcd_facts::timelines::Extent;
 use etcd_facts::{Cluster, KeySelection};
-use etcd_history::recording::Span;
+use etcd_lineage::recording::Span;
 use itertools::Itertools;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -130,10 +131,38 @@ impl<'a> Catalogue<'a> {
                 part.described())
         });
         findings.refuse_if(parts.is_empty(), locked);
-        let scans = parts.iter().map(Part::location);
-        let outcome =
-            Outcome::new(false).with("scans", scans.collect_vec()).with("query", query).with("renamed", is_renamed);
+        let scans = parts.iter().map(Part::location).collect_vec();
+        let outcome = Outcome::new(false)
+            .with("reads", Reads::of(&scans))
+            .with("scans", &scans)
+            .with("query", query)
+            .with("renamed", is_renamed);
         Ok((parts.iter().map(Part::described).collect(), outcome))
+    }
+}
+
+/// On which machine each part is read.
+#[derive(Serialize)]
+struct Reads<'a> {
+    on_hosts: Vec<Read<'a>>,
+    /// Those in buckets, and the encrypted ones, because the private key never goes to a host.
+    on_controller: Vec<Read<'a>>,
+}
+
+#[derive(Serialize)]
+struct Read<'a> {
+    /// Its position among all parts.
+    index: usize,
+    source: &'a Location,
+}
+
+impl<'a> Reads<'a> {
+    fn of(scans: &'a [Location]) -> Self {
+        let all = scans.iter().enumerate().map(|(index, source)| Read { index, source });
+        let (on_controller, on_hosts) = all.partition(|Read { source, .. }| {
+            source.host.is_empty() || source.selection.as_ref().is_some_and(|part| part.encrypted)
+        });
+        Self { on_hosts, on_controller }
     }
 }
 

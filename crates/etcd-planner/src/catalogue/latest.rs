@@ -5,8 +5,8 @@ use super::timelines::{Recorded, best, moment};
 use super::{Catalogue, Purpose, Request, address};
 use ansible_protocol::clock;
 use etcd_advice::{Command, Refusal, refusal};
-use etcd_history::recording::{Point, Target};
-use etcd_history::series::Entry;
+use etcd_lineage::recording::{Point, Target};
+use etcd_lineage::series::Entry;
 
 /// By how many seconds the time in the name of a snapshot may be later than its revision.
 const SKEW: i64 = 60;

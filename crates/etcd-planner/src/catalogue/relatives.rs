@@ -3,7 +3,7 @@
 use super::{Catalogue, Found, Request};
 use ansible_protocol::clock;
 use etcd_advice::{Refusal, refusal};
-use etcd_history::Query;
+use etcd_lineage::Query;
 use jiff::{SignedDuration, Timestamp};
 
 /// A cluster is no stand-in for one that has been silent for this long, if its own backups since then span `IN_USE`.

@@ -2,13 +2,14 @@
 
 use super::choosing::{Chosen, choice};
 use super::timelines::{Recorded, best, moment};
-use super::{Catalogue, Location, Purpose, Request, address};
+use super::{Catalogue, Purpose, Request, address};
 use ansible_protocol::clock;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::Phase;
+use etcd_facts::location::Location;
 use etcd_facts::timelines::{Extent, LastRestore, Recipe};
-use etcd_history::Lineage;
-use etcd_history::recording::{Point, Target};
+use etcd_lineage::Lineage;
+use etcd_lineage::recording::{Point, Target};
 use itertools::Itertools;
 
 const TIME: &str = "etcd_restore_time";

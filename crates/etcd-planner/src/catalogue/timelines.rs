@@ -1,12 +1,13 @@
 //! The timelines of recordings in all places, which of them to prefer, and their table.
 
 use super::eras::eras;
-use super::{Catalogue, Location, Request};
+use super::{Catalogue, Request};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Indexed};
+use etcd_facts::location::Location;
 use etcd_facts::timelines::{Extent, Moment, Selection, Summary};
-use etcd_history::Lineage;
-use etcd_history::recording::{Point, Span, Target, gaps};
+use etcd_lineage::Lineage;
+use etcd_lineage::recording::{Point, Span, Target, gaps};
 use itertools::Itertools;
 use std::cmp::Reverse;
 

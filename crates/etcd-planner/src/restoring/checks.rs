@@ -7,7 +7,7 @@ use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
 use etcd_facts::{DataState, Force, Listed};
-use etcd_history::Lineage;
+use etcd_lineage::Lineage;
 
 /// Refuses a restore without hosts that have no facts.
 pub(crate) fn without(hosts: &[&str]) -> Option<Refusal> {

@@ -4,7 +4,7 @@ use crate::observed::Observed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::timelines::Recipe;
 use etcd_facts::{Cluster, DataState, Force, Phase};
-use etcd_history::Lineage;
+use etcd_lineage::Lineage;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;

@@ -43,6 +43,7 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
     if plan.steps.iter().any(|(action, _)| matches!(action, Action::Configure | Action::WriteDirectories)) {
         plan.steps.merge(Action::Configure, files::is_write);
     }
+    plan.summary.splice(..0, start.done.clone());
     let lines = [&plan.summary[..], &plan.closing].concat();
     // These are not true if a host cannot apply the job.
     let of_jobs = Job::ALL.map(|job| (job, Vec::from_iter(lines.iter().filter(|line| line.contains(&job.unit())))));

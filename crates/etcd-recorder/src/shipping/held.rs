@@ -3,8 +3,8 @@
 //! Equal revision numbers prove nothing: force-new-cluster, a restore by hand and a recreated cluster keep the cluster ID. The tags in
 //! names tell whether both have the same revisions.
 
-use etcd_history::recording::{Point, Span, Target, Timeline};
-use etcd_recording::segment::Link;
+use etcd_lineage::recording::{Point, Span, Target, Timeline};
+use etcd_segments::segment::Link;
 
 /// How many files are compared to find where two timelines have parted.
 const COMPARED: usize = 30;
@@ -81,7 +81,7 @@ pub(super) fn step(held: &[Held], wanted: Span) -> Step<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use etcd_history::recording::Piece;
+    use etcd_lineage::recording::Piece;
 
     /// Revisions 10 to 30, whose tags are their numbers.
     fn remote() -> Timeline {

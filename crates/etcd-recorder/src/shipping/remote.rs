@@ -5,9 +5,10 @@ use super::view::{self, View};
 use crate::state::Shared;
 use crate::tail::unpacked;
 use ansible_protocol::Failure;
-use etcd_history::Lineage;
-use etcd_history::recording::{self, Piece, Timeline};
-use etcd_recording::Store;
+use etcd_lineage::Lineage;
+use etcd_lineage::recording::{self, Piece, Timeline};
+use etcd_segments::RecordingFiles;
+use etcd_stores::Access;
 use etcd_variables::Destination;
 use jiff::Timestamp;
 use std::collections::{BTreeSet, HashSet};
@@ -25,7 +26,7 @@ const NAMED: usize = 20_000;
 pub(super) struct Remote<'a> {
     shared: &'a Shared,
     destination: &'a Destination,
-    store: Store,
+    store: RecordingFiles,
     /// What was listed, and uploaded since.
     pub(super) pieces: Vec<Piece>,
     pub(super) listed: Instant,
@@ -38,8 +39,8 @@ impl<'a> Remote<'a> {
     /// Makes no request yet.
     pub(super) fn open(shared: &'a Shared, destination: &'a Destination) -> Result<Self, Failure> {
         let keys = shared.secrets.credentials(destination)?;
-        let mut store = Store::new(&shared.settings.cluster, &destination.place, &keys, 4 * REQUEST)?;
-        store.scratch.clone_from(&shared.dir);
+        let access = Access { scratch: &shared.dir, ..Access::new(&keys, 4 * REQUEST) };
+        let store = RecordingFiles::new(&shared.settings.cluster, &destination.place, access)?;
         Ok(Self {
             shared,
             destination,
@@ -136,7 +137,7 @@ impl<'a> Remote<'a> {
     /// Uploads what follows the revision `after` in a segment of this host.
     pub(super) fn put_segment(
         &mut self,
-        local: &mut Store,
+        local: &mut RecordingFiles,
         segment: &Piece,
         after: i64,
         timeline: &str,
@@ -181,6 +182,6 @@ impl<'a> Remote<'a> {
 }
 
 /// Fails unless the file matches the checksum of its compression.
-fn unpacked_size(store: &mut Store, piece: &Piece) -> io::Result<u64> {
+fn unpacked_size(store: &mut RecordingFiles, piece: &Piece) -> io::Result<u64> {
     unpacked(store, piece).and_then(|mut input| io::copy(&mut input, &mut io::sink()))
 }

@@ -2,13 +2,12 @@
 
 use super::held::{Held, Step, held, step};
 use super::remote::Remote;
-use super::slice;
 use super::survey::Survey;
-use super::view;
+use super::{slice, view};
 use crate::state::{Progress, Shared, TICK, new_timeline};
 use ansible_protocol::Failure;
-use etcd_history::recording::{Piece, Span, Target, Timeline};
-use etcd_recording::Store;
+use etcd_lineage::recording::{Piece, Span, Target, Timeline};
+use etcd_segments::RecordingFiles;
 use etcd_variables::Destination;
 use jiff::Timestamp;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -30,7 +29,7 @@ pub(super) struct Round {
 pub(super) struct Shipper<'a> {
     shared: &'a Arc<Shared>,
     destination: &'a Destination,
-    local: Store,
+    local: RecordingFiles,
     remote: Option<Remote<'a>>,
     survey: Survey,
     /// Whether another member may have uploaded since the last round.

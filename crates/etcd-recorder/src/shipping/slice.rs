@@ -1,9 +1,9 @@
 //! Reads parts of the segments on this host.
 
 use crate::tail::read_segment;
-use etcd_history::recording::Piece;
-use etcd_recording::Store;
-use etcd_recording::segment::{Header, Reader, Record, Writer};
+use etcd_lineage::recording::Piece;
+use etcd_segments::RecordingFiles;
+use etcd_segments::segment::{Header, Reader, Record, Writer};
 use std::collections::VecDeque;
 use std::io::{self, Read, Seek};
 use std::path::Path;
@@ -14,7 +14,7 @@ const REPEATED: usize = 256;
 
 /// What follows the revision `after` in a segment, as a segment of another timeline.
 pub(super) fn slice(
-    store: &mut Store,
+    store: &mut RecordingFiles,
     segment: &Piece,
     after: i64,
     timeline: &str,
@@ -38,7 +38,7 @@ pub(super) fn slice(
 }
 
 /// The tag of a revision in a segment.
-pub(super) fn tag(store: &mut Store, segment: &Piece, revision: i64) -> io::Result<u32> {
+pub(super) fn tag(store: &mut RecordingFiles, segment: &Piece, revision: i64) -> io::Result<u32> {
     let mut reader = read_segment(store, segment)?;
     skip(&mut reader, revision)?;
     Ok(reader.position().link.tag)

@@ -4,7 +4,7 @@ use super::remote::Remote;
 use super::view::View;
 use crate::state::Shared;
 use ansible_protocol::Failure;
-use etcd_history::Lineage;
+use etcd_lineage::Lineage;
 use etcd_variables::Destination;
 use std::panic::resume_unwind;
 use std::sync::Arc;

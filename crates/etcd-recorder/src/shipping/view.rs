@@ -3,8 +3,8 @@
 //! A piece without a name stands for several files, which were folded or skipped.
 
 use ansible_protocol::{Failure, clock};
-use etcd_history::recording::{Kind, Piece};
-use etcd_recording::Page;
+use etcd_lineage::recording::{Kind, Piece};
+use etcd_segments::Page;
 use itertools::Itertools;
 use jiff::{SignedDuration, Timestamp};
 
@@ -146,7 +146,7 @@ pub(super) fn complete(list: Lister<'_>, start: &str, named: usize, now: Timesta
 }
 
 /// The ID of a cluster that `own` was restored from, and that has uploaded since, within the last day.
-pub(super) fn living_parent(pieces: &[Piece], own: &etcd_history::Lineage, now: Timestamp) -> Option<String> {
+pub(super) fn living_parent(pieces: &[Piece], own: &etcd_lineage::Lineage, now: Timestamp) -> Option<String> {
     let (ours, others): (Vec<&Piece>, Vec<&Piece>) = pieces.iter().partition(|piece| piece.lineage.id() == own.id());
     // Clocks differ a little.
     let began = ours.iter().map(|piece| piece.time).min()? + SignedDuration::from_secs(10);
@@ -157,8 +157,8 @@ pub(super) fn living_parent(pieces: &[Piece], own: &etcd_history::Lineage, now: 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use etcd_history::Lineage;
-    use etcd_history::recording::Timeline;
+    use etcd_lineage::Lineage;
+    use etcd_lineage::recording::Timeline;
 
     fn time(upload: i64) -> Timestamp {
         Timestamp::from_second(1_800_000_000 + 3 * upload).unwrap()

@@ -3,10 +3,10 @@
 use super::stage::{Stage, finalize, former_owner, sweep};
 use super::tool::Tool;
 use super::wanted::Wanted;
-use crate::database::read_revision;
-use crate::disk;
 use ansible_protocol::Failure;
+use etcd_database::read_revision;
 use etcd_host::datadir::{self, DataDir};
+use etcd_host::disk;
 use etcd_host::files::{parent, repair, sync_dir};
 use etcd_host::space::{self, FileSystem};
 use etcd_host::storage::{Place, Seen};

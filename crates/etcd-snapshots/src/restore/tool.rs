@@ -1,10 +1,10 @@
 //! The host's etcdutl, or an older etcdctl that can restore.
 
 use super::wanted::{Restore, Wanted};
-use crate::paced::syncing;
 use ansible_protocol::{Failure, Fault};
 use etcd_config::version::Version;
 use etcd_host::kubernetes::{MemberPod, image};
+use etcd_host::paced::syncing;
 use etcd_host::programs;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};

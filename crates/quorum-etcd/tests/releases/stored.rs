@@ -155,7 +155,7 @@ fn every_other_file_loads() {
                 let options = json(&file).as_object().unwrap().clone();
                 read_arguments(&etcd_modules::EtcdMaintenance::SPEC, options).0.unwrap();
             }
-            "backup-credentials.json" => assert_eq!(etcd_snapshots::stores::Credentials::read(&file).unwrap().len(), 1),
+            "backup-credentials.json" => assert_eq!(etcd_stores::Credentials::read(&file).unwrap().len(), 1),
             "recorder.json" => assert!(serde_json::from_value::<RecorderStatus>(json(&file)).unwrap().is_recording),
             _ if file.parent().unwrap().ends_with("recording") => {}
             "backup.json" | "status.json" | "drill.json" => {}

@@ -7,6 +7,8 @@ _etcd_not_inspected: >-  # noqa: var-naming[no-role-prefix]
   skipping the tags always and etcd_assert
 _etcd_inventory: "{{ undef(hint=_etcd_not_inspected) }}"  # noqa: var-naming[no-role-prefix]
 
+# What the hosts have answered about names. Each reading of the inventory passes it on to the next.
+_etcd_resolved: "{{ _etcd_inventory.resolved }}"  # noqa: var-naming[no-role-prefix]
 # This host's member and cluster in the inventory.
 _etcd_member: "{{ _etcd_inventory.hosts[inventory_hostname] }}"  # noqa: var-naming[no-role-prefix]
 _etcd_peers: "{{ _etcd_inventory.clusters[_etcd_parsed_cluster] }}"  # noqa: var-naming[no-role-prefix]

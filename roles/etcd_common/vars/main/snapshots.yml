@@ -17,10 +17,12 @@ _etcd_source_value: >-  # noqa: var-naming[no-role-prefix]
   {{ (_etcd_parsed_restore_time or _etcd_parsed_restore_revision or _etcd_parsed_snapshot or '') | string }}
 # Where it is. A caller that obtains another snapshot overrides this.
 _etcd_located: "{{ _etcd_inventory.file }}"  # noqa: var-naming[no-role-prefix]
-# That snapshot, or the one that was chosen for its time, and its name for the user.
-_etcd_source: "{{ _etcd_chosen | default(_etcd_catalogue.chosen) | default(_etcd_located) }}"  # noqa: var-naming[no-role-prefix]
-_etcd_origin: >-  # noqa: var-naming[no-role-prefix]
-  {{ (_etcd_source.host ~ ':' if _etcd_source.host and _etcd_source.remote is not defined else '') ~ _etcd_source.path }}
+# Whether the catalogue has to choose what that stands for; its plan if so; and the snapshot or the part of a recording to read.
+_etcd_needs_choice: "{{ _etcd_located.form | default('') in ['time', 'recorded'] }}"  # noqa: var-naming[no-role-prefix]
+_etcd_choice: "{{ _etcd_catalogue if _etcd_needs_choice else {} }}"  # noqa: var-naming[no-role-prefix]
+_etcd_source: "{{ _etcd_chosen | default(_etcd_choice.chosen) | default(_etcd_located) }}"  # noqa: var-naming[no-role-prefix]
+# The files of recordings that an earlier round has found damaged.
+_etcd_damaged: "{{ _etcd_step.damaged | default([]) }}"  # noqa: var-naming[no-role-prefix]
 # Whether obtain_snapshot.yml leaves it where it is. The caller names the hosts on which it can use a plain file.
 _etcd_stays: "{{ _etcd_source.form | default('plain') == 'plain' and _etcd_source.host in _etcd_usable_on }}"  # noqa: var-naming[no-role-prefix]
 # How the paths of this run's files on a member begin. Another run leaves them alone.
@@ -31,10 +33,25 @@ _etcd_may_offer: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_snapshot_purpose | default('') == 'restore' and not _etcd_parsed_snapshot_cluster_id }}
 # Where lend_snapshot.yml puts the snapshot there.
 _etcd_lent: "{{ _etcd_run_file }}.db"  # noqa: var-naming[no-role-prefix]
-# Where fetch_recording.yml puts the files of a recording: on their host, and on this machine.
-_etcd_gathered_there: "{{ _etcd_run_file }}.tar"  # noqa: var-naming[no-role-prefix]
-_etcd_gathered_here: "{{ lookup('quorum.etcd.etcd_scratch') }}/recording.tar"  # noqa: var-naming[no-role-prefix]
-
+# The member that uses it, and the path there.
+_etcd_borrowed:  # noqa: var-naming[no-role-prefix]
+  host: "{{ _etcd_obtained.file.host | default(_etcd_worker.host, true) }}"
+  path: "{{ _etcd_obtained.file.path if _etcd_obtained.file.host | default('') else _etcd_lent }}"
+# Where carry_source.yml puts a source on this machine.
+_etcd_carried: "{{ lookup('quorum.etcd.etcd_scratch') }}/carried"  # noqa: var-naming[no-role-prefix]
+# The options of etcd_storage on any machine, and those with which this one makes a plain snapshot of `_etcd_source`.
+_etcd_storage_options:  # noqa: var-naming[no-role-prefix]
+  cluster: "{{ _etcd_parsed_cluster }}"
+  copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+  damaged: "{{ _etcd_damaged }}"
+  timeout: "{{ _etcd_parsed_backup_timeout }}"
+  max_size: "{{ _etcd_parsed_backup_max_size }}"
+_etcd_saving:  # noqa: var-naming[no-role-prefix]
+  src: "{{ _etcd_carried if _etcd_source.host else none }}"
+  dest: "{{ lookup('quorum.etcd.etcd_scratch') }}/snapshot.db"
+  credentials: "{{ _etcd_credentials }}"
+  identity: "{{ _etcd_private_key if _etcd_source.selection.encrypted | default(_etcd_source.path is search('[.]age$')) else none }}"
+  without_hash: "{{ 'unhashed' in _etcd_member.forced }}"
 # The private key, only for tasks on this machine. They report a missing file: the lookup would print the value, which may be the key by mistake.
 _etcd_private_key: >-  # noqa: var-naming[no-role-prefix]
   {{ lookup('ansible.builtin.file', [lookup('ansible.builtin.env', 'PWD'), etcd_backup_identity | expanduser] | path_join, errors='ignore')

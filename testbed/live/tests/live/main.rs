@@ -21,6 +21,8 @@ mod etcd_release;
 mod etcd_service;
 mod etcd_snapshot;
 mod etcd_snapshots;
+mod etcd_sources;
+mod etcd_stores;
 mod etcd_usage;
 mod module;
 mod rebuild;

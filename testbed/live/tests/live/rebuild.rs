@@ -1,11 +1,11 @@
 //! Rebuilt snapshots against real etcd: its hashes prove them, its tools restore them, and it works on with them.
 
 use etcd_client::{Client, CompactionOptions, DeleteOptions, GetOptions, PutOptions, Txn, TxnOp};
-use etcd_history::recording::Target;
-use etcd_recording::rebuild::{Rebuilt, rebuild};
-use etcd_recording::segment::Record;
-use etcd_snapshots::database::Fingerprint;
-use etcd_snapshots::disk;
+use etcd_database::Fingerprint;
+use etcd_host::disk;
+use etcd_lineage::recording::Target;
+use etcd_segments::rebuild::{Rebuilt, rebuild};
+use etcd_segments::segment::Record;
 use etcd_testbed::{Cluster, Options, Tmpfs, Version};
 use etcd_trial::tape::{KeyValue, Tape};
 use std::path::{Path, PathBuf};
@@ -129,7 +129,7 @@ async fn etcd_works_on_with_the_keys_and_leases_of_the_target_by_version(version
     assert_proved(&source.latest().await);
     let rebuilt = source.rebuild(target);
     assert_eq!(rebuilt.proof.map(|proof| (proof.revision, proof.keys + 1)), Some((target + 2, expected.len() as u64)));
-    assert_eq!(disk::read(&source.dest(), Fingerprint::read).unwrap().hash, Some(hash));
+    assert_eq!(etcd_database::read_file(&source.dest(), Fingerprint::read).unwrap().hash, Some(hash));
 
     for bump in [0, 1000] {
         let (cluster, mut new) = source.restore(target, bump).await;

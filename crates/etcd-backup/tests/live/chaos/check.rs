@@ -4,8 +4,7 @@ use super::Plan;
 use super::observer::{self, Entry, State, digest};
 use super::system::{Era, MEMBERS, PLACES, Place, System, restore};
 use super::workload::{Operation, WEIGHTS};
-use etcd_history::recording::{Span, Target, Timeline, gaps};
-use etcd_snapshots::database;
+use etcd_lineage::recording::{Span, Target, Timeline, gaps};
 use etcd_testbed::{Cluster, Options, PATIENCE, Version, wait_for};
 use fastrand::Rng;
 use std::collections::BTreeSet;
@@ -171,11 +170,11 @@ pub(super) fn revisions(system: &System, plan: &Plan, rng: &mut Rng) {
 }
 
 fn read_file(path: &Path, revision: i64) -> State {
-    assert_eq!(database::verify(path, false).unwrap().contents.revision, revision);
+    assert_eq!(etcd_database::verify(path, false).unwrap().contents.revision, revision);
     let mut state = State::new();
-    database::walk_changes(&File::open(path).unwrap(), |mod_revision, key, put| {
+    etcd_database::walk_changes(&File::open(path).unwrap(), |mod_revision, key, put| {
         state.remove(key);
-        if let Some(&database::KeyValue { value, create_revision, version, lease, .. }) = put {
+        if let Some(&etcd_database::KeyValue { value, create_revision, version, lease, .. }) = put {
             let (value, version) = (digest(value), version.cast_signed());
             state.insert(key.to_vec(), Entry { value, create_revision, mod_revision, version, lease });
         }

@@ -5,10 +5,10 @@ use crate::Site;
 use crate::stores::{Offsite, keys, shell};
 use ansible_protocol::{Failure, clock};
 use etcd_facts::recorder::{RECORDER_STATUS, RecorderStatus};
-use etcd_history::recording::{Target, Timeline};
-use etcd_recording::Recording;
-use etcd_recording::rebuild::{Rebuilt, rebuild};
-use etcd_snapshots::stores::Credentials;
+use etcd_lineage::recording::{Target, Timeline};
+use etcd_segments::Recording;
+use etcd_segments::rebuild::{Rebuilt, rebuild};
+use etcd_stores::Credentials;
 use etcd_testbed::{Cluster, Member, Options, PATIENCE, Store, Version, program, wait_for};
 use etcd_variables::Destination;
 use fastrand::Rng;
@@ -233,13 +233,14 @@ impl System {
         serde_json::from_slice(&fs::read(self.offsite.site.disk(member).join(RECORDER_STATUS)).unwrap()).unwrap()
     }
 
-    fn store(&self, place: Place) -> etcd_recording::Store {
+    fn store(&self, place: Place) -> etcd_segments::RecordingFiles {
         if let Place::Member(member) = place {
-            return etcd_recording::Store::local("main", &self.offsite.site.dir(member));
+            return etcd_segments::RecordingFiles::local("main", &self.offsite.site.dir(member));
         }
         let destination = Destination::read(&self.offsite.destination(&json!({}))).unwrap();
         let credentials = Credentials::read(&self.offsite.path("keys.json")).unwrap();
-        etcd_recording::Store::new("main", &destination.place, &credentials, PATIENCE).unwrap()
+        etcd_segments::RecordingFiles::new("main", &destination.place, etcd_stores::Access::new(&credentials, PATIENCE))
+            .unwrap()
     }
 
     /// Those whose first base is from these times.

@@ -1,12 +1,14 @@
 //! The proof of a large database.
 
 use super::{count, put, record, start, timelines};
-use etcd_history::recording::Target;
-use etcd_recording::rebuild::rebuild;
-use etcd_recording::segment::Record;
-use etcd_recording::{Recording, Store};
+use etcd_lineage::recording::Target;
+use etcd_segments::Recording;
+use etcd_segments::RecordingFiles;
+use etcd_segments::rebuild::rebuild;
+use etcd_segments::segment::Record;
 use etcd_testbed::{Options, Version, wait_for};
-use etcd_trial::{chance::Chance, filled};
+use etcd_trial::chance::Chance;
+use etcd_trial::filled;
 use serde_json::Value;
 
 #[test]
@@ -22,7 +24,7 @@ fn a_large_database_is_proved_without_the_member_hashing_it_by_version() {
         });
         assert_eq!(site.cluster.member(0).metric("etcd_mvcc_hash_rev_duration_seconds_count"), Some(0.0));
 
-        let mut recording = Recording::open(Store::local("main", dir), &timelines(dir)[0].id, None).unwrap();
+        let mut recording = Recording::open(RecordingFiles::local("main", dir), &timelines(dir)[0].id, None).unwrap();
         // A new cluster may get a second base, which needs no segment.
         recording.prefer_base(&timelines(dir)[0].bases().next().unwrap().name);
         let rebuilt = rebuild(&mut recording, Target::Latest, &site.disk(0).join("rebuilt.db"), u64::MAX).unwrap();

@@ -2,8 +2,10 @@
 
 use super::{reaches, record, start, timelines};
 use etcd_facts::changes::{Changes, Query, Scope};
-use etcd_recording::{Recording, Store, changes};
-use etcd_snapshots::selector::digest;
+use etcd_segments::Recording;
+use etcd_segments::RecordingFiles;
+use etcd_sources::changes;
+use etcd_sources::selector::digest;
 use etcd_testbed::{Options, Version};
 
 #[test]
@@ -18,7 +20,7 @@ fn a_deletion_is_told_from_the_end_of_a_lease_that_only_the_base_has() {
     }
     reaches(&site.dir(0), 6);
     let (timeline, scratch) = (timelines(&site.dir(0)).remove(0), tempfile::tempdir().unwrap());
-    let mut recording = Recording::open(Store::local("main", &site.dir(0)), &timeline.id, None).unwrap();
+    let mut recording = Recording::open(RecordingFiles::local("main", &site.dir(0)), &timeline.id, None).unwrap();
 
     let query = Query { limit: 3, ..Query::default() };
     let found = changes::scan(&mut recording, 2, 6, &query, scratch.path(), 1 << 30).unwrap();

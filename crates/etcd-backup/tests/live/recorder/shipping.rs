@@ -3,9 +3,9 @@
 use super::*;
 use crate::buckets::request;
 use crate::stores::{Offsite, keys};
-use etcd_history::recording::{Piece, Target};
-use etcd_recording::rebuild::rebuild;
-use etcd_snapshots::stores::Credentials;
+use etcd_lineage::recording::{Piece, Target};
+use etcd_segments::rebuild::rebuild;
+use etcd_stores::Credentials;
 use etcd_variables::Destination;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -13,7 +13,8 @@ use std::io::{self, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
+use std::sync::atomic::Ordering::SeqCst;
+use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::thread;
 use std::time::Duration;
 
@@ -101,7 +102,7 @@ fn a_bucket_with_versions_gives_back_what_was_overwritten_or_deleted_with_s3() {
     }
     let (place, keys) =
         (Destination::read(&destination).unwrap().place, Credentials::parse(keys.to_string().as_bytes()).unwrap());
-    let mut store = Store::new("main", &place, &keys, Duration::from_secs(60)).unwrap();
+    let mut store = Store::new("main", &place, etcd_stores::Access::new(&keys, Duration::from_secs(60))).unwrap();
     let (timeline, identity) =
         (store.timelines().unwrap().remove(0), fs::read_to_string(offsite.path("identity")).unwrap());
     let mut recording = Recording::open(store, &timeline.id, Some(identity.into())).unwrap();
@@ -216,7 +217,7 @@ fn keys_that_list_only_snapshots_get_a_warning_and_another_name_is_noticed_with_
             "state": "buckets_listed", "cluster": "renamed", "dirs": [], "damaged": [], "copy_to": destination,
             "credentials": keys, "timeout": 60,
         });
-        etcd_recording::storage::run(serde_json::from_value(options).unwrap(), &ansible_protocol::Context::default())
+        etcd_sources::storage::run(serde_json::from_value(options).unwrap(), &ansible_protocol::Context::default())
             .unwrap()
     };
     let id = timelines(&offsite.site.dir(0))[0].lineage.label();

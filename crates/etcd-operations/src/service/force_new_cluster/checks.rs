@@ -4,11 +4,10 @@ use crate::service::params::Params;
 use ansible_protocol::Failure;
 use etcd_advice::{Playbook, refused};
 use etcd_config::version::Version;
-use etcd_facts::Force;
-use etcd_facts::Log;
+use etcd_database::member;
+use etcd_facts::{Force, Log};
 use etcd_host::programs;
 use etcd_host::systemd::UNITS;
-use etcd_snapshots::member;
 use std::path::{Path, PathBuf};
 
 /// Refuses during a restore. Its drop-in keeps the unit from starting, but would not affect a start outside of systemd.

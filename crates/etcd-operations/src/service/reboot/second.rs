@@ -6,11 +6,11 @@ use etcd_advice::quoted;
 use etcd_cluster::guard;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::flags;
+use etcd_database::member;
 use etcd_facts::Instance;
 use etcd_facts::reboot::Obstacle;
 use etcd_host::facts::{self, Running};
 use etcd_host::{datadir, instance, systemd};
-use etcd_snapshots::member;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 

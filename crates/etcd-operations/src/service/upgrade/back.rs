@@ -6,7 +6,6 @@ use ansible_protocol::Failure;
 use etcd_advice::Playbook;
 use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
-use etcd_snapshots::database;
 use etcd_supervisor::Exit;
 use std::fs::File;
 
@@ -76,7 +75,7 @@ impl Upgrade<'_> {
     /// from an upgrade that was interrupted long ago. The only member of a cluster can only be asked through its data.
     async fn outgrown(&self, from: Version) -> Option<Version> {
         let database = File::open(self.params.data_dir.join("member/snap/db")).ok();
-        let own = database.and_then(|database| database::read_cluster_version(&database).ok()?);
+        let own = database.and_then(|database| etcd_database::read_cluster_version(&database).ok()?);
         let own = own.and_then(|version| version.parse::<Version>().ok());
         let mut used: Vec<Version> = own.into_iter().collect();
         if let Ok(session) = self.params.session() {

@@ -3,8 +3,8 @@
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::ClusterView;
+use etcd_database::member;
 use etcd_host::datadir::{self, DataDir, Identity};
-use etcd_snapshots::member;
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::json;
 

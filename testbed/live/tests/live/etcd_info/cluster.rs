@@ -1,7 +1,7 @@
 //! Facts of healthy and unhealthy clusters.
 
 use super::{healthy, member, observe};
-use etcd_snapshots::member;
+use etcd_database::member;
 use etcd_testbed::{Cluster, Options, Pki, Version, wait_for};
 use serde_json::{Value, json};
 use std::process::Command;

@@ -1,8 +1,8 @@
 //! The state `force_new_cluster`, after a cluster has lost its quorum.
 
 use super::run;
+use etcd_database::member;
 use etcd_host::datadir;
-use etcd_snapshots::member;
 use etcd_testbed::{Cluster, Member, Options, Version, wait_for};
 use serde_json::json;
 

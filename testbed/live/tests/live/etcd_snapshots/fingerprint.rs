@@ -2,7 +2,7 @@
 
 use etcd_client::{Client, CompactionOptions};
 use etcd_cluster::block_on;
-use etcd_snapshots::database::Fingerprint;
+use etcd_database::Fingerprint;
 use etcd_testbed::{Cluster, Options, Version};
 use proptest::prelude::*;
 use std::fs::File;

@@ -2,10 +2,10 @@
 
 use etcd_client::{Client, Txn, TxnOp};
 use etcd_cluster::block_on;
-use etcd_snapshots::database::bolt::Bolt;
-use etcd_snapshots::database::contents::compaction;
-use etcd_snapshots::database::tree::Walk;
-use etcd_snapshots::database::{Snapshot, Trouble, verify};
+use etcd_database::bolt::Bolt;
+use etcd_database::contents::compaction;
+use etcd_database::tree::Walk;
+use etcd_database::{Snapshot, Trouble, verify};
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
 use std::fs::File;

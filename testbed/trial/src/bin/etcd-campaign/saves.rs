@@ -3,7 +3,7 @@
 use crate::kill::Kill;
 use crate::snapshots::PASSWORD;
 use anyhow::{Result, anyhow, ensure};
-use etcd_snapshots::database::verify;
+use etcd_database::verify;
 use etcd_testbed::Cluster;
 use etcd_trial::chance::Chance;
 use etcd_trial::executable::{arguments, succeed};

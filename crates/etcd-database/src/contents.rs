@@ -1,0 +1,349 @@
+//! Reads the facts about a snapshot from etcd's database.
+//!
+//! The bucket `key` contains a record for each change of a key. Its name is the revision: 8 bytes, `_`, 8 bytes for the
+//! position in the transaction, and `t` for a deletion (tombstone). Its value is an `mvccpb.KeyValue`.
+
+use crate::bolt::Bolt;
+use crate::damage::Damage;
+use crate::tree::{Bucket, Walk};
+use etcd_cluster::membership::parse_id;
+use serde_json::Value;
+use std::collections::{BTreeSet, HashSet};
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+/// The contents of a snapshot.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Contents {
+    /// The revision that a restored cluster starts with.
+    pub revision: i64,
+    /// The number of keys at that revision.
+    pub total_keys: u64,
+    /// The cluster version, such as `3.6.0`. `None` if the members had not agreed on one yet.
+    pub cluster_version: Option<String>,
+    /// The members of the saved cluster.
+    pub members: Vec<SavedMember>,
+    /// Whether authentication is enabled.
+    pub auth: bool,
+    /// The user names, sorted.
+    pub users: Vec<String>,
+    /// The role names, sorted.
+    pub roles: Vec<String>,
+    /// The active alarms, such as `NOSPACE`. A restored cluster starts with them.
+    pub alarms: BTreeSet<String>,
+}
+
+/// A member in the bucket `members`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SavedMember {
+    /// The member ID.
+    pub id: u64,
+    /// The member name. Empty if the member had never started.
+    pub name: String,
+    /// The advertised peer URLs.
+    pub peer_urls: Vec<String>,
+}
+
+impl SavedMember {
+    /// Reads a record: its name is the member ID, its value JSON. Invalid values are accepted, because etcd does not
+    /// read them in a restore.
+    fn read(name: &[u8], value: &[u8]) -> Option<Self> {
+        let noted: Value = serde_json::from_slice(value).unwrap_or_default();
+        let urls = noted["peerURLs"].as_array().into_iter().flatten();
+        Some(Self {
+            id: parse_id(&String::from_utf8_lossy(name))?,
+            name: noted["name"].as_str().unwrap_or_default().to_owned(),
+            peer_urls: urls.filter_map(Value::as_str).map(ToOwned::to_owned).collect(),
+        })
+    }
+}
+
+/// The revisions of the last finished and the last scheduled compaction.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Compaction {
+    pub finished: i64,
+    pub scheduled: i64,
+}
+
+impl Contents {
+    /// Reads the whole database, which also checks its structure. Keys are only counted on request, because that needs
+    /// memory during a compaction, which is also the state after a restore.
+    pub(crate) fn read(bolt: &Bolt<'_>, counts: bool) -> Result<Self, Damage> {
+        let mut walk = Walk::new(bolt);
+        let buckets = walk.buckets()?;
+        let find = |name: &[u8]| buckets.iter().find(|bucket| bucket.name == name);
+        let (Some(meta), Some(keys)) = (find(b"meta"), find(b"key")) else {
+            return Err(Damage::structure("it is a bbolt database, but does not belong to etcd"));
+        };
+        let compaction = compaction(&mut walk, meta)?;
+        let mut count = Count { counts, compaction, last: 1, live: 0, unsettled: HashSet::new() };
+        walk.entries(keys, &mut |name, value| count.add(name, value))?;
+        let (mut cluster_version, mut members) = (None, Vec::new());
+        let (mut auth, mut users, mut roles, mut alarms) = (false, Vec::new(), Vec::new(), BTreeSet::new());
+        let name = |key: &[u8]| String::from_utf8_lossy(key).into_owned();
+        for bucket in buckets.iter().filter(|bucket| !matches!(bucket.name.as_slice(), b"meta" | b"key")) {
+            walk.entries(bucket, &mut |key, value| {
+                match (bucket.name.as_slice(), key) {
+                    (b"cluster", b"clusterVersion") => {
+                        cluster_version = Some(String::from_utf8_lossy(value).into_owned());
+                    }
+                    (b"auth", b"authEnabled") => auth = value == [1],
+                    (b"authUsers", user) => users.push(name(user)),
+                    (b"authRoles", role) => roles.push(name(role)),
+                    (b"alarm", alarm) => alarms.extend(alarm_of(alarm)),
+                    (b"members", id) => members.extend(SavedMember::read(id, value)),
+                    _ => {}
+                }
+                Ok(())
+            })?;
+        }
+        let revision = count.last.max(compaction.finished).max(compaction.scheduled);
+        Ok(Self { revision, total_keys: count.total()?, cluster_version, members, auth, users, roles, alarms })
+    }
+}
+
+/// The alarm type in an `etcdserverpb.AlarmMember`, which is the key of the records in the bucket `alarm`.
+pub(crate) fn alarm_of(message: &[u8]) -> Option<String> {
+    let (mut kind, mut rest) = (0, message);
+    while !rest.is_empty() {
+        let (tag, after) = varint(rest)?;
+        let (number, after) = varint(after)?;
+        if tag == 2 << 3 {
+            kind = number;
+        }
+        rest = after;
+    }
+    match kind {
+        0 => None,
+        1 => Some("NOSPACE".to_owned()),
+        2 => Some("CORRUPT".to_owned()),
+        other => Some(format!("number {other}")),
+    }
+}
+
+/// Reads the last compactions from the bucket `meta`.
+pub fn compaction(walk: &mut Walk<'_>, meta: &Bucket) -> Result<Compaction, Damage> {
+    let mut found = Compaction::default();
+    walk.entries(meta, &mut |key, value| {
+        match key {
+            b"finishedCompactRev" => found.finished = Record::of(value)?.revision,
+            b"scheduledCompactRev" => found.scheduled = Record::of(value)?.revision,
+            _ => {}
+        }
+        Ok(())
+    })?;
+    Ok(found)
+}
+
+/// Reads the index of the last applied log entry.
+pub(crate) fn applied(bolt: &Bolt<'_>) -> Result<Option<u64>, Damage> {
+    let read = |key: &[u8], value: &[u8]| value.first_chunk().filter(|_| key == b"consistent_index").copied();
+    Ok(records(bolt, b"meta", read)?.pop().map(u64::from_be_bytes))
+}
+
+/// Reads the member list, as of the last applied log entry.
+pub(crate) fn members(bolt: &Bolt<'_>) -> Result<Vec<SavedMember>, Damage> {
+    records(bolt, b"members", SavedMember::read)
+}
+
+/// Counts the members that the cluster has, or has had.
+pub(crate) fn members_ever(bolt: &Bolt<'_>) -> Result<usize, Damage> {
+    Ok(members(bolt)?.len() + records(bolt, b"members_removed", |_, _| Some(()))?.len())
+}
+
+/// Reads the cluster version, as of the last applied log entry.
+pub(crate) fn cluster_version(bolt: &Bolt<'_>) -> Result<Option<String>, Damage> {
+    let read = |key: &[u8], value: &[u8]| (key == b"clusterVersion").then(|| String::from_utf8_lossy(value).into());
+    Ok(records(bolt, b"cluster", read)?.pop())
+}
+
+/// The records of a bucket that `read` accepts. A missing bucket has none.
+fn records<T>(bolt: &Bolt<'_>, bucket: &[u8], read: fn(&[u8], &[u8]) -> Option<T>) -> Result<Vec<T>, Damage> {
+    let (mut walk, mut found) = (Walk::new(bolt), Vec::new());
+    if let Some(bucket) = walk.buckets()?.iter().find(|present| present.name == bucket) {
+        walk.entries(bucket, &mut |key, value| {
+            found.extend(read(key, value));
+            Ok(())
+        })?;
+    }
+    Ok(found)
+}
+
+/// Counts the keys at the last revision. The memory is constant, except during a compaction.
+struct Count {
+    counts: bool,
+    compaction: Compaction,
+    last: i64,
+    /// The number of keys at the last finished compaction, plus those created and minus those deleted since.
+    live: i64,
+    /// The hashes of the keys that exist at the revision of an unfinished compaction.
+    unsettled: HashSet<u64>,
+}
+
+impl Count {
+    fn add(&mut self, name: &[u8], value: &[u8]) -> Result<(), Damage> {
+        let record = Record::of(name)?;
+        self.last = record.revision;
+        // An empty record marks the first revision after a restore. It is not a key.
+        if !self.counts || value.is_empty() {
+            return Ok(());
+        }
+        let Compaction { finished, scheduled } = self.compaction;
+        if record.revision > finished.max(scheduled) {
+            // All changes after the compaction are present, including the creation of each key.
+            if record.deletes {
+                self.live -= 1;
+            } else if key_value(value)?.version == 1 {
+                self.live += 1;
+            }
+        } else if scheduled <= finished {
+            // A finished compaction leaves one record for each existing key.
+            self.live += i64::from(!record.deletes);
+        } else {
+            let mut hasher = DefaultHasher::new();
+            key_value(value)?.key.hash(&mut hasher);
+            if record.deletes {
+                self.unsettled.remove(&hasher.finish());
+            } else {
+                self.unsettled.insert(hasher.finish());
+            }
+        }
+        Ok(())
+    }
+
+    fn total(&self) -> Result<u64, Damage> {
+        let unsettled = i64::try_from(self.unsettled.len()).unwrap_or(i64::MAX);
+        u64::try_from(self.live.saturating_add(unsettled))
+            .map_err(|_| Damage::structure("more keys were deleted than created"))
+    }
+}
+
+/// The parsed name of a record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Record {
+    pub(crate) revision: i64,
+    pub(crate) deletes: bool,
+}
+
+impl Record {
+    pub(crate) fn of(name: &[u8]) -> Result<Self, Damage> {
+        let strange = || Damage::structure("it has a record without a revision");
+        let (deletes, name) = match name {
+            [name @ .., b't'] if name.len() == 17 => (true, name),
+            name => (false, name),
+        };
+        let revision = name.first_chunk().map(|bytes| i64::from_be_bytes(*bytes)).ok_or_else(strange)?;
+        if name.len() != 17 || name[8] != b'_' || revision < 0 {
+            return Err(strange());
+        }
+        Ok(Self { revision, deletes })
+    }
+}
+
+/// The relevant fields of an `mvccpb.KeyValue`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct KeyValue<'a> {
+    /// The key.
+    pub key: &'a [u8],
+    /// 1 for the creation of the key. Each later change increments it.
+    pub version: u64,
+    /// The revision of its creation.
+    pub create_revision: i64,
+    /// The value.
+    pub value: &'a [u8],
+    /// 0 for none.
+    pub lease: i64,
+}
+
+/// Parses the fields of the message.
+///
+/// # Errors
+///
+/// If it is no such message.
+pub fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
+    let strange = || Damage::structure("it has a record without a key and its value");
+    let mut found = KeyValue::default();
+    let mut rest = message;
+    while !rest.is_empty() {
+        let (tag, after) = varint(rest).ok_or_else(strange)?;
+        let (number, after) = varint(after).ok_or_else(strange)?;
+        rest = match tag & 7 {
+            0 => after,
+            2 => {
+                let length = usize::try_from(number).map_err(|_| strange())?;
+                let (bytes, after) = after.split_at_checked(length).ok_or_else(strange)?;
+                match tag >> 3 {
+                    1 => found.key = bytes,
+                    5 => found.value = bytes,
+                    _ => {}
+                }
+                after
+            }
+            _ => return Err(strange()),
+        };
+        match tag >> 3 {
+            2 => found.create_revision = number.cast_signed(),
+            4 => found.version = number,
+            6 => found.lease = number.cast_signed(),
+            _ => {}
+        }
+    }
+    Ok(found)
+}
+
+/// Parses a protobuf varint. Returns it with the remaining bytes.
+fn varint(bytes: &[u8]) -> Option<(u64, &[u8])> {
+    let mut number = 0;
+    for (index, byte) in bytes.iter().take(10).enumerate() {
+        number |= u64::from(byte & 0x7F) << (7 * index);
+        if byte & 0x80 == 0 {
+            return Some((number, &bytes[index + 1..]));
+        }
+    }
+    None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case(b"\0\0\0\0\0\0\x01\x02_\0\0\0\0\0\0\0\0", Some((258, false)); "a change")]
+    #[test_case(b"\0\0\0\0\0\0\0\x07_\0\0\0\0\0\0\0\x01t", Some((7, true)); "a deletion")]
+    #[test_case(b"\0\0\0\0\0\0\0\x07-\0\0\0\0\0\0\0\x01", None; "another separator")]
+    #[test_case(b"\xFF\0\0\0\0\0\0\x07_\0\0\0\0\0\0\0\x01", None; "a negative revision")]
+    #[test_case(b"\0\0\0\0\0\0\0\x07_\0\0\0\0\0\0\0\x01x", None; "another mark")]
+    #[test_case(b"", None; "nothing")]
+    fn reads_names_of_records(name: &[u8], wanted: Option<(i64, bool)>) {
+        let read = Record::of(name).ok();
+        assert_eq!(read.map(|record| (record.revision, record.deletes)), wanted);
+    }
+
+    #[test_case(b"8e9e05c52164694d", br#"{"id":1,"peerURLs":["http://a:1","http://b:1"],"name":"a","clientURLs":[]}"#, Some(("a", 2)); "a member")]
+    #[test_case(b"8e9e05c52164694d", br#"{"id":1,"peerURLs":["http://a:1"]}"#, Some(("", 1)); "one that has never started")]
+    #[test_case(b"8e9e05c52164694d", b"{", Some(("", 0)); "one of which nothing can be read")]
+    #[test_case(b"member", b"{}", None; "no id")]
+    fn reads_members(name: &[u8], value: &[u8], wanted: Option<(&str, usize)>) {
+        let read = SavedMember::read(name, value);
+        assert_eq!(read.as_ref().map(|member| (member.name.as_str(), member.peer_urls.len())), wanted);
+        assert!(read.is_none_or(|member| member.id == 0x8e9e_05c5_2164_694d));
+    }
+
+    #[test_case(b"\x08\x96\x01\x10\x01", Some("NOSPACE"); "no space")]
+    #[test_case(b"\x08\x96\x01\x10\x02", Some("CORRUPT"); "other data")]
+    #[test_case(b"\x08\x96\x01\x10\x07", Some("number 7"); "a kind of the future")]
+    #[test_case(b"\x08\x96\x01", None; "no alarm")]
+    #[test_case(b"\x10", None; "cut short")]
+    fn reads_alarms(name: &[u8], wanted: Option<&str>) {
+        assert_eq!(alarm_of(name).as_deref(), wanted);
+    }
+
+    #[test_case(b"\x0a\x01k\x10\x05\x18\x07\x20\x03\x2a\x02ab\x30\x09", Some((b"k", 3)); "all fields")]
+    #[test_case(b"\x0a\x01k", Some((b"k", 0)); "only a key")]
+    #[test_case(b"", Some((b"", 0)); "nothing")]
+    #[test_case(b"\x0a\x05k", None; "cut short")]
+    #[test_case(b"\x0b\x01k", None; "another type")]
+    #[test_case(b"\x20\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01", None; "an endless number")]
+    fn reads_keys_and_versions(message: &[u8], wanted: Option<(&[u8], u64)>) {
+        assert_eq!(key_value(message).ok().map(|found| (found.key, found.version)), wanted);
+    }
+}

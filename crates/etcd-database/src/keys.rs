@@ -1,0 +1,68 @@
+//! Reads the keys of a snapshot, as of its revision.
+
+use crate::contents::{KeyValue, Record, key_value};
+use crate::damage::Damage;
+use crate::tree::Walk;
+use etcd_keyspace::{Keys, Stored};
+use std::fs::File;
+
+/// The keys with a prefix. They are all in memory, with their values.
+///
+/// # Errors
+///
+/// Fails if the file is not a valid etcd database.
+pub fn read_keys(file: &File, prefix: &[u8]) -> Result<Keys, Damage> {
+    read_matching(file, &|key| key.starts_with(prefix))
+}
+
+/// The same for the keys that match.
+pub fn read_matching(file: &File, matches: &dyn Fn(&[u8]) -> bool) -> Result<Keys, Damage> {
+    read_parts(file, |key, value| matches(key).then_some(value))
+}
+
+/// The keys of whose last value `select` returns a part, each with that part.
+pub fn read_parts(file: &File, select: impl for<'a> Fn(&[u8], &'a [u8]) -> Option<&'a [u8]>) -> Result<Keys, Damage> {
+    let mut keys = Keys::new();
+    walk_changes(file, |mod_revision, key, put| {
+        if let Some(put) = put
+            && let Some(value) = select(key, put.value)
+        {
+            let (create_revision, has_lease) = (put.create_revision, put.lease != 0);
+            keys.insert(key.to_vec(), Stored { value: value.to_vec(), create_revision, mod_revision, has_lease });
+        } else {
+            keys.remove(key);
+        }
+    })?;
+    Ok(keys)
+}
+
+/// The revision up to which earlier versions may be gone.
+pub fn read_compacted(file: &File) -> Result<i64, Damage> {
+    let bolt = super::verify::open(file)?;
+    let mut walk = Walk::new(&bolt);
+    let Some(meta) = walk.buckets()?.into_iter().find(|bucket| bucket.name == b"meta") else { return Ok(0) };
+    super::contents::compaction(&mut walk, &meta).map(|compaction| compaction.finished.max(compaction.scheduled))
+}
+
+/// Passes on each change that is not compacted, oldest first: its revision, its key, and `None` for a delete.
+///
+/// # Errors
+///
+/// Fails if the file is not a valid etcd database.
+pub fn walk_changes(file: &File, mut visit: impl FnMut(i64, &[u8], Option<&KeyValue<'_>>)) -> Result<(), Damage> {
+    let bolt = super::verify::open(file)?;
+    let mut walk = Walk::new(&bolt);
+    let buckets = walk.buckets()?;
+    let changes = buckets
+        .iter()
+        .find(|bucket| bucket.name == b"key")
+        .ok_or_else(|| Damage::structure("it has no keys of etcd"))?;
+    walk.entries(changes, &mut |name, message| {
+        let (record, found) = (Record::of(name)?, key_value(message)?);
+        if !found.key.is_empty() {
+            visit(record.revision, found.key, (!record.deletes).then_some(&found));
+        }
+        Ok(())
+    })?;
+    Ok(())
+}

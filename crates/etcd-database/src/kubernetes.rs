@@ -1,0 +1,11 @@
+//! How the API server of Kubernetes stores objects in etcd.
+
+/// The layout of keys.
+mod key;
+/// The metadata in values.
+mod object;
+
+pub use key::{Key, Root, check_namespace};
+pub use object::ENCRYPTED;
+pub use object::claimed_volume;
+pub use object::{Metadata, is_encrypted};

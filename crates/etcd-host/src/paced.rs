@@ -1,0 +1,53 @@
+//! Syncs a large file while it is written. A member on the same disk cannot sync its log while the disk takes a whole snapshot at once.
+
+use crate::files::{existing, open_unfollowed};
+use std::fs::File;
+use std::io::{self, Seek, Write};
+use std::path::Path;
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::thread;
+use std::time::Duration;
+
+/// The bytes between two syncs. Fewer make a snapshot slower.
+const STEP: u64 = 8 << 20;
+/// About the time in which a program copies that many.
+const PAUSE: Duration = Duration::from_millis(5);
+
+/// Appends to a file, and syncs it every few megabytes.
+#[derive(Debug)]
+pub struct Paced<'a>(pub &'a File);
+
+impl Write for Paced<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let count = self.0.write(bytes)?;
+        if self.0.stream_position()? % STEP < count as u64 {
+            self.0.sync_data()?;
+        }
+        Ok(count)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// Syncs a file again and again while `work` has another program write it.
+///
+/// # Errors
+///
+/// That of `work`, or of a sync, which the kernel does not report to those who open the file later.
+pub fn syncing<T>(path: &Path, work: impl FnOnce() -> io::Result<T>) -> io::Result<T> {
+    thread::scope(|scope| {
+        let (working, ended) = channel::<()>();
+        let syncs = scope.spawn(move || {
+            while ended.recv_timeout(PAUSE) == Err(RecvTimeoutError::Timeout) {
+                existing(open_unfollowed(path))?.as_ref().map(File::sync_data).transpose()?;
+            }
+            Ok(())
+        });
+
+        let result = work();
+        drop(working);
+        syncs.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).and(result)
+    })
+}

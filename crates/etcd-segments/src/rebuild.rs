@@ -1,0 +1,154 @@
+//! Rebuilds the snapshot of a revision or a time from a base and the segments after it, and proves it with etcd's hashes.
+
+/// Reads the records up to the target, and on to the next hash.
+mod collect;
+/// The result, and its messages.
+mod report;
+/// Finds the revision of a target.
+mod search;
+#[cfg(test)]
+mod tests;
+
+pub use report::{Proof, Rebuilt};
+
+use crate::Recording;
+use crate::recording::unusable;
+use ansible_protocol::Failure;
+use collect::{Collected, collect};
+use etcd_advice::refused;
+use etcd_database::Damage;
+use etcd_database::draft::{Checked, Draft, Verdict};
+use etcd_host::disk;
+use etcd_host::files::parent;
+use etcd_host::part::Part;
+use etcd_lineage::recording::{Piece, Target};
+use itertools::Itertools;
+use std::path::Path;
+
+/// Writes the snapshot of the target to `dest`, which appears only when it is complete and verified. Its directory also
+/// takes the temporary files. `max_size` limits the unpacked base and the result.
+///
+/// [`Target::Latest`] is the end of the timeline, so it is refused if a segment before that is missing.
+///
+/// # Errors
+///
+/// Refuses a target that the timeline does not have, a missing or damaged file before the target, and revisions that
+/// differ from a hash. Kind `io` for the place, and for a disk without room.
+pub fn rebuild(recording: &mut Recording, target: Target, dest: &Path, max_size: u64) -> Result<Rebuilt, Failure> {
+    etcd_snapshots::target::check_file(dest)?;
+    let target = if target == Target::Latest { Target::Revision(recording.timeline().end.revision) } else { target };
+    let mut damaged = Vec::new();
+    for base in recording.timeline().bases_for(target).cloned().collect_vec() {
+        let attempt = Attempt { address: recording.address(&base), base, dest, max_size };
+        let draft = match attempt.start(recording) {
+            Ok(draft) => draft,
+            Err(failure) => {
+                damaged.push(failure);
+                continue;
+            }
+        };
+        let mut result = collect(recording, &attempt, draft, target).and_then(|collected| attempt.write(collected));
+        let warnings = match &mut result {
+            Ok(rebuilt) => &mut rebuilt.warnings,
+            Err(failure) => &mut failure.warnings,
+        };
+        warnings.extend(damaged.iter().map(|failure| {
+            format!("the earlier base {} was used, with its users and roles: {}", attempt.base.name, failure.msg)
+        }));
+        return result;
+    }
+    Err(damaged.into_iter().next().unwrap_or_else(|| not_recorded(recording, target)))
+}
+
+/// A rebuild from one base.
+struct Attempt<'a> {
+    base: Piece,
+    /// That of the base.
+    address: String,
+    dest: &'a Path,
+    max_size: u64,
+}
+
+impl Attempt<'_> {
+    fn start(&self, recording: &mut Recording) -> Result<Draft, Failure> {
+        let (part, _) = recording.unpack_base(&self.base, self.dest, self.max_size)?;
+        let file = part.file().try_clone().map_err(|error| self.failure(error))?;
+        Draft::new(file, parent(self.dest)).map_err(|damage| self.failure(damage))
+    }
+
+    fn write(&self, collected: Collected) -> Result<Rebuilt, Failure> {
+        let Collected { draft, reached, hashes, mut warnings } = collected;
+        let mut history = draft.finish().map_err(|damage| self.failure(damage))?;
+        let checked = history.check(reached.revision, &hashes).map_err(|damage| self.failure(damage))?;
+        warnings.extend(self.compare(&checked)?);
+        let (dir, name) = (parent(self.dest), self.dest.file_name().unwrap_or_default().to_string_lossy());
+        disk::check_room(dir, checked.size, "the rebuilt snapshot", "")?;
+        let part = Part::create(dir, &name).map_err(|error| self.failure(error))?;
+        let written = history.write(&checked, part.file()).map_err(|damage| self.failure(damage))?;
+        // Otherwise the sync may also write the temporary files.
+        drop(history);
+        part.complete(0o600).map_err(|error| self.failure(error))?;
+        let snapshot = written.verify(part.path())?;
+        if snapshot.size > self.max_size {
+            return Err(refused!(InvalidSnapshot;
+                "the snapshot of revision {} has {} bytes, more than {}: raise etcd_backup_max_size",
+                reached.revision, snapshot.size, self.max_size));
+        }
+        part.replace(self.dest).map_err(|error| self.failure(error))?;
+        Ok(Rebuilt::new(&self.base, reached, snapshot, &checked, &written, warnings))
+    }
+
+    /// Refuses revisions that differ from a hash. It only warns if the target is the base, which etcd itself wrote.
+    fn compare(&self, checked: &Checked) -> Result<Option<String>, Failure> {
+        let mut proved = self.base.last;
+        for (reported, verdict) in &checked.verdicts {
+            let found = match verdict {
+                Verdict::Equal => {
+                    proved = reported.revision;
+                    continue;
+                }
+                Verdict::Ambiguous => continue,
+                Verdict::Differs(found) => found,
+            };
+            let difference = format!(
+                "{} and the segments after it have the hash {found} at revision {}, but etcd reported {}",
+                self.address, reported.revision, reported.hash
+            );
+            if checked.revision == self.base.last {
+                return Ok(Some(format!("only the base can be relied on: {difference}")));
+            }
+            return Err(refused!(RecordingDiffers;
+                "cannot rebuild revision {}: {difference}; the last proved revision before it is {proved}",
+                checked.revision));
+        }
+        Ok(None)
+    }
+
+    fn failure(&self, damage: impl Into<Damage>) -> Failure {
+        match damage.into() {
+            Damage::Io(error) => Failure::io(format_args!("rebuild {}", self.dest.display()), error),
+            Damage::Structure(cause) => unusable(&self.address, cause),
+        }
+    }
+}
+
+/// Names the missing segment that hides the target, or else what the timeline has.
+fn not_recorded(recording: &Recording, target: Target) -> Failure {
+    let (timeline, spans) = (recording.timeline(), recording.timeline().spans());
+    let before = spans.iter().rfind(|span| target.admits(span.to));
+    if let Some(missing) = before.and_then(|span| recording.missing(span.to.revision)) {
+        return missing;
+    }
+    let wanted = match target {
+        Target::Latest => "its last revision".to_owned(),
+        Target::Revision(revision) => format!("revision {revision}"),
+        Target::Time(time) => time.to_string(),
+    };
+    let mut ranges = spans.iter().map(|span| {
+        format!("revisions {} ({}) to {} ({})", span.from.revision, span.from.time, span.to.revision, span.to.time)
+    });
+    let has = if spans.is_empty() { "no base".to_owned() } else { ranges.join(" and ") };
+    refused!(InvalidSegment;
+        "cannot rebuild {wanted}: timeline {} has {has}",
+        timeline.id)
+}

@@ -1,0 +1,92 @@
+//! Makes a plain, verified snapshot of a copy.
+
+use ansible_protocol::Failure;
+use etcd_advice::refused;
+use etcd_host::part::{Part, sweep};
+use etcd_host::space::FileSystem;
+use etcd_host::{disk, files};
+use etcd_stores::{BUFFER, damaged, layers};
+use secrecy::SecretString;
+use std::io::{self, BufWriter, Read, Write};
+use std::path::Path;
+
+/// The unpacked size is unknown in advance, so room is checked for so many bytes at a time.
+const STEP: u64 = 4 << 20;
+
+/// How to unpack a snapshot.
+#[derive(Debug)]
+pub struct Unpacking<'a> {
+    /// What to call it in messages.
+    pub origin: &'a str,
+    /// The private keys of age.
+    pub identity: Option<&'a SecretString>,
+    /// At how many bytes to stop.
+    pub max_size: u64,
+    /// Whether to accept a copy of a member's database.
+    pub without_hash: bool,
+}
+
+impl Unpacking<'_> {
+    /// Unpacks it to a temporary file in the directory of `dest`, and verifies that.
+    ///
+    /// # Errors
+    ///
+    /// Refuses a damaged one; kind `io` if the file cannot be written.
+    pub fn beside(&self, dest: &Path, input: impl Read) -> Result<(Part, etcd_database::Snapshot), Failure> {
+        let origin = self.origin;
+        let directory = files::parent(dest);
+        let unwritable =
+            |error: io::Error| Failure::io(format_args!("unpack {origin} into {}", directory.display()), error);
+        let unreadable = |cause: String| refused!(InvalidSnapshot; "cannot unpack {origin}: {cause}");
+
+        disk::make_dir(directory, 0o700)?;
+        sweep(directory);
+        let part =
+            Part::create(directory, &dest.file_name().unwrap_or_default().to_string_lossy()).map_err(unwritable)?;
+
+        let mut input = layers(Box::new(input), self.identity).map_err(unreadable)?;
+        let (mut output, mut buffer, mut size) = (BufWriter::with_capacity(BUFFER, part.file()), vec![0; BUFFER], 0);
+        let mut allowed = 0;
+        loop {
+            let count = input.read(&mut buffer).map_err(|error| unreadable(damaged(&error)))?;
+            size += count as u64;
+            if size > self.max_size {
+                return Err(unreadable(format!(
+                    "it has more than {} bytes; if the database is that large, raise etcd_backup_max_size",
+                    self.max_size
+                )));
+            }
+            if count == 0 {
+                break;
+            }
+            if size > allowed {
+                let what = format!("the next part of {origin}");
+                // Only etcd's reserve has to stay free, but finding that is slow, and the usual one is never smaller.
+                disk::check_room(directory, STEP, &what, "")
+                    .or_else(|_| disk::check_room_with(directory, STEP, FileSystem::reserve_of_etcd, (&what, "")))?;
+                allowed += STEP;
+            }
+            output.write_all(&buffer[..count]).map_err(unwritable)?;
+        }
+
+        output.flush().and_then(|()| part.complete(0o600)).map_err(unwritable)?;
+        drop(output);
+        let found = etcd_database::verify_as(part.path(), origin, self.without_hash)?;
+        Ok((part, found))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unpacking_stops_at_the_limit_and_leaves_nothing() {
+        let directory = tempfile::tempdir().unwrap();
+        let unpacking = Unpacking { origin: "x.gz", identity: None, max_size: 1_000_000, without_hash: false };
+        let endless = flate2::read::GzEncoder::new(io::repeat(0), flate2::Compression::fast());
+        let failure = unpacking.beside(&directory.path().join("x"), endless).unwrap_err();
+        assert!(failure.msg.contains("more than 1000000 bytes"), "{}", failure.msg);
+        assert_eq!(std::fs::read_dir(&directory).unwrap().count(), 0);
+    }
+}

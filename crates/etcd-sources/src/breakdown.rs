@@ -1,0 +1,98 @@
+//! The totals of a database, and its largest keys and leases.
+
+/// Sums by prefix, resource and namespace.
+mod groups;
+
+use ansible_protocol::Failure;
+use etcd_database::{Census, Records};
+use etcd_facts::usage::{Breakdown, Key, Lease, Leases};
+use etcd_keyspace::shown;
+use groups::Grouped;
+use itertools::Itertools;
+use std::cmp::Reverse;
+use std::path::Path;
+
+/// Lists have `top` entries, and those of groups enough to compare two databases.
+pub(crate) fn of(census: &Census, top: usize) -> Breakdown {
+    let live: i64 = census.records().map(|records| i64::from(records.live)).sum();
+    let history: i64 = census.records().map(|records| records.history).sum();
+    let (size, in_use) = (census.size.cast_signed(), census.in_use.cast_signed());
+    // The history takes its share of the unfilled parts of pages with it.
+    let released = i128::from(census.of_keys) * i128::from(history) / i128::from((live + history).max(1));
+    let Grouped { prefixes, resources, namespaces } = Grouped::of(census, top);
+    Breakdown {
+        source: String::new(),
+        quota: None,
+        revision: census.revision,
+        compacted: census.compacted,
+        nospace: census.nospace,
+        size,
+        live,
+        history,
+        overhead: in_use - live - history,
+        free: size - in_use,
+        compacted_size: in_use - i64::try_from(released).unwrap_or(0),
+        total_keys: census.records().map(|records| i64::from(records.live > 0)).sum(),
+        prefixes,
+        resources,
+        namespaces,
+        largest_keys: highest(census, top, |records| records.live),
+        most_revisions: highest(census, top, |records| records.count - 1),
+        leases: leases(census, top),
+    }
+}
+
+/// The keys with the highest measure above 0.
+fn highest(census: &Census, top: usize, measure: fn(&Records) -> u32) -> Vec<Key> {
+    let measured = census.records().map(measure).enumerate().filter(|(_, measure)| *measure > 0);
+    let ranked = measured.map(|(index, measure)| (Reverse(measure), index)).k_smallest(top.min(census.keys.len()));
+    ranked
+        .filter_map(|(_, index)| census.keys.get(index))
+        .map(|(key, records)| Key {
+            name: shown(key),
+            live: records.live.into(),
+            history: records.history,
+            revisions: records.count,
+            version: records.version,
+        })
+        .collect()
+}
+
+/// The keys of a lease. The order of the fields ranks leases.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Attached {
+    live: i64,
+    total_keys: i64,
+}
+
+fn leases(census: &Census, top: usize) -> Leases {
+    let mut attached = vec![Attached::default(); census.leases.len()];
+    for records in census.records().filter(|records| records.lease != 0) {
+        // Their bucket is sorted by the bytes of the IDs.
+        let id = records.lease.cast_unsigned();
+        if let Ok(index) = census.leases.binary_search_by_key(&id, |lease| lease.id.cast_unsigned()) {
+            attached[index].live += i64::from(records.live);
+            attached[index].total_keys += 1;
+        }
+    }
+    let with_keys = attached.iter().zip(&census.leases).filter(|(keys, _)| keys.total_keys > 0);
+    let largest = with_keys.k_largest_by_key(top.min(attached.len()), |(keys, _)| **keys).map(|(keys, lease)| Lease {
+        id: format!("{:016x}", lease.id),
+        ttl: lease.ttl,
+        total_keys: keys.total_keys,
+        live: keys.live,
+    });
+    Leases {
+        total: attached.len(),
+        without_keys: attached.iter().filter(|keys| keys.total_keys == 0).count(),
+        total_keys: attached.iter().map(|keys| keys.total_keys).sum(),
+        live: attached.iter().map(|keys| keys.live).sum(),
+        largest: largest.collect(),
+    }
+}
+
+/// Verifies a file, and reads it in the same pass. `source` is its name in messages.
+pub(crate) fn of_file(path: &Path, source: String, without_hash: bool, top: usize) -> Result<Breakdown, Failure> {
+    let verified = etcd_database::verify_with(path, &source, without_hash, |bolt| Ok(of(&Census::read(bolt)?, top)))?;
+    Ok(Breakdown { source, ..verified.contents })
+}

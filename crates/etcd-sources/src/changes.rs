@@ -1,0 +1,143 @@
+//! What has happened to keys: the changes of some, or the largest deletions. Memory does not grow with the recording.
+
+/// The largest deletions.
+mod deletions;
+/// The changes of some keys.
+mod events;
+/// What is remembered about keys.
+mod keyspace;
+/// The deletions that an undo has to leave.
+mod later;
+/// Counts of deleted keys.
+mod tally;
+#[cfg(test)]
+mod tests;
+/// Keys and values as text.
+mod text;
+
+use crate::selector::Selector;
+use ansible_protocol::Failure;
+use deletions::{Deletions, LONGEST};
+use etcd_advice::refused;
+use etcd_database::{KeyValue, key_value, walk_changes};
+use etcd_facts::changes::{Changes, Interval, Query};
+use etcd_lineage::recording::{Piece, Target};
+use etcd_segments::Recording;
+use etcd_segments::segment::Record;
+use events::Events;
+use later::Later;
+use std::ops::ControlFlow;
+use std::path::Path;
+
+/// The collection's own keys.
+const OWN: &[u8] = b"/quorum.etcd/";
+
+#[derive(Clone, Copy, Default)]
+struct Revision {
+    number: i64,
+    time: Interval,
+}
+
+/// Makes rows of consecutive revisions.
+trait Collector {
+    fn begin(&mut self, _revision: Revision) {}
+    fn put(&mut self, revision: Revision, put: &KeyValue<'_>);
+    fn delete(&mut self, revision: Revision, key: &[u8]);
+    fn commit(&mut self, _revision: Revision) {}
+    fn finish(self) -> Changes;
+}
+
+/// Answers a query for the revisions that follow `after`, up to `last`. They must be within one span.
+///
+/// For deletions, a base of at most `max_size` bytes is unpacked in the directory `scratch`, and removed again.
+///
+/// # Errors
+///
+/// For an invalid namespace, and if a file is missing, damaged or foreign.
+pub fn scan(
+    recording: &mut Recording,
+    after: i64,
+    last: i64,
+    query: &Query,
+    scratch: &Path,
+    max_size: u64,
+) -> Result<Changes, Failure> {
+    let events = Events::new(query)?;
+    // A deletion may begin before the period, or end after it.
+    let margin = if query.is_for_deletions() { LONGEST } else { 0 };
+    let since = query.since.unwrap_or_default().saturating_sub(margin);
+    let until = query.until.unwrap_or(i64::MAX).saturating_add(margin);
+    // Names have whole seconds.
+    let earlier = recording.timeline().segments().filter(|segment| segment.time.as_second() < since / 1000);
+    let after = earlier.map(|segment| segment.last).chain(query.selection.until_revision).fold(after, i64::max);
+    if after >= last {
+        return Ok(Changes::default());
+    }
+    if query.selection.until_revision.is_some() {
+        return collect(recording, after, last, until, Later::new(Selector::new(&query.selection)?, after));
+    }
+    if !query.is_for_deletions() {
+        return collect(recording, after, last, until, events);
+    }
+    let base = recording.timeline().base_for(Target::Revision(after)).cloned();
+    let base = base.ok_or_else(|| lacks(recording, after))?;
+    let mut deletions = Deletions::new(query, after);
+    let (file, _) = recording.unpack_base(&base, &scratch.join("base.db"), max_size)?;
+    read_base(file.path(), &base, &mut deletions)?;
+    drop(file);
+    collect(recording, base.last, last, until, deletions)
+}
+
+/// Learns which keys have a lease or an owner, and what is Terminating.
+fn read_base(path: &Path, base: &Piece, deletions: &mut Deletions<'_>) -> Result<(), Failure> {
+    let time = Interval { earliest: 0, latest: base.time.as_millisecond() };
+    etcd_database::read_file(path, |file| {
+        walk_changes(file, |_, key, _| deletions.keyspace.find_root(key))?;
+        walk_changes(file, |number, key, put| match put {
+            Some(put) => deletions.put(Revision { number, time }, put),
+            None => deletions.delete(Revision { number, time }, key),
+        })
+    })?;
+    deletions.drop_assumptions(i64::MAX);
+    Ok(())
+}
+
+fn collect(
+    recording: &mut Recording,
+    after: i64,
+    last: i64,
+    until: i64,
+    mut collector: impl Collector,
+) -> Result<Changes, Failure> {
+    let (mut current, mut is_done) = (Revision::default(), false);
+    let timeline = recording.timeline().id.clone();
+    recording.read(after, |record| {
+        match record {
+            Record::Begin { revision, earliest, latest } => {
+                let time = Interval { earliest: earliest.as_millisecond(), latest: latest.as_millisecond() };
+                current = Revision { number: revision, time };
+                collector.begin(current);
+                is_done = time.earliest > until;
+            }
+            Record::Put(message) => {
+                let put = key_value(message).map_err(|_| {
+                    refused!(InvalidSegment; "revision {} of timeline {timeline} has a put that is not etcd's", current.number)
+                })?;
+                collector.put(current, &put);
+            }
+            Record::Delete(key) => collector.delete(current, key),
+            Record::Commit(_) => {
+                collector.commit(current);
+                is_done = current.number >= last;
+            }
+            Record::Lease { .. } | Record::Hash { .. } | Record::Quiet(_) => {}
+        }
+        Ok(if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+    })?;
+    if is_done { Ok(collector.finish()) } else { Err(lacks(recording, last)) }
+}
+
+fn lacks(recording: &Recording, revision: i64) -> Failure {
+    refused!(InvalidSegment; "timeline {} lacks the files for revision {revision}; they may have expired since they \
+        were listed", recording.timeline().id)
+}

@@ -1,0 +1,88 @@
+//! The newest changes of the keys of a selection.
+
+use super::text::Excerpt;
+use super::{Collector, OWN, Revision};
+use crate::selector::Selector;
+use ansible_protocol::Failure;
+use etcd_database::KeyValue;
+use etcd_facts::changes::{Changes, Event, Query};
+use std::collections::VecDeque;
+
+pub(super) struct Events<'a> {
+    query: &'a Query,
+    selector: Selector<'a>,
+    rows: VecDeque<Row>,
+    counts: Changes,
+}
+
+/// An event before it is escaped. Most are dropped for newer ones.
+struct Row {
+    revision: Revision,
+    key: Excerpt,
+    size: Option<usize>,
+    value: Option<Excerpt>,
+    can_be_undone: bool,
+}
+
+impl<'a> Events<'a> {
+    pub(super) fn new(query: &'a Query) -> Result<Self, Failure> {
+        Ok(Self {
+            query,
+            selector: Selector::new(&query.selection)?,
+            rows: VecDeque::new(),
+            counts: Changes::default(),
+        })
+    }
+
+    /// `None` if the query is not about this key.
+    fn is_routine(&self, key: &[u8]) -> Option<bool> {
+        let selection = &self.query.selection;
+        self.selector.has(key).then(|| match selection.namespace {
+            _ if selection.object.is_some() || !selection.keys.is_empty() => false,
+            Some(_) => self.selector.parse(key).is_some_and(|key| key.directory == "events"),
+            None => key.starts_with(OWN) && selection.prefix == "/",
+        })
+    }
+
+    fn add(&mut self, revision: Revision, key: &[u8], put: Option<&KeyValue<'_>>) {
+        let value = put.map(|put| put.value);
+        match self.is_routine(key).filter(|_| self.query.overlaps(revision.time)) {
+            None => {}
+            Some(true) => self.counts.routine += 1,
+            Some(false) => self.rows.push_back(Row {
+                revision,
+                key: Excerpt::of(key),
+                size: value.map(<[u8]>::len),
+                value: value.filter(|_| self.query.show_values).map(Excerpt::of),
+                can_be_undone: put.is_none_or(|put| put.version > 1 && put.lease == 0) && !key.starts_with(OWN),
+            }),
+        }
+        if self.rows.len() > self.query.limit {
+            self.rows.pop_front();
+            self.counts.left_out += 1;
+        }
+    }
+}
+
+impl Collector for Events<'_> {
+    fn put(&mut self, revision: Revision, put: &KeyValue<'_>) {
+        self.add(revision, put.key, Some(put));
+    }
+
+    fn delete(&mut self, revision: Revision, key: &[u8]) {
+        self.add(revision, key, None);
+    }
+
+    fn finish(self) -> Changes {
+        let events = self.rows.into_iter().map(|row| Event {
+            time: row.revision.time,
+            revision: row.revision.number,
+            key: row.key.shown(),
+            size: row.size,
+            value: row.value.as_ref().map(Excerpt::shown),
+            scope: row.can_be_undone.then(|| row.key.scope()),
+            timeline: None,
+        });
+        Changes { events: events.collect(), ..self.counts }
+    }
+}

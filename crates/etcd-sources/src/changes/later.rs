@@ -1,0 +1,40 @@
+//! The keys of a selection that were deleted after the changes that an undo is about.
+
+use super::{Collector, Revision};
+use crate::selector::{Selector, digest};
+use etcd_database::KeyValue;
+use etcd_facts::changes::{Changes, LaterDeletions};
+
+/// They pass through Ansible. The result ends before the revision with more.
+const MOST: usize = 20_000;
+
+pub(super) struct Later<'a> {
+    selector: Selector<'a>,
+    found: LaterDeletions,
+}
+
+impl<'a> Later<'a> {
+    pub(super) fn new(selector: Selector<'a>, after: i64) -> Self {
+        Self { selector, found: LaterDeletions { after, last: after, ..LaterDeletions::default() } }
+    }
+}
+
+impl Collector for Later<'_> {
+    fn put(&mut self, _: Revision, _: &KeyValue<'_>) {}
+
+    fn delete(&mut self, _: Revision, key: &[u8]) {
+        if self.found.digests.len() < MOST && self.selector.has(key) {
+            self.found.digests.insert(digest(key));
+        }
+    }
+
+    fn commit(&mut self, revision: Revision) {
+        if self.found.digests.len() < MOST {
+            self.found.last = revision.number;
+        }
+    }
+
+    fn finish(self) -> Changes {
+        Changes { later: Some(self.found), ..Changes::default() }
+    }
+}

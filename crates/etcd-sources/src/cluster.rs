@@ -1,0 +1,93 @@
+//! A running cluster.
+//!
+//! For all of its keys, a member streams a snapshot. Unlike a range, that takes none of its memory, and includes the history and the
+//! free pages.
+
+use crate::breakdown;
+use crate::scope::Scope;
+use crate::source::{Saved, Source};
+use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::{Setting, refused};
+use etcd_cluster::block_on;
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::connection::{Connection, Session};
+use etcd_database::{Census, Keys};
+use etcd_facts::usage::Breakdown;
+use etcd_host::files::{parent, unwritten};
+use etcd_keyspace::Live;
+use etcd_snapshots::scratch;
+use etcd_snapshots::unpack::Unpacking;
+use std::fs::File;
+use std::io::Seek;
+use std::path::Path;
+
+/// A cluster at one revision.
+#[derive(Debug)]
+pub struct Cluster<'a> {
+    /// How to reach it.
+    pub connection: &'a Connection,
+    /// A revision that is not compacted yet. `None` for the current one.
+    pub revision: Option<i64>,
+}
+
+impl Cluster<'_> {
+    /// A member that answers, and its snapshot in a file without a name.
+    async fn snapshot(&self, session: &Session, scratch: &Path) -> Result<(MemberClient, File), Failure> {
+        if self.revision.is_some() {
+            return Err(
+                refused!(NotRecorded; "a cluster saves only its current revision: take {} from its recording", self.name()),
+            );
+        }
+        let client = session.connect_any().await?;
+        let file = Box::pin(scratch::save(&client, &[scratch.to_owned()], session.deadline())).await?;
+        Ok((client, file))
+    }
+
+    async fn breakdown(&self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
+        let session = Session::new(self.connection)?;
+        let (client, file) = self.snapshot(&session, scratch).await.map_err(|mut failure| {
+            if failure.kind == ErrorKind::Io && failure.msg.contains("temporary snapshot") {
+                failure.msg += &format!("; or set {} to a directory that has room for the database", Setting::UsageDir);
+            }
+            failure
+        })?;
+
+        let quota = client.with_deadline(session.soon()).quota().await.ok().map(u64::cast_signed);
+        let source = client.endpoint().to_string();
+        let census = Census::of_file(&file).map_err(
+            |damage| refused!(InvalidSnapshot; "cannot read the database of {source}: {damage}; ask another member"),
+        )?;
+        Ok(Breakdown { source, quota, ..breakdown::of(&census, top) })
+    }
+}
+
+impl Source for Cluster<'_> {
+    fn name(&self) -> String {
+        self.revision.map_or_else(|| "the cluster".to_owned(), |revision| format!("revision {revision}"))
+    }
+
+    fn save(&mut self, dest: &Path) -> Result<Saved, Failure> {
+        let (_, mut file) = block_on(async { self.snapshot(&Session::new(self.connection)?, parent(dest)).await })?;
+        file.rewind().map_err(|error| unwritten(dest, error))?;
+        Saved::unpack(
+            &Unpacking { origin: &self.name(), identity: None, max_size: u64::MAX, without_hash: false },
+            file,
+            dest,
+        )
+    }
+
+    fn keys(&mut self, scope: &Scope<'_>, _scratch: &Path) -> Result<(i64, Keys), Failure> {
+        block_on(Box::pin(async {
+            let live = Live::connect(self.connection).await?;
+            let revision = match self.revision {
+                Some(revision) => revision,
+                None => live.revision(b"/").await?,
+            };
+            Ok((revision, scope.read(&live, revision).await?))
+        }))
+    }
+
+    fn usage(&mut self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
+        block_on(Box::pin(self.breakdown(top, scratch)))
+    }
+}

@@ -1,0 +1,126 @@
+//! What the stores of a cluster have. The planner chooses a source from the indexes of all hosts.
+
+/// The members of cluster IDs.
+mod members;
+/// Snapshots, by their names.
+mod snapshots;
+/// Summaries of timelines.
+mod timelines;
+
+use crate::settings::Settings;
+use ansible_protocol::{Failure, Outcome};
+use etcd_facts::backup::Index;
+use etcd_host::datadir;
+use etcd_host::files::recorded;
+use etcd_host::kubernetes::MemberPod;
+use etcd_host::space::FileSystem;
+use etcd_segments::RecordingFiles;
+use etcd_snapshots::origin;
+use etcd_stores::{Access, destinations};
+use etcd_variables::Place;
+use members::Members;
+use serde::Deserialize;
+use serde_json::Value;
+use std::path::{Path, PathBuf};
+
+/// The parameters of a listing.
+#[derive(Debug, Deserialize)]
+pub struct Search {
+    #[serde(flatten)]
+    settings: Settings,
+    dirs: Vec<PathBuf>,
+    data_dir: Option<PathBuf>,
+    wal_dir: Option<PathBuf>,
+    status_file: Option<PathBuf>,
+    /// A directory in which small copies may be unpacked, to name their members.
+    dest: Option<PathBuf>,
+}
+
+impl Search {
+    /// What only this host reaches, and what it knows of its cluster's past.
+    pub(crate) fn on_host(&self) -> Result<Outcome, Failure> {
+        let disk = self.dirs.first().and_then(|dir| FileSystem::of(dir).ok().flatten());
+        let index = Index {
+            room: Some(disk.map_or(u64::MAX, |disk| disk.free.saturating_sub(disk.reserve()))),
+            cluster_id: self.cluster_id(),
+            last: self.last_backup(),
+            restored: origin::last_restore().ids().to_vec(),
+            last_restore: recorded(Path::new(origin::RESTORE_RECORD)),
+            rolled_back: origin::rolled_back(),
+            ..Index::default()
+        };
+        self.list(index, |place| place.bucket().is_none())
+    }
+
+    /// What the controller reaches itself.
+    pub(crate) fn in_buckets(&self) -> Result<Outcome, Failure> {
+        self.list(Index::default(), |place| place.bucket().is_some())
+    }
+
+    fn list(&self, mut index: Index, is_meant: fn(&Place) -> bool) -> Result<Outcome, Failure> {
+        let destinations = destinations(&self.settings.copy_to)?;
+        index.read_only = destinations
+            .iter()
+            .filter(|destination| destination.is_read_only)
+            .map(|destination| destination.place.to_string())
+            .collect();
+        let places =
+            self.dirs.iter().map(Place::local).chain(destinations.into_iter().map(|destination| destination.place));
+
+        let mut answered = Vec::new();
+        for place in places.filter(is_meant) {
+            match self.add_snapshots(&mut index, &place) {
+                Ok(()) => answered.push(place),
+                Err(failure) => index.problems.push(failure.msg),
+            }
+        }
+
+        // The member's own directory comes last, so that a recording that goes on reaches furthest there.
+        let (mut outcome, mut members) = (Outcome::new(false), Members::new(&self.settings, self.dest.as_deref()));
+        for place in answered.iter().rev() {
+            let mut files =
+                RecordingFiles::new(&self.settings.cluster_in(&place.to_string()), place, self.settings.access())?;
+            files.ignored.clone_from(&self.settings.damaged);
+            match timelines::add(&mut index, &mut files, place, self.database_size()) {
+                Ok(timelines) => members.add(files, &timelines),
+                // Keys may be limited to the snapshots. No recorder works with those, and `latest` has to.
+                Err(failure) if files.was_denied() => outcome.warn(failure.msg),
+                Err(failure) => index.problems.push(failure.msg),
+            }
+        }
+
+        index.peer_urls = members.peer_urls(&index.snapshots, &answered);
+        Ok(outcome.with("etcd", index))
+    }
+
+    fn add_snapshots(&self, index: &mut Index, place: &Place) -> Result<(), Failure> {
+        let address = place.to_string();
+        if !self.dirs.iter().any(|own| place.directory() == Some(own)) {
+            index.destinations.push(address.clone());
+        }
+
+        let store = etcd_stores::open(place, Access { has_alternatives: true, ..self.settings.access() })?;
+        snapshots::add(index, store.as_ref(), &address, &self.settings.cluster_in(&address))
+    }
+
+    fn cluster_id(&self) -> Option<String> {
+        let (data_dir, wal_dir) = (self.data_dir.as_ref()?, self.wal_dir.as_deref());
+        // A static pod that has lost its data creates a cluster with the ID that it began with, which looks like a rollback.
+        let of_pod = self.status_file.as_ref().filter(|_| MemberPod::find().is_some());
+        if of_pod.is_some_and(|status| origin::contradiction(data_dir, wal_dir, status).is_some()) {
+            return origin::last_restore().id().map(str::to_owned);
+        }
+        let identity = datadir::observe(data_dir, wal_dir).identity()?;
+        Some(format!("{:016x}", identity.cluster_id))
+    }
+
+    fn last_backup(&self) -> Option<String> {
+        let status: Value = recorded(self.status_file.as_ref()?)?;
+        status["last"]["path"].as_str().map(str::to_owned)
+    }
+
+    /// The size of the member's database; 0 without one.
+    fn database_size(&self) -> u64 {
+        self.data_dir.as_ref().and_then(|dir| dir.join("member/snap/db").metadata().ok()).map_or(0, |found| found.len())
+    }
+}

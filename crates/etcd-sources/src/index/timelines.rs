@@ -1,0 +1,61 @@
+//! Summarizes the timelines in the places of snapshots.
+
+use ansible_protocol::Failure;
+use etcd_facts::backup::Index;
+use etcd_facts::timelines::{Moment, Summary};
+use etcd_lineage::recording::{Piece, Point, Span, Timeline};
+use etcd_segments::RecordingFiles;
+use etcd_variables::Place;
+use jiff::Timestamp;
+
+/// Adds the timelines in a place, and returns them. Reading one takes room for a database of this size.
+pub(super) fn add(
+    index: &mut Index,
+    files: &mut RecordingFiles,
+    place: &Place,
+    database_size: u64,
+) -> Result<Vec<Timeline>, Failure> {
+    let is_copy = index.destinations.contains(&place.to_string());
+    let timelines = files.timelines()?;
+    for timeline in &timelines {
+        let lacks_room = index.room.is_some_and(|room| room < database_size + part_size(timeline));
+        index.timelines.push(Summary { lacks_room, ..summary(timeline, place, is_copy) });
+    }
+
+    for (name, base) in files.other_bases() {
+        index.other_recordings.entry(name.to_owned()).or_default().extend(base.lineage.id().map(str::to_owned));
+    }
+    Ok(timelines)
+}
+
+/// The mean size of a base with the segments that follow it.
+fn part_size(timeline: &Timeline) -> u64 {
+    timeline.pieces().iter().map(|piece| piece.size).sum::<u64>() / timeline.bases().count().max(1) as u64
+}
+
+fn summary(timeline: &Timeline, place: &Place, is_copy: bool) -> Summary {
+    Summary {
+        timeline: timeline.id.clone(),
+        place: place.to_string(),
+        is_copy,
+        lacks_room: false,
+        encrypted: timeline.pieces().iter().any(Piece::is_encrypted),
+        lineage: timeline.lineage.ids().to_vec(),
+        spans: moments(&timeline.spans()),
+        missing: timeline.missing().iter().map(|range| [*range.start(), *range.end()]).collect(),
+        unwatched: timeline
+            .segments()
+            .filter_map(|segment| Some(segment.unwatched?.map(Timestamp::as_second)))
+            .collect(),
+        resumptions: moments(&timeline.resumptions()),
+        end: moment(timeline.end),
+    }
+}
+
+fn moments(spans: &[Span]) -> Vec<[Moment; 2]> {
+    spans.iter().map(|span| [span.from, span.to].map(moment)).collect()
+}
+
+fn moment(Point { revision, time }: Point) -> Moment {
+    Moment { revision, time }
+}

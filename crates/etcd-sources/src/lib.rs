@@ -1,0 +1,45 @@
+//! Keys and their changes, wherever they are kept, and what is done with them.
+//!
+//! [`open`] gives a [`Source`] for a file, a data directory, an object in a store, or a moment of a recording; [`Cluster`] is one too.
+//! [`put_back`], [`usage`] and [`storage`] take any of them, and are the only parts that know the options and results of modules.
+
+/// Carries files of a recording from a host to the controller.
+mod archive;
+/// What fills a database.
+mod breakdown;
+/// What has happened to keys.
+pub mod changes;
+/// A running cluster.
+mod cluster;
+/// What the stores have.
+mod index;
+/// A namespace of Kubernetes.
+mod namespace;
+/// Chooses the kind of a source.
+mod open;
+/// A snapshot file, or a data directory.
+mod plain;
+/// Puts keys back into a running cluster.
+pub mod put_back;
+/// A part of a recording.
+mod recorded;
+/// The keys that are read for a selection.
+mod scope;
+/// The keys of a selection.
+mod selector;
+/// What reading takes.
+mod settings;
+/// The interface.
+mod source;
+/// The work of the module `etcd_storage`.
+pub mod storage;
+/// A snapshot in a store.
+mod stored;
+/// The work of the module `etcd_usage`.
+pub mod usage;
+
+pub use cluster::Cluster;
+pub use open::{open, open_carried};
+pub use scope::Scope;
+pub use settings::Settings;
+pub use source::{Saved, Scan, Source};

@@ -1,0 +1,97 @@
+//! What the keys of a namespace do not bring back, and what cannot be known from them.
+
+use super::Namespace;
+use ansible_protocol::{Failure, listed};
+use etcd_database::Keys;
+use etcd_database::kubernetes::{Key, Metadata, claimed_volume, is_encrypted};
+use etcd_keyspace::{Difference, Live};
+use std::collections::BTreeSet;
+
+const DEFINITIONS: &str = "apiextensions.k8s.io/customresourcedefinitions";
+
+const NO_DEFINITION: &str = "the CustomResourceDefinition is gone, and Kubernetes does not serve its objects until you \
+    install it again";
+const NO_VOLUME: &str = "the PersistentVolume is gone, and perhaps its data; its claim is Lost until you create the \
+    volume again";
+const CLAIMS: &str = "the data of volumes is not in etcd; check that kubectl get pvc shows each claim as Bound";
+const SERVICES: &str = "cluster IPs and node ports may belong to other Services by now, and the API server may take \
+    minutes to record them as allocated; look for duplicates with kubectl get services -A, and for new addresses \
+    of load balancers";
+const PODS: &str = "a Pod returns with its former node, address and status, until the kubelet has started it again";
+const ENCRYPTED: &str = "encrypted, so owners and a begun deletion are unknown; the API server needs the key of that \
+    time in its EncryptionConfiguration, or it cannot list the resource, also across all namespaces";
+const NO_OWNER: &str = "no owner is among the readable objects of the namespace; unless one exists with the same UID, \
+    the garbage collector deletes such an object";
+const OWNED: &str = "the garbage collector remembers deleted owners, and may delete their dependents again; restart \
+    kube-controller-manager before putting them back, or restart it afterwards and repeat this command";
+const OUTSIDE: &str = "objects outside of the namespace are not put back, such as PersistentVolumes, \
+    ClusterRoleBindings, CustomResourceDefinitions and webhooks";
+
+/// An object that is put back.
+struct Object<'a> {
+    key: Key<'a>,
+    value: &'a [u8],
+    metadata: Metadata,
+}
+
+impl Namespace<'_> {
+    /// What the user has to know about these writes.
+    pub(crate) async fn notes(&self, live: &Live, due: &[&Difference<'_>], now: &Keys) -> Result<Vec<String>, Failure> {
+        let objects: Vec<Object<'_>> = due.iter().filter_map(|one| self.object(one)).collect();
+        let definitions = objects.iter().filter_map(|object| object.key.definition()).collect();
+        let claims = objects.iter().filter(|object| object.key.directory == "persistentvolumeclaims");
+        let volumes = claims.filter_map(|claim| claimed_volume(claim.value)).collect();
+        let uids = uids_afterwards(&objects, due, now);
+        let notes = [
+            (self.missing(live, DEFINITIONS, definitions).await?, NO_DEFINITION),
+            (self.missing(live, "persistentvolumes", volumes).await?, NO_VOLUME),
+            (names(&objects, |object| is_encrypted(object.value)), ENCRYPTED),
+            (names(&objects, |object| !object.metadata.owners.is_empty() && !object.has_owner(&uids)), NO_OWNER),
+            (names(&objects, |object| object.has_owner(&uids)), OWNED),
+            (names(&objects, |object| object.key.directory == "services/specs"), SERVICES),
+            (names(&objects, |object| object.key.directory == "persistentvolumeclaims"), CLAIMS),
+            (names(&objects, |object| object.key.directory == "pods"), PODS),
+        ];
+        let notes = notes
+            .iter()
+            .filter(|(names, _)| !names.is_empty())
+            .map(|(names, note)| format!("{}: {note}", listed(&Vec::from_iter(names.iter().map(String::as_str)))));
+        Ok(notes.chain((!objects.is_empty()).then(|| OUTSIDE.to_owned())).collect())
+    }
+
+    fn object<'a>(&self, one: &Difference<'a>) -> Option<Object<'a>> {
+        let value = &one.then?.value;
+        Some(Object { key: self.root.parse(one.key)?, value, metadata: Metadata::read(value).unwrap_or_default() })
+    }
+
+    /// Those of these cluster-scoped objects that do not exist now.
+    async fn missing(&self, live: &Live, directory: &str, names: BTreeSet<String>) -> Result<Vec<String>, Failure> {
+        let mut missing = Vec::new();
+        for name in names {
+            if live.read_one(&self.root.join(directory, &name), 0).await?.0.is_empty() {
+                missing.push(name);
+            }
+        }
+        Ok(missing)
+    }
+}
+
+impl Object<'_> {
+    fn has_owner(&self, uids: &BTreeSet<String>) -> bool {
+        self.metadata.owners.iter().any(|owner| uids.contains(owner))
+    }
+}
+
+/// The UIDs in the namespace after the writes.
+fn uids_afterwards(objects: &[Object<'_>], due: &[&Difference<'_>], now: &Keys) -> BTreeSet<String> {
+    let written: BTreeSet<&[u8]> = due.iter().map(|one| one.key).collect();
+    let staying = now.iter().filter(|(key, _)| !written.contains(key.as_slice()));
+    let staying = staying.filter_map(|(_, stored)| Some(Metadata::read(&stored.value)?.uid));
+    staying.chain(objects.iter().map(|object| object.metadata.uid.clone())).collect()
+}
+
+/// The objects that match, as kubectl takes them.
+fn names(objects: &[Object<'_>], matches: impl Fn(&Object<'_>) -> bool) -> Vec<String> {
+    let matching = objects.iter().filter(|object| matches(object));
+    matching.map(|object| format!("{}/{}", object.key.resource(), object.key.name)).collect()
+}

@@ -1,0 +1,41 @@
+//! Chooses the kind of a source.
+
+use crate::plain::Plain;
+use crate::recorded::Recorded;
+use crate::settings::Settings;
+use crate::source::Source;
+use crate::stored::Stored;
+use ansible_protocol::Failure;
+use etcd_facts::backup::Form;
+use etcd_facts::location::Location;
+use std::path::Path;
+
+/// The source in a location that this machine reaches.
+///
+/// # Errors
+///
+/// If its place cannot be used, or does not have its timeline.
+pub fn open<'a>(location: &Location, settings: &'a Settings) -> Result<Box<dyn Source + 'a>, Failure> {
+    let (name, path) = (location.origin(), &location.path);
+    Ok(match &location.selection {
+        Some(selection) => Box::new(Recorded::open(selection, &location.host, None, settings)?),
+        None if location.form == Form::Plain => Box::new(Plain::new(path.as_ref(), Some(&name), settings)),
+        None => Box::new(Stored::open(path, name, settings)?),
+    })
+}
+
+/// The same from the file that [`Source::export`] has made of it on its host.
+///
+/// # Errors
+///
+/// If that file cannot be read.
+pub fn open_carried<'a>(
+    location: &Location,
+    file: &Path,
+    settings: &'a Settings,
+) -> Result<Box<dyn Source + 'a>, Failure> {
+    Ok(match &location.selection {
+        Some(selection) => Box::new(Recorded::open(selection, &location.host, Some(file), settings)?),
+        None => Box::new(Stored::open(&file.to_string_lossy(), location.origin(), settings)?),
+    })
+}

@@ -1,0 +1,192 @@
+//! A part of one timeline of a recording: the state at a moment, or the changes between two revisions.
+
+use crate::settings::Settings;
+use crate::source::{Rebuild, Saved, Scan, Source};
+use crate::{archive, changes};
+use ansible_protocol::Failure;
+use etcd_advice::{Code, Playbook, refused};
+use etcd_facts::changes::Query;
+use etcd_facts::timelines::{Extent, Recipe, Selection};
+use etcd_host::disk;
+use etcd_host::files::parent;
+use etcd_lineage::recording::{Piece, Target, Timeline};
+use etcd_lineage::series::Series;
+use etcd_segments::rebuild::rebuild;
+use etcd_segments::{Recording, RecordingFiles, abridged};
+use etcd_stores::{destinations, place_of};
+use std::path::{Path, PathBuf};
+use tempfile::TempDir;
+
+pub(crate) struct Recorded<'a> {
+    selection: Selection,
+    /// The place as the user knows it.
+    address: String,
+    /// Where its files are if they came in an archive.
+    extracted: Option<TempDir>,
+    settings: &'a Settings,
+}
+
+impl<'a> Recorded<'a> {
+    /// `host` is the one that reaches its place, or is empty.
+    pub(crate) fn open(
+        selection: &Selection,
+        host: &str,
+        archive: Option<&Path>,
+        settings: &'a Settings,
+    ) -> Result<Self, Failure> {
+        let place = &selection.place;
+        let address =
+            if host.is_empty() || !place.starts_with('/') { place.clone() } else { format!("{host}:{place}") };
+
+        let extracted = archive.map(archive::extract).transpose();
+        let extracted =
+            extracted.map_err(|error| Failure::io(format_args!("unpack the recording of {address}"), error))?;
+        Ok(Self { selection: selection.clone(), address, extracted, settings })
+    }
+
+    /// Lists the timeline.
+    fn recording(&self) -> Result<Recording, Failure> {
+        let (Selection { place, timeline, base, .. }, settings) = (&self.selection, self.settings);
+        let cluster = settings.cluster_in(place);
+        let files = match &self.extracted {
+            Some(directory) => RecordingFiles::local(&cluster, directory.path()),
+            None => RecordingFiles::new(&cluster, &place_of(place, &settings.copy_to)?, settings.access())?,
+        };
+        let mut files = files.known_as(&self.address);
+        files.ignored.clone_from(&settings.damaged);
+
+        let mut recording = Recording::open(files, timeline, settings.identity.clone())
+            .map_err(|failure| advised(failure, "run this again"))?;
+        if let Some(base) = base {
+            recording.prefer_base(base);
+        }
+        Ok(recording)
+    }
+
+    fn gather(&self, dest: &Path) -> Result<(), Failure> {
+        let mut recording = self.recording()?;
+        let pieces = needed(recording.timeline(), self.selection.extent);
+        if pieces.is_empty() {
+            return Err(refused!(NotRecorded, list = Playbook::Backup.run().tag("etcd_list");
+                "{} no longer has the target: this shows what is left: {list}", self.name()));
+        }
+        archive::write(recording.files(), &pieces, dest)
+    }
+
+    /// Names the files that cannot be used, so that the run can plan without them. None if that is none, or all, as with a wrong key.
+    fn damage(&self, recording: &mut Recording, scratch: &Path) -> Option<Scan> {
+        let mut damaged = recording.damaged_segments().ok()?;
+        for base in Vec::from_iter(recording.timeline().bases().cloned()) {
+            let failure = recording.unpack_base(&base, &scratch.join("base.db"), self.settings.max_size).err();
+            damaged.extend(failure.filter(|failure| failure.code.is_some()).map(|failure| (base.name, failure)));
+        }
+
+        let (names, failures): (Vec<_>, Vec<_>) = damaged.into_iter().unzip();
+        let warning = format!(
+            "{}; those files count as missing, and another timeline is read if it has their revisions",
+            abridged(&failures)
+        );
+        (1..recording.timeline().pieces().len()).contains(&names.len()).then_some(Scan::Damaged(names, warning))
+    }
+
+    /// The advice for a damaged file in a destination.
+    fn repair(&self) -> &'static str {
+        let mut all = destinations(&self.settings.copy_to).into_iter().flatten();
+        if all.any(|destination| destination.place.to_string() == self.selection.place) {
+            "if you move a damaged file away, a recorder that has its revisions uploads them \
+             after the next write; until then "
+        } else {
+            ""
+        }
+    }
+}
+
+impl Source for Recorded<'_> {
+    fn name(&self) -> String {
+        format!("timeline {} in {}", self.selection.timeline, self.address)
+    }
+
+    fn save(&mut self, dest: &Path) -> Result<Saved, Failure> {
+        etcd_snapshots::target::check_file(dest)?;
+        disk::make_dir(parent(dest), 0o700)?;
+        let mut recording = self.recording()?;
+        let rebuilt = rebuild(&mut recording, target(self.selection.extent), dest, self.settings.max_size)
+            .map_err(|failure| advised(failure, &format!("{}choose an earlier target", self.repair())))?;
+
+        let timeline = recording.timeline();
+        let series = Series::new("etcd", &format!("{}-{}", self.settings.cluster, timeline.lineage.label()));
+        let recipe = Recipe { timeline: timeline.id.clone(), base: rebuilt.base.clone(), revision: rebuilt.revision };
+        Ok(Saved {
+            size: rebuilt.size,
+            sha256: rebuilt.sha256.clone(),
+            revision: rebuilt.revision,
+            total_keys: rebuilt.total_keys,
+            is_unchanged: false,
+            warnings: rebuilt.warnings.iter().cloned().chain(recording.files().recovered()).collect(),
+            rebuild: Some(Rebuild { name: series.name(rebuilt.time, rebuilt.revision), recipe, rebuilt }),
+        })
+    }
+
+    fn export(&mut self, dest: &Path) -> Result<PathBuf, Failure> {
+        // A recorder may have merged small segments since they were listed.
+        self.gather(dest).or_else(|_| self.gather(dest)).map(|()| dest.to_owned())
+    }
+
+    fn changes(&mut self, query: &Query, scratch: &Path) -> Result<Scan, Failure> {
+        let Extent::Changes { after, last } = self.selection.extent else {
+            return Err(Failure::invalid_option("the selection is one moment, and changes need two"));
+        };
+        disk::make_dir(scratch, 0o700)?;
+        let mut recording = self.recording()?;
+
+        let mut changes = match changes::scan(&mut recording, after, last, query, scratch, self.settings.max_size) {
+            Err(failure) if failure.code.is_some() => {
+                return self
+                    .damage(&mut recording, scratch)
+                    .ok_or_else(|| advised(failure, "choose another period with etcd_history_since"));
+            }
+            scanned => scanned?,
+        };
+
+        let timeline = self.selection.is_abandoned.then(|| self.selection.timeline.clone());
+        changes.deletions.iter_mut().for_each(|deletion| deletion.timeline.clone_from(&timeline));
+        changes.events.iter_mut().for_each(|event| event.timeline.clone_from(&timeline));
+        Ok(Scan::Changes(changes))
+    }
+}
+
+/// Adds the next steps to a refusal of the files of a timeline.
+fn advised(failure: Failure, first: &str) -> Failure {
+    if ![Code::InvalidSegment, Code::RecordingDiffers].iter().any(|code| failure.code == Some(code.to_string())) {
+        return failure;
+    }
+    let list = Playbook::Backup.run().tag("etcd_list");
+    let msg = format!(
+        "{failure}; {first}, or set etcd_restore_timeline to another timeline of those that this shows: {list}"
+    );
+    Failure { msg, ..failure }
+}
+
+/// The state with which it ends.
+fn target(extent: Extent) -> Target {
+    match extent {
+        Extent::Revision(last) | Extent::Changes { last, .. } => Target::Revision(last),
+        Extent::Time(time) => Target::Time(time),
+    }
+}
+
+/// The files that reading it takes.
+fn needed(timeline: &Timeline, extent: Extent) -> Vec<Piece> {
+    if let Extent::Changes { after, last } = extent {
+        let Some(base) = timeline.base_for(Target::Revision(after)) else { return Vec::new() };
+        let segments = timeline.chain(base.last).into_iter().filter(|segment| segment.after < last);
+        return std::iter::once(base).chain(segments).cloned().collect();
+    }
+    let target = target(extent);
+    let mut pieces: Vec<Piece> = timeline.needed(target).into_iter().cloned().collect();
+    // Of an idle cluster, only the next base may show that nothing has happened up to the time.
+    if Timeline::group(pieces.clone()).iter().any(|part| part.base_for(target).is_none()) {
+        pieces.extend(timeline.bases().find(|base| !target.admits(base.end())).cloned());
+    }
+    pieces
+}

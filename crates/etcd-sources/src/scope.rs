@@ -1,0 +1,90 @@
+//! Reads the keys of a selection, with those that the checks of a namespace need.
+
+use crate::namespace::{Namespace, directories};
+use crate::selector::Selector;
+use ansible_protocol::Failure;
+use etcd_advice::refused;
+use etcd_database::Keys;
+use etcd_facts::KeySelection;
+use etcd_keyspace::Live;
+
+/// A selection of keys, as a source reads it.
+pub struct Scope<'a> {
+    pub(crate) selector: Selector<'a>,
+    pub(crate) namespace: Option<Namespace<'a>>,
+}
+
+impl<'a> Scope<'a> {
+    /// Checks the selection.
+    ///
+    /// # Errors
+    ///
+    /// If it is empty, or has an invalid name.
+    pub fn new(selection: &'a KeySelection) -> Result<Self, Failure> {
+        let selector = Selector::new(selection)?;
+        if selection.is_unset() {
+            return Err(Failure::invalid_option(
+                "prefix is empty: name the start of the keys to put back, such as /app/",
+            ));
+        }
+
+        let namespace =
+            selection.namespace.as_deref().map(|name| Namespace::new(&selection.prefix, name)).transpose()?;
+        Ok(Self { selector, namespace })
+    }
+
+    pub(crate) fn has(&self, key: &[u8]) -> bool {
+        self.namespace.as_ref().map_or_else(|| self.selector.has(key), |namespace| namespace.has(key))
+    }
+
+    /// Its keys in the cluster at one revision; 0 stands for the current one.
+    pub(crate) async fn read(&self, live: &Live, revision: i64) -> Result<Keys, Failure> {
+        let Selector { selection, root, object } = &self.selector;
+        let names = match (&self.namespace, object) {
+            (Some(namespace), _) => return Box::pin(namespace.read(live, revision)).await,
+            (None, Some((_, name))) => {
+                let directories = Box::pin(directories(root, live, revision)).await?;
+                directories.iter().map(|directory| root.join(directory, name)).collect()
+            }
+            (None, None) if selection.keys.is_empty() => return live.read(&selection.prefix, revision).await,
+            (None, None) => selection.keys.clone(),
+        };
+
+        let mut keys = Keys::new();
+        for name in names.iter().filter(|name| self.has(name.as_bytes())) {
+            keys.extend(live.read_one(name, revision).await?.0);
+        }
+        Ok(keys)
+    }
+
+    /// Refuses a source from after the accident. With `delete`, it would take the rest too.
+    pub(crate) fn check(&self, source: &str, then: &Keys, now: &Keys) -> Result<(), Failure> {
+        let selection = self.selector.selection;
+        if let Some(namespace) = &self.namespace {
+            namespace.check(source, then, now)?;
+            let key = namespace.key();
+            if !now.contains_key(key.as_bytes())
+                && (!self.selector.has(key.as_bytes()) || selection.until_revision.is_some())
+            {
+                return Err(refused!(KeysNotFound;
+                    "namespace {} does not exist, so no object can return to it: create it, or put all of it back; nothing \
+                     was changed", namespace.name));
+            }
+        }
+
+        let has = |key: &[u8]| then.contains_key(key) && self.selector.has(key);
+        let problem = match (selection.keys.iter().find(|key| !has(key.as_bytes())), &selection.object) {
+            (Some(key), _) => format!("no key {key}: correct its name"),
+            _ if then.keys().any(|key| has(key)) => return Ok(()),
+            (None, Some(_)) => {
+                format!(
+                    "no key {selection}: correct its name or etcd_restore_namespace, add the group of a custom resource"
+                )
+            }
+            (None, None) => format!("no key that begins with {}: correct the prefix", selection.prefix),
+        };
+        Err(
+            refused!(KeysNotFound; "{source} has {problem}, or use an earlier snapshot or revision; nothing was changed"),
+        )
+    }
+}

@@ -1,0 +1,45 @@
+//! What it takes to read the sources of a cluster.
+
+use etcd_snapshots::unpack::Unpacking;
+use etcd_stores::{Access, Credentials};
+use secrecy::SecretString;
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+/// The settings.
+#[derive(Debug, Default, Deserialize)]
+pub struct Settings {
+    /// The name of the cluster.
+    pub cluster: String,
+    /// Its destinations, as in `etcd_backup_copy_to`.
+    pub copy_to: Vec<Value>,
+    /// The keys for buckets.
+    pub credentials: Vec<Credentials>,
+    /// The private keys of age.
+    pub identity: Option<SecretString>,
+    /// The files of recordings that count as missing.
+    pub damaged: BTreeSet<String>,
+    /// At how many bytes the unpacking stops.
+    pub max_size: u64,
+    /// Whether to accept a copy of a member's database, which has no SHA-256.
+    pub without_hash: bool,
+    /// Seconds for each call of a store.
+    pub timeout: u64,
+}
+
+impl Settings {
+    pub(crate) fn access(&self) -> Access<'_> {
+        Access::new(&self.credentials, Duration::from_secs(self.timeout))
+    }
+
+    pub(crate) fn unpacking<'a>(&'a self, origin: &'a str) -> Unpacking<'a> {
+        Unpacking { origin, identity: self.identity.as_ref(), max_size: self.max_size, without_hash: self.without_hash }
+    }
+
+    /// The name of the cluster in the place with this address.
+    pub(crate) fn cluster_in(&self, place: &str) -> String {
+        etcd_stores::cluster_in(place, &self.copy_to, &self.cluster)
+    }
+}

@@ -1,0 +1,40 @@
+//! The work of the module `etcd_usage`: what fills the database of a snapshot file, or of a member.
+
+use crate::cluster::Cluster;
+use crate::plain::Plain;
+use crate::settings::Settings;
+use crate::source::Source;
+use ansible_protocol::{Context, Failure, Outcome};
+use etcd_cluster::connection::Connection;
+use serde::Deserialize;
+use std::path::PathBuf;
+
+/// The parameters.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    #[serde(flatten)]
+    connection: Connection,
+    path: Option<PathBuf>,
+    origin: Option<String>,
+    without_hash: bool,
+    scratch_dir: PathBuf,
+    top: i64,
+}
+
+/// Reads the database, also in check mode.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
+    let Ok(top @ 1..) = usize::try_from(params.top) else {
+        return Err(Failure::invalid_option(format!("top must be 1 or more, got {}", params.top)));
+    };
+
+    let settings = Settings { without_hash: params.without_hash, ..Settings::default() };
+    let source: &mut dyn Source = match &params.path {
+        Some(path) => &mut Plain::new(path, params.origin.as_deref(), &settings),
+        None => &mut Cluster { connection: &params.connection, revision: None },
+    };
+    Ok(Outcome::new(false).with("etcd", source.usage(top, &params.scratch_dir)?))
+}

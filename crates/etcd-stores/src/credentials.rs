@@ -1,0 +1,110 @@
+//! The keys for object stores.
+
+use ansible_protocol::Failure;
+use etcd_variables::Bucket;
+use secrecy::{ExposeSecret, SecretString};
+use serde::Deserialize;
+use std::path::Path;
+
+/// An item of `etcd_backup_credentials`.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Credentials {
+    /// The destination, or the start of those that it applies to.
+    path: Option<String>,
+    pub(crate) access_key_id: String,
+    pub(crate) secret_access_key: SecretString,
+    pub(crate) session_token: Option<SecretString>,
+}
+
+impl Credentials {
+    /// Reads the list in a file; empty without one.
+    ///
+    /// # Errors
+    ///
+    /// Fails if it cannot be read or parsed. The message has nothing of its content.
+    pub fn read(path: &Path) -> Result<Vec<Self>, Failure> {
+        let text = etcd_host::files::existing(std::fs::read(path))
+            .map_err(|error| Failure::io(format_args!("read {}", path.display()), error))?;
+        Self::parse(text.as_deref().unwrap_or(b"[]")).map_err(|failure| failure.context(path.display()))
+    }
+
+    /// Parses the list in JSON.
+    ///
+    /// # Errors
+    ///
+    /// Kind `invalid_option`. The message has nothing of the content.
+    pub fn parse(text: &[u8]) -> Result<Vec<Self>, Failure> {
+        serde_json::from_slice(text).map_err(|_| {
+            Failure::invalid_option(concat!(
+                "etcd_backup_credentials is invalid: it is a list, and each item has access_key_id and secret_access_key in quotes, ",
+                "and may have only session_token and path besides"
+            ))
+        })
+    }
+
+    /// Fails for keys that no request can carry.
+    pub(crate) fn check(&self) -> Result<(), &'static str> {
+        let token = self.session_token.as_ref().map_or("", ExposeSecret::expose_secret);
+        if self.access_key_id.trim().is_empty() || self.secret_access_key.expose_secret().trim().is_empty() {
+            Err("its access_key_id or secret_access_key in etcd_backup_credentials is empty")
+        } else if [self.access_key_id.as_str(), token].iter().any(|text| text.trim().contains(char::is_control)) {
+            Err("its access_key_id or session_token in etcd_backup_credentials has several lines")
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Whether the bucket gets the same keys from both lists.
+    #[must_use]
+    pub fn are_same(some: &[Self], others: &[Self], bucket: &Bucket) -> bool {
+        Self::of(some, bucket).map(Self::exposed) == Self::of(others, bucket).map(Self::exposed)
+    }
+
+    fn exposed(&self) -> (&str, &str, Option<&str>) {
+        let token = self.session_token.as_ref().map(ExposeSecret::expose_secret);
+        (&self.access_key_id, self.secret_access_key.expose_secret(), token)
+    }
+
+    /// Those with the longest path that the bucket begins with. They take precedence over `instance_credentials`.
+    pub(crate) fn of<'a>(all: &'a [Self], bucket: &Bucket) -> Option<&'a Self> {
+        let address = bucket.to_string();
+        let applies = |one: &&Self| {
+            // An empty variable, as on a machine with a role of its own.
+            let is_unset = bucket.instance_credentials && one.access_key_id.trim().is_empty();
+            !is_unset && one.path.as_ref().map_or(!bucket.needs_own_keys, |path| Path::new(&address).starts_with(path))
+        };
+        all.iter().rev().filter(applies).max_by_key(|one| one.path.as_ref().map(String::len))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_bucket_gets_its_own_keys_and_not_those_of_a_similar_one() {
+        let item = |path: Option<&str>, id: &str| serde_json::json!({ "path": path, "access_key_id": id, "secret_access_key": "s" });
+        let all: Vec<Credentials> =
+            serde_json::from_value(serde_json::json!([item(Some("s3://a/"), "own"), item(None, "any")])).unwrap();
+        let id = |name: &str| {
+            Credentials::of(&all, &Bucket { name: name.into(), prefix: "etcd".into(), ..Bucket::default() })
+                .map(|one| one.access_key_id.as_str())
+        };
+        assert_eq!([id("a"), id("ab")], [Some("own"), Some("any")]);
+    }
+
+    #[test_case::test_case(None, false, true; "the only keys for the only bucket")]
+    #[test_case::test_case(Some("s3://a"), true, true; "keys with its path")]
+    #[test_case::test_case(None, true, false; "the keys of another destination")]
+    #[test_case::test_case(Some("s3://b"), false, false; "keys with another path")]
+    fn given_keys_win_over_those_of_the_instance(path: Option<&str>, has_other: bool, wins: bool) {
+        let keys = serde_json::json!([{ "path": path, "access_key_id": "given", "secret_access_key": "s" }]);
+        let keys = Credentials::parse(keys.to_string().as_bytes()).unwrap();
+        let mut copy_to = vec![serde_json::json!({ "path": "s3://a/etcd", "instance_credentials": true })];
+        copy_to.extend(has_other.then(|| "s3://b".into()));
+        let place = crate::copy_to::destinations(&copy_to).unwrap().remove(0).place;
+        let etcd_variables::Place::Bucket(bucket) = place else { panic!("{place} is no bucket") };
+        assert_eq!(Credentials::of(&keys, &bucket).is_some(), wins);
+    }
+}

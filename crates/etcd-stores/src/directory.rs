@@ -1,0 +1,120 @@
+//! A directory of this host, which usually is a mounted one of another host.
+
+use crate::content::Content;
+use crate::pack::{BUFFER, Digest, digest};
+use crate::store::{Page, Store};
+use ansible_protocol::{Failure, Fault};
+use etcd_host::disk;
+use etcd_host::files::{existing, sync_dir};
+use etcd_host::mounts::is_mount_point;
+use etcd_host::part::{Part, sweep};
+use etcd_host::space::nearest;
+use nix::errno::Errno;
+use nix::unistd::{AccessFlags, access};
+use std::fs::{self, DirEntry, File};
+use std::io::{self, BufReader, Read};
+use std::path::{Path, PathBuf};
+
+/// A directory whose regular files are the objects.
+#[derive(Debug)]
+pub struct Directory {
+    place: PathBuf,
+    path: PathBuf,
+    is_mount: bool,
+}
+
+impl Directory {
+    /// `place`, or a subdirectory of it. If it `is_mount`, nothing is written while nothing is mounted on `place`.
+    #[must_use]
+    pub fn new(place: &Path, below: Option<&str>, is_mount: bool) -> Self {
+        Self {
+            place: place.to_owned(),
+            path: below.map_or_else(|| place.to_owned(), |name| place.join(name)),
+            is_mount,
+        }
+    }
+
+    fn check_mounted(&self) -> Result<(), Failure> {
+        if !self.is_mount || is_mount_point(&self.place).map_err(|error| self.failure("copy to", error))? {
+            return Ok(());
+        }
+        let name = self.place.display();
+        let msg = format!(
+            "nothing is mounted on {name}: mount it, or use {{path: {name}, anywhere: true}} if copies belong on \
+             this disk"
+        );
+        Err(Failure::new(Fault::Io, msg))
+    }
+
+    fn write_verified(&self, name: &str, content: Content<'_>) -> io::Result<Digest> {
+        let part = Part::create(&self.path, "copy")?;
+        let written = match content {
+            // It is hashed once, when it is read back.
+            Content::File(file, digest) => {
+                io::copy(&mut BufReader::with_capacity(BUFFER, file), &mut part.writer()).map(|_| digest)?
+            }
+            Content::Stream(_, write) => write(&mut part.writer())?,
+        };
+        part.complete(0o600)?;
+
+        disk::evict(part.path());
+        let found = digest(part.path())?;
+        if found != written {
+            return Err(io::Error::other(format!(
+                "the copy differs, its SHA-256 is {}; check that disk",
+                found.sha256
+            )));
+        }
+        part.replace(&self.path.join(name)).map(|()| found)
+    }
+
+    fn failure(&self, what: &str, error: io::Error) -> Failure {
+        Failure::io(format_args!("{what} {}", self.path.display()), error)
+    }
+}
+
+impl Store for Directory {
+    fn page(&self, start: &str, after: &str) -> Result<Page, Failure> {
+        let entries = existing(fs::read_dir(&self.path)).map_err(|error| self.failure("list", error))?;
+        Ok(Page::of_all(entries.into_iter().flatten().flatten().filter_map(|entry| object(&entry)), start, after))
+    }
+
+    fn read(&self, name: &str, _version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure> {
+        let path = self.path.join(name);
+        Ok(Box::new(File::open(&path).map_err(|error| Failure::io(format_args!("read {}", path.display()), error))?))
+    }
+
+    fn write(&self, name: &str, content: Content<'_>) -> Result<Digest, Failure> {
+        self.check_mounted()?;
+        disk::make_dir(&self.place, 0o700)?;
+        disk::make_dir(&self.path, 0o700)?;
+        disk::check_room(&self.path, content.size(), name, "")?;
+
+        self.write_verified(name, content).map_err(|error| self.failure("copy to", error))
+    }
+
+    /// Also deletes what killed writers have left.
+    fn delete(&self, names: &[String]) -> Result<(), Failure> {
+        sweep(&self.path);
+        let deleted = names.iter().try_for_each(|name| existing(fs::remove_file(self.path.join(name))).map(drop));
+        deleted
+            .and_then(|()| existing(sync_dir(&self.path)))
+            .map(drop)
+            .map_err(|error| self.failure("delete old copies in", error))
+    }
+
+    fn check_writable(&self) -> Result<(), Failure> {
+        self.check_mounted()?;
+        let existing = nearest(&self.path);
+        let usable = if existing.is_dir() { access(existing, AccessFlags::W_OK) } else { Err(Errno::ENOTDIR) };
+        usable.map_err(|errno| self.failure("copy to", errno.into()))
+    }
+
+    fn directory(&self) -> Option<&Path> {
+        Some(&self.path)
+    }
+}
+
+fn object(entry: &DirEntry) -> Option<(String, u64)> {
+    Some((entry.file_name().into_string().ok()?, entry.metadata().ok().filter(fs::Metadata::is_file)?.len()))
+}

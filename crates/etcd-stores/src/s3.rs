@@ -1,0 +1,84 @@
+//! A prefix in a bucket of S3, or of a compatible store.
+
+/// Requests, for code that does not run in an async runtime.
+mod client;
+/// Lists a bucket.
+mod listing;
+/// Connections, and retries.
+mod transport;
+/// Streams an object into a bucket.
+mod upload;
+/// Buckets that keep what is deleted.
+mod versioning;
+
+use crate::content::Content;
+use crate::pack::Digest;
+use crate::store::{Access, Objects, Page, Store, Version};
+use ansible_protocol::Failure;
+use client::Client;
+use etcd_variables::Bucket;
+use futures_util::{StreamExt, TryStreamExt};
+use object_store::ObjectStoreExt;
+use std::io::Read;
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
+
+pub(crate) fn open(bucket: &Bucket, below: Option<&str>, access: Access<'_>) -> Result<Client, Failure> {
+    let prefix = format!("{}/{}", bucket.prefix, below.unwrap_or_default()).trim_matches('/').to_owned();
+    let client =
+        Client::new(&Bucket { prefix, ..bucket.clone() }, access.credentials, Instant::now() + access.timeout)?;
+    if access.has_alternatives {
+        client.transport.give_up_soon();
+    }
+    Ok(client)
+}
+
+impl Store for Client {
+    fn page(&self, start: &str, after: &str) -> Result<Page, Failure> {
+        self.current_page(start, after).map(|(objects, has_more)| Page { objects, has_more })
+    }
+
+    /// With tokens, because some stores ignore `start-after`.
+    fn list(&self) -> Result<Objects, Failure> {
+        self.current()
+    }
+
+    fn read(&self, name: &str, version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure> {
+        Ok(Box::new(self.open(name, version)?))
+    }
+
+    fn write(&self, name: &str, content: Content<'_>) -> Result<Digest, Failure> {
+        self.upload(name, |output| content.write_to(output))
+    }
+
+    fn delete(&self, names: &[String]) -> Result<(), Failure> {
+        let delete = async |name: &String| match self.store.delete(&self.key(name)).await {
+            Err(object_store::Error::NotFound { .. }) => Ok(()),
+            deleted => deleted,
+        };
+        self.call(
+            "delete old copies in",
+            futures_util::stream::iter(names).map(delete).buffer_unordered(8).try_collect(),
+        )
+    }
+
+    fn check_writable(&self) -> Result<(), Failure> {
+        self.try_upload()
+    }
+
+    fn allow(&mut self, time: Duration) {
+        self.until = Instant::now() + time;
+    }
+
+    fn earlier_versions(&self, start: &str) -> Result<Vec<Version>, Failure> {
+        self.noncurrent(start)
+    }
+
+    fn retention_warning(&self) -> Option<String> {
+        self.versioning_warning()
+    }
+
+    fn was_denied(&self) -> bool {
+        self.was_denied.load(Ordering::Relaxed)
+    }
+}

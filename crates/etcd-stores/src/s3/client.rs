@@ -1,0 +1,225 @@
+//! A client of an object store, for code that does not run in an async runtime.
+
+use super::transport::{METADATA_SERVICE, Transport, deepest};
+use crate::credentials::Credentials;
+use ansible_protocol::{Failure, Fault};
+use etcd_variables::Bucket;
+use futures_util::{StreamExt, TryStreamExt};
+use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
+use object_store::path::Path as Key;
+use object_store::{BackoffConfig, GetOptions, ObjectStore, RetryConfig};
+use secrecy::ExposeSecret;
+use std::error::Error;
+use std::io::{self, Read};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+use tokio::runtime::Runtime;
+
+/// What is left to `object_store`: downloads that break off, and errors in the body of a response. [`Transport`] repeats the rest.
+const RETRY: RetryConfig = RetryConfig {
+    backoff: BackoffConfig { init_backoff: Duration::from_millis(100), max_backoff: Duration::from_secs(1), base: 2. },
+    max_retries: 10,
+    retry_timeout: Duration::MAX,
+};
+
+/// A prefix in a bucket.
+pub(crate) struct Client {
+    pub(super) store: AmazonS3,
+    pub(super) transport: Transport,
+    pub(super) runtime: Runtime,
+    pub(super) bucket: Bucket,
+    /// Whether the store has given an upload the ID of a version.
+    pub(super) got_version: AtomicBool,
+    pub(super) was_denied: AtomicBool,
+    /// Some stores repeat it in their errors.
+    access_key_id: Option<String>,
+    /// When all calls must have ended.
+    pub(super) until: Instant,
+    /// How long a download may pause. It has no limit as a whole.
+    limit: Duration,
+}
+
+impl Client {
+    /// Connects to nothing yet.
+    ///
+    /// # Errors
+    ///
+    /// Kind `invalid_option` without credentials, or with settings that cannot be used.
+    pub(super) fn new(bucket: &Bucket, credentials: &[Credentials], until: Instant) -> Result<Self, Failure> {
+        let invalid = |error: &dyn Error| Failure::invalid_option(format!("cannot use {bucket}: {}", deepest(error)));
+        let limit = until.saturating_duration_since(Instant::now());
+        let transport = Transport::new(bucket, limit)
+            .map_err(|problem| Failure::invalid_option(format!("cannot use {bucket}: {problem}")))?;
+        let mut builder = AmazonS3Builder::new()
+            .with_bucket_name(&bucket.name)
+            .with_virtual_hosted_style_request(!bucket.path_style)
+            .with_http_connector(transport.clone())
+            .with_disable_bulk_delete(true)
+            .with_retry(RETRY);
+        let keys = Credentials::of(credentials, bucket);
+        if let Some(keys) = keys {
+            keys.check().map_err(|problem| Failure::invalid_option(format!("cannot use {bucket}: {problem}")))?;
+            builder = builder
+                .with_access_key_id(keys.access_key_id.trim())
+                .with_secret_access_key(keys.secret_access_key.expose_secret().trim());
+        } else if !bucket.instance_credentials {
+            return Err(Failure::invalid_option(format!(
+                "there are no keys for {bucket}: set etcd_backup_credentials, or give the destination instance_credentials: true"
+            )));
+        }
+        if url::Url::parse(&bucket.url()).is_err() || !bucket.region().bytes().all(|byte| byte.is_ascii_graphic()) {
+            return Err(Failure::invalid_option(format!(
+                "cannot use {bucket}: its endpoint and region yield no valid request to {}; an endpoint with an IP address needs path_style: true",
+                bucket.url()
+            )));
+        }
+        let endpoint = if bucket.path_style { bucket.endpoint.clone() } else { Some(bucket.url()) };
+        let settings = [
+            ("aws_endpoint", endpoint),
+            ("aws_region", bucket.region.clone()),
+            (
+                "aws_session_token",
+                keys.and_then(|keys| keys.session_token.as_ref()).map(|token| token.expose_secret().trim().to_owned()),
+            ),
+            ("aws_server_side_encryption", bucket.server_side_encryption.clone()),
+            ("aws_sse_kms_key_id", bucket.kms_key_id.clone()),
+        ];
+        for (key, value) in settings.into_iter().filter_map(|(key, value)| Some((key, value?))) {
+            builder = builder.with_config(key.parse().map_err(|error| invalid(&error))?, value);
+        }
+        if bucket.checksum {
+            builder = builder.with_checksum_algorithm(Checksum::SHA256);
+        }
+        Ok(Self {
+            store: builder.build().map_err(|error| invalid(&error))?,
+            runtime: tokio::runtime::Builder::new_current_thread()
+                .enable_all()
+                .build()
+                .map_err(|error| invalid(&error))?,
+            bucket: bucket.clone(),
+            access_key_id: keys.map(|keys| keys.access_key_id.clone()).filter(|id| !id.is_empty()),
+            got_version: AtomicBool::new(false),
+            was_denied: AtomicBool::new(false),
+            transport,
+            until,
+            limit,
+        })
+    }
+
+    pub(super) fn key(&self, name: &str) -> Key {
+        Key::from(format!("{}/{name}", self.bucket.prefix))
+    }
+
+    /// Waits for a call. `what` is followed by the prefix in its failure.
+    pub(super) fn call<T>(
+        &self,
+        what: &str,
+        call: impl Future<Output = object_store::Result<T>>,
+    ) -> Result<T, Failure> {
+        let failed = |kind, cause: String| Failure::new(kind, format!("cannot {what} {}: {cause}", self.bucket));
+        match self.runtime.block_on(async { tokio::time::timeout_at(self.until.into(), call).await }) {
+            Ok(answer) => answer.map_err(|error| failed(Fault::Io, self.cause(&error))),
+            Err(_) => Err(failed(Fault::Timeout, self.lateness())),
+        }
+    }
+
+    fn lateness(&self) -> String {
+        let fault = self.transport.last_fault().map(|fault| format!(" (last error: {fault})")).unwrap_or_default();
+        format!("the store has not finished in time{fault}; check it, or increase etcd_backup_timeout")
+    }
+
+    /// The content of an object, or of one of its versions, as it arrives.
+    pub(super) fn open(&self, name: &str, version: Option<&str>) -> Result<impl Read + use<'_>, Failure> {
+        let (key, options) =
+            (self.key(name), GetOptions { version: version.map(str::to_owned), ..GetOptions::default() });
+        let mut stream = self.call(&format!("read {name} in"), self.store.get_opts(&key, options))?.into_stream();
+        let next = move || {
+            let chunk = self.runtime.block_on(async { tokio::time::timeout(self.limit, stream.try_next()).await });
+            let chunk = chunk.map_err(|_| io::Error::other(self.lateness()))?;
+            Ok(chunk.map_err(|error| io::Error::other(self.cause(&error)))?.map(Vec::from))
+        };
+        Ok(Chunks { next, current: io::Cursor::default() })
+    }
+
+    /// The code and the message of the store, or why it was not reached. The rest of its answer may have keys and signed requests.
+    pub(super) fn cause(&self, error: &object_store::Error) -> String {
+        let text = error.to_string();
+        let element = |name: &str| Some(text.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
+        self.was_denied.store(element("Code") == Some("AccessDenied"), Ordering::Relaxed);
+        let Some(code) = element("Code") else {
+            let store = self.bucket.endpoint.as_deref().unwrap_or("the store");
+            let cause: String = deepest(error).chars().take(300).collect();
+            if self.access_key_id.is_none() && text.contains(METADATA_SERVICE) {
+                return format!(
+                    "this machine's metadata service gives no keys ({cause}): set etcd_backup_credentials, with path: {}",
+                    self.bucket
+                );
+            }
+            return format!("{store} does not answer as expected ({cause}): {}", next_step(&cause));
+        };
+        let next = match code {
+            "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "ExpiredToken" | "InvalidToken" | "AccessDenied" => {
+                "; check etcd_backup_credentials, and what those keys may do"
+            }
+            "InvalidRequest" | "MissingContentMD5" if text.contains("MD5") => {
+                "; a bucket with object lock needs checksum: true in its destination"
+            }
+            "NoSuchBucket" => "; create the bucket, or correct its name",
+            "NoSuchKey" => "; the tag etcd_list shows what there is",
+            "AuthorizationHeaderMalformed" | "PermanentRedirect" => "; check region in its destination",
+            _ => "",
+        };
+        let message = element("Message").unwrap_or_default().trim_end_matches('.');
+        format!(
+            "{code}: {}{next}",
+            self.access_key_id.as_ref().map_or_else(|| message.to_owned(), |id| message.replace(id, "(the key)"))
+        )
+    }
+}
+
+/// For a store that was not reached.
+fn next_step(cause: &str) -> &'static str {
+    let cause = cause.to_lowercase().replace(' ', "");
+    if !cause.contains("certificate") {
+        "check that it runs, and endpoint, region and proxy in its destination"
+    } else if cause.contains("notvalidforname") {
+        "endpoint must have a name or an address from the subjectAltName of its certificate"
+    } else if cause.contains("expired") || cause.contains("notvalidyet") {
+        "renew its certificate, or correct this machine's clock"
+    } else {
+        "set ca in its destination to the store's certificate, or to that of its CA"
+    }
+}
+
+/// Reads what a function returns piece by piece.
+struct Chunks<F> {
+    next: F,
+    current: io::Cursor<Vec<u8>>,
+}
+
+impl<F: FnMut() -> io::Result<Option<Vec<u8>>>> Read for Chunks<F> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        loop {
+            let count = self.current.read(buffer)?;
+            if count > 0 || buffer.is_empty() {
+                return Ok(count);
+            }
+            let Some(chunk) = (self.next)()? else { return Ok(0) };
+            self.current = io::Cursor::new(chunk);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case("invalid peer certificate: UnknownIssuer", "set ca")]
+    #[test_case("invalid peer certificate: certificate not valid for name \"a\"", "subjectAltName")]
+    #[test_case("invalid peer certificate: Expired", "renew")]
+    #[test_case("Connection refused", "check that it runs")]
+    fn the_next_step_fits_the_cause(cause: &str, step: &str) {
+        assert!(next_step(cause).contains(step));
+    }
+}

@@ -1,0 +1,196 @@
+//! Lists a bucket, with the versions of its objects.
+//!
+//! `object_store` knows no versions, and fails a whole listing for one key that is no path, such as `PREFIX//x`.
+
+use super::client::Client;
+use crate::store::Version;
+use ansible_protocol::{Failure, Fault};
+use object_store::aws::AwsAuthorizer;
+use object_store::client::{HttpRequest, HttpRequestBody, HttpService};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use std::collections::BTreeMap;
+use url::form_urlencoded;
+
+/// A response to `ListObjectsV2` or `ListObjectVersions`.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+struct Page {
+    contents: Vec<Object>,
+    version: Vec<Object>,
+    encoding_type: String,
+    is_truncated: bool,
+    next_continuation_token: String,
+    next_key_marker: String,
+    next_version_id_marker: String,
+}
+
+/// An object, or a version of it.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+struct Object {
+    /// In a listing that is complete, without the prefix.
+    key: String,
+    size: u64,
+    version_id: String,
+    last_modified: String,
+    is_latest: bool,
+}
+
+impl Page {
+    /// Some stores ignore the request to encode keys.
+    fn decoded(&self, key: &str) -> String {
+        if self.encoding_type != "url" {
+            return key.to_owned();
+        }
+        form_urlencoded::parse(format!("key={key}").as_bytes()).map(|(_, key)| key).collect()
+    }
+
+    /// The parameters that ask for the next page; empty after the last one.
+    fn next(&self) -> Vec<(&'static str, String)> {
+        let mut next = vec![("continuation-token", self.next_continuation_token.clone())];
+        if self.is_truncated {
+            next.push(("key-marker", self.decoded(&self.next_key_marker)));
+            next.push(("version-id-marker", self.next_version_id_marker.clone()));
+        }
+        next.retain(|(_, value)| !value.is_empty());
+        next
+    }
+
+    /// Those directly below the prefix, by their names there.
+    fn below(mut self, prefix: &str) -> Vec<Object> {
+        let mut objects = std::mem::take(&mut self.contents);
+        objects.append(&mut self.version);
+        let named = objects.into_iter().filter_map(|object| {
+            Some(Object { key: self.decoded(&object.key).strip_prefix(prefix)?.to_owned(), ..object })
+        });
+        named.filter(|object| !object.key.is_empty() && !object.key.contains('/')).collect()
+    }
+}
+
+/// The document, or the failure with which the store has rejected the request.
+pub(super) type Answer<T> = Result<T, Failure>;
+
+impl Client {
+    /// The names and sizes of all objects directly below the prefix.
+    pub(super) fn current(&self) -> Result<BTreeMap<String, u64>, Failure> {
+        let objects = self.objects(("list-type", "2"), "")??;
+        Ok(objects.into_iter().map(|object| (object.key, object.size)).collect())
+    }
+
+    /// One page of [`Self::current`]: the names that begin with `start`, and follow `after`. Also returns whether there are more.
+    pub(super) fn current_page(&self, start: &str, after: &str) -> Result<(BTreeMap<String, u64>, bool), Failure> {
+        let prefix = self.prefix();
+        let [start, marker] = [start, after].map(|name| format!("{prefix}{name}"));
+        let (mut objects, mut next) =
+            (BTreeMap::new(), Vec::from_iter((!after.is_empty()).then_some(("start-after", marker))));
+        // A store may ignore `start-after`, and a page may have only delete markers.
+        loop {
+            let page = self.one_page(("list-type", "2"), &start, &next)??;
+            next = page.next();
+            let later = page.below(&prefix).into_iter().filter(|object| object.key.as_str() > after);
+            objects.extend(later.map(|object| (object.key, object.size)));
+            if next.is_empty() || !objects.is_empty() {
+                return Ok((objects, !next.is_empty()));
+            }
+        }
+    }
+
+    /// The versions that were deleted or overwritten, if the keys may list those.
+    pub(super) fn noncurrent(&self, start: &str) -> Result<Vec<Version>, Failure> {
+        let versions =
+            self.objects(("versions", ""), start)?.into_iter().flatten().filter(|version| !version.is_latest);
+        Ok(Vec::from_iter(versions.map(|found| Version {
+            name: found.key,
+            id: found.version_id,
+            size: found.size,
+            written_at: found.last_modified,
+        })))
+    }
+
+    /// What the keys of all objects begin with.
+    pub(super) fn prefix(&self) -> String {
+        if self.bucket.prefix.is_empty() { String::new() } else { format!("{}/", self.bucket.prefix) }
+    }
+
+    /// All pages of a listing of the names that begin with `start`.
+    fn objects(&self, operation: (&str, &str), start: &str) -> Result<Answer<Vec<Object>>, Failure> {
+        let (prefix, mut objects, mut next) = (self.prefix(), Vec::new(), Vec::<(&str, String)>::new());
+        let start = format!("{prefix}{start}");
+        loop {
+            let page = match self.one_page(operation, &start, &next)? {
+                Ok(page) => page,
+                Err(rejection) => return Ok(Err(rejection)),
+            };
+            next = page.next();
+            objects.extend(page.below(&prefix));
+            if next.is_empty() {
+                return Ok(Ok(objects));
+            }
+        }
+    }
+
+    fn one_page(
+        &self,
+        operation: (&str, &str),
+        start: &str,
+        position: &[(&str, String)],
+    ) -> Result<Answer<Page>, Failure> {
+        let mut query = vec![operation, ("prefix", start), ("delimiter", "/"), ("encoding-type", "url")];
+        query.extend(position.iter().map(|(name, value)| (*name, value.as_str())));
+        self.ask(&query)
+    }
+
+    /// Reads a document about the bucket. It fails if the store gives no answer that counts.
+    pub(super) fn ask<T: DeserializeOwned>(&self, query: &[(&str, &str)]) -> Result<Answer<T>, Failure> {
+        let (status, body) = self.call("list", self.get(query))?;
+        let cause = match status {
+            200 => match quick_xml::de::from_str(&body) {
+                Ok(document) => return Ok(Ok(document)),
+                Err(error) => self.cause(&generic(error)),
+            },
+            _ => self.cause(&generic(format!("status {status}: {body}"))),
+        };
+        let failure = Failure::new(Fault::Io, format!("cannot list {}: {cause}", self.bucket));
+        if matches!(status, 400..=407 | 501) { Ok(Err(failure)) } else { Err(failure) }
+    }
+
+    async fn get(&self, query: &[(&str, &str)]) -> object_store::Result<(u16, String)> {
+        let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(query).finish();
+        let mut request = HttpRequest::new(HttpRequestBody::empty());
+        *request.uri_mut() = format!("{}?{query}", self.bucket.url()).parse().map_err(generic)?;
+        let keys = self.store.credentials().get_credential().await?;
+        AwsAuthorizer::new(&keys, "s3", self.bucket.region()).try_authorize(&mut request, None)?;
+        let mut attempts = 0;
+        loop {
+            let response = self.transport.call(request.clone()).await.map_err(generic)?;
+            let status = response.status().as_u16();
+            match response.into_body().bytes().await {
+                Ok(body) => return Ok((status, String::from_utf8_lossy(&body).into_owned())),
+                Err(_) if attempts < 3 => attempts += 1,
+                Err(error) => return Err(generic(error)),
+            }
+        }
+    }
+}
+
+fn generic(error: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> object_store::Error {
+    object_store::Error::Generic { store: "S3", source: error.into() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn versions_are_read_between_delete_markers_and_foreign_keys() {
+        let text = "<ListVersionsResult><EncodingType>url</EncodingType><IsTruncated>true</IsTruncated>\
+            <NextKeyMarker>a%3D1/z+z</NextKeyMarker><NextVersionIdMarker>9</NextVersionIdMarker>\
+            <Version><Key>a%3D1//x</Key><Size>1</Size></Version><DeleteMarker><Key>a%3D1/b.db</Key></DeleteMarker>\
+            <Version><Key>a%3D1%2Fb.db</Key><Size>2</Size></Version><Version><Key>a%3D1/</Key></Version></ListVersionsResult>";
+        let page: Page = quick_xml::de::from_str(text).unwrap();
+        assert_eq!(page.next(), [("key-marker", "a=1/z z".to_owned()), ("version-id-marker", "9".to_owned())]);
+        let found: Vec<_> = page.below("a=1/").into_iter().map(|object| (object.key, object.size)).collect();
+        assert_eq!(found, [("b.db".to_owned(), 2)]);
+    }
+}
