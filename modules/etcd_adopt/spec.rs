@@ -48,7 +48,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new(
             "etcd",
             "list",
-            "With O(state=inspected), the instances: each with its C(unit), C(version), C(data_dir), C(member_id), C(cluster_id), C(members), C(authentication), its settings as C(config), and those that a configuration file cannot have as C(untranslated). If there are any, C(ignored) has the settings that its etcd ignores, C(unfollowed) the short-lived certificates that the user etcd cannot read, C(unusable) the problems of certificates that a takeover would refuse, and C(denied) the other files that this user could not use. For a member with the collection's unit, C(config) has the targets of the links to its certificates and keys.",
+            include_str!("docs/returned_etcd.txt"),
         ),
         Ret::new(
             "installer",

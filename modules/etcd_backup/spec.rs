@@ -23,7 +23,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         )
         .choices(&["taken", "drilled", "listed", "checked"])
         .required(),
-        Opt::new("path", Kind::Path, &["With O(state=drilled), a snapshot on the host instead of the newest one. That drill runs without the service, and leaves its status. If O(origin) is in a destination of copies, the time is recorded for that."]),
+        Opt::new("path", Kind::Path, &[include_str!("docs/path.txt")]),
         Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
         Opt::new("copy_to", Kind::List(&Kind::Raw), &["Destinations that are to be installed, as in C(etcd_backup_copy_to). For O(state=checked), and for O(state=taken) in check mode, which fails if the host does not reach one."]).default(Default::Strs(&[])),
         Opt::new("dir", Kind::Path, &["With O(state=checked), the directory of the member's own snapshots, which is refused as a destination."]),

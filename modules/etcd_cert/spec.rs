@@ -65,10 +65,7 @@ const EXAMPLES: &str = r#"- name: Create the CA on the controller, unless it exi
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
     summary: "Keys and certificates of etcd members, and the CA that signs them",
-    description: &[
-        "Creates a private key and a signing request on the member, signs the request with a CA on the controller, and installs the certificate. The member's key never leaves the member, and the CA's key never leaves the controller.",
-        "A certificate is renewed if it expires soon, if it has other names, usages or another key than requested, or if it cannot be read.",
-    ],
+    description: &[include_str!("docs/description.txt")],
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[

@@ -11,12 +11,7 @@ const FILE_RETURNS: &[Ret] = &[
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
     summary: "Configuration, unit and other files of etcd on a host, written in one step",
-    description: &[
-        "Writes directories, etcd's configuration file, and related files.",
-        "etcd ignores unknown keys. This module knows the keys of etcd 3.4 to 3.7. It refuses unknown keys and suggests the right name, keys that the version does not have, values of the wrong type, and contradictions between keys. One message reports all problems, before anything is written.",
-        "Files are replaced atomically, and only after all new ones are written to disk.",
-        "It restarts no member, and reports which changes need a restart.",
-    ],
+    description: &[include_str!("docs/description.txt")],
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[

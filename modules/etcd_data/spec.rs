@@ -17,12 +17,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new(
             "state",
             Kind::Str,
-            &[
-                "With V(absent), the data and its directory are deleted. The directory is kept if it is a mount point or a symbolic link, or contains other files.",
-                "With V(renamed), the directory is renamed to C(DATA_DIR.MEMBER_ID.TIME). If it cannot be renamed, because it is a mount point for example, its subdirectory C(member) is renamed to C(member.MEMBER_ID.TIME). The same applies to O(wal_dir).",
-                "With V(restored), the data of O(member_id), or of an C(unknown) member, that was renamed at O(rename_time) gets its name back, and the current data is renamed. Nothing changes if it was never renamed, or is already back.",
-                "V(aside) is an alias of V(renamed), and V(back) of V(restored).",
-            ],
+            &[include_str!("docs/state.txt")],
         )
         .choices(&["absent", "renamed", "restored", "aside", "back"])
         .required(),

@@ -7,11 +7,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_diagnose",
     version_added: "1.0.0",
     summary: "Collects what is needed to find out why an etcd cluster has problems",
-    description: &[
-        "With O(state=collected), reads configuration, unit and log on a member's host, and counts the known problems in the log. It works without systemd and while etcd is down: what cannot be read is noted.",
-        "With O(state=written), writes one compressed file for each cluster on the controller.",
-        "Stored values, passwords, tokens and private keys are removed. So is what may contain them: lines of the log with level debug or from other programs, comments, unknown variables of the unit's environment, and the arguments of its other commands.",
-    ],
+    description: &[include_str!("docs/description.txt")],
     options: &[
         Opt::new("state", Kind::Str, &["V(collected) on each host, then V(written) on the controller."])
             .choices(&["collected", "written"])

@@ -7,12 +7,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_maintenance",
     version_added: "1.0.0",
     summary: "Compacts an etcd cluster, defragments its members one by one, and disarms alarms",
-    description: &[
-        "Runs the requested operations in this order: compact, defragment, disarm, transfer the leadership.",
-        "A member does not answer requests while it is defragmented. Therefore each member is defragmented only while all others serve, and must serve again before the next one. The leader is last, after it has transferred its leadership.",
-        "A defragmentation writes a second copy of the data in use, and a member can crash if that fills its disk. It is refused if the copy would leave no room for the next WAL files. The module knows the disk of the member on its own host, and those in O(space); it warns of others.",
-        "The alarm C(NOSPACE) is disarmed only if every database is smaller than its quota.",
-    ],
+    description: &[include_str!("docs/description.txt")],
     options: &[
         Opt::new(
             "compact",

@@ -30,12 +30,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new(
             "perf",
             "dict",
-            "How fast the member is: under C(known) the ID of the C(member), C(heartbeat), the C(seconds) since the previous counters, and C(timings): each C(operation) (V(fsync), V(commit), V(apply), or V(round_trip) with the ID of the C(peer)), with C(count), C(p50) and C(p99) in C(total), since the member's start; in C(recent), since the previous counters; and in C(before), until then. Under C(unknown) why it could not be measured. All times are in microseconds.",
+            include_str!("docs/returned_perf.txt"),
         ),
         Ret::new(
             "load",
             "dict",
-            "With O(mode=active), on the host that wrote: the number of C(writes), how many C(per_second), C(p50), C(p99) and the C(longest) in microseconds, and why it C(stopped) early or did not begin; null otherwise.",
+            include_str!("docs/returned_load.txt"),
         ),
     ],
     ..etcd_observed::perf::TABLE

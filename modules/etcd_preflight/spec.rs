@@ -45,6 +45,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("open_files", "dict", "How many files etcd can open."),
         Ret::new("mtu", "dict", "The MTU of the interface with the member's address."),
         Ret::new("clock", "int", "The time on the host, in seconds since 1970."),
-        Ret::new("connections", "list", "For each URL of O(peers): C(url), C(round_trip) in microseconds, and by how many milliseconds the other host's clock is C(ahead), null if etcd itself answers. If the host does not answer, C(blocked) has the reason. If nothing listens there, all are null."),
+        Ret::new("connections", "list", include_str!("docs/returned_connections.txt")),
     ])],
 };

@@ -6,11 +6,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_release",
     version_added: "1.0.0",
     summary: "Installs an etcd release on a host, from an archive or from packages",
-    description: &[
-        "With O(archive), unpacks the executables of an official release archive to a directory for their version, and makes that the current release in one step. The previous release is kept. An interrupted run leaves the current release as it was, and the next run removes what is left of it.",
-        "With O(packages), installs those that are missing with the host's C(apt-get), C(dnf) or C(zypper). The server of the packages is not started.",
-        "Creates the system user that etcd runs as, if it is missing.",
-    ],
+    description: &[include_str!("docs/description.txt")],
     options: &[
         Opt::new(
             "state",
@@ -24,11 +20,11 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         .choices(&["present", "staged", "absent"])
         .default(Default::Str("present")),
         Opt::new("archive", Kind::Path, &["The release archive on the host, such as V(/root/etcd-v3.6.14-linux-amd64.tar.gz). It need not exist if a release with O(version) is already unpacked."]),
-        Opt::new("packages", Kind::List(&Kind::Str), &["The packages to install instead of an archive. A version can follow the name: V(etcd-server=3.5.16*) with C(apt-get), V(etcd-3.5.*) with C(dnf), V(etcd=3.5.16) with C(zypper). V([etcd-server, etcd-client]) stands for V(etcd) with C(dnf), and for V(etcd), V(etcdctl) and V(etcdutl) with C(zypper). Packages with an etcd before 3.4 are refused."]),
+        Opt::new("packages", Kind::List(&Kind::Str), &[include_str!("docs/packages.txt")]),
         Opt::new("version", Kind::Str, &["The requested version, such as V(3.6.14), or its series, such as V(3.6). The task fails for an archive or packages of another version. By default, that of the archive or the packages."]),
         Opt::new("series", Kind::List(&Kind::Str), &["The series of etcd that the host's cluster has, such as V(3.6). The task fails for a release of another one, unless it is only staged."]).default(Default::Strs(&[])),
         Opt::new("sha256", Kind::Str, &["The SHA-256 of O(archive), in hexadecimal. The task fails for another one."]),
-        Opt::new("directory", Kind::Path, &["The directory of all releases. Each has a subdirectory with its version, and the link C(current) points to the current one. The task fails if another user than root can change it, a directory above it, or O(bin_dir)."])
+        Opt::new("directory", Kind::Path, &[include_str!("docs/directory.txt")])
             .default(Default::Str("/opt/etcd")),
         Opt::new("bin_dir", Kind::Path, &["The directory with links to the executables of the current release. They replace files of the same names, which are kept as C(NAME.TIME~)."])
             .default(Default::Str("/usr/local/bin")),

@@ -7,12 +7,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "state",
         Kind::Str,
-        &[
-            "With V(saved), the database of a member is saved to a file and verified.",
-            "With V(verified), the file O(path) is verified. This needs no cluster.",
-            "With V(listed), its keys are returned, and with V(compared), those that differ in the file O(other). This needs no cluster either, but memory for the values.",
-            "With V(restored), the file O(path) is restored to the data directory of a member of a new cluster. Existing data is renamed. Nothing changes if the same member was already restored with the same O(initial_cluster) and O(initial_cluster_token).",
-        ],
+        &[include_str!("docs/state.txt")],
     )
     .choices(&["saved", "verified", "restored", "listed", "compared"])
     .default(Default::Str("saved")),
@@ -97,10 +92,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "bump_revision",
         Kind::Int,
-        &[
-            "By how much to raise revisions, so that clients never see a revision again with other data. Older revisions are marked as compacted, so that clients with a watch read everything again. V(0) disables both.",
-            "Tools before 3.5.10 cannot do that. Revisions are then not raised, with a warning.",
-        ],
+        &[include_str!("docs/bump_revision.txt")],
     )
     .default(Default::Int(1_000_000_000)),
     Opt::new("owner", Kind::Str, &["The owner of the data, as a name or number. Defaults to the owner of O(data_dir), or the current user."]),
@@ -108,17 +100,13 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "rename_time",
         Kind::Str,
-        &[
-            "With O(state=restored), the time in the new name of existing data, such as V(20260102T030405Z). Defaults to the current time. Set it so that M(quorum.etcd.etcd_data) can find the data after an interrupted run.",
-        ],
+        &[include_str!("docs/rename_time.txt")],
     )
     .aliases(&["aside_time"]),
     Opt::new(
         "predicted",
         Kind::List(&Kind::Dict),
-        &[
-            "In check mode with O(state=restored), the results of earlier tasks: of O(state=verified), for a file that would be copied to this host, and of M(quorum.etcd.etcd_service), which would stop the member.",
-        ],
+        &[include_str!("docs/predicted.txt")],
     )
     .default(Default::Strs(&[])),
     Opt::new(
@@ -140,9 +128,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "strict_check",
         Kind::Bool,
-        &[
-            "In check mode with O(state=restored), whether only the tasks in O(predicted) will change the host before the real run. A missing user O(owner) is then an error. Otherwise, an earlier task might create it.",
-        ],
+        &[include_str!("docs/strict_check.txt")],
     )
     .aliases(&["rehearsal"])
     .default(Default::Bool(false)),

@@ -73,7 +73,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   register: listed
 ",
     returns: &[
-        Ret::new("etcd", "dict", "The C(snapshots), each with C(place), C(taken_at), C(revision), C(size), C(cluster_id), the IDs that this was C(restored_from), its C(destination), and whether it is C(deleted) there, so that only a version is left; in C(other_names) the newest backup of each cluster ID under each other name; all C(destinations), and the C(problems) of places that could not be listed. On a host also the C(cluster_id) of its data, the IDs of the cluster that it has last C(restored), and the path of the C(last) backup. With a recording, a summary of each of its C(timelines), and in C(other_recordings) the cluster IDs that were recorded under each other name.").when("O(state=listed) or O(state=buckets_listed)"),
+        Ret::new("etcd", "dict", include_str!("docs/returned_etcd.txt")).when("O(state=listed) or O(state=buckets_listed)"),
         Ret::new("size", "int", "The size of O(src), in bytes.").when("O(state=hashed)"),
         Ret::new("sha256", "str", "Its SHA-256.").when("O(state=hashed)"),
         Ret::new("path", "str", "The file to carry, which has RV(size) and RV(sha256).").when("O(state=exported)"),

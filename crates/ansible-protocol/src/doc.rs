@@ -19,8 +19,8 @@ pub fn option_help(spec: &ModuleSpec) -> String {
         if !option.choices.is_empty() {
             facts.push(format!("one of {}", option.choices.join(", ")));
         }
-        let first = option.doc.first().copied().unwrap_or_default();
-        let _ = writeln!(text, "  {} ({}): {}", option.name, facts.join("; "), plain(first));
+        let first = paragraphs(option.doc).into_iter().next().unwrap_or_default();
+        let _ = writeln!(text, "  {} ({}): {}", option.name, facts.join("; "), plain(&first));
     }
     text
 }
@@ -61,7 +61,7 @@ pub(crate) fn documentation_value(spec: &ModuleSpec, inline_fragments: bool) -> 
         "module": spec.name,
         "short_description": spec.summary,
         "version_added": spec.version_added,
-        "description": spec.description,
+        "description": paragraphs(spec.description),
         "options": options,
     });
     if let Value::Object(object) = &mut value {
@@ -102,7 +102,7 @@ fn support(support: Support) -> &'static str {
 
 pub(crate) fn option_entry(option: &Opt) -> (String, Value) {
     let mut entry = Map::new();
-    let mut description: Vec<String> = option.doc.iter().map(|text| (*text).to_owned()).collect();
+    let mut description = paragraphs(option.doc);
     if let Some(variable) = option.env {
         description.push(format!("When not given, the environment variable E({variable}) is used."));
     }
@@ -139,7 +139,8 @@ pub(crate) fn returns_value(returns: &[Ret]) -> Value {
     let entries: Map<String, Value> = returns
         .iter()
         .map(|ret| {
-            let mut entry = json!({ "description": ret.doc, "type": ret.kind, "returned": ret.returned });
+            let mut entry =
+                json!({ "description": paragraphs(&[ret.doc]).join(" "), "type": ret.kind, "returned": ret.returned });
             if let (Value::Object(object), false) = (&mut entry, ret.contains.is_empty()) {
                 if ret.kind == "list" {
                     object.insert("elements".into(), "dict".into());
@@ -154,6 +155,11 @@ pub(crate) fn returns_value(returns: &[Ret]) -> Value {
     entries.into()
 }
 
+/// The paragraphs of a documentation, each on one line. A long one is an included text file, in which blank lines separate them.
+#[must_use]
+pub fn paragraphs(texts: &[&str]) -> Vec<String> {
+    texts.iter().flat_map(|text| text.trim_end().split("\n\n")).map(|paragraph| paragraph.replace('\n', " ")).collect()
+}
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -39,6 +39,7 @@ mod yaml;
 pub use args::{Arguments, misspelt, nearest, read_arguments};
 pub use cli::{Hooks, main};
 pub use coerce::boolean;
+pub use doc::paragraphs;
 pub use listing::{grouped, listed};
 pub use mask::Masker;
 pub use preview::Preview;

@@ -131,7 +131,7 @@ pub fn role_arguments(summary: &str, description: &[&str], options: &[&Opt]) -> 
     let options: Map<String, Value> = options.iter().map(|option| option_entry(option)).collect();
     let main = json!({
         "short_description": summary,
-        "description": description,
+        "description": crate::doc::paragraphs(description),
         "author": ["The quorum.etcd authors"],
         "options": options,
     });

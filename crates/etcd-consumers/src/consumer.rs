@@ -150,14 +150,10 @@ const CERTIFICATE: &[Opt] = &[
 
 const ENDPOINTS: &[Opt] = &[
     Opt::new("path", Kind::Path, &["The file. In YAML and JSON, only the keys of the format are changed, and all else stays. Other formats replace the whole file, and refuse one with settings of others."]).required(),
-    Opt::new("format", Kind::Str, &[
-        "V(env) for C(etcdctl) and systemd's C(EnvironmentFile); V(list), URLs separated by commas; V(json) and V(yaml); V(patroni), the section C(etcd3) of its configuration; V(vip_manager), the keys of its configuration; V(haproxy), a backend C(etcd); V(confd), its C(confd.toml); V(kube_apiserver), a drop-in of systemd with the variable C(ETCD_ARGS); or V(template).",
-    ])
+    Opt::new("format", Kind::Str, &[include_str!("../docs/format.txt")])
     .choices(&["env", "list", "json", "yaml", "patroni", "vip_manager", "haproxy", "confd", "kube_apiserver", "template"])
     .default(Default::Str("env")),
-    Opt::new("content", Kind::Str, &[
-        "The text for V(template), with C({endpoints}), C({hosts}), C({username}), C({password}), C({ca_file}), C({cert_file}) and C({key_file}). A line with C({endpoint}) or C({host}) is repeated for each member, and one whose value does not exist is left out. C({\"password\"}) is quoted as in JSON, YAML and TOML, and C({'password'}) as in a shell.",
-    ]),
+    Opt::new("content", Kind::Str, &[include_str!("../docs/content.txt")]),
     Opt::new("owner", Kind::Str, &["The owner of the file. By default, the present one, or that of the certificate."]),
     Opt::new("group", Kind::Str, &["Its group."]),
     Opt::new("mode", Kind::Raw, &["Its mode, in octal. By default, the present one, or V(0640)."]),

@@ -16,7 +16,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
             "If it is not set, a numbered name in the file stays. Otherwise, the name is the one that M(quorum.etcd.etcd_auth) creates without its option C(numbered_users).",
         ]),
         Opt::new("login", Kind::Bool, &["Whether its files get the user and the password. Some clients fail with them while the cluster has no authentication."]).default(Default::Bool(true)),
-        Opt::new("remaining", Kind::List(&Kind::Str), &["The client URLs that remain when others go away. The task then writes nothing: it waits until a running Patroni has learned one of them, and fails if a running application would be left without any."]),
+        Opt::new("remaining", Kind::List(&Kind::Str), &[include_str!("../docs/remaining.txt")]),
         Opt::new("restarts", Kind::Bool, &["Whether members are about to restart one by one. The task then writes nothing: it waits until a running Patroni has learned two endpoints of its file."]).default(Default::Bool(false)),
         Opt::new("certificate", Kind::Dict, &["Options of M(quorum.etcd.etcd_cert) with its C(state=requested): tell whether the application needs another certificate."]).hidden(),
         Opt::new("restored_at", Kind::Str, &["When the cluster was restored, such as V(20260102T030405Z). etcd does not answer calls with a login from before that, so applications with a password are restarted, unless they have started since."]).default(Default::Str("")),

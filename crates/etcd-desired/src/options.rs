@@ -10,9 +10,9 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new(
             "hosts",
             Kind::Dict,
-            &["The variables of each host: C(etcd_cluster), C(etcd_seq), C(etcd_address), C(ansible_host), C(etcd_port), C(etcd_peer_port), C(etcd_data), C(etcd_init), C(etcd_config_extra), C(etcd_version), C(etcd_pki_dir), C(etcd_cert_names) and other variables of the role that can be checked early. A variable that cannot be rendered is a dictionary with the reason in C(unreadable), and its C(template)."],
+            &[include_str!("../docs/hosts.txt")],
         ),
-        Opt::new("read", Kind::Dict, &["Fills O(hosts), O(secrets) and O(play) from the inventory: the C(variables) and C(secrets) of these C(hosts) and of all hosts of the groups that the variable C(group) names, and the variables of the C(play) as a task sees them; and O(named) with the variables that begin with this C(prefix). Each of the others names the variable that lists them. C(options) sets other options to variables of the host."]),
+        Opt::new("read", Kind::Dict, &[include_str!("../docs/read.txt")]),
         Opt::new("play_hosts", Kind::List(&Kind::Str), &["The hosts of this run."]).default(Default::Strs(&[])),
         Opt::new("host", Kind::Str, &["The host that runs the task. By default the first of O(play_hosts)."]),
         Opt::new("play", Kind::Dict, &["The variables that locate a member and its cluster, as a task sees them on O(host). If one differs from O(hosts), it is set only for the play, and the task fails."])
@@ -20,7 +20,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("each", Kind::Dict, &["For each host, those variables of jobs that have another value in a task of the play than in O(hosts)."])
             .default(Default::EmptyDict),
         // Masking these digits would change paths and checksums in the result: an empty password is 2222.
-        Opt::new("secrets", Kind::Dict, &["The passwords of each host: C(etcd_root_password), C(etcd_root_password_previous), C(etcd_users) and C(etcd_consumers), each as JSON in hexadecimal. A root password that is part of names or paths is refused, because it would be masked there."])
+        Opt::new("secrets", Kind::Dict, &[include_str!("../docs/secrets.txt")])
             .default(Default::EmptyDict)
             .hidden(),
         Opt::new("play_secrets", Kind::Dict, &["The same for O(host) alone, as a task sees them. Passwords and users that the play sets are checked instead of the inventory's."])

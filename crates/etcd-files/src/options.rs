@@ -11,10 +11,7 @@ const STATES: &[&str] = &["present", "absent"];
 const FOREIGN_FILES: Opt = Opt::new(
     "foreign_files",
     Kind::Str,
-    &[
-        "What happens to a file, link or unit without the mark of this collection. With V(refuse), the task fails before it writes anything. With V(keep), it stays, with a warning. With V(backup), it is replaced, and kept as C(NAME.TIME~). With V(replace), it is treated like any other.",
-        "Only V(replace) removes one, and V(backup) the unit and configuration of a member.",
-    ],
+    &[include_str!("../docs/foreign_files.txt")],
 )
 .choices(&["replace", "refuse", "keep", "backup"]);
 
@@ -46,9 +43,7 @@ const OPTIONS: &[Opt] = &[
         Opt::new(
             "recurse",
             Kind::Bool,
-            &[
-                "Also set O(directories[].owner) and O(directories[].group) on all files below it that another user owns, on the same file system and except F(lost+found). Permissions are kept, and links are not followed.",
-            ],
+            &[include_str!("../docs/recurse.txt")],
         )
         .default(Default::Bool(false)),
     ]),
@@ -72,9 +67,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "merge",
         Kind::Bool,
-        &[
-            "Merge O(config) into the existing O(config_file). Keys that are not in O(config) are kept, also within sections such as C(client-transport-security), and keys without a value are removed. The merged configuration is checked as a whole.",
-        ],
+        &[include_str!("../docs/merge.txt")],
     )
     .default(Default::Bool(false)),
     Opt::new("owner", Kind::Str, &["The owner of the configuration file."]).default(Default::Str("root")),
@@ -91,7 +84,7 @@ const OPTIONS: &[Opt] = &[
         Opt::new("state", Kind::Str, &["With V(absent), the file is removed, and only O(files[].path) is required."])
             .choices(STATES)
             .default(Default::Str("present")),
-        Opt::new("content", Kind::Str, &["The content. Required unless O(files[].executable), O(files[].template), O(files[].update) or O(files[].state=absent). V(@etcd_binary@) stands for the full path of O(etcd_binary), V(@root_password@) for O(root_password), and V(@sandbox@) for the directives that sandbox etcd's unit, as far as O(config) and the host allow."])
+        Opt::new("content", Kind::Str, &[include_str!("../docs/content.txt")])
             .no_log_if("sensitive"),
         Opt::new("template", Kind::Str, &["A template of this collection, instead of O(files[].content). For its roles."]).choices(crate::templates::NAMES),
         Opt::new("template_values", Kind::Dict, &["The values for O(files[].template)."]),
@@ -130,7 +123,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "etcd_binary",
         Kind::Str,
-        &["The etcd executable. It reports its version, and tests a changed configuration on loopback, without data, before the configuration of a member with data is replaced. If it does not exist, the keys of all known versions are accepted."],
+        &[include_str!("../docs/etcd_binary.txt")],
     )
     .default(Default::Str("etcd")),
     Opt::new(

@@ -6,14 +6,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "state",
         Kind::Str,
-        &[
-            "V(authority), on the controller: creates a CA in each directory of O(ca_dirs) that has neither file. An existing CA is changed only with O(renew_ca).",
-            "V(requested), on the host: returns what the host needs, why, and the signing request for it. Corrects owners and modes.",
-            "V(signed), on the controller: checks the request and returns the certificate. Changes no files.",
-            "V(present), on the host: verifies that certificate, key and CA match, then installs them.",
-            "V(copied), on the host: checks the chain, the key, the names, the usages and the dates of your own certificate, then installs it.",
-            "V(rotated), on the controller: takes the next of four steps in each directory of O(ca_dirs): adds a new CA to C(ca.crt); makes it the one that signs; removes the old one from C(ca.crt); ends the rotation. All hosts must have one step before the next.",
-        ],
+        &[include_str!("../docs/state.txt")],
     )
     .choices(&["authority", "requested", "signed", "present", "copied", "rotated"])
     .default(Default::Str("present")),
@@ -23,7 +16,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "trusted",
         Kind::List(&Kind::Dict),
-        &["Certificates to trust in addition to that of a new CA: C(certificates) in PEM format, as returned by O(state=requested), and the C(ca_dir) of the new CA. They are written to C(ca.crt) after its own certificate."],
+        &[include_str!("../docs/trusted.txt")],
     )
     .default(Default::Strs(&[])),
     Opt::new("ca_common_name", Kind::Str, &["The common name of a new CA."])
@@ -45,19 +38,19 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "peers",
         Kind::List(&Kind::Str),
-        &["The IP addresses of the other members. With O(state=requested), the certificate also gets the addresses from which the host connects to them, and additional addresses in it are no reason to renew it. With O(state=signed), a request that contains one of them is refused."],
+        &[include_str!("../docs/peers.txt")],
     )
     .default(Default::Strs(&[])),
     Opt::new(
         "source_addresses",
         Kind::List(&Kind::Str),
-        &["With O(state=signed), the addresses that O(state=requested) has added to O(subject_alt_names), and returned. Pass these instead of all names that it returned, so that a host cannot choose its host names."],
+        &[include_str!("../docs/source_addresses.txt")],
     )
     .default(Default::Strs(&[])),
     Opt::new(
         "usage",
         Kind::Str,
-        &["V(member) for a certificate that is valid for servers and clients. V(client) for one that is valid only for clients, and cannot have a name with C(quorum-peer), by which members recognize each other. Use the same value in all states."],
+        &[include_str!("../docs/usage.txt")],
     )
     .choices(&["member", "client"])
     .default(Default::Str("member")),
@@ -76,12 +69,9 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "ca_certificate",
         Kind::Str,
-        &[
-            "The CA certificates to trust in PEM format, the issuing one first: the content of C(ca.crt). Required for O(state=present), except in check mode. Omit it for O(state=requested) if the CA does not exist yet.",
-            "To rotate a CA, list the old and the new certificate while both are in use.",
-        ],
+        &[include_str!("../docs/ca_certificate.txt")],
     ),
-    Opt::new("sign_command", Kind::Str, &["With O(state=signed), a shell command that signs instead of the CA in O(ca_dir). It reads the request on its standard input, has C(ETCD_CERT_COMMON_NAME), C(ETCD_CERT_NAMES) and C(ETCD_CERT_USAGE) in its environment, and prints the certificate in PEM format, or in cfssl's JSON."]),
+    Opt::new("sign_command", Kind::Str, &[include_str!("../docs/sign_command.txt")]),
     Opt::new("key", Kind::Str, &["With O(state=copied), the private key of O(certificate) in PEM format."]).no_log(),
     Opt::new("certificate_src", Kind::Path, &["With O(state=copied), a file on the host, instead of O(certificate)."]),
     Opt::new("key_src", Kind::Path, &["The same instead of O(key)."]),

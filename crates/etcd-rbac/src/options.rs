@@ -88,7 +88,7 @@ const OPTIONS: &[Opt] = &[
         .hidden(),
     Opt::new("if_enabled", Kind::Bool, &["Change nothing while authentication is disabled."])
         .default(Default::Bool(false)),
-    Opt::new("numbered_users", Kind::Bool, &["Give the user for a new password of one of O(consumers) the next number, instead of four digits that help to guess the password. RV(auth.consumers) has the names, for O(quorum.etcd.etcd_consumer#module:username)."])
+    Opt::new("numbered_users", Kind::Bool, &[include_str!("../docs/numbered_users.txt")])
         .default(Default::Bool(false)),
     Opt::new("exact", Kind::Bool, &["The listed users and roles have nothing but what is listed. It implies O(purge_grants) and O(purge_permissions), and a user without O(users[].roles) has no roles."])
         .default(Default::Bool(false)),
@@ -118,10 +118,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "record",
         Kind::Path,
-        &[
-            "A file on the host, readable only by root, that records the state a run found. Later runs skip the check of each user and role, until the options or the cluster's users, roles or permissions change.",
-            "Has no effect before etcd 3.5.",
-        ],
+        &[include_str!("../docs/record.txt")],
     ),
 ];
 

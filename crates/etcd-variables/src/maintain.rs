@@ -14,8 +14,8 @@ pub(crate) const ROLE: Role = Role {
     variables: &[
         Variable::new("etcd_defrag_percent", Kind::Int, &["A cluster needs defragmentation once this percentage of a database is unused, and also O(etcd_defrag_megabytes)."]).default(Default::Int(50)).values(Values::AtLeast(1)).read(Read::Play),
         Variable::new("etcd_defrag_megabytes", Kind::Int, &["How many megabytes of a database must be unused too."]).default(Default::Int(100)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Megabytes),
-        Variable::new("etcd_defrag_schedule", Kind::Str, &["When members check by themselves whether they need defragmentation, in systemd's OnCalendar format, such as V(Sun 03:00). By default never. If it is set, role C(etcd) installs the timer too. V(false) removes it."]).values(Values::Schedule).read(Read::Play),
-        Variable::new("etcd_leader_prefer", Kind::Str, &["The hosts that should lead, separated by commas, the best one first. With the tag C(etcd_move_leader), the first one whose member serves becomes the leader. By default, it is the most current member."]).default(Default::Str("")).read(Read::Play),
+        Variable::new("etcd_defrag_schedule", Kind::Str, &[include_str!("../docs/etcd_defrag_schedule.txt")]).values(Values::Schedule).read(Read::Play),
+        Variable::new("etcd_leader_prefer", Kind::Str, &[include_str!("../docs/etcd_leader_prefer.txt")]).default(Default::Str("")).read(Read::Play),
         Variable::new("etcd_maintain_tasks", Kind::Str, &[
             "A file of tasks that the tag C(etcd_reboot) runs on each host before its reboot, such as a package upgrade.",
             "A relative path starts in the current directory, or else beside the inventory or the playbook.",

@@ -6,10 +6,7 @@ use ansible_protocol::{Default, Kind};
 pub(crate) const ROLE: Role = Role {
     name: "etcd_monitor",
     summary: "Sets up the monitoring of etcd clusters with Prometheus or VictoriaMetrics",
-    description: &[
-        "Installs a timer on every member that exports what etcd does not, and gives the servers on the hosts of the group C(infra) a certificate, targets, scrape jobs, rules and a dashboard. It installs no server.",
-        "The parameters of role C(etcd) apply too.",
-    ],
+    description: &[include_str!("../docs/description.txt")],
     variables: &[
         Variable::new("etcd_monitoring", Kind::Bool, &["With V(true), role C(etcd) sets up monitoring too. V(false) removes the timer, the scrape jobs and the rules. By default, what is installed stays."]).read(Read::Play),
         Variable::new("etcd_monitor_alerts", Kind::Dict, &["Changes to alerts, by their names. Each is a mapping with any of C(threshold), C(for), C(severity) and C(enabled)."]).default(Default::EmptyDict).read(Read::Play),
@@ -17,7 +14,7 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_monitor_hash_interval", Kind::Int, &["Seconds between comparisons of the members' hashes, for which each reads all its keys, and between checks for empty passwords. V(0) turns both off.", "Above 4 MiB, the leader's host compares a snapshot of each member instead, so that no write waits."]).default(Default::Int(3600)).values(Values::AtLeast(0)).unit(Unit::Seconds).read(Read::Play),
         Variable::new("etcd_monitor_runbook_url", Kind::Str, &["The page that alerts link to. Each adds its name in lower case as the fragment."]).default(Default::Str("https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html")).read(Read::Play),
         Variable::new("etcd_node_exporter_port", Kind::Int, &["The port of node_exporter on the members. V(0) if a job of your own scrapes it."]).default(Default::Int(9100)).values(Values::AtLeast(0)).read(Read::Play),
-        Variable::new("etcd_monitor_dir", Kind::Path, &["A directory on the controller that gets the files, instead of the hosts of C(infra). Without that group, it is C(files/monitoring) beside the inventory file, or C(DIRECTORY.files/monitoring) beside an inventory directory."]),
+        Variable::new("etcd_monitor_dir", Kind::Path, &[include_str!("../docs/etcd_monitor_dir.txt")]),
         Variable::new("etcd_monitor_cert_file", Kind::Path, &["A client certificate on the monitoring hosts, instead of one that runs issue. C(etcd_cert_method=files) needs it."]).read(Read::Play),
         Variable::new("etcd_monitor_key_file", Kind::Path, &["Its key."]).read(Read::Play),
         Variable::new("etcd_monitor_ca_file", Kind::Path, &["The CA of the members, on the monitoring hosts."]).read(Read::Play),

@@ -8,7 +8,7 @@ pub(crate) const ROLE: Role = Role {
     summary: "Finds and repairs problems of etcd clusters",
     description: &["Inspects the hosts, reports what it found and what it will do, and does it. Without a problem, it changes nothing.", "Lost and damaged members are replaced with the data of the others. A cluster that has a quorum keeps it.", "The parameters of role C(etcd) apply too."],
     variables: &[
-        Variable::new("etcd_recover_from", Kind::Str, &["The host whose data becomes that of the cluster, where the quorum is lost for good. What only the lost members had is lost. Refused while there is a quorum, or another reachable host has newer data."]).default(Default::Str("")),
+        Variable::new("etcd_recover_from", Kind::Str, &[include_str!("../docs/etcd_recover_from.txt")]).default(Default::Str("")),
         Variable::new("etcd_snapshot", Kind::Str, &["The snapshot to restore a cluster without quorum from, in the format of C(etcd-restore.yml), whose role restores it. Refused while there is a quorum, or enough members have their data."]).default(Default::Str("")),
         crate::restore::WORKERS,
     ],

@@ -70,9 +70,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "recovery",
         Kind::Dict,
-        &[
-            "Deprecated: use M(quorum.etcd.etcd_plan) with C(state=recover). Its options C(from), C(snapshot) and C(hosts); C(tried), C(failed) and C(hashes) with the results of hosts; C(again) after the first pass, and C(last) in the last one.",
-        ],
+        &[include_str!("../docs/recovery.txt")],
     ),
 ];
 

@@ -51,7 +51,7 @@ fn variables(role: &Role) -> String {
         let option = &variable.option;
         let unit = variable.unit.or((variable.values == etcd_variables::Values::Window).then_some(Unit::Days));
         let kind = unit.map_or(option.kind.name(), Unit::kind);
-        [format!("`{}`", option.name), kind.to_owned(), default(option), markdown(&option.doc.join(" "))]
+        [format!("`{}`", option.name), kind.to_owned(), default(option), markdown(&ansible_protocol::paragraphs(option.doc).join(" "))]
     });
     table(["variable", "type", "default", "meaning"], rows)
 }

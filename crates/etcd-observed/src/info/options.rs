@@ -26,7 +26,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("backup_status_dir", Kind::Path, &["Where C(etcd-backup) notes its last runs."]).default(Default::Str("/var/lib/etcd-backup")),
         Opt::new("log", Kind::Bool, &["Report how far the log of the data directory goes, by which the data of members that do not run can be compared. Reads a file of up to 64 MB."])
             .default(Default::Bool(false)),
-        Opt::new("usage", Kind::Bool, &["Tell who uses the cluster, by its leases, its watchers, its writes within a second, and the names of its keys. Needs O(cluster) and, where the cluster asks for a login, one as root. Of more than 10000 keys, only those at the usual prefixes of Patroni and Kubernetes are looked at."])
+        Opt::new("usage", Kind::Bool, &[include_str!("../../docs/usage.txt")])
             .default(Default::Bool(false)),
         Opt::new("logins", Kind::Bool, &["Check the logins on the host's own member: O(login_password) for root, and an empty password for each user. Each takes the member about 0.1 s, and it logs a warning for each that it rejects."])
             .default(Default::Bool(false)),

@@ -7,10 +7,7 @@ use etcd_cluster::connection::CONNECTION;
 pub const TABLE: ModuleSpec = ModuleSpec {
     name: "etcd_perf",
     options: &[
-        Opt::new("mode", Kind::Str, &[
-            "With V(active), the host whose member leads the cluster also writes to it, and measures that. The other hosts do not.",
-            "It only begins if all members serve, there is no alarm, and the database will have less than half of its quota. It stops as soon as the leader changes, an alarm is raised, a write fails, or more than 1 % of them take longer than a second.",
-        ])
+        Opt::new("mode", Kind::Str, &[include_str!("../../docs/mode.txt")])
         .choices(&["passive", "active"])
         .default(Default::Str("passive")),
         Opt::new("load", Kind::Str, &["How much to write, as in C(etcdctl check perf): V(s), 150 values of 1 KiB per second from 50 clients; V(m), 1000 from 200; V(l), 8000 from 500; V(xl), 15000 from 1000."])
