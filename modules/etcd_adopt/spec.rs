@@ -45,11 +45,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   register: found
 ",
     returns: &[
-        Ret::new(
-            "etcd",
-            "list",
-            include_str!("docs/returned_etcd.txt"),
-        ),
+        Ret::new("etcd", "list", include_str!("docs/returned_etcd.txt")),
         Ret::new(
             "installer",
             "dict",

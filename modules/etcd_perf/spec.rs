@@ -27,16 +27,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     login_password: "{{ etcd_root_password }}"
 "#,
     returns: &[
-        Ret::new(
-            "perf",
-            "dict",
-            include_str!("docs/returned_perf.txt"),
-        ),
-        Ret::new(
-            "load",
-            "dict",
-            include_str!("docs/returned_load.txt"),
-        ),
+        Ret::new("perf", "dict", include_str!("docs/returned_perf.txt")),
+        Ret::new("load", "dict", include_str!("docs/returned_load.txt")),
     ],
     ..etcd_observed::perf::TABLE
 };

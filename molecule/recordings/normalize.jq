@@ -26,7 +26,8 @@ def cluster:
   | update("usage"; update("leases"; update("sample"; map(fixed({id: "1", ttl: 600})))));
 
 def certificate:
-  fixed({not_before: "2000-01-01T00:00:00Z", not_after: "2009-12-29T00:00:00Z", remaining_days: 3649, serial: "01"})
+  fixed({not_before: "2000-01-01T00:00:00Z", not_after: "2009-12-29T00:00:00Z", serial: "01"})
+  | update("remaining_days"; if . < 0 then -1 else 3649 end)
   | update("fingerprint_sha256"; text)
   # Tests put in the fingerprint of their own authority, so that no key is recorded.
   | update("issued_by"; update("description"; text) | fixed({fingerprint: "AUTHORITY"}));
@@ -58,9 +59,12 @@ def facts($all):
   | update("host"; host($all))
   | update("cluster"; cluster);
 
+def instance: update("version"; text) | update("authentication"; fixed({unknown: "REASON"}));
+
 # The input is the variables of a situation, followed by its calls.
 def normalize:
-  [.[1:][] | select(.result.etcd) | .result.etcd + {name: .host}] as $all
+  map(if .task == "instances" and .result.etcd then .result |= {instances: .etcd | map(instance)} else . end)
+  | [.[1:][] | select(.result.etcd) | .result.etcd + {name: .host}] as $all
   | {
       variables: .[0],
       calls: .[1:] | map(.result |= (

@@ -67,6 +67,50 @@ foreign_instances() {
     on 2 rm -r /var/lib/etcd/default
 }
 
+# The stopped members of http_cluster, with the inventory that etcd_adopt would have written.
+broken_before_takeover() {
+    local n variables='{"all": {"etcd_tls": false, "etcd_authentication": false},
+        "192.0.2.11": {"etcd_name": "infra1"}, "192.0.2.12": {"etcd_name": "infra2"}, "192.0.2.13": {"etcd_name": "infra3"}}'
+    drop_in 1 Environment=ETCD_QUOTA_BACKEND_BYTES=1
+    on_all systemctl start --no-block etcd
+    on_all systemctl start etcd
+    await is_full
+    record theirs_full recover
+    await plain_etcdctl 1 --endpoints http://192.0.2.11:2379 alarm disarm
+    no_drop_in 1
+
+    for n in 2 3; do on $n systemctl stop etcd; done
+    await is_alone
+    for n in 2 3; do on $n mv /data/etcd /data/lost; done
+    record theirs_without_quorum recover
+    on 1 systemctl stop etcd
+    for n in 2 3; do on $n mv /data/lost /data/etcd; done
+
+    on_all sh -c 'dd if=/dev/zero of=/data/etcd/member/snap/db bs=4096 count=2 conv=notrunc status=none; ! systemctl start etcd'
+    record theirs_damaged cluster
+    on_all sh -c 'systemctl reset-failed etcd; rm -r /data/etcd/member; sed -i s/http:/https:/g /etc/systemd/system/etcd.service'
+
+    # A new cluster with TLS, whose certificates expire while it runs.
+    self_signed -keyout "$work/theirs.key" -out "$work/theirs.crt" -subj /CN=theirs \
+        -addext subjectAltName=IP:192.0.2.11,IP:192.0.2.12,IP:192.0.2.13
+    for n in 1 2 3; do
+        on $n install -o etcd -m 600 /dev/stdin /data/own.key <"$work/theirs.key"
+        on $n sh -c 'tee /data/ca.crt >/data/own.crt' <"$work/theirs.crt"
+        drop_in $n Environment=ETCD_{,PEER_}{CERT_FILE=/data/own.crt,KEY_FILE=/data/own.key,TRUSTED_CA_FILE=/data/ca.crt}
+    done
+    on_all systemctl start --no-block etcd
+    on_all systemctl start etcd
+    for n in 1 2 3; do stored $n 'clusterVersion3[.]5'; done
+    on_all openssl x509 -in /data/ca.crt -key /data/own.key -not_before 20200101000000Z -not_after 20210101000000Z -out /data/own.crt
+    variables=$(jq '.all += {etcd_tls: true, etcd_cert_method: "files", etcd_cert_remote_src: true, etcd_cert_file: "/data/own.crt",
+        etcd_key_file: "/data/own.key", etcd_ca_file: "/data/ca.crt"}' <<<"$variables") record theirs_expired cluster
+    on_all systemctl stop etcd
+    for n in 1 2 3; do no_drop_in $n; done
+}
+
+is_full() { [[ $(plain_etcdctl 1 --endpoints http://192.0.2.11:2379 put /app/more value 2>&1) == *'space exceeded'* ]]; }
+is_alone() { [[ $(plain_etcdctl 1 --endpoints http://192.0.2.11:2379 endpoint status) == *'no leader'* ]]; }
+
 http_cluster() {
     local n
     for n in 1 2 3; do
@@ -85,13 +129,14 @@ UNIT
     on_all systemctl start etcd
     await plain_etcdctl 1 --endpoints http://192.0.2.11:2379 put /app/key value
     for n in 1 2 3; do stored $n /app/key; done
-    record http host
+    record http host cluster
     # A leader that stops adds an entry to the logs of the others, and a follower does not. This write puts the first log behind in both cases.
     on 1 systemctl stop etcd
     await plain_etcdctl 2 --endpoints http://192.0.2.12:2379 put /app/later value
     for n in 2 3; do stored $n /app/later; done
     for n in 2 3; do on $n systemctl stop etcd; done
     record http_stopped recover
+    broken_before_takeover
     on_all sh -c 'rm -r /etc/systemd/system/etcd.service /data; systemctl daemon-reload'
 }
 
@@ -123,7 +168,7 @@ all_members_serve() {
         printf "\377" | dd of=flipped.db bs=1 seek=5000 conv=notrunc status=none'
     record healthy cluster host member usage recover compare@1 restore upgrade \
         verify_{good,flipped,missing,text,copy,copy_unhashed}@1
-    variables='{"all": {"etcd_root_password": "Not.The.One"}}' record wrong_password host auth@1
+    variables='{"all": {"etcd_root_password": "Not.The.One"}}' record wrong_password host cluster auth@1
     variables=$second record second_cluster host cluster
 
     on 1 sh -c 'mkdir /opt/tools; mv /usr/bin/etcd?tl /opt/tools/'
@@ -169,7 +214,7 @@ third_member_down() {
     record member_down host cluster member
 
     on 3 sh -c 'echo "UUID=1 /data/etcd ext4 nofail 0 0" >/etc/fstab'
-    record disk_of_fstab_missing host
+    record disk_of_fstab_missing host cluster
     on 3 sh -c 'rm /etc/fstab; touch /data/etcd/member/alone'
     record force_new_cluster_interrupted host cluster
     on 3 rm /data/etcd/member/alone
@@ -205,7 +250,7 @@ no_quorum() {
 all_members_down() {
     on 1 systemctl stop etcd
     record stopped host cluster usage recover restore
-    variables=$second record second_cluster_stopped host
+    variables=$second record second_cluster_stopped host cluster
 
     on 3 mv /data/etcd /data/kept
     record stopped_and_data_lost host cluster

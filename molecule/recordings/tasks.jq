@@ -19,9 +19,9 @@ def tasks($password; $first):
   . as $host
   | {
       endpoints,
-      ca_cert: "/etc/etcd/ca.crt",
-      client_cert: "/etc/etcd/server.crt",
-      client_key: "/etc/etcd/server.key",
+      ca_cert,
+      client_cert,
+      client_key,
       login_user: "root",
       login_password: $password,
       timeout: 60,
@@ -45,6 +45,8 @@ def tasks($password; $first):
       recover: ["etcd_info", $member + {log: true, logins: true}],
       compare: ["etcd_info", $member + {hash: true}],
       start: ["etcd_service", $connection + {data_dir, wal_dir, host: .address, state: "started"}],
+      # etcd_adopt/tasks/inspect.yml
+      instances: ["etcd_adopt", {state: "inspected"}],
       # etcd_upgrade/tasks/plan.yml
       upgrade: ["etcd_info", $member + {wait: true, hash: $first}],
       # etcd_restore/tasks/look.yml

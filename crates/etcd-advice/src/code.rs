@@ -68,8 +68,8 @@ codes! {
             "etcd would refuse, or the cluster would lose its quorum";
         PreflightFailed: Conflict, "with `etcd_preflight: refuse`, a host of a new member with a slow disk, blocked ports or too low limits",
             "the cluster would lose its leader again and again, or never get one";
-        SeveralLearners: Conflict, "two permanent learners (`etcd_learner`), or a new member while another one is still a learner",
-            "etcd accepts only one learner at a time";
+        SeveralLearners: Conflict, "more permanent learners (`etcd_learner`) than etcd accepts, or a new member while another one is still a learner",
+            "etcd accepts only one learner at a time, or from 3.6 on `max-learners`";
         PartialClean: Conflict, "`etcd_clean: true` for only some hosts of a cluster, some clusters of the run, or some of the tags",
             "a cluster is replaced as a whole, and other clusters are not touched";
         CleanForbidden: Conflict, "an existing cluster with `etcd_clean: false`, or with both `etcd_clean` and `etcd_safeguard` true",

@@ -59,6 +59,19 @@ pub struct Command {
     /// `ANSIBLE_PLAYBOOK_DIR`, likewise.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub playbook_dir: Option<String>,
+    /// The step that a person takes first. Without one, the command works as things are.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub after: Option<Manual>,
+}
+
+/// A step for a person. The message has its details.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Manual {
+    /// Something on a host, such as mounting a disk or starting another installer's unit.
+    RepairHost,
+    /// A change of the inventory, or of other files on the controller.
+    EditInventory,
 }
 
 impl Playbook {
@@ -128,6 +141,12 @@ impl Command {
     #[must_use]
     pub fn beside(self, directory: &str) -> Self {
         Self { playbook_dir: Some(directory.to_owned()), ..self }
+    }
+
+    /// Makes it depend on a step that a person takes first.
+    #[must_use]
+    pub fn after(self, step: Manual) -> Self {
+        Self { after: Some(step), ..self }
     }
 
     /// Adds a tag.

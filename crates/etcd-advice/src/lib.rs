@@ -16,8 +16,8 @@ mod setting;
 mod unloaded;
 
 pub use code::Code;
-pub use command::{Command, Playbook, quoted};
+pub use command::{Command, Manual, Playbook, quoted};
 pub use invocation::Invocation;
 pub use progress::Progress;
-pub use refusal::{Findings, Refusal};
+pub use refusal::{Findings, Refusal, Work};
 pub use setting::Setting;

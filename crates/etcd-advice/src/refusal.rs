@@ -17,6 +17,24 @@ pub struct Refusal {
     pub remedies: Vec<Command>,
     /// A sentence without a period, with the subject, the cause and the next step.
     pub message: String,
+    /// The work that it forbids. A run without any of that only warns.
+    #[serde(skip)]
+    pub blocks: &'static [Work],
+}
+
+/// A kind of step that the tags of a run select.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Work {
+    /// Whatever the run does. A refusal blocks this unless it declares less, so a check that says nothing is never only a warning.
+    Any,
+    /// Installing a release.
+    Install,
+    /// Writing the files of a member.
+    Configure,
+    /// Issuing certificates.
+    Certify,
+    /// Starting members.
+    Start,
 }
 
 /// Adds to each command its `text` in the message, by which the callback finds it there.
@@ -35,7 +53,7 @@ macro_rules! refusal {
     ($code:ident, $subject:expr $(, $name:ident = $remedy:expr)*; $($message:tt)+) => {{
         $(let $name: $crate::Command = $remedy.into();)*
         let message = format!($($message)+);
-        $crate::Refusal { code: $crate::Code::$code, subject: $subject.to_string(), remedies: vec![$($name),*], message }
+        $crate::Refusal { remedies: vec![$($name),*], ..$crate::Refusal::new($crate::Code::$code, $subject.to_string(), message) }
     }};
 }
 
@@ -54,7 +72,13 @@ macro_rules! refused {
 impl Refusal {
     /// One without remedies, for a code or a message that is computed.
     pub fn new(code: Code, subject: impl Into<String>, message: String) -> Self {
-        Self { code, subject: subject.into(), remedies: Vec::new(), message }
+        Self { code, subject: subject.into(), remedies: Vec::new(), message, blocks: &[Work::Any] }
+    }
+
+    /// Declares that it forbids only this work.
+    #[must_use]
+    pub fn blocking(self, blocks: &'static [Work]) -> Self {
+        Self { blocks, ..self }
     }
 
     /// Adds a remedy, and appends it to the message after its purpose.
@@ -132,6 +156,18 @@ impl Findings {
         } else {
             self.warnings.extend(refusals.into_iter().map(String::from));
         }
+    }
+
+    /// Fails with all problems if one of them blocks work that the run `does`. Otherwise they become warnings.
+    ///
+    /// # Errors
+    ///
+    /// Like [`Self::report`].
+    pub fn report_for(&mut self, does: impl Fn(Work) -> bool) -> Result<(), Failure> {
+        if !self.problems.iter().flat_map(|problem| problem.blocks).any(|work| *work == Work::Any || does(*work)) {
+            self.only_warn();
+        }
+        self.report()
     }
 
     /// Turns the problems into warnings.

@@ -8,12 +8,8 @@ const MODE: &[&str] = &["The permissions, as a quoted octal number such as V('06
 
 const STATES: &[&str] = &["present", "absent"];
 
-const FOREIGN_FILES: Opt = Opt::new(
-    "foreign_files",
-    Kind::Str,
-    &[include_str!("../docs/foreign_files.txt")],
-)
-.choices(&["replace", "refuse", "keep", "backup"]);
+const FOREIGN_FILES: Opt = Opt::new("foreign_files", Kind::Str, &[include_str!("../docs/foreign_files.txt")])
+    .choices(&["replace", "refuse", "keep", "backup"]);
 
 const OPTIONS: &[Opt] = &[
     Opt::new(

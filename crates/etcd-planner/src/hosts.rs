@@ -1,6 +1,8 @@
 //! Checks the hosts: privileges, machine identity, other etcd instances, drop-ins, addresses and mounts. Problems are
 //! reported before anything is written on any host.
 
+/// Repairs of another installer's cluster.
+mod by_hand;
 /// Drop-ins of the unit.
 mod drop_ins;
 /// The release that the unit starts.
@@ -22,6 +24,7 @@ mod standalone;
 /// Members that are down, and not in the inventory.
 mod stopped;
 
+pub(crate) use by_hand::repair_by_hand;
 pub(crate) use executable::{other_release, replaced_release};
 pub(crate) use foreign::replaced;
 pub(crate) use schemes::is_http;
@@ -121,7 +124,8 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
         }
     }
     let others = checks(cluster, seen).filter(|check| !(repairs_pods && check.seen.pod().is_some()));
-    let unmanaged = of_other_installer(&cluster.name, &Vec::from_iter(others));
+    let unmanaged = of_other_installer(&cluster.name, &Vec::from_iter(others))
+        .map(|usual| repair_by_hand(cluster, seen).unwrap_or(usual));
     let moves = purpose == Purpose::Converge && cluster.members.iter().all(|member| member.security.plain_clients);
     problems.extend(plain(cluster, seen).filter(|_| !moves || unmanaged.is_some()).or(unmanaged));
     problems.extend(schemes::weakened(cluster, &checks(cluster, seen).collect::<Vec<_>>()));
@@ -136,6 +140,7 @@ pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Optio
 /// Refuses to change members that another installer has set up.
 pub(crate) fn not_taken_over(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     of_other_installer(&cluster.name, &Vec::from_iter(checks(cluster, seen)))
+        .map(|usual| repair_by_hand(cluster, seen).unwrap_or(usual))
 }
 
 /// What works for the members of another installer.

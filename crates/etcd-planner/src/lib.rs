@@ -71,6 +71,8 @@ mod start;
 mod status;
 /// The steps of a plan.
 mod steps;
+/// What starts a member.
+mod supervision;
 /// Members that others have installed.
 mod takeover;
 /// Upgrades.

@@ -32,15 +32,12 @@ impl Observed {
 
     /// Whether the member's unit is active, or its static pod runs.
     pub(crate) fn is_active(&self) -> bool {
-        self.pod().map_or_else(|| self.unit.is_active(), |pod| pod.runs)
+        self.supervision().is_active
     }
 
     /// The state of that unit or pod, for messages.
     pub(crate) fn state(&self) -> String {
-        match self.pod() {
-            Some(pod) => format!("its pod {}", if pod.runs { "runs" } else { "does not run" }),
-            None => format!("systemd: {}", self.unit.active_state),
-        }
+        self.supervision().state
     }
 
     /// Whether the configuration file has the name and the peer URL of the inventory.
@@ -102,17 +99,10 @@ impl Observed {
 
     /// The instruction for moving a data directory, which includes stopping a process that uses it.
     pub(crate) fn moving(&self, data_dir: &str) -> String {
-        if self.pod().is_some() {
-            return format!(
-                "if its data is not needed, stop the pod ({}), then move it: mv {data_dir} {data_dir}.old",
-                crate::kubernetes::STOP
-            );
-        }
         let mut processes = self.host.processes.known().into_iter().flatten();
-        if processes.any(|process| process.place != Place::Elsewhere) || self.unit.is_active() {
-            return format!(
-                "if its data is not needed, stop the etcd that uses it (systemctl stop etcd), then move it: mv {data_dir} {data_dir}.old"
-            );
+        if processes.any(|process| process.place != Place::Elsewhere) || self.is_active() || !self.is_configurable() {
+            let stop = self.supervision().stop_by_hand;
+            return format!("if its data is not needed, {stop}, then move it: mv {data_dir} {data_dir}.old");
         }
         format!("move it if its data is not needed: mv {data_dir} {data_dir}.old")
     }

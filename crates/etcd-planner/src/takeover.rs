@@ -44,6 +44,10 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     findings.problems.extend(hosts::one_machine(&request.observed));
     for cluster in request.clusters.values() {
         let status = ClusterStatus::new(cluster, &request.observed, findings);
+        if let Some(broken) = hosts::repair_by_hand(cluster, &status.seen) {
+            findings.problems.push(broken);
+            continue;
+        }
         let members = match members(request, &status) {
             Ok(members) => members,
             Err(problems) => {

@@ -67,11 +67,7 @@ const OPTIONS: &[Opt] = &[
             "Deprecated: use M(quorum.etcd.etcd_plan) with C(state=restore_ready). The value C(restored) that M(quorum.etcd.etcd_snapshot) returned in check mode on each host.",
         ],
     ),
-    Opt::new(
-        "recovery",
-        Kind::Dict,
-        &[include_str!("../docs/recovery.txt")],
-    ),
+    Opt::new("recovery", Kind::Dict, &[include_str!("../docs/recovery.txt")]),
 ];
 
 const STARTING: &str = "O(observed) is set alone";

@@ -17,5 +17,5 @@
       ansible.builtin.fail:
         msg: >-
           cluster {{ _etcd_parsed_cluster }} does not serve with etcd {{ _etcd_upgrade_this.to }}: correct that, then run the same command again, which
-          stops and starts all its members again. To go back to the old release and its data instead, follow "Going back" in the README of role
-          etcd_upgrade, with the upgrade-*.db in {{ _etcd_upgrade_backups }} from before the first attempt
+          stops and starts all its members again. To go back to the old release and its data instead, follow "Going back" in the guide
+          Upgrades, with the upgrade-*.db in {{ _etcd_upgrade_backups }} from before the first attempt

@@ -51,7 +51,12 @@ fn variables(role: &Role) -> String {
         let option = &variable.option;
         let unit = variable.unit.or((variable.values == etcd_variables::Values::Window).then_some(Unit::Days));
         let kind = unit.map_or(option.kind.name(), Unit::kind);
-        [format!("`{}`", option.name), kind.to_owned(), default(option), markdown(&ansible_protocol::paragraphs(option.doc).join(" "))]
+        [
+            format!("`{}`", option.name),
+            kind.to_owned(),
+            default(option),
+            markdown(&ansible_protocol::paragraphs(option.doc).join(" ")),
+        ]
     });
     table(["variable", "type", "default", "meaning"], rows)
 }
@@ -66,12 +71,35 @@ fn default(option: &Opt) -> String {
     }
 }
 
+/// The modules for users' plays, the most useful first.
+const FOR_PLAYS: [&str; 15] = [
+    "etcd_member",
+    "etcd_auth",
+    "etcd_snapshot",
+    "etcd_conf",
+    "etcd_service",
+    "etcd_info",
+    "etcd_cert",
+    "etcd_kv",
+    "etcd3",
+    "etcd_keys",
+    "etcd_maintenance",
+    "etcd_release",
+    "etcd_data",
+    "etcd_usage",
+    "etcd_storage",
+];
+
 fn modules() -> String {
-    let rows = MODULES.iter().map(|entry| {
-        let name = entry.spec.name;
-        [format!("`{name}`"), markdown(entry.spec.summary), format!("`ansible-doc quorum.etcd.{name}`")]
-    });
-    table(["module", "does", "options, results and examples"], rows)
+    let rows =
+        MODULES.iter().map(|entry| (entry.spec.name, [format!("`{}`", entry.spec.name), markdown(entry.spec.summary)]));
+    let (mut for_plays, for_roles): (Vec<_>, Vec<_>) = rows.partition(|(name, _)| FOR_PLAYS.contains(name));
+    for_plays.sort_by_key(|(name, _)| FOR_PLAYS.iter().position(|listed| listed == name));
+
+    let parts = [("For your own plays", for_plays), ("Parts of the roles", for_roles)];
+    sections(
+        parts.into_iter().map(|(title, rows)| (title, table(["module", "does"], rows.into_iter().map(|(_, row)| row)))),
+    )
 }
 
 fn tags() -> String {

@@ -1,9 +1,10 @@
 //! Other instances of etcd on a host: another process, or another member configured for the member's unit.
 
+use super::by_hand::RESTORE;
 use super::{HostCheck, Purpose, UNIT, WITHOUT_TAKEOVER};
 use crate::observed::Observed;
 use ansible_protocol::listed;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_advice::{Command, Manual, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_facts::{Configured, DataState, EtcdProcess, Fact, Force, Holds, Installer, Member, Place, Settings};
 use std::path::Path;
@@ -37,8 +38,12 @@ pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
         Installer::StaticPod { .. } => {
             refusal!(NotTakenOver, subject; "another installer has set up {installer} on {hosts}, which is down, and no run starts or changes such a member: {start}; if Kubernetes is no longer to run etcd there, move that file out of its directory")
         }
-        Installer::Unit { .. } => {
-            refusal!(NotTakenOver, subject, takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up {installer} on {hosts}, which is down: start it ({start}); all but {WITHOUT_TAKEOVER} then needs a takeover: {takeover}")
+        Installer::Unit { name: unit } => {
+            let takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover").after(Manual::RepairHost);
+            refusal!(NotTakenOver, subject, takeover = takeover;
+                "another installer has set up {installer} on {hosts}, which is down: start it ({start}); if it fails, \
+                 journalctl -u {unit} says why; if the data of all members is damaged, {RESTORE}; all but \
+                 {WITHOUT_TAKEOVER} then needs a takeover: {takeover}")
         }
     })
 }
@@ -96,8 +101,8 @@ impl HostCheck<'_> {
     /// Whether another installer has set up the inventory's member, running or not.
     pub(super) fn is_unmanaged(&self) -> bool {
         let settings = self.seen.unmanaged().and_then(|process| process.settings.known());
-        let of_pod = self.seen.pod().map(|pod| &pod.settings);
-        let settings = settings.or(of_pod.filter(|settings| settings.data_dir == Path::new(&self.member.data_dir)));
+        let fixed = self.seen.supervision().settings;
+        let settings = settings.or(fixed.filter(|settings| settings.data_dir == Path::new(&self.member.data_dir)));
         settings.is_some_and(|settings| self.is_same(settings)) || self.facts.dormant().is_some()
     }
 

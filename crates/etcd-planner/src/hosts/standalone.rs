@@ -13,7 +13,7 @@ pub(crate) fn standalone(cluster: &Cluster, member: &Member, seen: &Observed) ->
     // Before 3.5.20, the database keeps a peer URL that was changed, so it says nothing about a member with our record.
     let is_default = seen.note().is_none() && matches!(seen.listed(), [only] if only.peer_urls == [PEER_URL]);
     let Member { host, data_dir, .. } = member;
-    (is_default && cluster.members.len() > 1 && !seen.is_at(PEER_URL) && seen.pod().is_none()).then(|| {
+    (is_default && cluster.members.len() > 1 && !seen.is_at(PEER_URL) && seen.is_configurable()).then(|| {
         refusal!(ForeignData, host, adopt = Playbook::Adopt.run().limit(host);
             "{data_dir} of {host} holds no member of cluster {}, but a single one at {PEER_URL}, as the package of etcd starts \
              it: if its data is not needed, run there: systemctl disable --now etcd; mv {data_dir} {data_dir}.old; to keep \

@@ -32,7 +32,7 @@ impl ClusterRecovery<'_> {
                 "{} has newer data of cluster {name} than {} ({}, while {} has {}): {recover_from}", member.host,
                 from.host, seen.log(), from.host, own.log()));
         }
-        if own.version.is_none() && own.pod().is_none() {
+        if own.version.is_none() && !own.supervision().has_programs {
             problems.push(refusal!(SurvivorUnusable, from.host;
                 "{} has no working etcd to run force-new-cluster with: install the release that its member had, or set etcd_binary to its path",
                 from.host));

@@ -69,7 +69,7 @@ impl ClusterRecovery<'_> {
                     "force-new-cluster was interrupted for {} on {host}, which serves now",
                     listed.label()
                 ))
-            } else if seen.pod().is_some_and(|pod| pod.stopped) {
+            } else if seen.supervision().is_held_down {
                 Need::Start(format!("a run was interrupted while it stopped {} on {host}", listed.label()))
             } else {
                 Need::Nothing
@@ -147,7 +147,7 @@ impl ClusterRecovery<'_> {
                 ),
             );
         }
-        let is_disabled = seen.pod().map_or(seen.unit.unit_file_state == "disabled", |pod| pod.stopped);
+        let is_disabled = seen.supervision().is_disabled;
         let trouble = listed.error.as_ref().map_or("", |error| error.reason.as_str());
         // A member that was stopped because its data differs must not start with that data again.
         if !runs(seen) && is_disabled && live.accuses(listed) {
@@ -190,7 +190,7 @@ impl ClusterRecovery<'_> {
         let host = &member.host;
         let msg = tried.msg.trim_end_matches('.');
         if tried.loading {
-            let wait = if seen.pod().is_some() { Playbook::Recover.run() } else { Playbook::Etcd.run().limit(host) };
+            let wait = if !seen.is_configurable() { Playbook::Recover.run() } else { Playbook::Etcd.run().limit(host) };
             return Some(refusal!(MemberStarting, host,
                 converge = wait.set("etcd_timeout", "SECONDS");
                 "the member on {host} is still starting, and is not replaced: {msg}; wait for it with {converge}"));

@@ -103,7 +103,7 @@ impl ClusterRecovery<'_> {
             let problem = room::for_joining(member, seen, live).filter(|_| !seen.serving)?;
             Some(refusal!(NoSpace, member.host, recover = Playbook::Recover; "{problem}, and run {recover} again"))
         };
-        if seen.pod().is_some() || self.awaits_kubeadm(member) {
+        if !seen.is_configurable() || self.awaits_kubeadm(member) {
             return no_space();
         }
         let parts = [Part::Unit, Part::Config, Part::Password, Part::Program, Part::Holds, Part::Environment];

@@ -65,7 +65,7 @@ impl ClusterRestore<'_> {
         let is_kubeadm = kubernetes::is_kubeadm(self.cluster, &self.seen);
         for (host, seen) in &self.seen {
             problems.extend(seen.unmounted(host));
-            if is_kubeadm && seen.configured.is_none() || seen.pod().is_some() {
+            if is_kubeadm && seen.configured.is_none() || !seen.is_configurable() {
                 problems.extend((seen.is_bare() && seen.data.state == DataState::Absent).then(|| without_pod(host)));
                 continue;
             }
@@ -106,7 +106,9 @@ impl ClusterRestore<'_> {
         let known = |url: &String| self.cluster.members.iter().any(|member| address::same_url(&member.peer_url, url));
         let strange = live.members.iter().filter(|member| !member.peer_urls.iter().any(known));
         // A restore by hand leaves a pod with the peer URL localhost.
-        let pods = Vec::from_iter(self.seen.values().filter_map(|seen| seen.pod().and(seen.data.member_id.as_ref())));
+        let pods = Vec::from_iter(
+            self.seen.values().filter(|seen| !seen.is_configurable()).flat_map(|seen| &seen.data.member_id),
+        );
         let strange = strange.filter(|member| !pods.contains(&&member.id));
         let labels: Vec<String> = strange
             .map(|member| format!("{} ({}) at {}", member.name, member.id, member.peer_urls.join(",")))

@@ -1,7 +1,7 @@
 //! Checks changes of who is let in: authentication that is turned on or off, what new members allow, and the name that members
 //! require of each other.
 
-use super::{ClusterStart, Scope};
+use super::cluster::{ClusterStart, Scope};
 use crate::observed::client_watchers;
 use crate::openings;
 use ansible_protocol::listed;

@@ -1,6 +1,6 @@
 //! Alarms of a running cluster. They stay after their cause is gone, and the cluster rejects writes meanwhile.
 
-use super::{ClusterStart, Scope};
+use super::cluster::{ClusterStart, Scope};
 use crate::live::Listing;
 use crate::status::FULL;
 use etcd_advice::Playbook;

@@ -1,7 +1,7 @@
 //! Checks certificates. No new CA is created while members have certificates, and members do not change to another CA
 //! one by one, because members with certificates of different CAs reject each other.
 
-use super::ClusterStart;
+use super::cluster::ClusterStart;
 use crate::authorities::{ForeignCertificates, issuers};
 use crate::observed::Observed;
 use ansible_protocol::listed;

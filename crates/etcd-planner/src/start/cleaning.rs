@@ -1,6 +1,6 @@
 //! Checks `etcd_clean`, which replaces a whole cluster in one run.
 
-use super::{ClusterStart, Scope};
+use super::cluster::{ClusterStart, Scope};
 use crate::observed::Observed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member};

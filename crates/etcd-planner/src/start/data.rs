@@ -1,6 +1,6 @@
 //! Checks to which member and cluster the data of a host belongs. Data of others is never changed.
 
-use super::ClusterStart;
+use super::cluster::ClusterStart;
 use crate::live::Listing;
 use crate::observed::{Observed, most_common};
 use etcd_advice::{Playbook, Refusal, refusal};

@@ -1,6 +1,6 @@
 //! What the steps write on each host: its desired files, with the values that only the plan knows.
 
-use super::Action;
+use super::action::Action;
 use super::settings::Settings;
 use crate::steps::StepList;
 use ansible_protocol::Object;

@@ -1,6 +1,7 @@
 //! The ports of members that their host's firewall closes, and the rules that runs add and remove.
 
-use super::{Action, ClusterStart, Scope};
+use super::action::Action;
+use super::cluster::{ClusterStart, Scope};
 use crate::report::Row;
 use crate::steps::StepList;
 use etcd_advice::{Command, Findings, Refusal, refusal};

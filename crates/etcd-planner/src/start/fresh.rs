@@ -1,6 +1,6 @@
 //! Checks hosts without data. They create a cluster together, or join the running one. A second cluster is never created.
 
-use super::{ClusterStart, Scope};
+use super::cluster::{ClusterStart, Scope};
 use crate::live::Listing;
 use crate::observed::{Live, Observed};
 use crate::own;

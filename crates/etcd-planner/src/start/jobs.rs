@@ -1,6 +1,7 @@
 //! The jobs of members, and of hosts that join.
 
-use super::{Action, ClusterStart, Scope};
+use super::action::Action;
+use super::cluster::{ClusterStart, Scope};
 use crate::jobs;
 use crate::observed::{Observed, job_files};
 use crate::report::Row;

@@ -7,7 +7,8 @@
 //! A peer port has one scheme. So only one member at a time has another one in its file than in the cluster, or a power cut would leave
 //! no quorum.
 
-use super::{Action, ClusterStart, Scope};
+use super::action::Action;
+use super::cluster::{ClusterStart, Scope};
 use crate::hosts::is_http;
 use crate::live::Listing;
 use crate::observed::Observed;

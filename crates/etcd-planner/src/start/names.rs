@@ -1,6 +1,6 @@
 //! Checks that the names and addresses in the inventory are those in the cluster.
 
-use super::ClusterStart;
+use super::cluster::ClusterStart;
 use crate::live::{Listing, is_at};
 use crate::moved::Moved;
 use crate::observed::{Live, LiveMember, Observed};

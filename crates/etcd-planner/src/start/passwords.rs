@@ -1,7 +1,7 @@
 //! Passwords that may not be set, because members with etcd 3.4 and with a newer release run together, or not be written to a file,
 //! because etcd does not have them.
 
-use super::{ClusterStart, Scope};
+use super::cluster::{ClusterStart, Scope};
 use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::series;

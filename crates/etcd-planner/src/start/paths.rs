@@ -1,6 +1,6 @@
 //! The files that role `etcd` writes on each host, and whether it may.
 
-use super::{ClusterStart, Scope};
+use super::cluster::{ClusterStart, Scope};
 use crate::hosts::paths;
 use crate::observed::Observed;
 use etcd_advice::Refusal;

@@ -4,7 +4,7 @@
 //! before all certificates do. etcd reads those at each handshake, which leaves one rolling restart. A member keeps the requirement
 //! from then on, whatever a run knows about other hosts.
 
-use super::{ClusterStart, Scope};
+use super::cluster::{ClusterStart, Scope};
 use crate::live::is_at;
 use crate::observed::Observed;
 use ansible_protocol::{Object, listed};

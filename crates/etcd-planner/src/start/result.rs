@@ -1,7 +1,9 @@
 //! The result of `state=start`, and which problems fail it.
 
+use super::action::Action;
+use super::cluster::Scope;
 use super::files::{self, Writes};
-use super::{Action, Plan, Scope, released};
+use super::{Plan, released};
 use crate::params::Start;
 use crate::steps::{Name, Task};
 use ansible_protocol::{Context, Failure, Outcome};
@@ -27,15 +29,8 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
     let mut plan = super::plan(&start.clusters, &start.observed, &start.outside, scope, findings);
     refuse_unloaded(start, &plan, findings)?;
 
-    // Problems with certificates only matter to runs that issue certificates.
-    let certificates = if steps.certify { plan.certificates.clone() } else { Vec::new() };
-    let writes_mistakes = plan.misidentifies && steps.conf;
-    let only_writes = !start.starts && (writes_mistakes || !certificates.is_empty());
-    if start.starts || plan.refuses || only_writes {
-        findings.problems.extend(certificates);
-        findings.report()?;
-    }
-    findings.only_warn();
+    findings.report_for(|work| scope.does(work))?;
+
     for (host, settings) in &mut plan.hosts {
         let writes = start.desired.get(host).map(|desired| Writes::of(host, desired, settings, &plan.steps));
         settings.writes = writes.unwrap_or_default();

@@ -1,7 +1,8 @@
 //! The values that the steps on a host pass to modules.
 
+use super::cluster::{ClusterStart, Scope};
 use super::files::Writes;
-use super::{ClusterStart, Scope, passwords, peers};
+use super::{passwords, peers};
 use crate::hosts;
 use crate::joining::Entry;
 use crate::observed::Observed;

@@ -1,10 +1,12 @@
 //! What would go wrong only when a member starts. A run that leaves the member running warns of it.
 
-use super::{Action, ClusterStart};
+use super::action::Action;
+use super::checks::blocking;
+use super::cluster::ClusterStart;
 use crate::hosts;
 use crate::observed::Observed;
 use crate::steps::StepList;
-use etcd_advice::{Findings, Refusal, refusal};
+use etcd_advice::{Findings, Refusal, Work, refusal};
 use etcd_facts::DataState;
 use etcd_host::systemd::OLDEST;
 
@@ -22,7 +24,10 @@ impl ClusterStart<'_> {
             if !has(Action::Configure) && !has(Action::WriteDirectories) {
                 findings.refuse_if(starts, hosts::paths::closed_configuration(member, seen));
             }
-            findings.refuse_if(seen.data.state == DataState::Absent, old_systemd(&member.host, seen));
+            findings.refuse_if(
+                seen.data.state == DataState::Absent,
+                blocking(&[Work::Start], old_systemd(&member.host, seen)),
+            );
         }
     }
 }

@@ -1,12 +1,12 @@
 //! The steps that bring the members of a cluster to their desired state.
 
-use super::{Action, ClusterStart, Scope};
-use crate::hosts;
+use super::action::Action;
+use super::cluster::{ClusterStart, Scope};
 use crate::joining::Entry;
 use crate::live::Listing;
 use crate::observed::{Observed, runs};
-use crate::room;
 use crate::status::size;
+use crate::{hosts, room};
 use etcd_facts::{DataState, Fact, InstallMethod, Member, Rotation};
 
 type StepList = crate::steps::StepList<Action>;

@@ -1,6 +1,6 @@
 //! Checks the versions of etcd, and decides on which hosts it is installed.
 
-use super::ClusterStart;
+use super::cluster::ClusterStart;
 use crate::observed::{Live, Observed, is_wanted_version};
 use crate::{hosts, releases};
 use etcd_advice::{Playbook, Refusal, refusal};

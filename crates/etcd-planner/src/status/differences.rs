@@ -35,8 +35,14 @@ impl ClusterStatus<'_> {
         }
         // Otherwise, the findings about the members have the cause.
         if self.cluster.members.iter().all(|member| self.is_ours_and_serves(&member.host) || self.is_to_join(member)) {
-            let causes =
-                findings.problems.into_iter().filter(|problem| problem.code != Code::CleanForbidden).map(String::from);
+            // Certificates have findings of their own.
+            let causes = findings
+                .problems
+                .into_iter()
+                .filter(|problem| {
+                    problem.code != Code::CleanForbidden && problem.blocks != [etcd_advice::Work::Certify]
+                })
+                .map(String::from);
             let new = causes.filter(|cause| known.iter().all(|finding| finding.message != *cause));
             messages.extend(new.map(|cause| format!("the inventory cannot be applied: {cause}")));
         }

@@ -121,7 +121,7 @@ impl ClusterStatus<'_> {
         if let Some(moved) = Moved::of(self.cluster, &self.seen).all() {
             return Some(moved);
         }
-        if self.seen.values().any(|seen| seen.host.dormant().is_some() && seen.pod().is_none()) {
+        if self.seen.values().any(|seen| seen.host.dormant().is_some() && seen.is_configurable()) {
             return hosts::not_taken_over(self.cluster, &self.seen);
         }
         let are_ours = self.seen.len() == self.cluster.members.len() && !self.is_kubeadm();
@@ -414,8 +414,8 @@ impl ClusterStatus<'_> {
             || "upgrade it to a newer series".to_owned(),
             |floor| releases::upgrade(self.cluster, [seen], floor).to_string(),
         );
-        let next = if seen.pod().is_some() {
-            "upgrade it with kubeadm".to_owned()
+        let next = if let Some(tool) = seen.supervision().managed_by {
+            format!("upgrade it with {tool}")
         } else if seen.host.has_other_installer() {
             "upgrade it with its installer, or take it over first".to_owned()
         } else {

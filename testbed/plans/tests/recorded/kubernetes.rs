@@ -9,7 +9,7 @@ use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 use test_case::test_case;
 
-fn on(situation: &str) -> Run {
+pub(crate) fn on(situation: &str) -> Run {
     Run::on(&format!("kubeadm/{situation}"))
         .set(json!({ "etcd_seq": null, "etcd_kubernetes_workers": null }))
         .with(json!({ "role": "etcd_restore" }))

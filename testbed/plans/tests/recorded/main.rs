@@ -5,6 +5,8 @@
 
 /// Clusters that others have installed.
 mod adoption;
+/// Advice never goes in a circle.
+mod advice;
 /// Certificate authorities on the controller.
 mod authorities;
 /// Snapshots that are chosen by their time, and keys that are put back.

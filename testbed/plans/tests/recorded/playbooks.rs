@@ -84,6 +84,14 @@ impl Run {
         for _ in 0..10 {
             let outcome = plan(&inventory, self.registered(&hosts, "recover"), &merged(results, &options))?;
             let last = &outcome.values["recovery"];
+            let is_recorded =
+                |host: &Value, task| host.as_str().is_none_or(|host| self.recording.results[host].contains_key(task));
+            if self.stops_at_unrecorded
+                && !(is_recorded(&last["compare"][0]["host"], "compare")
+                    && last["start"].as_array().unwrap().iter().all(|host| is_recorded(host, "start")))
+            {
+                return Ok(outcome);
+            }
             results = if let Some(item) = last["compare"].get(0) {
                 let compared =
                     merged(json!({ "item": item }), &self.recording.result(item["host"].as_str().unwrap(), "compare"));
@@ -158,7 +166,7 @@ impl Run {
     }
 
     /// A variable as a task with `run_once` sees it.
-    fn variable(&self, name: &str) -> &Value {
+    pub(crate) fn variable(&self, name: &str) -> &Value {
         &self.hosts[&self.play_hosts()[0]][name]
     }
 

@@ -22,6 +22,8 @@ pub(crate) struct Run {
     /// The variables of each host.
     pub(crate) hosts: Object,
     pub(crate) unreachable: Vec<String>,
+    /// Whether a recovery ends with the plan whose steps have no recorded results.
+    pub(crate) stops_at_unrecorded: bool,
     limit: Option<Vec<String>>,
     /// Further options of `etcd_inventory`.
     options: Value,
@@ -43,7 +45,15 @@ impl Run {
             let recorded = ["all", host].into_iter().filter_map(|name| recording.variables.get(name));
             hosts.insert(host.to_owned(), recorded.fold(common, merged));
         }
-        Self { recording, hosts, unreachable: Vec::new(), limit: None, options: json!({}), directory }
+        Self {
+            recording,
+            hosts,
+            unreachable: Vec::new(),
+            stops_at_unrecorded: false,
+            limit: None,
+            options: json!({}),
+            directory,
+        }
     }
 
     /// A path on the controller. The certificate authority is in `ca`.

@@ -1,0 +1,137 @@
+//! A cluster with the facts of its hosts, and the scope of the run: what all checks and steps begin with.
+
+use crate::answers::Answers;
+use crate::joining::Joining;
+use crate::monitors::Servers;
+use crate::observed::{Live, Observed, members_seen, read};
+use crate::own;
+use etcd_advice::{Findings, Work};
+use etcd_facts::{Cluster, DataState, Force, Member, Steps};
+use std::collections::BTreeMap;
+
+/// The scope of the run.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Scope<'a> {
+    pub(crate) starts: bool,
+    /// The steps that its tags select.
+    pub(crate) steps: Steps,
+    /// The random suffix of a new cluster's token.
+    pub(crate) unique: &'a str,
+    /// Hosts of the run in other batches of `serial`.
+    pub(crate) batched: &'a [String],
+    /// Whether this plan follows the step that queries the clusters.
+    pub(crate) inspected: bool,
+    /// The monitoring hosts, if the run compares them before its final plan.
+    pub(crate) servers: Option<&'a Servers>,
+    /// Whether there are more hosts than forks, so that a task begins on some only after it has ended on others.
+    pub(crate) in_turns: bool,
+    /// How many rounds the run has had.
+    pub(crate) round: usize,
+    pub(crate) check_mode: bool,
+}
+
+impl Scope<'_> {
+    pub(super) fn does(self, work: Work) -> bool {
+        match work {
+            Work::Any => true,
+            Work::Install => self.steps.install,
+            Work::Configure => self.steps.conf,
+            Work::Certify => self.steps.certify,
+            Work::Start => self.starts,
+        }
+    }
+}
+
+/// A cluster of the inventory with the facts of its hosts.
+pub(super) struct ClusterStart<'a> {
+    pub(super) cluster: &'a Cluster,
+    pub(super) seen: BTreeMap<&'a str, Observed>,
+    /// The facts of members outside of the run.
+    pub(super) others: BTreeMap<&'a str, Observed>,
+    pub(super) live: Option<Live>,
+    /// The member list of the running cluster, or else that in a member's database, preferably of a member that serves.
+    pub(super) listed: Option<Live>,
+    pub(super) joining: Joining,
+    /// The token of the cluster, or the one that it is created with.
+    pub(super) token: String,
+    /// The ID of a cluster that is created with this token from the inventory.
+    pub(super) founding: String,
+}
+
+impl<'a> ClusterStart<'a> {
+    pub(super) fn new(
+        cluster: &'a Cluster,
+        observed: &Answers,
+        outside: &Answers,
+        unique: &str,
+        findings: &mut Findings,
+    ) -> Self {
+        let seen = read(cluster, observed, findings);
+        let others = read(cluster, outside, findings);
+
+        // Only a view with a leader counts. An isolated member may have an old member list.
+        let views = seen.values().chain(others.values()).filter_map(|seen| seen.cluster.clone());
+        let live = views.into_iter().find(|live| live.leader.is_some());
+        let by_data = || seen.values().filter(|seen| !seen.listed().is_empty()).max_by_key(|seen| seen.serving);
+        let listed = live.clone().or_else(|| by_data()?.cluster_by_data());
+        let joining = live.as_ref().map(|live| Joining::of(cluster, &seen, live)).unwrap_or_default();
+
+        let forced = |member: &Member| member.is_forced(Force::Bootstrap) && seen.contains_key(member.host.as_str());
+        let again = cluster.members.iter().any(forced);
+        let token = own::token(cluster, seen.values().chain(others.values()), again).unwrap_or_else(|| {
+            let in_use = live.is_some() || seen.values().any(|seen| seen.data.state != DataState::Absent);
+            let joined = cluster.members.iter().all(|member| member.joins);
+            // Earlier releases used the cluster's name as its token.
+            if in_use || joined { cluster.name.clone() } else { format!("{}-{unique}", cluster.name) }
+        });
+        let founding = own::founding_id(cluster, &token);
+        Self { cluster, seen, others, live, listed, joining, token, founding }
+    }
+
+    /// Its hosts that are not in the run, or do not answer.
+    pub(super) fn outside(&self) -> impl Iterator<Item = &str> {
+        self.cluster.hosts.iter().map(String::as_str).filter(|host| !self.seen.contains_key(host))
+    }
+
+    pub(super) fn members_seen(&self) -> impl Iterator<Item = (&Member, &Observed)> {
+        members_seen(self.cluster, &self.seen)
+    }
+
+    /// The initial member that starts before the others. A new member asks them, in the order of their peer URLs, whether it was in their
+    /// cluster before, until one answers. It waits a second for each that listens already and does not answer yet.
+    pub(super) fn starts_first(&self) -> Option<&Member> {
+        let founding = || self.members_seen().filter(|(member, seen)| self.bootstraps(member, seen));
+        let first = founding().map(|(member, _)| member).min_by_key(|member| &member.peer_url);
+        first.filter(|_| founding().count() > 1)
+    }
+
+    /// The `initial-cluster` for the member's first start.
+    pub(super) fn initial_cluster(&self, member: &Member) -> String {
+        let entry = self.joining.entries.get(&member.host).filter(|entry| entry.starts);
+        entry.map_or(&self.cluster.initial_cluster, |entry| &entry.initial_cluster).clone()
+    }
+
+    pub(super) fn with_data(&self) -> impl Iterator<Item = (&Member, &Observed)> {
+        self.members_seen().filter(|(_, seen)| seen.data.state == DataState::Member)
+    }
+
+    /// Whether a host has data of a cluster that has been in use.
+    pub(super) fn was_in_use(&self) -> bool {
+        self.with_data().any(|(_, seen)| seen.data.had_leader)
+    }
+
+    /// The first host whose member serves. If there is none in a run that starts no members, the first host, whose
+    /// errors show why no member answers.
+    pub(super) fn delegate(&self, starts: bool) -> Option<&'a str> {
+        let hosts = || self.cluster.members.iter().map(|member| member.host.as_str());
+        let serves = |host: &&str| self.seen.get(host).is_some_and(|seen| seen.serving);
+        let any = |host: &&str| !starts && self.seen.contains_key(host);
+        hosts().find(serves).or_else(|| hosts().find(any))
+    }
+
+    /// A host whose member serves, preferably one of the run.
+    pub(super) fn serving_host(&self) -> Option<&'a str> {
+        let mut hosts = self.cluster.members.iter().map(|member| member.host.as_str());
+        self.delegate(true).or_else(|| hosts.find(|host| self.others.get(host).is_some_and(|seen| seen.serving)))
+    }
+}

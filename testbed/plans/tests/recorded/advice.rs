@@ -1,0 +1,225 @@
+//! From every playbook in every recorded situation, each remedy is given to the planner again. That ends in a plan, or in a step for a
+//! person, and never leads back to a command that was refused.
+
+use crate::run::{Run, call, merged};
+use crate::{FIRST, HOSTS};
+use ansible_protocol::{Failure, Object, Outcome};
+use etcd_advice::{Manual, Playbook, refused};
+use etcd_modules::EtcdAdopt;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+/// A command line, as a remedy describes it.
+#[derive(Clone, Debug, Default, Deserialize, PartialEq)]
+#[serde(default)]
+struct Command {
+    playbook: Option<Playbook>,
+    limit: Option<String>,
+    tags: BTreeSet<String>,
+    variables: Object,
+    force: BTreeSet<String>,
+    member: Option<String>,
+}
+
+impl Command {
+    /// A remedy without a program adds its options to this command.
+    fn followed_by(&self, remedy: &Value) -> Self {
+        let mut next = Self::deserialize(remedy).unwrap();
+        // All hosts are in this group.
+        next.limit = next.limit.filter(|limit| limit.split(',').all(|host| HOSTS.contains(&host)));
+        if next.playbook.is_some() || next.member.is_some() {
+            return next;
+        }
+
+        let mut same = self.clone();
+        same.limit = next.limit.or(same.limit);
+        same.tags.extend(next.tags);
+        same.variables.extend(next.variables);
+        same.force.extend(next.force);
+        same
+    }
+}
+
+/// What a user may try first.
+fn first_commands() -> Vec<Command> {
+    let plain = [
+        "etcd",
+        "etcd_adopt",
+        "etcd_backup",
+        "etcd_consumers",
+        "etcd_monitor",
+        "etcd_recover",
+        "etcd_rm",
+        "etcd_status",
+    ];
+    let mut all = Vec::from(plain.map(|playbook| json!({ "playbook": playbook })));
+    for tag in ["etcd_defrag", "etcd_compact", "etcd_disarm", "etcd_reboot", "etcd_stop", "etcd_start"] {
+        all.push(json!({ "playbook": "etcd_maintain", "tags": [tag] }));
+    }
+    all.extend([
+        json!({ "playbook": "etcd", "tags": ["etcd_cert"] }),
+        json!({ "playbook": "etcd_adopt", "tags": ["etcd_takeover"] }),
+        json!({ "playbook": "etcd_rm", "limit": HOSTS[2] }),
+        json!({ "playbook": "etcd_restore", "variables": { "etcd_snapshot": "FILE" } }),
+        json!({ "playbook": "etcd_upgrade", "variables": { "etcd_version": "3.6.14" } }),
+    ]);
+    serde_json::from_value(all.into()).unwrap()
+}
+
+/// The situation with facts for each task. Those of `etcd_info` differ only in what they add, so the fullest one stands in.
+fn situation(name: &str) -> Run {
+    const TASKS: [&str; 7] = ["cluster", "recover", "restore", "usage", "member", "upgrade", "host"];
+    let mut run =
+        if let Some(name) = name.strip_prefix("kubeadm/") { crate::kubernetes::on(name) } else { Run::on(name) };
+    for results in run.recording.results.values_mut() {
+        let fullest = TASKS.iter().find_map(|task| results.get(*task)).unwrap().clone();
+        for task in TASKS {
+            results.entry(task).or_insert_with(|| fullest.clone());
+        }
+    }
+    run.stops_at_unrecorded = true;
+    run.with(json!({ "role": "etcd" }))
+}
+
+/// Plans a command, with values in the places that a message leaves to the user.
+fn plan(situation: &Run, command: &Command) -> Result<Outcome, Failure> {
+    let mut run = situation.set(command.variables.clone().into());
+    for (name, value) in
+        [("etcd_snapshot", json!("/good.db")), ("etcd_timeout", json!(600)), ("etcd_recover_from", json!(FIRST))]
+    {
+        if run.variable(name).as_str().is_some_and(|word| word.starts_with(char::is_uppercase)) {
+            run = run.set(json!({ name: value }));
+        }
+    }
+    if !command.force.is_empty() {
+        run = run.set(json!({ "etcd_force": command.force }));
+    }
+    if let Some(hosts) = command.limit.as_ref().or(command.member.as_ref()) {
+        run = run.limit(&Vec::from_iter(hosts.split(',')));
+    }
+    let tags = Vec::from_iter(command.tags.iter().map(String::as_str));
+
+    match (command.playbook.unwrap_or(Playbook::Remove), &tags[..]) {
+        (Playbook::Etcd, []) => run.converge(),
+        (Playbook::Etcd, tags) => run.tags(tags).converge(),
+        (Playbook::Adopt, []) => call::<EtcdAdopt>(
+            json!({ "state": "described", "observed": recorded(&run, "instances"), "dest": run.path("adopted.yml") }),
+        ),
+        (Playbook::Adopt, _) => run.take_over(&recorded(&run, "instances")),
+        (Playbook::Backup, _) => run.backup(),
+        (Playbook::Consumers, _) => {
+            run.plan("etcd_consumers", json!({ "state": "consumers", "hosts": HOSTS, "batch": HOSTS }))
+        }
+        (Playbook::Maintain, tags) => run.with(json!({ "role": "etcd_maintain" })).maintain(tags[0]),
+        (Playbook::Monitor, _) => run.monitor(),
+        (Playbook::Recover, _) => run.recover(),
+        (Playbook::Remove, _) => run.remove(),
+        (Playbook::Restore, tags) => run.restore_with("good", restoring(&run, tags)),
+        (Playbook::Status, _) => run.status(),
+        (Playbook::Upgrade, _) => run.upgrade(),
+    }
+}
+
+/// The results of a task whose facts are recorded under its name.
+fn recorded(run: &Run, task: &str) -> Value {
+    let results = run.recording.results.iter().filter_map(|(host, results)| Some((host.clone(), results.get(task)?)));
+    results
+        .map(|(host, result)| (host, result.get(task).map_or_else(|| result.clone(), |facts| json!({ "etcd": facts }))))
+        .collect()
+}
+
+fn restoring(run: &Run, tags: &[&str]) -> Value {
+    let options = json!({ "rollback": tags == ["etcd_rollback"], "control_planes": recorded(run, "control_plane") });
+    run.recording.results[FIRST]
+        .get("verify_good")
+        .map_or(options.clone(), |own| merged(options, &json!({ "verified": own })))
+}
+
+/// Follows advice, and notes where it fails the user.
+struct Follower<'a> {
+    plan: &'a dyn Fn(&Command) -> Result<Outcome, Failure>,
+    /// The commands that have led here, each with the message that names the next one.
+    path: Vec<(Command, String)>,
+    followed: Vec<Command>,
+    faults: BTreeSet<String>,
+}
+
+impl Follower<'_> {
+    fn faults(plan: &dyn Fn(&Command) -> Result<Outcome, Failure>) -> BTreeSet<String> {
+        let mut follower = Follower { plan, path: Vec::new(), followed: Vec::new(), faults: BTreeSet::new() };
+        first_commands().iter().for_each(|command| follower.follow(command));
+        follower.faults
+    }
+
+    fn follow(&mut self, command: &Command) {
+        if let Some(start) = self.path.iter().position(|(earlier, _)| earlier == command) {
+            let messages = Vec::from_iter(self.path[start..].iter().map(|(_, message)| message.as_str()));
+            self.faults.insert(format!("a circle: {}", messages.join("\n  then: ")));
+        }
+        if self.followed.contains(command) {
+            return;
+        }
+        self.followed.push(command.clone());
+
+        let Err(failure) = (self.plan)(command) else { return };
+        let refusals = failure.details.get("refusals").and_then(Value::as_array);
+        for refusal in refusals.unwrap_or_else(|| panic!("{command:?} is neither planned nor refused: {failure}")) {
+            let (message, remedies) = (refusal["message"].as_str().unwrap(), refusal["remedies"].as_array().unwrap());
+            self.check_declared(message, remedies);
+            for remedy in remedies.iter().filter(|remedy| remedy["after"].is_null()) {
+                self.path.push((command.clone(), format!("[{}] {message}", remedy["text"].as_str().unwrap())));
+                self.follow(&command.followed_by(remedy));
+                self.path.pop();
+            }
+        }
+    }
+
+    /// A playbook that is only in the text could not be followed.
+    fn check_declared(&mut self, message: &str, remedies: &[Value]) {
+        let is_declared = |rest: &str| remedies.iter().any(|remedy| rest.starts_with(remedy["text"].as_str().unwrap()));
+        if !message.match_indices("./etcd").all(|(start, _)| is_declared(&message[start..])) {
+            self.faults.insert(format!("a command that is no remedy: {message}"));
+        }
+    }
+}
+
+#[test_case::test_case("recordings")]
+#[test_case::test_case("kubeadm")]
+fn advice_ends_in_a_plan_or_in_a_step_for_a_person(directory: &str) {
+    let files = std::fs::read_dir(format!("{}/tests/recorded/{directory}", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let names =
+        BTreeSet::from_iter(files.map(|file| file.unwrap().path().file_stem().unwrap().to_str().unwrap().to_owned()));
+
+    let mut faults = Vec::new();
+    for name in names.iter().filter(|name| *name != "baseline") {
+        let run = situation(&format!("{directory}/{name}"));
+        faults.extend(Follower::faults(&|command| plan(&run, command)).iter().map(|fault| format!("{name}: {fault}")));
+    }
+    assert!(names.len() > 1 && faults.is_empty(), "{}", faults.join("\n"));
+}
+
+/// With a member down, an upgrade names the recovery.
+#[test]
+fn a_planted_circle_is_found() {
+    let run = situation("member_down");
+    let faults = |upgrade: etcd_advice::Command| {
+        Follower::faults(&|command| match command.playbook {
+            Some(Playbook::Recover) => Err(refused!(DataLost, upgrade = upgrade.clone(); "planted: {upgrade}")),
+            _ => plan(&run, command),
+        })
+    };
+
+    let upgrade = Playbook::Upgrade.run().set("etcd_version", "3.6.14");
+    assert!(faults(upgrade.clone()).iter().any(|fault| fault.starts_with("a circle") && fault.contains("planted")));
+    assert_eq!(faults(upgrade.after(Manual::RepairHost)), BTreeSet::new());
+}
+
+#[test_case::test_case("theirs_full", "etcdctl alarm disarm")]
+#[test_case::test_case("theirs_without_quorum", "force-new-cluster")]
+#[test_case::test_case("theirs_expired", "have the same CA issue new ones")]
+#[test_case::test_case("theirs_damaged", "etcdutl snapshot restore")]
+fn the_broken_cluster_of_another_installer_gets_the_steps_by_hand(name: &str, step: &str) {
+    let failure = situation(name).recover().unwrap_err();
+    assert!(failure.msg.contains(step), "{failure}");
+}
