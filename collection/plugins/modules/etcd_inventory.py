@@ -305,6 +305,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+resolved:
+  description: O(resolved), for the next call.
+  type: dict
+  returned: success
 unresolved:
   description: >
     With O(resolves), the C(names) that these C(hosts) have to resolve first, if there are any. With

@@ -57,6 +57,7 @@ options:
       - fetch
       - takeover
       - catalogue
+      - scanned
       - keys
       - usage_readers
       - usage
@@ -234,9 +235,23 @@ options:
       - RV(renamed). With O(state=history).
     type: bool
     default: false
+  damaged:
+    description:
+      - The files of recordings that were left out. With O(state=scanned).
+    type: list
+    elements: str
+    default: []
+  done:
+    description:
+      - The RV(summary) of the run's earlier rounds. With O(state=start).
+    type: list
+    elements: str
+    default: []
   scanned:
     description:
-      - The C(changes) of each of RV(scans). With O(state=history).
+      - >
+        The C(changes) of each of RV(scans), with O(state=history). The results of the loops over
+        RV(reads), with O(state=scanned).
     type: list
     elements: dict
     default: []
@@ -687,6 +702,17 @@ query:
   description: With O(inquiry), that option of M(quorum.etcd.etcd_storage).
   type: dict
   returned: success
+reads:
+  description: "RV(scans), by where they are read: C(on_hosts) or C(on_controller)."
+  type: dict
+  returned: success
+parts:
+  description: >
+    With O(state=scanned), the changes of each, oldest first. If files are damaged, RV(steps) chooses
+    again.
+  type: list
+  returned: success
+  elements: str
 history:
   description: With RV(chosen), its cluster ID and those that it was restored from.
   type: list
@@ -1048,6 +1074,7 @@ def main():
                     "fetch",
                     "takeover",
                     "catalogue",
+                    "scanned",
                     "keys",
                     "usage_readers",
                     "usage",
@@ -1177,6 +1204,16 @@ def main():
             "renamed": {
                 "type": "bool",
                 "default": False,
+            },
+            "damaged": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
+            },
+            "done": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
             },
             "scanned": {
                 "type": "list",

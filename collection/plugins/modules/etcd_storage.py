@@ -24,6 +24,13 @@ options:
       - "V(buckets_listed): the same for the buckets of O(copy_to)."
       - "V(hashed): returns the size and the SHA-256 of the file O(src)."
       - >
+        V(saved): writes O(source) to O(dest) as a plain, verified snapshot. With O(src), it reads that
+        export of it.
+      - >
+        V(exported): returns one file with O(source), as it is stored. That is O(dest), unless it is a file
+        already.
+      - "V(located): reads nothing, and returns O(source) as RV(file)."
+      - >
         V(retrieved): copies O(src), which is C([USER@]HOST:/FILE), through ssh to O(dest), which it
         replaces, and returns the same.
       - >
@@ -40,6 +47,9 @@ options:
       - listed
       - buckets_listed
       - hashed
+      - saved
+      - exported
+      - located
       - retrieved
       - unpacked
       - gathered
@@ -100,6 +110,10 @@ options:
         description:
           - The token of temporary keys.
         type: str
+  source:
+    description:
+      - A snapshot or a part of a recording, as M(quorum.etcd.etcd_plan) has chosen it.
+    type: dict
   src:
     description:
       - A file, or C(s3://BUCKET/KEY) in a bucket of O(copy_to).
@@ -190,6 +204,14 @@ sha256:
   description: Its SHA-256.
   type: str
   returned: O(state=hashed)
+path:
+  description: The file to carry, which has RV(size) and RV(sha256).
+  type: str
+  returned: O(state=exported)
+file:
+  description: The C(host), C(path) and C(origin) of the plain snapshot.
+  type: dict
+  returned: O(state=saved) or O(state=located)
 rebuilt:
   description: The C(revision) and C(time) that were reached, the C(proof), and a C(summary).
   type: dict
@@ -226,7 +248,7 @@ def main():
             "state": {
                 "type": "str",
                 "required": True,
-                "choices": ["listed", "buckets_listed", "hashed", "retrieved", "unpacked", "gathered", "rebuilt", "scanned"],
+                "choices": ["listed", "buckets_listed", "hashed", "saved", "exported", "located", "retrieved", "unpacked", "gathered", "rebuilt", "scanned"],
             },
             "cluster": {
                 "type": "str",
@@ -276,6 +298,9 @@ def main():
                     },
                 },
             },
+            "source": {
+                "type": "dict",
+            },
             "src": {
                 "type": "str",
             },
@@ -315,6 +340,9 @@ def main():
         },
         required_if=[
             ["state", "hashed", ["src"]],
+            ["state", "saved", ["source", "dest"]],
+            ["state", "exported", ["source", "dest"]],
+            ["state", "located", ["source"]],
             ["state", "retrieved", ["src", "dest"]],
             ["state", "unpacked", ["src", "dest"]],
             ["state", "gathered", ["selection", "dest"]],

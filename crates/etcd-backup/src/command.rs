@@ -1,6 +1,6 @@
 //! The command line.
 
-use crate::{NAME, config};
+use crate::config::{self, NAME};
 use clap::{Arg, ArgAction, Command, value_parser};
 use std::ffi::OsString;
 use std::path::PathBuf;

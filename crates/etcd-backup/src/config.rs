@@ -1,6 +1,5 @@
 //! The program's configuration file: a JSON object, written by the role.
 
-use crate::NAME;
 use crate::reports::Reports;
 use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Support, read_arguments};
 use etcd_cluster::connection::Connection;
@@ -12,6 +11,9 @@ use etcd_variables::Destination;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+
+/// The program's name, on which the multi-call executable dispatches.
+pub const NAME: &str = "etcd-backup";
 
 const OPTIONS: &[Opt] = &[
     // The cluster's name, which is part of file names.

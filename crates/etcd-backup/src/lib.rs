@@ -57,13 +57,11 @@ mod turn;
 mod untried;
 
 use command::What;
-pub use config::Config;
+pub use config::{Config, NAME};
 pub use desired::DesiredCopies;
 pub use drill::{drill_file, drill_status};
 pub use record::bases::look_for_bases;
 use reports::Reports;
-use serde::Serialize;
-use serde_json::Value;
 use status::Failed;
 pub use status::backup_status;
 use std::ffi::OsString;
@@ -71,17 +69,6 @@ use std::io::Write;
 use std::path::Path;
 use std::process::ExitCode;
 pub use stored::list;
-
-/// The program's name, on which the multi-call executable dispatches.
-pub const NAME: &str = "etcd-backup";
-
-/// The field of a failure that has the result so far.
-const FOUND: &str = "found";
-
-/// The value as JSON. Strings, numbers and lists always convert.
-fn to_value(value: &impl Serialize) -> Value {
-    serde_json::to_value(value).unwrap_or_default()
-}
 
 /// Does the task, and returns what to print.
 fn execute(path: &Path, what: What) -> Result<String, Failed> {
@@ -106,7 +93,7 @@ pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
         }
         Err(Failed { failure, .. }) => {
             // Without a snapshot, the other results are still useful.
-            if let Some(found) = failure.details.get(FOUND) {
+            if let Some(found) = failure.details.get(stored::FOUND) {
                 let _ = writeln!(std::io::stdout(), "{found}");
             }
             let _ = writeln!(std::io::stderr(), "{NAME}: {failure}");

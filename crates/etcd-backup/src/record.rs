@@ -5,10 +5,10 @@ pub(crate) mod bases;
 /// The status as metrics.
 mod metrics;
 
-use crate::config::Config;
+use crate::config::{Config, NAME};
 use crate::destinations::is_no_copy;
 use crate::reports::Reports;
-use crate::{NAME, status};
+use crate::status;
 use ansible_protocol::{Failure, clock};
 use etcd_cluster::connection::Connection;
 use etcd_facts::recorder::RecorderStatus;

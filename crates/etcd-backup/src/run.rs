@@ -4,7 +4,7 @@ use crate::cluster::{self, Mine, Turn};
 use crate::config::Config;
 use crate::keys::{self, Recorded};
 use crate::status::{self, Failed};
-use crate::{arrivals, take, to_value};
+use crate::{arrivals, take};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
@@ -52,7 +52,7 @@ fn attempt(
     let taken = take_in_time(config, mine, begun);
     let Some(claim) = claim else { return taken.map(|last| (summary(&last), last)) };
     let (name, record) = match &taken {
-        Ok(last) => ("last", to_value(last)),
+        Ok(last) => ("last", serde_json::json!(last)),
         Err(Failed { failure, .. }) => {
             let failed_at = clock::now().to_string();
             ("failed", json!({ "member": config.member, "failed_at": failed_at, "error": failure.msg }))

@@ -2,7 +2,6 @@
 
 use crate::config::Config;
 use crate::reports::{Files, Reports};
-use crate::to_value;
 use ansible_protocol::Failure;
 use ansible_protocol::clock;
 use etcd_facts::backup::{Backup, Copied, Status};
@@ -105,7 +104,7 @@ pub(crate) fn and_then(said: Result<String, Failed>, written: Result<(), Failure
 
 /// A record as its file has it.
 pub(crate) fn json(record: &impl Serialize) -> String {
-    format!("{:#}\n", to_value(record))
+    format!("{:#}\n", serde_json::json!(record))
 }
 
 /// Writes a world-readable file, if the configuration names one.

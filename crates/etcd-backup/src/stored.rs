@@ -1,7 +1,7 @@
 //! The snapshots in the directory.
 
 use crate::config::Config;
-use crate::{FOUND, status, to_value};
+use crate::status;
 use ansible_protocol::{Failure, clock};
 use etcd_advice::refused;
 use etcd_database::Snapshot;
@@ -14,6 +14,9 @@ use etcd_snapshots::origin;
 use jiff::Timestamp;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
+
+/// The field of a failure that has the result so far.
+pub(crate) const FOUND: &str = "found";
 
 /// Verifies the file on the disk, not in the page cache.
 ///
@@ -101,8 +104,8 @@ pub fn list(config: &Config) -> Result<Listing, Failure> {
 /// Also if there is no snapshot, with the rest of the listing.
 pub(crate) fn newest(config: &Config) -> Result<String, Failure> {
     let listing = list(config)?;
-    let mut printed = to_value(&listing);
-    if let Value::Object(fields) = to_value(&listing.newest) {
+    let mut printed = serde_json::json!(listing);
+    if let Value::Object(fields) = serde_json::json!(listing.newest) {
         fields.into_iter().for_each(|(name, value)| printed[name] = value);
         return Ok(printed.to_string());
     }

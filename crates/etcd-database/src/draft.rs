@@ -4,48 +4,38 @@
 //! record was superseded. That is enough to compute `HashKV`, and to write the snapshot of any of its revisions.
 //! Records are in temporary files without a name, so a killed process leaves none.
 
+/// The rows of a finished draft.
+mod history;
 /// The leases of a snapshot.
 mod leases;
 /// Compares a history with hashes from etcd.
 mod proof;
+/// The changes of a draft in a temporary file.
+mod spooled;
 /// When each record was superseded.
 mod successors;
 /// Writes the snapshot of a revision.
 mod write;
 
+pub use crate::fingerprint::Reported;
 pub use leases::FALLBACK_TTL;
-pub use proof::{Checked, Reported, Verdict};
+pub use proof::{Checked, Verdict};
 pub use write::Written;
 
-use crate::contents::{Record, compaction, key_value};
+use crate::contents::{compaction, key_value};
 use crate::damage::Damage;
 use crate::fingerprint::records;
-use crate::load::BUFFER;
 use crate::tree::Walk;
 use crate::verify::open;
+pub use history::History;
 use leases::Grants;
 use prost::Message;
+use spooled::Put;
+use spooled::{Spool, name_of, tombstone};
 use std::fs::File;
-use std::io::{self, BufRead, BufReader, BufWriter, Read, Seek, Write};
+use std::io::{BufRead, Read, Seek, Write};
 use std::path::Path;
 use successors::Successors;
-
-/// An `mvccpb.KeyValue`. etcd does not start with a record that it cannot decode as one.
-#[derive(Message)]
-struct Put {
-    #[prost(bytes = "vec", tag = "1")]
-    key: Vec<u8>,
-    #[prost(int64, tag = "2")]
-    create_revision: i64,
-    #[prost(int64, tag = "3")]
-    mod_revision: i64,
-    #[prost(int64, tag = "4")]
-    version: i64,
-    #[prost(bytes = "vec", tag = "5")]
-    value: Vec<u8>,
-    #[prost(int64, tag = "6")]
-    lease: i64,
-}
 
 /// A base, to which revisions are added.
 ///
@@ -170,93 +160,5 @@ impl Draft {
         self.position += 1;
         self.added.add(&name, message)?;
         Ok(self.successors.add(key, revision)?)
-    }
-}
-
-/// The name of a record that is no deletion.
-fn name_of(revision: i64, position: i64) -> Vec<u8> {
-    [&revision.to_be_bytes()[..], b"_", &position.to_be_bytes()].concat()
-}
-
-/// The value of the record of a deletion.
-fn tombstone(key: &[u8]) -> Vec<u8> {
-    Put { key: key.to_vec(), ..Put::default() }.encode_to_vec()
-}
-
-/// A base with all revisions that were added.
-pub struct History {
-    base: File,
-    added: Spool,
-    grants: Grants,
-    successors: Successors,
-}
-
-/// A record of the bucket `key`.
-struct Row<'a> {
-    name: &'a [u8],
-    value: &'a [u8],
-    revision: i64,
-    deletes: bool,
-    lease: i64,
-    /// The revision of the next record of its key.
-    superseded: Option<i64>,
-}
-
-impl Row<'_> {
-    /// Whether a read at this revision returns it. The empty record that a restore leaves is live too.
-    fn is_live_at(&self, revision: i64) -> bool {
-        !self.deletes && self.revision <= revision && self.superseded.is_none_or(|next| next > revision)
-    }
-}
-
-impl History {
-    /// Visits all records in order.
-    fn rows(&mut self, mut visit: impl FnMut(&Row<'_>) -> io::Result<()>) -> Result<(), Damage> {
-        let mut cursor = self.successors.cursor();
-        let mut visit = |Record { revision, deletes }, name: &[u8], value: &[u8]| {
-            let found = key_value(value)?;
-            let superseded = cursor.next(found.key)?;
-            Ok(visit(&Row { name, value, revision, deletes, lease: found.lease, superseded })?)
-        };
-        records(&open(&self.base)?, &mut visit)?;
-        self.added.read(|name, value| visit(Record::of(name)?, name, value))
-    }
-}
-
-/// Names with values in a temporary file. All are added before the first is read.
-struct Spool {
-    output: BufWriter<File>,
-    size: u64,
-}
-
-impl Spool {
-    fn new(dir: &Path) -> io::Result<Self> {
-        Ok(Self { output: BufWriter::with_capacity(BUFFER, tempfile::tempfile_in(dir)?), size: 0 })
-    }
-
-    fn add(&mut self, name: &[u8], value: &[u8]) -> io::Result<()> {
-        for part in [name, value] {
-            let length = u32::try_from(part.len()).map_err(io::Error::other)?.to_le_bytes();
-            self.output.write_all(&length)?;
-            self.output.write_all(part)?;
-            self.size += (length.len() + part.len()) as u64;
-        }
-        Ok(())
-    }
-
-    fn read(&mut self, mut visit: impl FnMut(&[u8], &[u8]) -> Result<(), Damage>) -> Result<(), Damage> {
-        self.output.rewind()?;
-        let mut input = BufReader::with_capacity(BUFFER, self.output.get_ref());
-        let (mut name, mut value) = (Vec::new(), Vec::new());
-        while !input.fill_buf()?.is_empty() {
-            for part in [&mut name, &mut value] {
-                let mut length = [0; 4];
-                input.read_exact(&mut length)?;
-                part.resize(u32::from_le_bytes(length) as usize, 0);
-                input.read_exact(part)?;
-            }
-            visit(&name, &value)?;
-        }
-        Ok(())
     }
 }

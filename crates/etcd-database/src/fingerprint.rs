@@ -9,7 +9,6 @@ use crate::bolt::Bolt;
 use crate::contents::{Compaction, Contents, Record, compaction, key_value};
 use crate::crc::Crc;
 use crate::damage::Damage;
-use crate::draft::Reported;
 use crate::tree::Walk;
 use crate::verify::open;
 use etcd_client::PermissionType;
@@ -279,4 +278,15 @@ impl Bits {
         let (word, bit) = Self::at(index);
         self.0.get(word).is_some_and(|word| word & bit != 0)
     }
+}
+
+/// An answer to `HashKV`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Reported {
+    /// The hashed revision.
+    pub revision: i64,
+    /// The revision of the last compaction; not positive if there was none.
+    pub compacted: i64,
+    /// The hash.
+    pub hash: u32,
 }

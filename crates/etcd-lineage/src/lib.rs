@@ -5,6 +5,8 @@
 
 /// Which snapshot `latest` or a time stands for.
 mod choice;
+/// Cluster IDs in file names.
+mod ids;
 /// Cluster IDs, and which ones they were restored from.
 mod lineage;
 /// What a recording can restore.

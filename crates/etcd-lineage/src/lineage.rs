@@ -1,14 +1,11 @@
 //! Cluster IDs as names have them, and which ones they were restored from.
 
+use crate::ids::{DIGITS, FROM, is_hex, is_list};
 use crate::series::{Entry, Series};
 use itertools::Itertools;
 
-/// How many hexadecimal digits of a cluster ID a name has.
-const DIGITS: usize = 8;
 /// How many earlier IDs a name has at most.
 const NAMED: usize = 4;
-/// What precedes them.
-pub(crate) const FROM: &str = "from-";
 
 /// A cluster ID, followed by those that its data came from through restores, the nearest first. Each has eight digits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -97,15 +94,6 @@ impl Lineage {
         let Some((first, nearer)) = self.earlier().split_last() else { return id.to_owned() };
         format!("{id}-{FROM}{}", nearer.iter().take(NAMED - 1).chain([first]).join("."))
     }
-}
-
-fn is_hex(text: &str) -> bool {
-    text.bytes().all(|digit| matches!(digit, b'0'..=b'9' | b'a'..=b'f'))
-}
-
-/// Whether these are the earlier IDs in a name.
-pub(crate) fn is_list(text: &str) -> bool {
-    text.split('.').all(|id| id.len() == DIGITS && is_hex(id))
 }
 
 /// The first digits of an ID. etcd prints a whole one without its leading zeros.

@@ -1,6 +1,6 @@
 //! The snapshots of one cluster in one directory: their names, and their order.
 
-use crate::lineage::{FROM, is_list};
+use crate::ids::{FROM, is_list};
 use ansible_protocol::clock;
 use jiff::Timestamp;
 

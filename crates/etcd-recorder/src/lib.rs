@@ -23,6 +23,8 @@ mod questions;
 mod room;
 /// A snapshot of the member.
 mod saved;
+/// What a recorder is started with.
+mod settings;
 /// Brings the recording to a destination.
 mod shipping;
 /// The segment that is being written.
@@ -33,55 +35,16 @@ mod state;
 mod tail;
 
 use ansible_protocol::{Failure, Fault};
-use etcd_cluster::connection::Connection;
 use etcd_facts::recorder::RecorderStatus;
-use etcd_stores::Credentials;
-use etcd_variables::Destination;
+pub use settings::{Secrets, Settings};
 use state::{Shared, TICK};
 use std::fs::{File, TryLockError};
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 /// How long a recorder that is stopped waits for its destinations.
 const LAST_UPLOAD: Duration = Duration::from_secs(5);
-
-/// What stays the same while a recorder runs.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Settings {
-    /// The cluster's name.
-    pub cluster: String,
-    /// The member's name.
-    pub member: String,
-    /// The directory of the member's snapshots.
-    pub dir: PathBuf,
-    /// The destinations.
-    pub copy_to: Vec<Destination>,
-    /// The window.
-    pub keep: Duration,
-    /// The time limit for saving or copying a base.
-    pub timeout: Duration,
-    /// How long backups wait for the leader. The slow rhythms of a recorder are multiples of it.
-    pub grace: Duration,
-}
-
-/// What is read again for each connection.
-pub trait Secrets: Send + Sync {
-    /// How to reach the cluster. The first endpoint is that of the member.
-    ///
-    /// # Errors
-    ///
-    /// If a file cannot be read.
-    fn connection(&self) -> Result<Connection, Failure>;
-
-    /// The keys that a destination may need.
-    ///
-    /// # Errors
-    ///
-    /// If a file cannot be read.
-    fn credentials(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure>;
-}
 
 /// A recorder. Its threads end with the process.
 pub struct Recorder {

@@ -1,6 +1,6 @@
 //! What the threads of a recorder share.
 
-use crate::{Secrets, Settings};
+use crate::settings::{Secrets, Settings};
 use ansible_protocol::{Failure, Fault, clock};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
@@ -8,9 +8,8 @@ use etcd_facts::recorder::{Gap, RecorderStatus, Shipped};
 use etcd_host::disk;
 use etcd_lineage::Lineage;
 use etcd_lineage::recording::Point;
-use etcd_segments::DIRECTORY;
-use etcd_segments::RecordingFiles;
 use etcd_segments::segment::Record;
+use etcd_segments::{DIRECTORY, RecordingFiles};
 use itertools::Itertools;
 use jiff::Timestamp;
 use std::collections::{BTreeMap, BTreeSet};

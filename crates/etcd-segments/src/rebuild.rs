@@ -1,5 +1,7 @@
 //! Rebuilds the snapshot of a revision or a time from a base and the segments after it, and proves it with etcd's hashes.
 
+/// A rebuild from one base.
+mod attempt;
 /// Reads the records up to the target, and on to the next hash.
 mod collect;
 /// The result, and its messages.
@@ -12,16 +14,15 @@ mod tests;
 pub use report::{Proof, Rebuilt};
 
 use crate::Recording;
-use crate::recording::unusable;
 use ansible_protocol::Failure;
+use attempt::{Attempt, not_recorded};
 use collect::{Collected, collect};
 use etcd_advice::refused;
-use etcd_database::Damage;
 use etcd_database::draft::{Checked, Draft, Verdict};
 use etcd_host::disk;
 use etcd_host::files::parent;
 use etcd_host::part::Part;
-use etcd_lineage::recording::{Piece, Target};
+use etcd_lineage::recording::Target;
 use itertools::Itertools;
 use std::path::Path;
 
@@ -58,15 +59,6 @@ pub fn rebuild(recording: &mut Recording, target: Target, dest: &Path, max_size:
         return result;
     }
     Err(damaged.into_iter().next().unwrap_or_else(|| not_recorded(recording, target)))
-}
-
-/// A rebuild from one base.
-struct Attempt<'a> {
-    base: Piece,
-    /// That of the base.
-    address: String,
-    dest: &'a Path,
-    max_size: u64,
 }
 
 impl Attempt<'_> {
@@ -123,32 +115,4 @@ impl Attempt<'_> {
         }
         Ok(None)
     }
-
-    fn failure(&self, damage: impl Into<Damage>) -> Failure {
-        match damage.into() {
-            Damage::Io(error) => Failure::io(format_args!("rebuild {}", self.dest.display()), error),
-            Damage::Structure(cause) => unusable(&self.address, cause),
-        }
-    }
-}
-
-/// Names the missing segment that hides the target, or else what the timeline has.
-fn not_recorded(recording: &Recording, target: Target) -> Failure {
-    let (timeline, spans) = (recording.timeline(), recording.timeline().spans());
-    let before = spans.iter().rfind(|span| target.admits(span.to));
-    if let Some(missing) = before.and_then(|span| recording.missing(span.to.revision)) {
-        return missing;
-    }
-    let wanted = match target {
-        Target::Latest => "its last revision".to_owned(),
-        Target::Revision(revision) => format!("revision {revision}"),
-        Target::Time(time) => time.to_string(),
-    };
-    let mut ranges = spans.iter().map(|span| {
-        format!("revisions {} ({}) to {} ({})", span.from.revision, span.from.time, span.to.revision, span.to.time)
-    });
-    let has = if spans.is_empty() { "no base".to_owned() } else { ranges.join(" and ") };
-    refused!(InvalidSegment;
-        "cannot rebuild {wanted}: timeline {} has {has}",
-        timeline.id)
 }

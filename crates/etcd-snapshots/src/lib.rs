@@ -27,6 +27,8 @@ pub mod server_keys;
 pub mod target;
 /// Makes a snapshot of a packed copy.
 pub mod unpack;
+/// The state `verified`.
+mod verified;
 
 pub use params::Save;
 pub use restore::Restore;
@@ -34,10 +36,9 @@ pub use save::{Saved, Written, save};
 
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::block_on;
-use etcd_database::Snapshot;
 use serde::Deserialize;
-use serde_json::json;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
+use verified::verify;
 
 /// The parameters, with a variant for each `state`.
 #[derive(Debug, Deserialize)]
@@ -63,38 +64,5 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Compared(params) => keys::compare(&params),
         Params::Verified { path, without_hash } => verify(&path, without_hash),
         Params::Restored(params) => restore::restore(&params, context),
-    }
-}
-
-fn verify(path: &Path, without_hash: bool) -> Result<Outcome, Failure> {
-    let found = etcd_database::verify(path, without_hash)?;
-    let mut outcome = Outcome::new(false);
-    describe(path, &found, &server_keys::read(path)?, &mut outcome);
-    Ok(outcome)
-}
-
-/// A file that was found whole, in the result.
-fn describe(path: &Path, found: &Snapshot, keys: &etcd_database::Keys, outcome: &mut Outcome) {
-    let contents = &found.contents;
-    let snapshot = etcd_facts::Snapshot {
-        path: path.display().to_string(),
-        sha256: found.sha256.clone(),
-        size: found.size,
-        revision: contents.revision,
-        total_keys: contents.total_keys,
-        auth: contents.auth,
-        users: contents.users.clone(),
-        roles: contents.roles.clone(),
-        cluster_version: contents.cluster_version.clone(),
-        members: contents.members.iter().map(etcd_facts::Listed::from).collect(),
-        alarms: contents.alarms.iter().cloned().collect(),
-        sealed: found.sealed,
-        history: origin::in_keys(keys).ids().to_vec(),
-        kubernetes: server_keys::needed(keys),
-    };
-    outcome.values.insert("snapshot".into(), json!(snapshot));
-    if !found.sealed {
-        let name = path.display();
-        outcome.warn(format!("{name} has no SHA-256: its structure is valid, but changed values cannot be detected"));
     }
 }

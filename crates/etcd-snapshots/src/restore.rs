@@ -46,7 +46,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
     let seen = Seen::observe(&wanted.data_dir, wanted.wal_dir.as_deref())?;
     let target = Target::of(&seen);
     let mut outcome = Outcome::new(false);
-    crate::describe(path, &snapshot, &etcd_database::Keys::new(), &mut outcome);
+    crate::verified::describe(path, &snapshot, &etcd_database::Keys::new(), &mut outcome);
     let mut restored = Restored {
         data_dir: wanted.data_dir.clone(),
         wal_dir: wanted.wal_dir.clone(),

@@ -1,5 +1,7 @@
 //! What has happened to keys: the changes of some, or the largest deletions. Memory does not grow with the recording.
 
+/// What makes rows of revisions.
+mod collector;
 /// The largest deletions.
 mod deletions;
 /// The changes of some keys.
@@ -17,9 +19,10 @@ mod text;
 
 use crate::selector::Selector;
 use ansible_protocol::Failure;
+use collector::{Collector, Revision};
 use deletions::{Deletions, LONGEST};
 use etcd_advice::refused;
-use etcd_database::{KeyValue, key_value, walk_changes};
+use etcd_database::{key_value, walk_changes};
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_lineage::recording::{Piece, Target};
 use etcd_segments::Recording;
@@ -28,24 +31,6 @@ use events::Events;
 use later::Later;
 use std::ops::ControlFlow;
 use std::path::Path;
-
-/// The collection's own keys.
-const OWN: &[u8] = b"/quorum.etcd/";
-
-#[derive(Clone, Copy, Default)]
-struct Revision {
-    number: i64,
-    time: Interval,
-}
-
-/// Makes rows of consecutive revisions.
-trait Collector {
-    fn begin(&mut self, _revision: Revision) {}
-    fn put(&mut self, revision: Revision, put: &KeyValue<'_>);
-    fn delete(&mut self, revision: Revision, key: &[u8]);
-    fn commit(&mut self, _revision: Revision) {}
-    fn finish(self) -> Changes;
-}
 
 /// Answers a query for the revisions that follow `after`, up to `last`. They must be within one span.
 ///

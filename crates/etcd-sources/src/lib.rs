@@ -26,7 +26,7 @@ mod recorded;
 /// The keys that are read for a selection.
 mod scope;
 /// The keys of a selection.
-mod selector;
+pub mod selector;
 /// What reading takes.
 mod settings;
 /// The interface.

@@ -20,7 +20,6 @@ use etcd_keyspace::{Live, Unwritten, Writer, differences};
 use report::{Allowed, Fate, Fates};
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
-use strum::IntoEnumIterator;
 
 /// The collection's own keys describe the runs of their time.
 const OWN: &[u8] = b"/quorum.etcd/";

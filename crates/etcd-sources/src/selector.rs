@@ -7,7 +7,7 @@ use sha2::{Digest, Sha256};
 
 /// A selection whose names are valid.
 #[derive(Debug)]
-pub(crate) struct Selector<'a> {
+pub struct Selector<'a> {
     pub(crate) selection: &'a KeySelection,
     pub(crate) root: Root,
     /// The resource and the name of its object.
@@ -20,7 +20,7 @@ impl<'a> Selector<'a> {
     /// # Errors
     ///
     /// If no namespace or object can have its name.
-    pub(crate) fn new(selection: &'a KeySelection) -> Result<Self, Failure> {
+    pub fn new(selection: &'a KeySelection) -> Result<Self, Failure> {
         selection.namespace.as_deref().map(check_namespace).transpose()?;
         let object = selection.object.as_deref().map(resource_and_name).transpose()?;
         Ok(Self { selection, root: Root::new(&selection.prefix), object })
@@ -28,7 +28,7 @@ impl<'a> Selector<'a> {
 
     /// Whether it has the key, at any revision.
     #[must_use]
-    pub(crate) fn has(&self, key: &[u8]) -> bool {
+    pub fn has(&self, key: &[u8]) -> bool {
         let KeySelection { keys, prefix, namespace, .. } = self.selection;
         let is_within = match (&self.object, namespace) {
             (None, None) => key.starts_with(prefix.as_bytes()),
@@ -42,14 +42,14 @@ impl<'a> Selector<'a> {
 
     /// The key as that of an object.
     #[must_use]
-    pub(crate) fn parse<'k>(&self, key: &'k [u8]) -> Option<Key<'k>> {
+    pub fn parse<'k>(&self, key: &'k [u8]) -> Option<Key<'k>> {
         self.root.parse(key)
     }
 }
 
 /// A number that stands for a key, on every machine the same.
 #[must_use]
-pub(crate) fn digest(key: &[u8]) -> u64 {
+pub fn digest(key: &[u8]) -> u64 {
     Sha256::digest(key).iter().take(8).fold(0, |number, byte| number << 8 | u64::from(*byte))
 }
 

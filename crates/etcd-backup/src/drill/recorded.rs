@@ -1,7 +1,7 @@
 //! The drill of this host's recording: reads all its segments, and restores its last revision like a snapshot.
 
+use super::restoring::{owner, restore_in, summary};
 use super::scratch::Scratch;
-use super::{owner, restore_in, summary};
 use crate::config::Config;
 use crate::stored;
 use ansible_protocol::{Failure, clock};
@@ -9,9 +9,8 @@ use etcd_advice::{Code, refused};
 use etcd_facts::backup::Drill;
 use etcd_host::programs::quoted;
 use etcd_lineage::recording::{Piece, Target, Timeline};
-use etcd_segments::RecordingFiles;
 use etcd_segments::rebuild::rebuild;
-use etcd_segments::{DIRECTORY, Recording, abridged};
+use etcd_segments::{DIRECTORY, Recording, RecordingFiles, abridged};
 use itertools::Itertools;
 use std::time::Instant;
 

@@ -10,6 +10,10 @@ use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, fchown};
 use std::path::{Path, PathBuf};
 
+/// The name of the scratch server's member, and its data directory.
+pub(super) const MEMBER: &str = "drill";
+pub(super) const DATA: &str = "data";
+
 const NAME: &str = ".quorum-drill";
 
 /// The directory, empty when created, and removed when dropped.

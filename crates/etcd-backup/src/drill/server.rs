@@ -3,7 +3,7 @@
 //! Snapshots contain secrets, so clients need a certificate that only this drill has, and a password if authentication is on. The
 //! server ends with this process, even if that is killed.
 
-use super::{DATA, MEMBER};
+use super::scratch::{DATA, MEMBER};
 use crate::config::Config;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_cluster::block_on;

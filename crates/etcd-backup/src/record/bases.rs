@@ -1,6 +1,6 @@
 //! Asks the destinations for the bases that the recorder takes to be there. That of an idle cluster looks only once an hour.
 
-use crate::Config;
+use crate::config::Config;
 use etcd_facts::Job;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_segments::RecordingFiles;

@@ -2,7 +2,7 @@
 //!
 //! A watch shows neither grants nor revocations, so a lease without keys is left out: it may have ended long ago.
 
-use super::{Spool, name_of};
+use super::spooled::{Spool, name_of};
 use crate::census::Granted;
 use crate::contents::Record;
 use crate::damage::Damage;

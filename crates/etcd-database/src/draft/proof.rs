@@ -7,21 +7,11 @@
 //! * From 3.4.34 and 3.5.16 on, etcd overlooks a key that the revision in question deletes and puts again. For the hashed
 //!   revision that can lead to the first exception. At the compacted one, etcd has lost the key, which the history has.
 
-use super::{History, Row};
+use super::history::{History, Row};
 use crate::crc::Crc;
 use crate::damage::Damage;
+use crate::fingerprint::Reported;
 use crate::load::size_of_tree;
-
-/// An answer to `HashKV`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Reported {
-    /// The hashed revision.
-    pub revision: i64,
-    /// The revision of the last compaction; not positive if there was none.
-    pub compacted: i64,
-    /// The hash.
-    pub hash: u32,
-}
 
 impl Reported {
     /// Whether the record counts in it.

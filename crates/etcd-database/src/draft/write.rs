@@ -3,8 +3,10 @@
 //! It has a single record for each key. So no compaction, including that of `--mark-compacted`, can meet a revision that
 //! deletes and puts the same key, at which etcd would lose that key.
 
+use super::Checked;
+use super::history::History;
 use super::leases::Leases;
-use super::{Checked, History, name_of, tombstone};
+use super::spooled::{name_of, tombstone};
 use crate::contents::{Contents, alarm_of};
 use crate::crc::Crc;
 use crate::damage::Damage;

@@ -2,7 +2,7 @@
 
 use super::Point;
 use crate::Lineage;
-use crate::lineage::is_list;
+use crate::ids::is_list;
 use ansible_protocol::clock;
 use itertools::Itertools;
 use jiff::Timestamp;

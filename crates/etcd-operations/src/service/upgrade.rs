@@ -13,9 +13,12 @@ mod back;
 mod files;
 /// The preparation of a cluster for an older version.
 mod older;
+/// The release that a member reports.
+mod reported;
 /// Content of the v2 store.
 mod v2store;
 
+use self::reported::{own_version, reported};
 use super::guard::{self, Clearance};
 use super::params::Params;
 use super::plan::outcome_of;
@@ -359,15 +362,4 @@ impl Params {
             "{binary} of {} is {}, which an upgrade does not change: set it to {} for the upgrade and after it",
             self.host, used.display(), own.display(), binary = Setting::Binary))
     }
-}
-
-/// The version of the host's own member. `None` if it does not serve.
-async fn own_version(session: &Session) -> Option<Version> {
-    let client = session.connect(session.endpoints().first()?).await.ok()?;
-    client.with_deadline(session.soon()).version().await.ok()?.parse().ok()
-}
-
-/// The version that a member reports.
-fn reported(member: &MemberView) -> Option<Version> {
-    member.status.as_ref()?.version.parse().ok()
 }

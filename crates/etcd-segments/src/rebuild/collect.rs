@@ -1,7 +1,7 @@
 //! Reads the records after a base into a draft: up to the target, and on to the next hash, which follows the leases.
 
+use super::attempt::{Attempt, not_recorded};
 use super::search::Search;
-use super::{Attempt, not_recorded};
 use crate::Recording;
 use crate::recording::unusable;
 use crate::segment::Record;

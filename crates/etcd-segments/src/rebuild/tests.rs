@@ -10,6 +10,7 @@ use crate::segment::{Header, Link, Record, Writer};
 use etcd_database::{Fingerprint, read_keys};
 use etcd_lineage::Lineage;
 use etcd_lineage::recording::Kind;
+use etcd_lineage::recording::Piece;
 use jiff::Timestamp;
 use prost::encoding::{bytes, int64};
 use std::fs;
@@ -113,7 +114,7 @@ fn hash_of(revision: i64) -> Record<'static> {
     let place = Place::new();
     place.add_puts(BASE, revision, &[]);
     place.rebuild(Target::Latest).unwrap();
-    let hash = disk::read(&place.dest(), Fingerprint::read).unwrap().hash.unwrap();
+    let hash = etcd_database::read_file(&place.dest(), Fingerprint::read).unwrap().hash.unwrap();
     Record::Hash { revision, compacted: revision, hash }
 }
 

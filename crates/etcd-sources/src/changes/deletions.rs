@@ -1,9 +1,9 @@
 //! Groups deleted keys into deletions as a person would name them: a range, the run of a script, a namespace.
 
+use super::collector::{Collector, Revision};
 use super::keyspace::{Former, Keyspace};
 use super::tally::Tally;
 use super::text::{Excerpt, escaped, settable};
-use super::{Collector, Revision};
 use etcd_database::KeyValue;
 use etcd_database::kubernetes::{check_namespace, is_encrypted};
 use etcd_facts::changes::{Changes, Deletion, Interval, Namespace, PAUSE, Query, Scope};

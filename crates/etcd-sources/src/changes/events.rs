@@ -1,7 +1,7 @@
 //! The newest changes of the keys of a selection.
 
+use super::collector::{Collector, OWN, Revision};
 use super::text::Excerpt;
-use super::{Collector, OWN, Revision};
 use crate::selector::Selector;
 use ansible_protocol::Failure;
 use etcd_database::KeyValue;

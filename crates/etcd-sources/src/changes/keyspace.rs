@@ -2,8 +2,8 @@
 //!
 //! The tables hold hashes, and have limits. A key that they lack counts as old and ordinary, so its deletion is shown.
 
+use super::collector::{OWN, Revision};
 use super::text::settable;
-use super::{OWN, Revision};
 use etcd_database::KeyValue;
 use etcd_database::kubernetes::{Key, Metadata, Root};
 use std::collections::{HashMap, HashSet};

@@ -1,6 +1,6 @@
 //! The keys of a selection that were deleted after the changes that an undo is about.
 
-use super::{Collector, Revision};
+use super::collector::{Collector, Revision};
 use crate::selector::{Selector, digest};
 use etcd_database::KeyValue;
 use etcd_facts::changes::{Changes, LaterDeletions};

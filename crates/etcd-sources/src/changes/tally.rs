@@ -1,6 +1,6 @@
 //! Counts deleted keys, and keeps their common prefix instead of their names.
 
-use super::Revision;
+use super::collector::Revision;
 use super::text::SHOWN;
 
 #[derive(Clone)]

@@ -2,6 +2,7 @@
 
 use super::*;
 use etcd_advice::{Invocation, Playbook};
+use etcd_database::KeyValue;
 use etcd_facts::KeySelection;
 use etcd_facts::changes::{Namespace, Scope};
 use etcd_report::changes::{lines, undo};

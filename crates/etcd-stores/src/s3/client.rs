@@ -4,7 +4,7 @@ use super::transport::{METADATA_SERVICE, Transport, deepest};
 use crate::credentials::Credentials;
 use ansible_protocol::{Failure, Fault};
 use etcd_variables::Bucket;
-use futures_util::{StreamExt, TryStreamExt};
+use futures_util::TryStreamExt;
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::path::Path as Key;
 use object_store::{BackoffConfig, GetOptions, ObjectStore, RetryConfig};

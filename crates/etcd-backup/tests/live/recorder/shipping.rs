@@ -102,12 +102,14 @@ fn a_bucket_with_versions_gives_back_what_was_overwritten_or_deleted_with_s3() {
     }
     let (place, keys) =
         (Destination::read(&destination).unwrap().place, Credentials::parse(keys.to_string().as_bytes()).unwrap());
-    let mut store = Store::new("main", &place, etcd_stores::Access::new(&keys, Duration::from_secs(60))).unwrap();
+    let mut store =
+        etcd_segments::RecordingFiles::new("main", &place, etcd_stores::Access::new(&keys, Duration::from_secs(60)))
+            .unwrap();
     let (timeline, identity) =
         (store.timelines().unwrap().remove(0), fs::read_to_string(offsite.path("identity")).unwrap());
     let mut recording = Recording::open(store, &timeline.id, Some(identity.into())).unwrap();
     assert_eq!(rebuild(&mut recording, Target::Latest, &offsite.path("rebuilt.db"), 1 << 30).unwrap().revision, last);
-    assert!(recording.into_store().recovered().unwrap().contains("deleted or overwritten"));
+    assert!(recording.files().recovered().unwrap().contains("deleted or overwritten"));
 }
 
 #[test]
@@ -121,7 +123,7 @@ fn a_follower_continues_the_timeline_of_the_leader_and_replaces_lost_segments() 
     reaches(shared, put(site, "/b"));
     drop(first);
     let timeline = timelines(shared).remove(0);
-    Store::local("main", shared)
+    etcd_segments::RecordingFiles::local("main", shared)
         .delete(&Vec::from_iter(timeline.segments().filter(|segment| segment.after == 1)))
         .unwrap();
     reaches(shared, put(site, "/c"));

@@ -1,6 +1,7 @@
 //! Waits until a cluster uses the version that all of its members have. Before that, etcd supports no further step.
 
-use super::{older, reported};
+use super::older;
+use super::reported::reported;
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::Command;
 use etcd_cluster::connection::Session;

@@ -1,6 +1,7 @@
 //! Puts the old release back if the member does not serve with the new one.
 
-use super::{Upgrade, reported};
+use super::Upgrade;
+use super::reported::reported;
 use crate::service::wait::{Run, Trouble};
 use ansible_protocol::Failure;
 use etcd_advice::Playbook;

@@ -1,7 +1,7 @@
 //! Prepares a cluster for an older version. Before an older release starts anywhere, all members have to convert their data. etcd
 //! ends the downgrade by itself once all members have the older release.
 
-use super::reported;
+use super::reported::reported;
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::client::MemberClient;

@@ -1,7 +1,7 @@
 //! Content of the v2 store, with which etcd 3.6 does not start. Only `etcdutl` of the release before finds it, and only
 //! while the member is stopped.
 
-use super::reported;
+use super::reported::reported;
 use crate::service::params::Params;
 use crate::service::transient::Transient;
 use ansible_protocol::{Failure, Fault, clock};

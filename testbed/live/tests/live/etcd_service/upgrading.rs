@@ -2,7 +2,6 @@
 
 use super::{params, unit};
 use ansible_protocol::{Context, Failure, Outcome};
-use etcd_cluster::block_on;
 use etcd_config::version::Version as Release;
 use etcd_host::files::write_atomic;
 use etcd_host::programs;
