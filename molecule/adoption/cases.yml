@@ -47,6 +47,7 @@ guest:
       {{ tools }}
       rm {{ bed_dir }}/group_vars/all.yml
       members 1 2 3
+      {{ shared }}/supervisor {{ bed }} etcd-4 package
       {{ root }}/testbed/layouts {{ bed }} {{ layout }}
       all sh -c 'unit() { printf "[Unit]\n$2\n[Service]\nExecStart=/bin/sleep infinity\n" >/etc/systemd/system/$1.service; }
         unit app Requires=$0; unit bound "BindsTo=$0\nAfter=$0"; unit behind Requires=bound.service; unit idle BindsTo=$0

@@ -23,7 +23,6 @@ cases:
     proves: |
       on etcd-3 sh -c 'test ! -e /run/old && test $(wc -l </var/log/patches) = 2'
       {{ shared }}/supervisor {{ bed }} etcd-2 ours
-      {{ shared }}/supervisor {{ bed }} etcd-4 package
 
   - name: A changed executable is detected before it runs, and replaced
     playbook: &call molecule/no_python/call.yml

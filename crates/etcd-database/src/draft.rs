@@ -33,7 +33,6 @@ use prost::Message;
 use spooled::Put;
 use spooled::{Spool, name_of, tombstone};
 use std::fs::File;
-use std::io::{BufRead, Read, Seek, Write};
 use std::path::Path;
 use successors::Successors;
 

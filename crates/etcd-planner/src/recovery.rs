@@ -130,81 +130,95 @@ fn diagnose(request: &Request, findings: &mut Findings) -> Recovery {
         logins_tried: request.logins_tried.clone(),
         ..Recovery::default()
     };
-    let known = clusters.values().any(|cluster| cluster.hosts.contains(&request.from));
-    if !request.from.is_empty() && !known {
-        findings.problems.push(refusal!(InvalidRecovery, request.from;
+    findings.problems.extend(invalid(request));
+    if !findings.problems.is_empty() {
+        return recovery;
+    }
+
+    let mut blocked = Vec::new();
+    for cluster in clusters.values() {
+        blocked.extend(
+            repair(cluster, request, &mut recovery, findings).into_iter().map(|problem| (&cluster.name, problem)),
+        );
+    }
+
+    // After the first change, problems no longer stop the run, and problems of one cluster never prevent the repair of another one.
+    let goes_on = request.passes > 0 || !recovery.steps.is_empty() || !recovery.compare.is_empty();
+    for (name, problem) in blocked {
+        if !goes_on {
+            findings.problems.push(problem);
+        } else if clusters.len() > 1 {
+            let only = Command::again().limit(name);
+            let message = format!("{problem} (to run only for cluster {name}: {only})");
+            recovery.left.push(Refusal { message, ..problem }.suggesting([only]));
+        } else {
+            recovery.left.push(problem);
+        }
+    }
+    recovery
+}
+
+/// What is wrong with the request, whatever state the clusters are in.
+fn invalid(request: &Request) -> Vec<Refusal> {
+    let hosts = request.clusters.values().flat_map(|cluster| &cluster.hosts);
+    let mut problems = Vec::new();
+    if !request.from.is_empty() && hosts.clone().all(|host| *host != request.from) {
+        problems.push(refusal!(InvalidRecovery, request.from;
             "etcd_recover_from is {}, which is not a host of the run's clusters: use the host's name in the inventory",
             request.from));
     }
-    let left_out = clusters.values().flat_map(|cluster| &cluster.hosts);
-    let left_out: Vec<&str> = left_out.filter(|host| !request.hosts.contains(host)).map(String::as_str).collect();
-    if !left_out.is_empty() {
-        // A host that is left out may have the newest data.
-        findings.problems.push(refusal!(InvalidRecovery, left_out.join(",");
+
+    // A host that is left out may have the newest data.
+    let left_out = Vec::from_iter(hosts.filter(|host| !request.hosts.contains(host)).map(String::as_str));
+    if left_out.is_empty() {
+        problems.extend(request.ambiguous());
+    } else {
+        problems.push(refusal!(InvalidRecovery, left_out.join(",");
             "a recovery inspects all hosts of a cluster, and the run leaves {} out: run it without -l",
             left_out.join(", ")));
-        return recovery;
     }
-    findings.problems.extend(request.ambiguous());
-    if !findings.problems.is_empty() {
-        return recovery;
+    if problems.is_empty() { hosts::one_machine(&request.observed) } else { problems }
+}
+
+/// Checks one cluster, and adds the steps of this pass. Returns what blocks its repair.
+fn repair(
+    cluster: &etcd_facts::Cluster,
+    request: &Request,
+    recovery: &mut Recovery,
+    findings: &mut Findings,
+) -> Vec<Refusal> {
+    if let Some(problems) = pods::first(cluster, request, recovery) {
+        return problems;
     }
-    findings.problems.extend(hosts::one_machine(observed));
-    if !findings.problems.is_empty() {
-        return recovery;
+    let planner = match ClusterRecovery::new(cluster, request, findings) {
+        Ok(planner) => planner,
+        Err(problem) => return vec![problem],
+    };
+    let of_hosts = hosts::problems(cluster, &planner.seen, Purpose::Repair);
+    if !of_hosts.is_empty() {
+        return of_hosts;
     }
-    let mut blocked = Vec::new();
-    for cluster in clusters.values() {
-        if let Some(problems) = pods::first(cluster, request, &mut recovery) {
-            blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
-            continue;
-        }
-        let planner = match ClusterRecovery::new(cluster, request, findings) {
-            Ok(planner) => planner,
-            Err(problem) => {
-                blocked.push((&cluster.name, problem));
-                continue;
-            }
-        };
-        let foreign = hosts::problems(cluster, &planner.seen, Purpose::Repair);
-        if !foreign.is_empty() {
-            blocked.extend(foreign.into_iter().map(|problem| (&cluster.name, problem)));
-            continue;
-        }
-        // These options are checked against the state of the cluster first.
-        let replaces_data = request.passes == 0 && !(request.from.is_empty() && request.snapshot.is_empty());
-        if !replaces_data
-            && under_way(cluster, &planner.seen).is_none()
-            && let Some(problems) = planner.logins(&mut recovery, findings)
-        {
-            blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
-            continue;
-        }
-        let problems = match (&planner.live, under_way(cluster, &planner.seen)) {
-            (None, Some(_)) if !request.snapshot.is_empty() => planner.finish_restore(&mut recovery),
-            (_, Some(problem)) => vec![problem],
-            (Some(live), None) => planner.running(live, &mut recovery),
-            (None, None) => planner.lost(&mut recovery),
-        };
-        if problems.is_empty() {
-            planner.complete_for_pods(&mut recovery, findings);
-        }
-        blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
+
+    // These options are checked against the state of the cluster first.
+    let replaces_data = request.passes == 0 && !(request.from.is_empty() && request.snapshot.is_empty());
+    let restoring = under_way(cluster, &planner.seen);
+    if !replaces_data
+        && restoring.is_none()
+        && let Some(problems) = planner.logins(recovery, findings)
+    {
+        return problems;
     }
-    // After the first change, problems no longer stop the run, and problems of one cluster never prevent the repair of another one.
-    if request.passes > 0 || !recovery.steps.is_empty() || !recovery.compare.is_empty() {
-        for (name, mut problem) in blocked {
-            if clusters.len() > 1 {
-                let only = Command::again().limit(name);
-                problem.message = format!("{problem} (to run only for cluster {name}: {only})");
-                problem.remedies.push(only);
-            }
-            recovery.left.push(problem);
-        }
-    } else {
-        findings.problems.extend(blocked.into_iter().map(|(_, problem)| problem));
+
+    let problems = match (&planner.live, restoring) {
+        (None, Some(_)) if !request.snapshot.is_empty() => planner.finish_restore(recovery),
+        (_, Some(problem)) => vec![problem],
+        (Some(live), None) => planner.running(live, recovery),
+        (None, None) => planner.lost(recovery),
+    };
+    if problems.is_empty() {
+        planner.complete_for_pods(recovery, findings);
     }
-    recovery
+    problems
 }
 
 impl Recovery {

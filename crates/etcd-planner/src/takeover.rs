@@ -154,7 +154,11 @@ fn members<'a, 'b>(request: &'a Request, status: &'b ClusterStatus<'a>) -> Resul
         }
         members.push((member, seen, instance));
     }
-    let refusal = |(cause, hosts): (String, Vec<&str>)| refusal!(TakeoverImpossible, hosts.join(","); "the member of cluster {name} on {} cannot be taken over: {cause}", ansible_protocol::listed(&hosts));
+    let refusal = |(cause, hosts): (String, Vec<&str>)| {
+        let refusal = refusal!(TakeoverImpossible, hosts.join(",");
+            "the member of cluster {name} on {} cannot be taken over: {cause}", ansible_protocol::listed(&hosts));
+        refusal.suggesting(cause.ends_with(&Playbook::Adopt.to_string()).then_some(Playbook::Adopt))
+    };
     if causes.is_empty() { Ok(members) } else { Err(causes.into_iter().map(refusal).collect()) }
 }
 

@@ -26,7 +26,7 @@ use crate::report::{Row, table};
 use crate::restoring::under_way;
 use crate::steps::{StepList, Task};
 use ansible_protocol::{Context, Failure, Object, Outcome};
-use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_advice::{Findings, Manual, Playbook, Refusal, refusal};
 use etcd_config::version::Version;
 use etcd_facts::{Cluster, DataState, Force, Member};
 use route::Route;
@@ -329,9 +329,17 @@ impl<'a> ClusterUpgrade<'a> {
                 None => format!("{host} {}", self.why_unseen(host)),
             });
         }
-        refusal!(NoLeader, name, converge = Playbook::Etcd, recover = Playbook::Recover, force = Force::Outage;
-            "cannot find out who leads cluster {name} ({}): bring it back first ({converge}, or {recover}); to upgrade a cluster that is stopped on all its hosts: {force}",
-            reasons.join("; "))
+        let refusal = refusal!(NoLeader, name, converge = Playbook::Etcd, recover = Playbook::Recover;
+            "cannot find out who leads cluster {name} ({}): bring it back first ({converge}, or {recover})",
+            reasons.join("; "));
+
+        if self.seen.values().any(|seen| seen.data.state != DataState::Member) {
+            return refusal;
+        }
+        refusal.or(
+            "to upgrade a cluster that is stopped on all its hosts:",
+            etcd_advice::Command::from(Force::Outage).after(Manual::RepairHost),
+        )
     }
 
     /// Why there are no facts of a host, as the rest of a sentence that starts with its name.

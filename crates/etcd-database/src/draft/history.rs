@@ -8,7 +8,7 @@ use crate::damage::Damage;
 use crate::fingerprint::records;
 use crate::verify::open;
 use std::fs::File;
-use std::io::{self, Read};
+use std::io;
 
 /// A base with all revisions that were added.
 pub struct History {

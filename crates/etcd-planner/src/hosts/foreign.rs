@@ -206,7 +206,7 @@ impl HostCheck<'_> {
         let here = settings.data_dir.components().eq(Path::new(&self.member.data_dir).components());
         let elsewhere = !here && own != Some(member_id.as_str());
         (elsewhere || !self.is_same(settings)).then(|| {
-            refusal!(ForeignInstance, host, remove = Playbook::Remove;
+            refusal!(ForeignInstance, host, remove = Playbook::Remove.run().after(Manual::EditInventory);
                 "another etcd instance is configured on {host}: name {}, data directory {} (data of member {member_id} of cluster {cluster_id}), while the inventory says {}, {}: if it is the member, correct etcd_name, etcd_cluster, etcd_seq, etcd_data or etcd_address; to move its data, stop etcd and move the directory; if it is not needed, remove it with the inventory that created it: {remove}",
                 settings.name, settings.data_dir.display(), self.member.name, self.member.data_dir)
         })

@@ -10,7 +10,7 @@ use crate::moved::Moved;
 use crate::observed::{Observed, Trouble};
 use crate::restoring;
 use ansible_protocol::ErrorKind;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_advice::{Command, Manual, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_facts::{Force, Member};
 use itertools::Itertools;
@@ -156,7 +156,7 @@ impl ClusterRecovery<'_> {
                     "force-new-cluster was interrupted on {}, but {} have their data, which is a quorum of cluster {name} without it: to start these, and continue with one of them if they do not serve: {recover_from} with one of them; to continue with {0} anyway: {option}",
                     from.host, with_logs(&voting));
             }
-            refusal!(QuorumOfData, name, recover = Playbook::Recover,
+            refusal!(QuorumOfData, name, recover = Playbook::Recover.run().after(Manual::RepairHost),
                 recover_from = Command::again().force(Force::Replace).set("etcd_recover_from", "HOST");
                 "cluster {name} does not serve, although {} of its {voters} members have their data, which is a quorum, and no log reports damaged data: correct what keeps them from starting ({}), then run {recover} again; to continue with the data of one of them anyway: {recover_from}",
                 voting.len(), reasons())
@@ -197,8 +197,8 @@ impl ClusterRecovery<'_> {
                 "{found}; restore a snapshot: {restore}; to create a new, empty cluster: {converge}")
         } else {
             refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
-                force = Force::Unhashed;
-                "{found}; restore a snapshot: {restore}; without one, try the database of a damaged member, with FILE as HOST:DATA_DIR/member/snap/db and {force}")
+                database = Command::again().set("etcd_snapshot", "HOST:DATA_DIR/member/snap/db").force(Force::Unhashed);
+                "{found}; restore a snapshot: {restore}; without one, try the database of a damaged member: {database}")
         }]
     }
 

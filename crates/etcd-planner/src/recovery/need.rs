@@ -4,7 +4,7 @@ use super::cluster::ClusterRecovery;
 use crate::kubernetes;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed, runs};
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_advice::{Manual, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Force, Member};
 
 /// The repair of a host.
@@ -130,7 +130,8 @@ impl ClusterRecovery<'_> {
             (DataState::Absent, _) => "no data".to_owned(),
             _ => format!("no readable data ({})", data.reason.as_deref().unwrap_or_default()),
         };
-        Some(refusal!(ServesWithoutData, member.host, backup = Playbook::Backup, recover = Playbook::Recover;
+        Some(refusal!(ServesWithoutData, member.host, backup = Playbook::Backup,
+            recover = Playbook::Recover.run().after(Manual::RepairHost);
             "{label} serves on {host}, but {data_dir} there holds {what}: save a snapshot now ({backup}), because its data may be lost when the process ends; then correct etcd_data if it is wrong; otherwise stop etcd on {host}, and on no other host before all members serve again, and run {recover}, which recreates the member from the others",
             label = listed.label(), host = member.host, data_dir = member.data_dir))
     }

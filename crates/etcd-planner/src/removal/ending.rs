@@ -29,6 +29,13 @@ impl ClusterRemoval<'_> {
     fn unknown_members(&self) -> Option<Refusal> {
         let known = |peer: &&Peer| self.cluster.members.iter().any(|member| self.is_peer_of(peer, member));
         let peers: Vec<&Peer> = self.roster.as_ref()?.peers.iter().filter(|peer| !known(peer)).collect();
+        // The last voter could not be removed on its own.
+        if peers.len() == self.roster.as_ref()?.peers.len() {
+            return Some(refusal!(MembersLeftBehind, self.cluster.name;
+                "no member of the cluster that answers for {} is in the inventory ({}): use the inventory that has \
+                 created it", self.cluster.name, labels(peers.iter().copied())));
+        }
+
         let ids: Vec<String> = peers.iter().map(|peer| etcd_cluster::hex(peer.id)).collect();
         (!peers.is_empty()).then(|| {
             refusal!(MembersLeftBehind, self.cluster.name, remove = Playbook::Remove.run().set("etcd_rm_members", ids);

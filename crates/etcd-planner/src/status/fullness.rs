@@ -4,9 +4,13 @@ use super::{ClusterStatus, FULL, MemberStatus, size};
 use etcd_advice::Playbook;
 
 impl ClusterStatus<'_> {
+    pub(super) fn usage_command(&self) -> etcd_advice::Command {
+        Playbook::Status.run().limit(&self.cluster.name).tag("etcd_usage")
+    }
+
     /// Whether defragmentation is enough, and the command that tells the history from live keys.
     pub(super) fn what_helps(&self) -> String {
-        let usage = Playbook::Status.run().limit(&self.cluster.name).tag("etcd_usage");
+        let usage = self.usage_command();
         let defragmented =
             self.member_rows().into_iter().map(|row| MemberStatus { db_size: row.db_size_in_use, ..row });
         match defragmented.filter_map(|row| row.share().zip(row.db_size)).max() {

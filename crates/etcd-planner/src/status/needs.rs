@@ -186,6 +186,7 @@ impl ClusterStatus<'_> {
             let helps = if kind == AlarmKind::NoSpace { format!("; {}", self.what_helps()) } else { String::new() };
             refusal!(Alarm, name, recover = Playbook::Recover;
                 "cluster {name} has the alarm {kind}, so {effect}: {recover} repairs it{helps}")
+            .suggesting((kind == AlarmKind::NoSpace).then(|| self.usage_command()))
         };
         kinds.into_iter().map(alarm).collect()
     }

@@ -23,11 +23,20 @@ struct Command {
 }
 
 impl Command {
+    fn hosts(&self) -> Vec<&str> {
+        self.limit.as_ref().or(self.member.as_ref()).map_or(HOSTS.into(), |hosts| hosts.split_terminator(',').collect())
+    }
+
     /// A remedy without a program adds its options to this command.
     fn followed_by(&self, remedy: &Value) -> Self {
         let mut next = Self::deserialize(remedy).unwrap();
-        // All hosts are in this group.
-        next.limit = next.limit.filter(|limit| limit.split(',').all(|host| HOSTS.contains(&host)));
+        // All hosts are in the one group that a pattern can name. A user who leaves out a further host keeps the others out.
+        next.limit = next.limit.and_then(|pattern| match pattern.split_once(",!") {
+            Some((_, out)) => {
+                Some(Vec::from_iter(self.hosts().into_iter().filter(|host| !out.contains(host))).join(","))
+            }
+            None => pattern.starts_with(char::is_numeric).then_some(pattern),
+        });
         if next.playbook.is_some() || next.member.is_some() {
             return next;
         }
@@ -95,9 +104,7 @@ fn plan(situation: &Run, command: &Command) -> Result<Outcome, Failure> {
     if !command.force.is_empty() {
         run = run.set(json!({ "etcd_force": command.force }));
     }
-    if let Some(hosts) = command.limit.as_ref().or(command.member.as_ref()) {
-        run = run.limit(&Vec::from_iter(hosts.split(',')));
-    }
+    run = run.limit(&command.hosts());
     let tags = Vec::from_iter(command.tags.iter().map(String::as_str));
 
     match (command.playbook.unwrap_or(Playbook::Remove), &tags[..]) {
@@ -157,7 +164,7 @@ impl Follower<'_> {
             let messages = Vec::from_iter(self.path[start..].iter().map(|(_, message)| message.as_str()));
             self.faults.insert(format!("a circle: {}", messages.join("\n  then: ")));
         }
-        if self.followed.contains(command) {
+        if self.followed.contains(command) || command.hosts().is_empty() {
             return;
         }
         self.followed.push(command.clone());
@@ -184,35 +191,35 @@ impl Follower<'_> {
     }
 }
 
-#[test_case::test_case("recordings")]
-#[test_case::test_case("kubeadm")]
-fn advice_ends_in_a_plan_or_in_a_step_for_a_person(directory: &str) {
+/// In four parts, which run side by side.
+#[test_case::test_matrix(["recordings", "kubeadm"], 0..4)]
+fn advice_ends_in_a_plan_or_in_a_step_for_a_person(directory: &str, part: usize) {
     let files = std::fs::read_dir(format!("{}/tests/recorded/{directory}", env!("CARGO_MANIFEST_DIR"))).unwrap();
     let names =
         BTreeSet::from_iter(files.map(|file| file.unwrap().path().file_stem().unwrap().to_str().unwrap().to_owned()));
 
     let mut faults = Vec::new();
-    for name in names.iter().filter(|name| *name != "baseline") {
+    for name in names.iter().filter(|name| *name != "baseline").skip(part).step_by(4) {
         let run = situation(&format!("{directory}/{name}"));
         faults.extend(Follower::faults(&|command| plan(&run, command)).iter().map(|fault| format!("{name}: {fault}")));
     }
-    assert!(names.len() > 1 && faults.is_empty(), "{}", faults.join("\n"));
+    assert!(names.len() > 4 && faults.is_empty(), "{}", faults.join("\n"));
 }
 
-/// With a member down, an upgrade names the recovery.
+/// For a member without data, etcd.yml names the recovery.
 #[test]
 fn a_planted_circle_is_found() {
-    let run = situation("member_down");
-    let faults = |upgrade: etcd_advice::Command| {
+    let run = situation("data_lost");
+    let faults = |converge: etcd_advice::Command| {
         Follower::faults(&|command| match command.playbook {
-            Some(Playbook::Recover) => Err(refused!(DataLost, upgrade = upgrade.clone(); "planted: {upgrade}")),
+            Some(Playbook::Recover) => Err(refused!(DataLost, converge = converge.clone(); "planted: {converge}")),
             _ => plan(&run, command),
         })
     };
 
-    let upgrade = Playbook::Upgrade.run().set("etcd_version", "3.6.14");
-    assert!(faults(upgrade.clone()).iter().any(|fault| fault.starts_with("a circle") && fault.contains("planted")));
-    assert_eq!(faults(upgrade.after(Manual::RepairHost)), BTreeSet::new());
+    let converge = Playbook::Etcd.run();
+    assert!(faults(converge.clone()).iter().any(|fault| fault.starts_with("a circle") && fault.contains("planted")));
+    assert_eq!(faults(converge.after(Manual::RepairHost)), BTreeSet::new());
 }
 
 #[test_case::test_case("theirs_full", "etcdctl alarm disarm")]

@@ -56,7 +56,8 @@ fn a_second_cluster_on_the_same_machines() {
 fn one_machine_under_two_names_of_the_inventory() {
     let twin = json!({ "etcd_seq": 4, "ansible_host": FIRST, "etcd_port": 3379, "etcd_peer_port": 3380 });
     let mut run = Run::on("fresh").set_on("twin", twin).set(json!({ "etcd_election_timeout": 5000 }));
-    run.recording.results.insert("twin".to_owned(), run.recording.results[FIRST].clone());
+    let same = run.recording.results[FIRST].clone();
+    run.recording.results.insert("twin".to_owned(), same);
     run.converge().refused(&[Code::SameMachine], &["192.0.2.11 and twin are the same machine", "correct ansible_host"]);
 }
 

@@ -5,6 +5,8 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::BTreeMap;
+use std::ops::{Deref, DerefMut};
+use std::rc::Rc;
 
 #[derive(Deserialize)]
 struct File {
@@ -25,7 +27,25 @@ pub(crate) struct Recording {
     /// The variables with which it was recorded, for `all` or by host.
     pub(crate) variables: Object,
     /// The results by host and task.
-    pub(crate) results: BTreeMap<String, Object>,
+    pub(crate) results: Results,
+}
+
+/// The variations of a run share them, until one changes them.
+#[derive(Clone)]
+pub(crate) struct Results(Rc<BTreeMap<String, Object>>);
+
+impl Deref for Results {
+    type Target = BTreeMap<String, Object>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.0
+    }
+}
+
+impl DerefMut for Results {
+    fn deref_mut(&mut self) -> &mut Self::Target {
+        Rc::make_mut(&mut self.0)
+    }
 }
 
 impl Recording {
@@ -45,7 +65,7 @@ impl Recording {
             }
             results.entry(host).or_default().insert(task, result);
         }
-        Self { variables, results }
+        Self { variables, results: Results(results.into()) }
     }
 
     pub(crate) fn result(&self, host: &str, task: &str) -> Value {

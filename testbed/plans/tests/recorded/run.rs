@@ -104,7 +104,7 @@ impl Run {
     /// Changes the facts that each host has returned.
     pub(crate) fn edit(&self, change: impl Fn(&str, &mut Value)) -> Self {
         let mut run = self.clone();
-        for (host, results) in &mut run.recording.results {
+        for (host, results) in &mut *run.recording.results {
             for facts in results.values_mut().filter_map(|result| result.get_mut("etcd")) {
                 change(host, facts);
             }
