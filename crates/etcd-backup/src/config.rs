@@ -8,6 +8,7 @@ use etcd_lineage::Retention;
 use etcd_lineage::series::Series;
 use etcd_stores::{Access, Store};
 use etcd_variables::Destination;
+use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -78,11 +79,13 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
 };
 
 /// The configuration, checked.
-#[derive(Clone, Debug)]
+#[serde_with::apply(Duration => #[serde(deserialize_with = "seconds")])]
+#[derive(Clone, Debug, Deserialize)]
 pub struct Config {
     pub(crate) cluster: String,
     pub(crate) member: String,
     /// The configuration file of a member that the collection manages, beside this one.
+    #[serde(skip)]
     pub(crate) member_file: Option<PathBuf>,
     /// Without the password, which is read for each connection.
     connection: Connection,
@@ -90,10 +93,14 @@ pub struct Config {
     credentials_file: PathBuf,
     pub(crate) dir: PathBuf,
     pub(crate) prefix: String,
+    #[serde(skip)]
     pub(crate) retention: Retention,
+    #[serde(skip)]
     pub(crate) copy_to: Vec<Destination>,
     /// What is wrong with the other items of `copy_to`. They fail a backup only after the snapshot is saved and copied.
+    #[serde(skip)]
     pub(crate) unusable: Vec<String>,
+    #[serde(skip)]
     pub(crate) reports: Reports,
     pub(crate) user: Option<String>,
     pub(crate) etcd: String,
@@ -133,15 +140,11 @@ impl Config {
         object.retain(|_, value| value != "");
         let given = read_arguments(&SPEC, object).0?.options;
         let mut problems = Vec::new();
-        let mut seconds = |name: &str| {
-            let seconds = count(&given, name).unwrap_or(0);
-            if seconds == 0 {
+        for name in ["timeout", "window", "grace", "recording_keep"] {
+            if count(&given, name).unwrap_or(0) == 0 {
                 problems.push(format!("{name} must be 1 or more"));
             }
-            Duration::from_secs(seconds.into())
-        };
-        let (timeout, window, grace) = (seconds("timeout"), seconds("window"), seconds("grace"));
-        let recording_keep = seconds("recording_keep");
+        }
         let is_scheduled = given.get(etcd_facts::Job::SCHEDULED).is_none_or(|value| value != false);
         let retention = Retention { keep: count(&given, "keep"), days: count(&given, "keep_days"), tiers: [0; 4] };
         let items = given.get("copy_to").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
@@ -156,40 +159,14 @@ impl Config {
         if !problems.is_empty() {
             return Err(Failure::invalid_option(format!("invalid options of {NAME}: {}", problems.join("; "))));
         }
-        let word = |name: &str| text(&given, name).unwrap_or_default();
-        let path = |name: &str| text(&given, name).map(PathBuf::from);
-        Ok(Self {
-            cluster: word("cluster"),
-            member: word("member"),
-            member_file: None,
-            connection: Connection {
-                endpoints: serde_json::from_value(given["endpoints"].clone()).unwrap_or_default(),
-                ca_cert: path("ca_cert"),
-                client_cert: path("client_cert"),
-                client_key: path("client_key"),
-                login_user: text(&given, "login_user"),
-                login_password: None,
-                timeout: timeout.as_secs(),
-                dial_timeout: 5,
-                fallback_files: None,
-            },
-            password_file: path("password_file"),
-            credentials_file: word("credentials_file").into(),
-            dir: word("dir").into(),
-            prefix: word("prefix"),
-            reports: Reports::of(&given),
-            user: text(&given, "user"),
-            etcd: word("etcd"),
-            tool: path("tool"),
-            retention,
-            copy_to,
-            unusable,
-            timeout,
-            window,
-            grace,
-            recording_keep,
-            is_scheduled,
-        })
+
+        let mut fields = Value::from(given.clone());
+        fields["connection"] = fields.clone();
+        fields["connection"]["dial_timeout"] = 5.into();
+        fields["is_scheduled"] = is_scheduled.into();
+        let read = Self::deserialize(fields)
+            .map_err(|error| Failure::invalid_option(format!("invalid options of {NAME}: {error}")))?;
+        Ok(Self { reports: Reports::of(&given), retention, copy_to, unusable, ..read })
     }
 
     /// How to reach the cluster, with the configured time limit.
@@ -232,6 +209,10 @@ impl Config {
     pub(crate) fn series(&self, cluster_id: u64) -> Series {
         Series::new(&self.prefix, &self.label(cluster_id))
     }
+}
+
+fn seconds<'de, D: Deserializer<'de>>(number: D) -> Result<Duration, D::Error> {
+    u64::deserialize(number).map(Duration::from_secs)
 }
 
 fn text(given: &Object, name: &str) -> Option<String> {

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 const INSTALLED: (&str, &str) = ("/etc/etcd/backup.json", "/var/lib/etcd-backup");
 
 /// The names in reports, and their files.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Reports {
     pub(crate) cluster: String,
     pub(crate) member: String,
@@ -21,7 +21,7 @@ pub(crate) struct Reports {
 }
 
 /// The files for one kind of run.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Files {
     pub(crate) status: Option<PathBuf>,
     pub(crate) metrics: Option<PathBuf>,

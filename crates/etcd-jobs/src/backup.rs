@@ -1,6 +1,6 @@
 //! What backups need beyond their row of the table: keys for object stores, and destinations that can work.
 
-use crate::settings::{Settings, path};
+use crate::values::Values;
 use ansible_protocol::Failure;
 use etcd_backup_program::DesiredCopies;
 use etcd_facts::{BACKUP_CREDENTIALS, File, Job, JobRun};
@@ -29,14 +29,15 @@ fn installed_credentials() -> Option<String> {
 }
 
 /// Refuses destinations that could only fail. Returns warnings.
-pub(crate) fn check(settings: &Settings, credentials: Option<&str>, run: JobRun) -> Result<Vec<String>, Failure> {
-    let keys = &settings.keys;
-    let timeout = keys["timeout"].as_u64().unwrap_or(PATIENCE);
+pub(crate) fn check(values: &Values, credentials: Option<&str>, run: JobRun) -> Result<Vec<String>, Failure> {
+    let timeout = values.timeout.unwrap_or(PATIENCE);
     let (kept, timeout) =
         if run == JobRun::OwnRole { (None, timeout) } else { (installed_credentials(), timeout.min(PATIENCE)) };
-    let copy_to = keys["copy_to"].as_array().map(Vec::as_slice).unwrap_or_default();
-    let desired =
-        DesiredCopies::read(copy_to, credentials.or(kept.as_deref()).unwrap_or("[]"), Duration::from_secs(timeout))?;
+    let desired = DesiredCopies::read(
+        &values.copy_to,
+        credentials.or(kept.as_deref()).unwrap_or("[]"),
+        Duration::from_secs(timeout),
+    )?;
     // The job's own role tries them with its first backup.
-    desired.check(path(keys, "dir").as_deref(), &Job::Backup.settings_file(), run != JobRun::OwnRole)
+    desired.check(values.dir.as_deref(), &Job::Backup.settings_file(), run != JobRun::OwnRole)
 }

@@ -1,33 +1,37 @@
 //! The files and units of a job, by its row of the table. Pure.
 
 use crate::installed::Installed;
-use crate::settings::{Settings, path};
-use ansible_protocol::{Failure, Object};
+use crate::settings::Settings;
+use ansible_protocol::Failure;
 use etcd_facts::{Directory, File, Job, Policy};
 use etcd_files::FileSet;
 use etcd_files::templates::render;
 use serde_json::json;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Those of a job that is installed. `text` is the content of its settings.
 pub(crate) fn present(job: Job, settings: &Settings, text: String, installed: &Installed) -> Result<FileSet, Failure> {
-    let mut set = FileSet { units: vec![job.unit()], reserved: metrics(job, &settings.keys), ..FileSet::default() };
+    let mut set = FileSet {
+        units: vec![job.unit()],
+        reserved: metrics(job, settings.values.metrics_dir.as_deref()),
+        ..FileSet::default()
+    };
     let mut values = json!(settings.keys);
     values["schedule"] = json!(settings.schedule);
     // The limit of the service: three members, one after the other, and their waits.
-    values["timeout"] = json!(values["timeout"].as_u64().unwrap_or_default().saturating_mul(3).saturating_add(300));
+    values["timeout"] = json!(settings.values.timeout.unwrap_or_default().saturating_mul(3).saturating_add(300));
     if settings.is_writer {
         let directories = [
             (Some("/etc/etcd".into()), "0755"),
-            (path(&settings.keys, "status_dir"), "0755"),
-            (path(&settings.keys, "dir"), "0700"),
+            (settings.values.status_dir.clone(), "0755"),
+            (settings.values.dir.clone(), "0700"),
         ];
         for (directory, mode) in directories {
             add_directory(&mut set, directory, mode);
         }
     }
     // Old metrics would raise alerts for ever.
-    let former = metrics(job, &installed.settings(job).unwrap_or_default());
+    let former = metrics(job, installed.metrics_dir(job).as_deref());
     set.files.extend(former.into_iter().filter(|file| !set.reserved.contains(file)).map(File::absent));
     set.files.extend(settings.is_writer.then(|| File::text(job.settings_file(), text)));
     let services = timed(job).map(|owned| (owned.service(), owned.service_file()));
@@ -45,7 +49,7 @@ pub(crate) fn add_directory(set: &mut FileSet, path: Option<PathBuf>, mode: &str
 /// Those of a job that is removed. Snapshots and recordings stay.
 /// The settings go last, because only they know where the metrics are.
 pub(crate) fn absent(job: Job, installed: &Installed, with_settings: bool) -> FileSet {
-    let mut paths = metrics(job, &installed.settings(job).unwrap_or_default());
+    let mut paths = metrics(job, installed.metrics_dir(job).as_deref());
     paths.extend(job.owned().flat_map(|owned| owned.spec().records).map(PathBuf::from));
     if job.is_base() && !with_settings && !installed.has(job) {
         // They are from drills of the recording.
@@ -65,6 +69,6 @@ fn timed(job: Job) -> impl Iterator<Item = Job> {
 }
 
 /// The files with the metrics of the jobs that it owns.
-fn metrics(job: Job, keys: &Object) -> Vec<PathBuf> {
-    job.owned().filter_map(|owned| Some(path(keys, "metrics_dir")?.join(owned.spec().metrics))).collect()
+fn metrics(job: Job, directory: Option<&Path>) -> Vec<PathBuf> {
+    job.owned().filter_map(|owned| Some(directory?.join(owned.spec().metrics))).collect()
 }

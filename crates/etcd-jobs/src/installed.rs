@@ -61,6 +61,11 @@ impl Installed {
         Some(settings)
     }
 
+    /// Where a job writes its metrics, whatever its other settings are.
+    pub(crate) fn metrics_dir(&self, job: Job) -> Option<PathBuf> {
+        self.settings(job)?.get("metrics_dir")?.as_str().filter(|path| !path.is_empty()).map(PathBuf::from)
+    }
+
     pub(crate) fn schedule(&self, job: Job) -> Option<&str> {
         self.0.get(&job.unit_file())?.lines().find_map(|line| line.strip_prefix("OnCalendar="))
     }

@@ -19,6 +19,8 @@ mod plan;
 mod recorder;
 /// The settings of a job.
 mod settings;
+/// The settings that an installation depends on.
+mod values;
 
 pub use etcd_backup_program::look_for_bases;
 pub use installed::{Installed, timers};

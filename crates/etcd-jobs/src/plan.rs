@@ -1,7 +1,8 @@
 //! Compares each desired job with the host, and applies the result.
 
 use crate::installed::Installed;
-use crate::settings::{Settings, path};
+use crate::settings::Settings;
+use crate::values::Values;
 use crate::{backup, files, node_exporter};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_facts::{DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE, Presence};
@@ -116,7 +117,7 @@ impl Installation<'_> {
             if self.has_destinations(&settings)
                 && (is_named || !settings.changed.is_empty() || self.host.credentials.is_some())
             {
-                warnings = backup::check(&settings, self.host.credentials, self.jobs.run)?;
+                warnings = backup::check(&settings.values, self.host.credentials, self.jobs.run)?;
             } else if job == Job::Metrics && is_named {
                 node_exporter::check(self.jobs)?;
             }
@@ -145,10 +146,10 @@ impl Installation<'_> {
             return Err(Failure::invalid_option(problem));
         }
         let mut settings = Settings::of(self.jobs, self.desired, self.known, self.host.has_other_installer);
-        if job == Job::Metrics && path(&settings.keys, "metrics_dir").is_none() {
+        if job == Job::Metrics && Values::of(&settings.keys)?.metrics_dir.is_none() {
             settings.keys["metrics_dir"] = json!(node_exporter::directory(self.jobs)?);
         }
-        Ok(settings)
+        Ok(Settings { values: Values::of(&settings.keys)?, ..settings })
     }
 
     /// Why the values of a job that the inventory does not name are unknown.
@@ -166,7 +167,7 @@ impl Installation<'_> {
         set.foreign_files = self.jobs.foreign_files;
         // A new host may get its node_exporter later.
         if job == Job::Metrics || self.host.inherited.has(job) {
-            files::add_directory(&mut set, path(&settings.keys, "metrics_dir"), "0755");
+            files::add_directory(&mut set, settings.values.metrics_dir.clone(), "0755");
         }
         let mut needed = Vec::new();
         if settings.is_writer && !self.is_configured() {
@@ -234,11 +235,11 @@ impl Plan {
 
     /// The directory with its results. `None` if it is removed.
     pub(crate) fn status_dir(&self) -> Option<PathBuf> {
-        path(&self.settings.as_ref()?.keys, "status_dir")
+        self.settings.as_ref()?.values.status_dir.clone()
     }
 
     /// The file with its metrics.
     pub(crate) fn metrics(&self) -> Option<PathBuf> {
-        Some(path(&self.settings.as_ref()?.keys, "metrics_dir")?.join(self.job.spec().metrics))
+        Some(self.settings.as_ref()?.values.metrics_dir.as_ref()?.join(self.job.spec().metrics))
     }
 }

@@ -5,7 +5,6 @@ use ansible_protocol::{Kind, Object};
 use etcd_facts::{DesiredJob, Job, JobRun, Jobs};
 use etcd_variables::{Unit, Values, named, value_or_default, window};
 use serde_json::Value;
-use std::path::PathBuf;
 
 const MEGABYTE: u64 = 1_000_000;
 
@@ -14,6 +13,8 @@ const MEGABYTE: u64 = 1_000_000;
 pub(crate) struct Settings {
     /// The content of its file.
     pub keys: Object,
+    /// The same as a type, once it is complete.
+    pub values: crate::values::Values,
     /// Empty if the template has one.
     pub schedule: String,
     /// The variables whose installed value changes.
@@ -93,11 +94,6 @@ impl Settings {
         self.unlisted.extend(unlisted);
         installed
     }
-}
-
-/// The path in a key, unless that is empty.
-pub(crate) fn path(keys: &Object, key: &str) -> Option<PathBuf> {
-    keys.get(key)?.as_str().filter(|path| !path.is_empty()).map(PathBuf::from)
 }
 
 /// Settings count bytes.

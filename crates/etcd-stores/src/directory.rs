@@ -96,7 +96,10 @@ impl Store for Directory {
     /// Also deletes what killed writers have left.
     fn delete(&self, names: &[String]) -> Result<(), Failure> {
         sweep(&self.path);
-        let deleted = names.iter().try_for_each(|name| existing(fs::remove_file(self.path.join(name))).map(drop));
+        // One file that cannot be deleted must not keep all later ones for ever.
+        let results =
+            Vec::from_iter(names.iter().map(|name| existing(fs::remove_file(self.path.join(name))).map(drop)));
+        let deleted: io::Result<()> = results.into_iter().collect();
         deleted
             .and_then(|()| existing(sync_dir(&self.path)))
             .map(drop)

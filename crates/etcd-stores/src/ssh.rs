@@ -80,7 +80,8 @@ impl Ssh {
 
 impl Store for Ssh {
     fn page(&self, start: &str, after: &str) -> Result<Page, Failure> {
-        let listing = self.call("list", r#"[ ! -e "$d" ] || LC_ALL=C ls -ln "$d/""#, Stdio::null())?;
+        // Variables would change the format of times and sizes.
+        let listing = self.call("list", r#"[ ! -e "$d" ] || env -i PATH="$PATH" ls -ln "$d/""#, Stdio::null())?;
         Ok(Page::of_all(listing.lines().filter_map(object), start, after))
     }
 
@@ -126,10 +127,11 @@ impl Store for Ssh {
     }
 }
 
-/// The regular file in a line of `ls -ln`. The names of copies have no spaces.
+/// The regular file in a line of `ls -ln`, unless its name has spaces, which that of no copy has.
 fn object(line: &str) -> Option<(String, u64)> {
-    let mut words = line.strip_prefix('-')?.split_whitespace();
-    Some((words.next_back()?.to_owned(), words.nth(4)?.parse().ok()?))
+    let [_mode, _links, _user, _group, size, _, _, _, name] =
+        line.strip_prefix('-')?.split_whitespace().collect_array()?;
+    Some((name.to_owned(), size.parse().ok()?))
 }
 
 /// A running script. Reading its output fails at the end if the script has.
@@ -213,5 +215,11 @@ mod tests {
             step.map(|_| true),
             "{found:?}"
         );
+    }
+
+    #[test]
+    fn the_end_of_a_name_is_no_object() {
+        assert_eq!(super::object("-rw------- 1 0 0 7 Jan  2 03:04 etcd-1.db"), Some(("etcd-1.db".into(), 7)));
+        assert_eq!(super::object("-rw------- 1 0 0 7 Jan  2 03:04 copy of etcd-1.db"), None);
     }
 }

@@ -92,6 +92,10 @@ fn a_failed_write_changes_nothing(store: &dyn Store) {
 fn only_the_named_objects_are_deleted(store: &dyn Store) {
     store.delete(&["a", "b*", "missing", "large"].map(String::from)).unwrap();
     assert_eq!(names(store.list().unwrap()), ["b-1", "b-2", "c"]);
+
+    // That name is a directory, or nothing.
+    let _ = store.delete(&["b-below", "c"].map(String::from));
+    assert_eq!(names(store.list().unwrap()), ["b-1", "b-2"]);
 }
 
 #[test]
@@ -121,7 +125,7 @@ fn another_host_passes_the_suite() {
     );
     assert_eq!(
         std::fs::read_dir(dir.path().join("the site's copies")).unwrap().count(),
-        4,
+        3,
         "no temporary file is left"
     );
 }
