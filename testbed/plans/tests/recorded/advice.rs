@@ -192,7 +192,7 @@ impl Follower<'_> {
 }
 
 /// In four parts, which run side by side.
-#[test_case::test_matrix(["recordings", "kubeadm"], 0..4)]
+#[test_case::test_matrix(["recordings", "kubeadm"], [0, 1, 2, 3])]
 fn advice_ends_in_a_plan_or_in_a_step_for_a_person(directory: &str, part: usize) {
     let files = std::fs::read_dir(format!("{}/tests/recorded/{directory}", env!("CARGO_MANIFEST_DIR"))).unwrap();
     let names =
