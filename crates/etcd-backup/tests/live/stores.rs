@@ -265,7 +265,7 @@ fn a_proxy_the_bucket_in_the_host_name_and_keys_that_may_not_delete_with_s3() {
     let destination = offsite.destination(&json!({ "endpoint": "http://store.invalid", "path_style": false, "proxy": offsite.store.endpoint(), "keep": 1 }));
     for warns in [false, true] {
         offsite.configure(std::slice::from_ref(&destination), &keys);
-        assert_eq!(offsite.site.run(0, &[]).ok().contains("if the bucket forbids that"), warns);
+        assert_eq!(offsite.site.run(0, &[]).ok().contains("if the store forbids that"), warns);
     }
     assert_eq!(offsite.objects().len(), 2);
 }

@@ -217,7 +217,7 @@ fn keys_that_list_only_snapshots_get_a_warning_and_another_name_is_noticed_with_
     let list = |keys: Value| {
         let options = json!({
             "state": "buckets_listed", "cluster": "renamed", "dirs": [], "damaged": [], "copy_to": destination,
-            "credentials": keys, "timeout": 60,
+            "credentials": keys, "timeout": 60, "max_size": 1 << 30, "without_hash": false,
         });
         etcd_sources::storage::run(serde_json::from_value(options).unwrap(), &ansible_protocol::Context::default())
             .unwrap()
