@@ -91,15 +91,16 @@ const FOR_PLAYS: [&str; 15] = [
 ];
 
 fn modules() -> String {
-    let rows =
-        MODULES.iter().map(|entry| (entry.spec.name, [format!("`{}`", entry.spec.name), markdown(entry.spec.summary)]));
+    let rows = MODULES.iter().map(|entry| {
+        let name = entry.spec.name;
+        (name, [format!("`{name}`"), markdown(entry.spec.summary), format!("`ansible-doc quorum.etcd.{name}`")])
+    });
     let (mut for_plays, for_roles): (Vec<_>, Vec<_>) = rows.partition(|(name, _)| FOR_PLAYS.contains(name));
     for_plays.sort_by_key(|(name, _)| FOR_PLAYS.iter().position(|listed| listed == name));
 
+    let header = ["module", "does", "options, results and examples"];
     let parts = [("For your own plays", for_plays), ("Parts of the roles", for_roles)];
-    sections(
-        parts.into_iter().map(|(title, rows)| (title, table(["module", "does"], rows.into_iter().map(|(_, row)| row)))),
-    )
+    sections(parts.into_iter().map(|(title, rows)| (title, table(header, rows.into_iter().map(|(_, row)| row)))))
 }
 
 fn tags() -> String {
