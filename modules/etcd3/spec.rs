@@ -36,19 +36,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &[],
-    examples: r#"
-- name: Set a key through the member of this host
-  quorum.etcd.etcd3:
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    user: root
-    password: "{{ etcd_root_password }}"
-    key: /shop/currency
-    value: EUR
-    state: present
-  run_once: true
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("key", "str", "The name of the key."),
         Ret::new("old_value", "str", "Its value before the task; the string V(None) if it did not exist."),

@@ -38,12 +38,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &["It needs root to read the environment of a process."],
-    examples: r"
-- name: Find out how etcd runs on the host
-  quorum.etcd.etcd_adopt:
-    state: inspected
-  register: found
-",
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("etcd", "list", include_str!("docs/returned_etcd.txt")),
         Ret::new(

@@ -36,16 +36,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &["To save a snapshot without any of that, there is M(quorum.etcd.etcd_snapshot)."],
-    examples: "
-- name: A backup of each cluster
-  quorum.etcd.etcd_backup:
-    state: taken
-
-- name: Look for the newest snapshot
-  quorum.etcd.etcd_backup:
-    state: listed
-  register: backups
-",
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("message", "str", "What was done, and by which member.").when("O(state=taken) or O(state=drilled)"),
         Ret::new("backup", "dict", "The cluster's last backup: C(member), C(path), C(size), C(sha256), C(revision), C(cluster_version), C(taken_at), C(copies), C(fingerprints), C(warnings).")

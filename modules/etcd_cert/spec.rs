@@ -13,55 +13,6 @@ const FACTS: &[Ret] = &[
     Ret::new("fingerprint_sha256", "str", "The SHA-256 fingerprint, in the format of openssl."),
 ];
 
-const EXAMPLES: &str = r#"- name: Create the CA on the controller, unless it exists
-  quorum.etcd.etcd_cert:
-    state: authority
-    ca_dirs: ["{{ inventory_dir }}/files/pki/ca"]
-  delegate_to: localhost
-  connection: local
-  become: false
-  run_once: true
-  register: ca
-
-- name: Create a key and a signing request for a client on the host
-  quorum.etcd.etcd_cert:
-    state: requested
-    usage: client
-    common_name: monitoring
-    subject_alt_names: ["{{ inventory_hostname }}"]
-    key_file: /etc/etcd-client/client.key
-    cert_file: /etc/etcd-client/client.crt
-    ca_file: /etc/etcd-client/ca.crt
-    create_directory: true
-    ca_certificate: "{{ ca.authorities[inventory_dir ~ '/files/pki/ca'].certificate }}"
-  register: request
-
-- name: Sign the certificate on the controller
-  quorum.etcd.etcd_cert:
-    state: signed
-    ca_dir: "{{ inventory_dir }}/files/pki/ca"
-    csr: "{{ request.csr }}"
-    usage: client
-    common_name: monitoring
-    subject_alt_names: ["{{ inventory_hostname }}"]
-  delegate_to: localhost
-  connection: local
-  become: false
-  when: "'certificate' in request.needed"
-  register: signed
-
-- name: Install key, certificate and CA on the host
-  quorum.etcd.etcd_cert:
-    state: present
-    usage: client
-    key_file: /etc/etcd-client/client.key
-    cert_file: /etc/etcd-client/client.crt
-    ca_file: /etc/etcd-client/ca.crt
-    certificate: "{{ signed.certificate | default(omit) }}"
-    ca_certificate: "{{ ca.authorities[inventory_dir ~ '/files/pki/ca'].certificate }}"
-  when: request.needed | length > 0
-"#;
-
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
     summary: "Keys and certificates of etcd members, and the CA that signs them",
@@ -74,7 +25,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "A new key is stored as C(.server.key.quorum-new) next to the old one until its certificate is installed.",
         "To rotate a CA, append the new certificate to C(ca.crt), run, and restart all members. Then replace C(ca.key) with the new key, move the new certificate to the top of C(ca.crt), and run. Finally remove the old certificate, run, and restart all members.",
     ],
-    examples: EXAMPLES,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("authorities", "dict", "For each directory of O(ca_dirs), the CA's C(certificate) (PEM; null if check mode predicts a new CA), C(not_after), C(fingerprint_sha256), and whether it was C(made) by this task.")
             .when("state is authority"),

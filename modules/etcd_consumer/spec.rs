@@ -14,16 +14,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     notes: &[
         "The user and its role are created by M(quorum.etcd.etcd_auth), and the certificate by M(quorum.etcd.etcd_cert).",
     ],
-    examples: "
-- name: Tell Patroni where etcd is
-  quorum.etcd.etcd_consumer:
-    consumer:
-      name: pg-main
-      hosts: [\"{{ inventory_hostname }}\"]
-      preset: patroni
-      endpoints: {format: patroni, path: /etc/patroni/patroni.yml}
-    endpoints: [https://10.10.10.10:2379, https://10.10.10.11:2379, https://10.10.10.12:2379]
-",
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("actions", "list", "What was done: written files, and the reload or restart."),
         Ret::new("outdated", "bool", "Whether the application runs with an older file, and was not told to read it."),

@@ -14,13 +14,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     options: &[
         Opt::new("data_dir", Kind::Path, &["The member's data directory."]).default(Default::Str("/data/etcd")),
         Opt::new("wal_dir", Kind::Path, &["The directory of the write-ahead log, if it is not in O(data_dir)."]),
-        Opt::new(
-            "state",
-            Kind::Str,
-            &[include_str!("docs/state.txt")],
-        )
-        .choices(&["absent", "renamed", "restored", "aside", "back"])
-        .required(),
+        Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
+            .choices(&["absent", "renamed", "restored", "aside", "back"])
+            .required(),
         Opt::new("member_id", Kind::Str, &["The ID of the member, in hexadecimal. The task fails if the data belongs to another member."]),
         Opt::new("cluster_id", Kind::Str, &["The ID of the cluster, in hexadecimal. The task fails if the data belongs to another cluster."]),
         Opt::new("rename_time", Kind::Str, &["With O(state=restored), the time in the name of the renamed data, such as V(20260102T030405Z)."])
@@ -39,19 +35,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "In check mode, a running unit only causes a warning, because an earlier task may stop it.",
         "This module does not check whether the member has left its cluster. Use M(quorum.etcd.etcd_info) for that.",
     ],
-    examples: r#"
-- name: Rename the data of a stopped member that has left its cluster, to keep it
-  quorum.etcd.etcd_data:
-    data_dir: /data/etcd
-    cluster_id: "{{ cluster_id }}"
-    state: renamed
-
-- name: Delete the data of a stopped member that has left its cluster
-  quorum.etcd.etcd_data:
-    data_dir: /data/etcd
-    member_id: "{{ member_id }}"
-    state: absent
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[Ret::new("data", "dict", "The data after the task.").contains(&[
         Ret::new("state", "str", "V(absent) if there was none, V(removed) if it was deleted, V(aside) if it was renamed, V(back) if it has its name back or never lost it."),
         Ret::new("member_id", "str", "The ID of its member; null if it is unknown, or there was no data."),

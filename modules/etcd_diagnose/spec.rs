@@ -29,37 +29,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &["The log names keys that clients have asked for, but not their values."],
-    examples: r#"
-- name: Read the clusters of the inventory
-  quorum.etcd.etcd_inventory:
-    groups: {etcd: [10.10.10.10, 10.10.10.11, 10.10.10.12]}
-    hosts:
-      10.10.10.10: {etcd_seq: 1}
-      10.10.10.11: {etcd_seq: 2}
-      10.10.10.12: {etcd_seq: 3}
-    play_hosts: "{{ ansible_play_hosts_all }}"
-  delegate_to: localhost
-  connection: local
-  become: false
-  run_once: true
-  register: inventory
-
-- name: Collect what the host knows
-  quorum.etcd.etcd_diagnose:
-    name: "{{ inventory_hostname }}"
-  register: collected
-
-- name: Write it to a file
-  quorum.etcd.etcd_diagnose:
-    state: written
-    clusters: "{{ inventory.clusters }}"
-    read: {collected: collected}
-    dir: "{{ playbook_dir }}/diagnoses"
-  delegate_to: localhost
-  connection: local
-  become: false
-  run_once: true
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("archive", "str", "The host's files: a compressed tar archive without its end, in base64.").when("O(state=collected)"),
         Ret::new("summary", "str", "The state of the unit.").when("O(state=collected)"),

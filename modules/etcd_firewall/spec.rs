@@ -25,11 +25,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[],
-    examples: r"
-- name: Let clients and two other members in
-  quorum.etcd.etcd_firewall:
-    address: 10.10.10.10
-    peers: [10.10.10.11, 10.10.10.12]
-",
+    examples: include_str!("docs/examples.yml"),
     returns: &[Ret::new("actions", "list", "The commands that have added or removed rules.")],
 };

@@ -17,21 +17,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[],
-    examples: r#"
-- name: Inspect the member and its cluster
-  quorum.etcd.etcd_info:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-  register: info
-
-- name: Every member serves
-  ansible.builtin.assert:
-    that: info.etcd.cluster.members | rejectattr('healthy') | list | length == 0
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[Ret::new("etcd", "dict", "What was found.").contains(&[
         Ret::new("version", "str", "The installed version, such as V(3.6.14); null when etcd is not installed."),
         Ret::new("advisories", "list", "The known security problems of this version, such as V(CVE-2026-33343: users can read and write keys without permission in nested transactions)."),
@@ -40,11 +26,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("unit_etcd", "dict", include_str!("docs/returned_unit_etcd.txt")),
         Ret::new("architecture", "str", "The architecture of the host, as in the names of etcd's archives: V(amd64) or V(arm64)."),
         Ret::new("unit", "dict", "The systemd unit: load, active, sub and file state, main process. Where there is no systemd, C(load_state) is V(unknown) and C(error) says why; C(error) is null otherwise."),
-        Ret::new(
-            "data",
-            "dict",
-            include_str!("docs/returned_data.txt"),
-        ),
+        Ret::new("data", "dict", include_str!("docs/returned_data.txt")),
         Ret::new("client_urls", "list", "Where clients reach the process that runs; others than in its configuration file until it restarts."),
         Ret::new("pending", "list", "What a restart would pick up: configuration keys, V(unit), V(certificate authority), V(drop-ins), V(user), or V(configuration) if that cannot be compared."),
         Ret::new("serving", "bool", "Whether the host's own member is healthy by its own account: it has a leader and answers reads. With O(cluster=false), an alarm counts as a problem too."),
@@ -53,11 +35,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("restore", "dict", "What a restore has noted on the host, with C(error) instead where that cannot be read; null when there is nothing."),
         Ret::new("note", "dict", include_str!("docs/returned_note.txt")),
         Ret::new("configured", "dict", "From O(config_file): C(initial_cluster_state) and C(initial_cluster_token); C(error) instead where it cannot be read; null when there is none."),
-        Ret::new(
-            "host",
-            "dict",
-            include_str!("docs/returned_host.txt"),
-        ),
+        Ret::new("host", "dict", include_str!("docs/returned_host.txt")),
         Ret::new("certificate", "dict", "The member's certificate: validity, names, issuer; null when there is none."),
         Ret::new("certificate_request", "dict", "With O(certificate): whether anything is C(needed), and the C(error) that prevents it, or null."),
         Ret::new("configuration_changes", "list", "With O(configuration): the files that would change; null otherwise, or if M(quorum.etcd.etcd_conf) would fail."),
@@ -66,11 +44,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("authentication_changes", "list", "With O(authentication): the changes of users, roles and permissions; null otherwise, if the host's member does not serve, or if only M(quorum.etcd.etcd_auth) itself can tell."),
         Ret::new("changes_peer_certificate", "bool", "Whether the changes in C(configuration_changes) give a member that serves another certificate for its peers."),
         Ret::new("authentication_effects", "dict", "Whether the changes in C(authentication_changes) enable authentication (C(enables)), and create a user or set a password (C(sets_password))."),
-        Ret::new(
-            "cluster",
-            "dict",
-            include_str!("docs/returned_cluster.txt"),
-        ),
+        Ret::new("cluster", "dict", include_str!("docs/returned_cluster.txt")),
         Ret::new("connection_error", "dict", "Why the host cannot connect to a member that another installer runs on it: C(kind) and C(reason). Null otherwise."),
         Ret::new("cluster_error", "dict", "Why the cluster cannot be reached, or did not answer O(hash), O(contents_at) or O(usage): C(kind) and C(reason); null otherwise."),
         Ret::new("answering", "list", "Those of O(probe) that something answers on."),

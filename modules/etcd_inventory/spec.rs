@@ -13,32 +13,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[],
-    examples: r#"
-- name: Read the clusters of the inventory
-  quorum.etcd.etcd_inventory:
-    groups: {etcd: [10.10.10.10, 10.10.10.11, 10.10.10.12]}
-    hosts:
-      10.10.10.10: {etcd_seq: 1}
-      10.10.10.11: {etcd_seq: 2}
-      10.10.10.12: {etcd_seq: 3}
-    play_hosts: "{{ ansible_play_hosts_all }}"
-  delegate_to: localhost
-  connection: local
-  become: false
-  run_once: true
-  register: inventory
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("resolved", "dict", "O(resolved), for the next call."),
         Ret::new("unresolved", "dict", "With O(resolves), the C(names) that these C(hosts) have to resolve first, if there are any. With O(gathers), C(facts) if theirs are needed first."),
-        Ret::new("clusters", "dict", "Each cluster: C(members), C(hosts), C(endpoints), C(initial_cluster), C(names), C(token), and C(bootstrap_problems): why authentication could not be enabled if it were created.")
-            ,
-        Ret::new(
-            "hosts",
-            "dict",
-            include_str!("docs/returned_hosts.txt"),
-        )
-        ,
+        Ret::new("clusters", "dict", "Each cluster: C(members), C(hosts), C(endpoints), C(initial_cluster), C(names), C(token), and C(bootstrap_problems): why authentication could not be enabled if it were created."),
+        Ret::new("hosts", "dict", include_str!("docs/returned_hosts.txt")),
         Ret::new("releases", "list", "The versions of which the controller has an archive, if C(etcd_archive) is a path with C({version})."),
         Ret::new("file", "dict", "The location of the snapshot file: C(host), empty for this machine, and C(path).").when("O(file) is set"),
         Ret::new("earlier_file", "dict", "The same for O(earlier_file).").when("O(earlier_file) is set"),

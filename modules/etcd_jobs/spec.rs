@@ -44,11 +44,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[],
-    examples: r"
-- name: Remove all scheduled jobs from the host
-  quorum.etcd.etcd_jobs:
-    state: absent
-",
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("left", "list", "The jobs that could not be made as desired.").when("O(state=present)"),
         Ret::new("path", "str", "The file with the status as metrics.").when("that job is desired"),

@@ -62,19 +62,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "Up to 100 keys are written at once, so clients may see a part of them. O(timeout) applies to each request.",
         "The keys get new revisions, and watchers see them as new writes.",
     ],
-    examples: r#"
-- name: Put back what was deleted after a revision
-  quorum.etcd.etcd_keys:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-    prefix: /app/
-    revision: 41200
-  run_once: true
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("unavailable", "bool", "Always true. No key was written.").when("the cluster does not have O(revision)"),
         Ret::new("report", "list", "Lines with the number of keys of each kind, and the first 50 of them. For O(namespace), notes on what the keys do not bring back."),

@@ -33,11 +33,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &["M(quorum.etcd.etcd_service) stops and starts the pod of etcd."],
-    examples: r"
-- name: Let the kubelet forget what it has read before a restore
-  quorum.etcd.etcd_kubernetes:
-    state: kubelet_restarted
-",
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("actions", "list", "What was stopped, started or restarted.").when("state is not inspected"),
         Ret::new(

@@ -62,34 +62,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "Up to 100 keys are written at once, so clients may see a part of them. O(timeout) applies to each request.",
         "The diff has the first 200 keys that change.",
     ],
-    examples: r#"
-- name: Have exactly these keys below a prefix
-  quorum.etcd.etcd_kv:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-    prefix: /shop/config/
-    keys:
-      currency: EUR
-      limits: {cart: 50}
-    exclusive: true
-  run_once: true
-
-- name: Delete all keys below a prefix
-  quorum.etcd.etcd_kv:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-    prefix: /shop/
-    state: absent
-  run_once: true
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("created", "list", "The names of the new keys.").when("O(state) is not V(read)"),
         Ret::new("updated", "list", "Those that got another value.").when("O(state) is not V(read)"),

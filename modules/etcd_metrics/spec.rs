@@ -27,10 +27,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[],
-    examples: r"
-- name: Stop exporting the status of the member
-  quorum.etcd.etcd_metrics:
-    state: absent
-",
+    examples: include_str!("docs/examples.yml"),
     returns: &[Ret::new("path", "str", "The file with the metrics.").when("O(state=present)")],
 };

@@ -51,12 +51,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     notes: &[
         "It issues no certificate. Run it in check mode first, and pass each of RV(certificates) to M(quorum.etcd.etcd_cert).",
     ],
-    examples: r"
-- name: Find out whether the host has a server to configure
-  quorum.etcd.etcd_monitor:
-  check_mode: true
-  register: servers
-",
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("changes", "list", "The files that change."),
         Ret::new("scrapes", "bool", "Whether a server on the host scrapes targets."),

@@ -16,16 +16,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "The keys have a lease and the prefix C(/quorum.etcd/perf). They are deleted at the end, or expire after an interruption. The cluster is not compacted.",
         "In check mode, nothing is written, neither to the cluster nor to O(state_file).",
     ],
-    examples: r#"
-- name: Measure the member
-  quorum.etcd.etcd_perf:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("perf", "dict", include_str!("docs/returned_perf.txt")),
         Ret::new("load", "dict", include_str!("docs/returned_load.txt")),

@@ -26,8 +26,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
-        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "scanned", "keys", "usage_readers", "usage", "history", "worker"])
-        .required(),
+            .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "scanned", "keys", "usage_readers", "usage", "history", "worker"])
+            .required(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them."]),
         Opt::new("read", Kind::Dict, &["Options to fill with the results that a task registered on the hosts of the batch: the option's name, and that of the variable."]),
         Opt::new("observed", Kind::Dict, &["The result of M(quorum.etcd.etcd_info) on each host."]).default(Default::EmptyDict),
@@ -168,41 +168,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[],
-    examples: r#"
-- name: Read the clusters of the inventory
-  quorum.etcd.etcd_inventory:
-    groups: {etcd: [10.10.10.10, 10.10.10.11, 10.10.10.12]}
-    hosts:
-      10.10.10.10: {etcd_seq: 1}
-      10.10.10.11: {etcd_seq: 2}
-      10.10.10.12: {etcd_seq: 3}
-    play_hosts: "{{ ansible_play_hosts_all }}"
-  delegate_to: localhost
-  connection: local
-  become: false
-  run_once: true
-  register: inventory
-
-- name: Find the members that run with an older configuration
-  quorum.etcd.etcd_service:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-  register: service
-
-- name: Order the restarts, followers first and the leader last
-  quorum.etcd.etcd_plan:
-    state: restart
-    clusters: "{{ inventory.clusters }}"
-    read: {restarts: service}
-  delegate_to: localhost
-  connection: local
-  become: false
-  run_once: true
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("next_round", "dict", "With O(state=start), while a cluster moves to TLS or its CA is rotated: the C(number) of the round that follows the steps, and the C(plain_peers) to read the inventory with. Otherwise null."),
         Ret::new("unmanaged", "list", "With O(state=backup) and O(state=maintain), the hosts whose members another installer has set up."),

@@ -25,14 +25,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &["On a host whose member runs, the writes compete with it for half a second."],
-    examples: r#"
-- name: Measure the host, whose name in the inventory is its address
-  quorum.etcd.etcd_preflight:
-    paths: [/data/etcd]
-    listen: ["https://{{ inventory_hostname }}:2379", "https://{{ inventory_hostname }}:2380"]
-    peers: [https://10.10.10.11:2379, https://10.10.10.11:2380]
-  register: measured
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[Ret::new(
         "etcd",
         "dict",

@@ -12,10 +12,10 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     options: &[
         Opt::new("state", Kind::Str, &[
             "V(inspected) changes nothing.",
-            "V(prepared) takes the turn, checks that the cluster can spare the member, and moves the leadership away.",
+            "V(prepared) takes the lock, checks that the cluster can spare the member, and moves the leadership away.",
             "V(rebooted) follows it in the same run. It checks again, reboots, and waits until the member serves.",
-            "V(completed) follows that. It waits for the member again, gives the turn back, and records that the host is finished.",
-            "V(released) undoes V(prepared) after a failure. While the host shuts down, the turn stays.",
+            "V(completed) follows that. It waits for the member again, releases the lock, and records that the host is finished.",
+            "V(released) undoes V(prepared) after a failure. While the host shuts down, the lock stays.",
             "V(finished) deletes the record with which a later run would skip the host.",
         ]).choices(&["inspected", "prepared", "rebooted", "completed", "released", "finished"]).default(Default::Str("inspected")),
         Opt::new("host", Kind::Str, &["The host's name in the inventory."]).required(),
@@ -39,18 +39,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &["The first of O(endpoints) must be the member's own."],
-    examples: r#"
-- name: Find out whether the host needs a reboot
-  quorum.etcd.etcd_reboot:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-    host: "{{ inventory_hostname }}"
-  register: inspected
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("etcd", "dict", "Why the host C(needs) a reboot, its C(obstacles), the C(work), and the C(progress) of an interrupted run.").when("O(state=inspected)"),
         Ret::new("tasks", "str", "The full path of O(tasks); empty if an interrupted run has done them.").when("O(state=prepared)"),

@@ -44,20 +44,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "In check mode, O(archive) may be missing. The version is then unknown, unless O(version) has all three numbers.",
         "This module restarts no member. Members run with the new release after their next restart.",
     ],
-    examples: r#"
-- name: Install the distribution's packages
-  quorum.etcd.etcd_release:
-    packages: [etcd-server, etcd-client]
-
-- name: Unpack a release beside the current one, for an upgrade
-  quorum.etcd.etcd_release:
-    archive: /root/etcd.tar.gz
-    state: staged
-
-- name: Make an unpacked release the current one; a running member keeps its own until it restarts
-  quorum.etcd.etcd_release:
-    version: "{{ new_version }}"
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("actions", "list", "The changes, in words."),
         Ret::new("release", "dict", "The release after the task.").contains(&[

@@ -19,12 +19,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[],
-    examples: r"
-- name: Find out what the host's name means there
-  quorum.etcd.etcd_resolve:
-    names: ['{{ inventory_hostname }}']
-  register: resolved
-",
+    examples: include_str!("docs/examples.yml"),
     returns: &[Ret::new("etcd", "dict", "What the host knows.").contains(&[
         Ret::new("addresses", "list", "The IP addresses of its interfaces."),
         Ret::new("names", "dict", "The IP addresses of each name; none for a name that it does not know."),

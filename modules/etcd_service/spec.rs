@@ -14,13 +14,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("binary", Kind::Str, &["The etcd executable for O(state=force_new_cluster) and O(state=upgraded). A name without a path is looked up in the member's unit, and then in the usual directories."]).default(Default::Str("etcd")),
         Opt::new("host", Kind::Str, &["The host's name in the inventory, for commands in messages."])
             .default(Default::Str("HOST")),
-        Opt::new(
-            "state",
-            Kind::Str,
-            &[include_str!("docs/state.txt")],
-        )
-        .choices(&["started", "restarted", "stopped", "force_new_cluster", "upgraded", "password_reset", "takeover_prepared", "taken_over", "takeover_settled", "alone"])
-        .default(Default::Str("started")),
+        Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
+            .choices(&["started", "restarted", "stopped", "force_new_cluster", "upgraded", "password_reset", "takeover_prepared", "taken_over", "takeover_settled", "alone"])
+            .default(Default::Str("started")),
         Opt::new(
             "restart_when",
             Kind::Str,
@@ -29,12 +25,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         .choices(&["needed", "always"])
         .default(Default::Str("needed")),
         Opt::new("enabled", Kind::Bool, &["Whether the unit starts at boot."]).default(Default::Bool(true)),
-        Opt::new(
-            "wait",
-            Kind::Bool,
-            &[include_str!("docs/wait.txt")],
-        )
-        .default(Default::Bool(true)),
+        Opt::new("wait", Kind::Bool, &[include_str!("docs/wait.txt")])
+            .default(Default::Bool(true)),
         Opt::new("predicted", Kind::List(&Kind::Dict), &["In check mode, the results of earlier M(quorum.etcd.etcd_conf) and M(quorum.etcd.etcd_cert) tasks, and of an earlier task of this module that would stop the unit."])
             .default(Default::Strs(&[])),
         Opt::new("initial_cluster", Kind::Str, &["With O(state=started), for the first start of a member that joins: the C(initial_cluster) that M(quorum.etcd.etcd_member) has returned. It is set in O(config_file) first."]),
@@ -54,39 +46,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &["The first of O(endpoints) must be the member's own. The others are used if it does not answer."],
-    examples: r#"
-- name: Start the member and wait until it serves
-  quorum.etcd.etcd_service:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-
-- name: Restart the member if its configuration has changed
-  quorum.etcd.etcd_service:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-    state: restarted
-  throttle: 1
-
-- name: Restart the member with a release that is already unpacked
-  quorum.etcd.etcd_service:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-    state: upgraded
-    version: "{{ new_version }}"
-  throttle: 1
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("actions", "list", "What was done to the unit: V(enable), V(disable), V(start), V(restart), V(stop), V(reset), V(alone) for O(state=force_new_cluster), V(unmark), V(note), V(upgrade)."),
         Ret::new("restart_needed", "list", "What a restart would pick up that has not been picked up."),

@@ -4,13 +4,9 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 use etcd_cluster::connection::CONNECTION;
 
 const OPTIONS: &[Opt] = &[
-    Opt::new(
-        "state",
-        Kind::Str,
-        &[include_str!("docs/state.txt")],
-    )
-    .choices(&["saved", "verified", "restored", "listed", "compared"])
-    .default(Default::Str("saved")),
+    Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
+        .choices(&["saved", "verified", "restored", "listed", "compared"])
+        .default(Default::Str("saved")),
     Opt::new(
         "path",
         Kind::Path,
@@ -89,26 +85,14 @@ const OPTIONS: &[Opt] = &[
             "The token of the new cluster, like C(initial-cluster-token) in etcd's configuration. Use the same one for all members, and a new one for each restore. The token of the saved cluster is refused.",
         ],
     ),
-    Opt::new(
-        "bump_revision",
-        Kind::Int,
-        &[include_str!("docs/bump_revision.txt")],
-    )
-    .default(Default::Int(1_000_000_000)),
+    Opt::new("bump_revision", Kind::Int, &[include_str!("docs/bump_revision.txt")])
+        .default(Default::Int(1_000_000_000)),
     Opt::new("owner", Kind::Str, &["The owner of the data, as a name or number. Defaults to the owner of O(data_dir), or the current user."]),
     Opt::new("group", Kind::Str, &["The group of the data, as a name or number."]),
-    Opt::new(
-        "rename_time",
-        Kind::Str,
-        &[include_str!("docs/rename_time.txt")],
-    )
-    .aliases(&["aside_time"]),
-    Opt::new(
-        "predicted",
-        Kind::List(&Kind::Dict),
-        &[include_str!("docs/predicted.txt")],
-    )
-    .default(Default::Strs(&[])),
+    Opt::new("rename_time", Kind::Str, &[include_str!("docs/rename_time.txt")])
+        .aliases(&["aside_time"]),
+    Opt::new("predicted", Kind::List(&Kind::Dict), &[include_str!("docs/predicted.txt")])
+        .default(Default::Strs(&[])),
     Opt::new(
         "tool",
         Kind::Path,
@@ -125,13 +109,9 @@ const OPTIONS: &[Opt] = &[
         ],
     )
     .aliases(&["note"]),
-    Opt::new(
-        "strict_check",
-        Kind::Bool,
-        &[include_str!("docs/strict_check.txt")],
-    )
-    .aliases(&["rehearsal"])
-    .default(Default::Bool(false)),
+    Opt::new("strict_check", Kind::Bool, &[include_str!("docs/strict_check.txt")])
+        .aliases(&["rehearsal"])
+        .default(Default::Bool(false)),
 ];
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
@@ -170,41 +150,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "O(state=restored) refuses to replace data that is in use. It does not start etcd: start all members after all are restored.",
         "In check mode with O(state=restored), data in use only causes a warning, because an earlier task may stop etcd.",
     ],
-    examples: r#"
-- name: Save a snapshot, and keep those of the last two weeks
-  quorum.etcd.etcd_snapshot:
-    endpoints: [https://127.0.0.1:2379]
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
-    login_password: "{{ etcd_root_password }}"
-    dir: /var/backups/etcd
-    cluster_name: main
-    keep: 3
-    keep_days: 14
-    timeout: 600
-  run_once: true
-  register: saved
-
-- name: Verify the snapshot
-  quorum.etcd.etcd_snapshot:
-    state: verified
-    path: "{{ saved.snapshot.path }}"
-  run_once: true
-
-- name: Restore it as the data of one member of a new cluster; all its members need the same file
-  quorum.etcd.etcd_snapshot:
-    state: restored
-    path: "{{ saved.snapshot.path }}"
-    data_dir: /data/etcd-restored
-    name: etcd-1
-    initial_cluster: etcd-1=https://10.10.10.10:2380,etcd-2=https://10.10.10.11:2380,etcd-3=https://10.10.10.12:2380
-    initial_cluster_token: main-restored-20260103
-    owner: etcd
-    group: etcd
-  run_once: true
-"#,
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("snapshot", "dict", "The snapshot; in check mode, the predicted values that are known.")
             .contains(&[

@@ -65,13 +65,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &["In check mode, the states that write O(dest) read nothing, and predict a change."],
-    examples: r"
-- name: List the snapshots on each host
-  quorum.etcd.etcd_storage:
-    state: listed
-    dirs: [/var/backups/etcd]
-  register: listed
-",
+    examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("etcd", "dict", include_str!("docs/returned_etcd.txt")).when("O(state=listed) or O(state=buckets_listed)"),
         Ret::new("size", "int", "The size of O(src), in bytes.").when("O(state=hashed)"),

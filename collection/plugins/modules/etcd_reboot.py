@@ -20,13 +20,13 @@ options:
     description:
       - V(inspected) changes nothing.
       - >
-        V(prepared) takes the turn, checks that the cluster can spare the member, and moves the leadership
+        V(prepared) takes the lock, checks that the cluster can spare the member, and moves the leadership
         away.
       - V(rebooted) follows it in the same run. It checks again, reboots, and waits until the member serves.
       - >
-        V(completed) follows that. It waits for the member again, gives the turn back, and records that the
+        V(completed) follows that. It waits for the member again, releases the lock, and records that the
         host is finished.
-      - V(released) undoes V(prepared) after a failure. While the host shuts down, the turn stays.
+      - V(released) undoes V(prepared) after a failure. While the host shuts down, the lock stays.
       - V(finished) deletes the record with which a later run would skip the host.
     type: str
     default: inspected

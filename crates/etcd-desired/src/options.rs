@@ -7,11 +7,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
     name: "etcd_inventory",
     options: &[
         Opt::new("groups", Kind::Dict, &["The groups of the inventory, each with its hosts."]).default(Default::EmptyDict),
-        Opt::new(
-            "hosts",
-            Kind::Dict,
-            &[include_str!("../docs/hosts.txt")],
-        ),
+        Opt::new("hosts", Kind::Dict, &[include_str!("../docs/hosts.txt")]),
         Opt::new("read", Kind::Dict, &[include_str!("../docs/read.txt")]),
         Opt::new("play_hosts", Kind::List(&Kind::Str), &["The hosts of this run."]).default(Default::Strs(&[])),
         Opt::new("host", Kind::Str, &["The host that runs the task. By default the first of O(play_hosts)."]),

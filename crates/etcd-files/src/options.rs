@@ -36,12 +36,8 @@ const OPTIONS: &[Opt] = &[
         Opt::new("mode", Kind::Raw, MODE).default(Default::Str("0755")),
         Opt::new("preserve", Kind::Bool, &["A directory that exists keeps its owner, group and permissions."])
             .default(Default::Bool(false)),
-        Opt::new(
-            "recurse",
-            Kind::Bool,
-            &[include_str!("../docs/recurse.txt")],
-        )
-        .default(Default::Bool(false)),
+        Opt::new("recurse", Kind::Bool, &[include_str!("../docs/recurse.txt")])
+            .default(Default::Bool(false)),
     ]),
     Opt::new("config_file", Kind::Path, &["The path of the configuration file."])
         .default(Default::Str("/etc/etcd/etcd.conf")),
@@ -60,12 +56,8 @@ const OPTIONS: &[Opt] = &[
         &["With V(absent), O(config_file) is removed. V(present) is implied by O(config)."],
     )
     .choices(STATES),
-    Opt::new(
-        "merge",
-        Kind::Bool,
-        &[include_str!("../docs/merge.txt")],
-    )
-    .default(Default::Bool(false)),
+    Opt::new("merge", Kind::Bool, &[include_str!("../docs/merge.txt")])
+        .default(Default::Bool(false)),
     Opt::new("owner", Kind::Str, &["The owner of the configuration file."]).default(Default::Str("root")),
     Opt::new("group", Kind::Str, &["The group of the configuration file."]).default(Default::Str("etcd")),
     Opt::new("mode", Kind::Raw, &["The permissions of the configuration file, as a quoted octal number."])
@@ -116,12 +108,8 @@ const OPTIONS: &[Opt] = &[
         Kind::Str,
         &["The version of etcd that will read the configuration, such as V(3.6.14). By default, that of O(etcd_binary)."],
     ),
-    Opt::new(
-        "etcd_binary",
-        Kind::Str,
-        &[include_str!("../docs/etcd_binary.txt")],
-    )
-    .default(Default::Str("etcd")),
+    Opt::new("etcd_binary", Kind::Str, &[include_str!("../docs/etcd_binary.txt")])
+        .default(Default::Str("etcd")),
     Opt::new(
         "translate",
         Kind::Bool,

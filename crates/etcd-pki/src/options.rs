@@ -3,22 +3,14 @@
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Rule};
 
 const OPTIONS: &[Opt] = &[
-    Opt::new(
-        "state",
-        Kind::Str,
-        &[include_str!("../docs/state.txt")],
-    )
-    .choices(&["authority", "requested", "signed", "present", "copied", "rotated"])
-    .default(Default::Str("present")),
+    Opt::new("state", Kind::Str, &[include_str!("../docs/state.txt")])
+        .choices(&["authority", "requested", "signed", "present", "copied", "rotated"])
+        .default(Default::Str("present")),
     Opt::new("ca_dirs", Kind::List(&Kind::Path), &["The directories with C(ca.key) and C(ca.crt)."]),
     Opt::new("ca_dir", Kind::Path, &["The directory with C(ca.key) and C(ca.crt) to sign with. With O(state=requested), the directory in which the CA will be created."]),
     Opt::new("ca_key", Kind::Str, &["The CA's key in PEM format, if C(ca.key) is encrypted with ansible-vault."]).no_log(),
-    Opt::new(
-        "trusted",
-        Kind::List(&Kind::Dict),
-        &[include_str!("../docs/trusted.txt")],
-    )
-    .default(Default::Strs(&[])),
+    Opt::new("trusted", Kind::List(&Kind::Dict), &[include_str!("../docs/trusted.txt")])
+        .default(Default::Strs(&[])),
     Opt::new("ca_common_name", Kind::Str, &["The common name of a new CA."])
         .default(Default::Str("quorum.etcd CA")),
     Opt::new("renew_ca", Kind::Bool, &["With O(state=authority), renew a self-signed CA that has expired, or expires within 90 days. It keeps its key and its name."])
@@ -35,25 +27,13 @@ const OPTIONS: &[Opt] = &[
         Kind::List(&Kind::Str),
         &["The host names and IP addresses of the certificate, in any order. Members reject a peer that connects from an address that its certificate lacks."],
     ),
-    Opt::new(
-        "peers",
-        Kind::List(&Kind::Str),
-        &[include_str!("../docs/peers.txt")],
-    )
-    .default(Default::Strs(&[])),
-    Opt::new(
-        "source_addresses",
-        Kind::List(&Kind::Str),
-        &[include_str!("../docs/source_addresses.txt")],
-    )
-    .default(Default::Strs(&[])),
-    Opt::new(
-        "usage",
-        Kind::Str,
-        &[include_str!("../docs/usage.txt")],
-    )
-    .choices(&["member", "client"])
-    .default(Default::Str("member")),
+    Opt::new("peers", Kind::List(&Kind::Str), &[include_str!("../docs/peers.txt")])
+        .default(Default::Strs(&[])),
+    Opt::new("source_addresses", Kind::List(&Kind::Str), &[include_str!("../docs/source_addresses.txt")])
+        .default(Default::Strs(&[])),
+    Opt::new("usage", Kind::Str, &[include_str!("../docs/usage.txt")])
+        .choices(&["member", "client"])
+        .default(Default::Str("member")),
     Opt::new("csr", Kind::Str, &["The signing request that O(state=requested) returned. Optional in check mode."]),
     Opt::new(
         "validity_days",
@@ -66,11 +46,7 @@ const OPTIONS: &[Opt] = &[
         Kind::Str,
         &["The certificate that O(state=signed) returned. If omitted, the installed one is kept, and only the CA file is written."],
     ),
-    Opt::new(
-        "ca_certificate",
-        Kind::Str,
-        &[include_str!("../docs/ca_certificate.txt")],
-    ),
+    Opt::new("ca_certificate", Kind::Str, &[include_str!("../docs/ca_certificate.txt")]),
     Opt::new("sign_command", Kind::Str, &[include_str!("../docs/sign_command.txt")]),
     Opt::new("key", Kind::Str, &["With O(state=copied), the private key of O(certificate) in PEM format."]).no_log(),
     Opt::new("certificate_src", Kind::Path, &["With O(state=copied), a file on the host, instead of O(certificate)."]),

@@ -115,11 +115,7 @@ const OPTIONS: &[Opt] = &[
         &["In check mode, whether an earlier task would have created the cluster, so that there is none to query yet."],
     )
     .default(Default::Bool(false)),
-    Opt::new(
-        "record",
-        Kind::Path,
-        &[include_str!("../docs/record.txt")],
-    ),
+    Opt::new("record", Kind::Path, &[include_str!("../docs/record.txt")]),
 ];
 
 /// The options, with their rules.

@@ -8,8 +8,8 @@ pub const TABLE: ModuleSpec = ModuleSpec {
     name: "etcd_perf",
     options: &[
         Opt::new("mode", Kind::Str, &[include_str!("../../docs/mode.txt")])
-        .choices(&["passive", "active"])
-        .default(Default::Str("passive")),
+            .choices(&["passive", "active"])
+            .default(Default::Str("passive")),
         Opt::new("load", Kind::Str, &["How much to write, as in C(etcdctl check perf): V(s), 150 values of 1 KiB per second from 50 clients; V(m), 1000 from 200; V(l), 8000 from 500; V(xl), 15000 from 1000."])
             .choices(&["s", "m", "l", "xl"])
             .default(Default::Str("s")),

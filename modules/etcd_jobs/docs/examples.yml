@@ -1,0 +1,3 @@
+- name: Remove all scheduled jobs from the host
+  quorum.etcd.etcd_jobs:
+    state: absent

@@ -1,0 +1,3 @@
+- name: Let the kubelet forget what it has read before a restore
+  quorum.etcd.etcd_kubernetes:
+    state: kubelet_restarted

@@ -1,0 +1,3 @@
+- name: Stop exporting the status of the member
+  quorum.etcd.etcd_metrics:
+    state: absent
