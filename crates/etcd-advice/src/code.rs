@@ -444,7 +444,7 @@ codes! {
             "its data and its answers may not be those of the cluster";
         LearnerUrls: VersionGate, "other peer URLs for a learner, with an etcd before 3.5.31 and 3.6.12",
             "etcd might promote it";
-        RestartUnsafe: QuorumRisk, "a restart with the alarm CORRUPT, while the state of the members is unknown, or without a turn",
+        RestartUnsafe: QuorumRisk, "a restart with the alarm CORRUPT, while the state of the members is unknown, or without the lock",
             "the cluster could lose its quorum; `-e etcd_force=restart` overrides it";
         ReleaseMissing: Conflict, "a requested release that neither the host nor its packages have",
             "the member would run another one";

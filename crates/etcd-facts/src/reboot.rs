@@ -58,9 +58,9 @@ pub enum When {
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
 pub enum Progress {
-    /// It may have the turn, and packages on hold.
+    /// It may hold the lock, and have packages on hold.
     Begun,
-    /// It has rebooted after the same work, and may still have the turn.
+    /// It has rebooted after the same work, and may still hold the lock.
     Returned,
     /// It has finished the same work.
     Done,

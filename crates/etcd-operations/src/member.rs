@@ -57,7 +57,7 @@ async fn connect_and_converge(session: &Session, desired: &Desired, context: &Co
         let actions: Vec<&str> = steps.iter().filter_map(|step| step.action()).collect();
         return Ok(report::outcome(&before, &after, desired, &actions));
     }
-    let Some((asked, session)) = Box::pin(claim_turn(session, desired, &before, &steps)).await? else {
+    let Some((asked, session)) = Box::pin(lock_for_removal(session, desired, &before, &steps)).await? else {
         return converge(session, desired, &before, led).await;
     };
     // The cluster may have changed while this run waited, so everything is checked again.
@@ -79,7 +79,7 @@ async fn converge(session: &Session, desired: &Desired, before: &ClusterView, le
 
 /// If a started member is to be removed, waits until no other run takes a member down. The timeout starts again after
 /// that.
-async fn claim_turn(
+async fn lock_for_removal(
     session: &Session,
     desired: &Desired,
     view: &ClusterView,

@@ -1,4 +1,4 @@
-//! Hosts that go down by themselves, without the cluster's turn.
+//! Hosts that go down by themselves, without the cluster's lock.
 
 use crate::observed::Observed;
 use ansible_protocol::listed;

@@ -3,9 +3,9 @@
   when: inventory_hostname in _etcd_step.hosts
   vars:
     _etcd_if_interrupted: >-
-      This host may still have the turn, for about 15 minutes, and the holds of the tasks. The same command takes them over, and goes on.
+      This host may still hold the lock, for about 15 minutes, and have packages on hold. The same command takes them over, and goes on.
   block:
-    - name: Take the turn, and move the leadership away
+    - name: Take the lock, and move the leadership away
       quorum.etcd.etcd_reboot:
         state: prepared
       when: _etcd_maintain_goes_on
@@ -16,7 +16,7 @@
       ansible.builtin.include_tasks: "{{ _etcd_maintain_prepared.tasks }}"
       when: _etcd_maintain_prepared.tasks | default('') is truthy
 
-    # At the end of the play, they would come after the reboot, and outside of the turn.
+    # At the end of the play, they would come after the reboot, and without the lock.
     - name: Run their handlers
       ansible.builtin.meta: flush_handlers
       when: _etcd_maintain_prepared.tasks | default('') is truthy
@@ -41,12 +41,12 @@
       ansible.builtin.meta: flush_handlers
       when: _etcd_maintain_prepared.tasks_after | default('') is truthy
 
-    - name: Record that the host is finished, and give the turn back
+    - name: Record that the host is finished, and release the lock
       quorum.etcd.etcd_reboot:
         state: completed
       when: _etcd_maintain_prepared is not skipped
   always:
-    - name: Give back what is left of the turn
+    - name: Release the lock, if the host still holds it
       quorum.etcd.etcd_reboot:
         state: released
       ignore_unreachable: true

@@ -95,7 +95,7 @@ impl Holder {
         let Self { host, operation, member, since, lasts, lease, .. } = self;
         let sooner = if *lasts > LASTS.as_secs() {
             format!(
-                ", and that time begins again with a new leader; if the run has died, end its turn now: \
+                ", and that time begins again with a new leader; if the run has died, release its lock now: \
                  etcdctl lease revoke {lease:x}"
             )
         } else {
@@ -103,7 +103,7 @@ impl Holder {
         };
 
         let failure = refused!(TurnTaken;
-            "the {} of {} has waited {} s for its turn, because one member of a cluster goes down at a time, and since \
+            "the {} of {} has waited {} s for the lock, because one member of a cluster goes down at a time, and since \
              {since} a run on {host} has been doing the {operation} of {member}: the member was not changed; run the \
              same command again once that run has ended; the turn of a run that died expires within {lasts} s \
              (key {KEY}){sooner}",

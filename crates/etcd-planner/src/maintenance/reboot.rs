@@ -114,7 +114,7 @@ impl ClusterStatus<'_> {
         if due.iter().any(|(_, Inspection { work, .. }, _)| !work.is_empty()) {
             findings.problems.extend(self.mixed());
         }
-        // A host that was interrupted may still have the turn.
+        // A host that was interrupted may still hold the lock.
         due.sort_by_key(|(member, inspection, _)| (inspection.progress.is_none(), self.leads(member)));
         let mut rebooting = Vec::new();
         for (wave, (member, inspection, (what, why))) in due.into_iter().enumerate() {

@@ -42,7 +42,7 @@ fn one_run_has_the_turn_at_a_time_and_releases_it() {
                     let member = format!("etcd-{number}");
                     let asked = run(async { take(&session, &member).await }).unwrap();
                     let Acquired::Held(turn) = asked else { panic!("{version:?}: the turn was not taken") };
-                    assert_eq!(inside.fetch_add(1, Ordering::SeqCst), 0, "two have the turn");
+                    assert_eq!(inside.fetch_add(1, Ordering::SeqCst), 0, "two hold the lock");
                     let held = cluster.etcdctl(&["get", "--print-value-only", KEY]);
                     assert!(held.contains(&member) && held.contains("restart"), "{held}");
                     turn.check_lease().unwrap();
