@@ -394,7 +394,11 @@ impl MemberClient {
     }
 
     /// The member list of this member. It is up to date on each version of etcd if it follows [`Self::read_linearizable`].
-    pub(crate) async fn member_list(&self) -> Result<MemberListResponse, Failure> {
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer.
+    pub async fn member_list(&self) -> Result<MemberListResponse, Failure> {
         self.call("list the members", async |mut etcd| etcd.member_list().await).await
     }
 

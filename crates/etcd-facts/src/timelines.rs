@@ -21,7 +21,7 @@ pub struct Summary {
     /// The cluster ID, and those that it was restored from.
     pub lineage: Vec<String>,
     /// The first and the last moment of each period that can be restored, oldest first.
-    pub spans: Vec<[Moment; 2]>,
+    pub spans: Vec<[Point; 2]>,
     /// The first and the last revision of each run of missing segments.
     pub missing: Vec<[i64; 2]>,
     /// The periods whose revisions have no exact times, in seconds since 1970.
@@ -29,15 +29,15 @@ pub struct Summary {
     pub unwatched: Vec<[i64; 2]>,
     /// For each base that follows such a period: the moment before that, and the base.
     #[serde(default)]
-    pub resumptions: Vec<[Moment; 2]>,
+    pub resumptions: Vec<[Point; 2]>,
     /// Where its last file ends, even if that cannot be restored.
-    pub end: Moment,
+    pub end: Point,
 }
 
 /// A revision, and a time at which it was the current one.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[display("revision {revision} at {time}")]
-pub struct Moment {
+pub struct Point {
     /// The revision.
     pub revision: i64,
     /// The time.

@@ -7,7 +7,6 @@ use etcd_cluster::membership::address;
 use etcd_facts::{Cluster, DataState, Force, Member};
 use itertools::Itertools;
 use std::collections::BTreeMap;
-use std::net::IpAddr;
 
 /// The members of a cluster that the inventory moves.
 pub(crate) struct Moved<'a> {
@@ -36,13 +35,14 @@ impl<'a> Moved<'a> {
 
     /// Whether their hosts no longer have the old addresses, so that the old configuration is of no use.
     pub(crate) fn is_final(&self) -> bool {
-        let is_gone = |(_, seen): &(&Member, &Observed)| old_urls(seen).iter().all(|url| lacks(seen, url));
+        let is_gone = |(_, seen): &(&Member, &Observed)| old_urls(seen).iter().all(|url| seen.lacks_address_of(url));
         !self.members.is_empty() && self.members.iter().all(is_gone)
     }
 
-    /// The cause and the next step if no member can start where the inventory has it.
+    /// The cause and the next step if no member can start where the inventory has it. A pod starts where its manifest has it.
     pub(crate) fn all(&self) -> Option<Refusal> {
-        self.while_down().filter(|_| self.members.len() == self.with_data.len())
+        let configurable = self.members.iter().filter(|(_, seen)| seen.is_configurable()).count();
+        self.while_down().filter(|_| configurable == self.with_data.len())
     }
 
     /// The cause and the next step while the cluster is down.
@@ -79,7 +79,7 @@ pub(crate) fn unconfigured(cluster: &Cluster, member: &Member, seen: &Observed) 
         );
     }
     let mut listens = settings.listen_peer_urls.iter().chain(&settings.listen_client_urls);
-    let url = listens.find(|url| lacks(seen, url))?;
+    let url = listens.find(|url| seen.lacks_address_of(url))?;
     Some(refusal!(AddressNotConfigured, host, converge = Playbook::Etcd.run().limit(name).tag("etcd_config");
         "etcd on {host} cannot listen on {url}, because no interface has that address: bring it back, or correct etcd_address and run {converge}"))
 }
@@ -87,11 +87,4 @@ pub(crate) fn unconfigured(cluster: &Cluster, member: &Member, seen: &Observed) 
 /// The peer URLs of the host's member in its database.
 fn old_urls(seen: &Observed) -> &[String] {
     seen.listed_itself().map(|listed| listed.peer_urls.as_slice()).unwrap_or_default()
-}
-
-/// Whether it is known that no interface of the host has the address of this URL.
-fn lacks(seen: &Observed, url: &str) -> bool {
-    let ip = address::host(url).and_then(|host| host.parse::<IpAddr>().ok());
-    let ip = ip.filter(|ip| !ip.is_unspecified() && !ip.is_loopback());
-    ip.zip(seen.host.addresses.known()).is_some_and(|(ip, there)| !there.contains(&ip))
 }

@@ -9,10 +9,11 @@ use etcd_facts::recorder::RecorderStatus;
 use etcd_facts::{
     Cluster, Difference, EtcdProcess, Fact, Facts, Force, Job, Listed, Member, Mismatch, Place, Settings, Usage,
 };
-pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log, Trouble};
+pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log};
 use itertools::Itertools;
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 /// The facts that `etcd_info` returned for a host.
@@ -66,6 +67,13 @@ impl Observed {
     pub(crate) fn is_at(&self, peer_url: &str) -> bool {
         let urls = self.configured().map(|settings| settings.advertise_peer_urls.as_slice()).unwrap_or_default();
         urls.iter().any(|url| address::same_url(url, peer_url))
+    }
+
+    /// Whether it is known that no interface of the host has the address of this URL.
+    pub(crate) fn lacks_address_of(&self, url: &str) -> bool {
+        let ip = address::host(url).and_then(|host| host.parse::<IpAddr>().ok());
+        let ip = ip.filter(|ip| !ip.is_unspecified() && !ip.is_loopback());
+        ip.zip(self.host.addresses.known()).is_some_and(|(ip, there)| !there.contains(&ip))
     }
 
     /// The member list in the member's database.
@@ -141,6 +149,13 @@ impl Observed {
             (Some(live), _) if live.leader.is_none() => Some(unreached(live).unwrap_or("its cluster has no leader")),
             _ => None,
         }
+    }
+
+    /// Why an etcd rejects the host's password or certificate. Any cluster rejects a host that has no certificate and `runs` no member.
+    pub(crate) fn rejection(&self, runs: bool) -> Option<&str> {
+        let counts = |kind| kind == ErrorKind::Auth || kind == ErrorKind::Tls && (runs || self.certificate.is_some());
+        let members = self.cluster.iter().flat_map(|live| &live.members).filter_map(|listed| listed.error.as_ref());
+        self.cluster_error.iter().chain(members).find(|error| counts(error.kind)).map(|error| error.reason.as_str())
     }
 
     /// The installed version, if it can be parsed.

@@ -27,93 +27,71 @@ mod running;
 /// The steps on each host, and the report.
 mod tasks;
 
-use crate::answers::Answers;
 use crate::hosts::{self, Purpose};
-use crate::leaving::Leaving;
+use crate::report::Row;
 use crate::restoring::under_way;
-use crate::room::Spaces;
-use crate::steps::{Delegation, StepList};
+use crate::steps::Task;
+use ansible_protocol::{Context, Failure, Outcome};
 use cluster::ClusterRecovery;
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Force, Hashes, Tried};
-use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
-use tasks::Action;
-pub(crate) use tasks::run;
-
-/// The options of the run, the facts, and the results of earlier steps.
-#[derive(Debug, Deserialize)]
-#[serde(from = "request::Options")]
-pub struct Request {
-    pub(crate) clusters: BTreeMap<String, Cluster>,
-    observed: Answers,
-    /// The host whose data a cluster without quorum continues with. Empty if it is not set.
-    from: String,
-    /// The snapshot to restore. Empty if it is not set.
-    snapshot: String,
-    /// The variable that has named it: a time or a revision stands for a snapshot too.
-    source_variable: String,
-    /// Members that could not be started, by host.
-    tried: BTreeMap<String, Tried>,
-    /// The clusters whose logins an earlier pass has tried to repair.
-    logins_tried: BTreeSet<String>,
-    /// The hashes of the members' data, for each cluster that was queried.
-    hashes: BTreeMap<String, Option<Hashes>>,
-    /// The hosts of the run.
-    hosts: Vec<String>,
-    /// The number of passes that this run has made, and their summary.
-    passes: u32,
-    done: Vec<String>,
-}
+use etcd_facts::Hashes;
+pub(crate) use request::Request;
+use serde::Serialize;
+use serde_json::json;
+use std::collections::BTreeMap;
+use tasks::{Action, DataOwner, Recovery};
 
 /// The maximum number of passes in a run.
 const PASSES: u32 = 5;
 
-/// Values of `etcd_force` that may apply to only one cluster or member.
-const FOR_ONE: [Force; 5] = [Force::Replace, Force::Unreachable, Force::Remove, Force::Damaged, Force::RootPassword];
-
-/// The plan. Each pass gets the plan of the previous one.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct Recovery {
-    /// The number of earlier passes, and the members that could not be started.
-    passes: u32,
-    tried: BTreeMap<String, Tried>,
-    /// The clusters whose logins this pass or an earlier one tries to repair.
-    logins_tried: BTreeSet<String>,
-    /// Messages: the problems, the planned repairs, and the problems that only the user can solve.
-    found: Vec<String>,
-    intends: Vec<String>,
-    #[serde(serialize_with = "Refusal::serialize_messages")]
-    left: Vec<Refusal>,
-    /// The summary of this pass and the earlier ones.
-    done: Vec<String>,
-    /// The repairs of this pass.
-    #[serde(skip)]
-    steps: StepList<Action>,
-    /// Clusters whose members' data has to be compared before anything else is planned.
-    compare: Vec<Delegation>,
-    /// Clusters whose `CORRUPT` alarm is disarmed.
-    disarm: Vec<Delegation>,
-    /// Members to remove from their cluster, in this order.
-    leaving: Vec<Leaving>,
-    /// Hosts whose data is renamed, and its owner.
-    aside: BTreeMap<String, DataOwner>,
-    /// Clusters that have to free space.
-    space: Vec<Delegation>,
-    /// The free space of their members, by cluster.
-    disks: BTreeMap<String, Spaces>,
-    /// The cluster that role `etcd_restore` restores from the snapshot. Empty if there is none.
-    restore: String,
-    /// Whether all hosts of the run were inspected.
-    complete: bool,
+/// The result of `state=recover`.
+#[derive(Serialize)]
+struct Planned<'a> {
+    steps: Vec<Task<Action>>,
+    hosts: BTreeMap<&'a str, Host<'a>>,
+    report: Vec<String>,
+    remains: String,
+    refusals: &'a [Refusal],
+    recovery: &'a Recovery,
 }
 
-/// The owner of data. Unknown if the data cannot be read.
+/// Plans `state=recover`.
+pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    let mut recovery = plan(asked, findings);
+    findings.report()?;
+    recovery.leaving = crate::leaving::in_turn(recovery.leaving, context);
+    let steps = &mut recovery.steps;
+    for leaving in &recovery.leaving {
+        steps.add(Action::Leave, &leaving.delegate).rows([Row::new(&leaving.label, "leave the cluster", "")]);
+    }
+    // A plan that compares data is not carried out.
+    let repairs = steps.summary(|_| recovery.compare.is_empty());
+    recovery.done = [asked.done.as_slice(), &repairs].concat();
+    if context.check_mode {
+        let joining = steps.iter().filter(|(action, _)| action.joins());
+        let joining: Vec<String> = joining.map(|(_, host)| host.to_owned()).collect();
+        steps.retain(|action| !action.joins());
+        steps.add_all(Action::PredictJoin, &joining);
+    } else if !steps.is_empty() && recovery.passes == 0 {
+        steps.add_all(Action::Pause, &asked.hosts);
+    }
+    let hosts = &asked.hosts;
+    let planned = Planned {
+        steps: recovery.tasks(context.check_mode),
+        hosts: hosts.iter().map(|host| (host.as_str(), Host { data: recovery.aside.get(host) })).collect(),
+        report: recovery.report(asked),
+        remains: Refusal::join(&recovery.left),
+        refusals: &recovery.left,
+        recovery: &recovery,
+    };
+    Ok(Outcome::new(false).with_fields(released::with_lists(json!(planned), &recovery.steps, hosts)))
+}
+
+/// The plan for one host.
 #[derive(Debug, Serialize)]
-struct DataOwner {
-    member_id: Option<String>,
-    cluster_id: Option<String>,
-    unreadable: bool,
+struct Host<'a> {
+    /// The owner of the data that is renamed.
+    data: Option<&'a DataOwner>,
 }
 
 /// Plans the repair of all clusters in the run.
@@ -228,32 +206,5 @@ impl Recovery {
             "problems remain after {PASSES} passes, the most that one run makes ({}); still to do: {}; run {recover} again",
             self.found.join("; "), self.intends.join("; ")));
         Self { found: self.found, left: self.left, complete: self.complete, ..Self::default() }
-    }
-}
-
-impl Request {
-    /// Refuses options that conflict, or may apply to only one cluster.
-    fn ambiguous(&self) -> Option<Refusal> {
-        let names: Vec<&str> = self.clusters.keys().map(String::as_str).collect();
-        let several = names.len() > 1;
-        let first = names.first().copied().unwrap_or("etcd");
-        if !self.snapshot.is_empty() && !self.from.is_empty() {
-            return Some(refusal!(InvalidRecovery, first;
-                "{} restores a snapshot, and etcd_recover_from continues with the data of one member: set only one of them",
-                self.source_variable));
-        }
-        if several && !self.snapshot.is_empty() {
-            return Some(refusal!(InvalidRecovery, names.join(","),
-                restore = Playbook::Recover.run().limit(first).set(&self.source_variable, &self.snapshot);
-                "the run includes clusters {}, and a snapshot can restore only one: select it with -l, as in {restore}",
-                names.join(" and ")));
-        }
-        let members = || self.clusters.values().flat_map(|cluster| &cluster.members);
-        let word = FOR_ONE.into_iter().find(|word| members().all(|member| member.is_forced(*word)))?;
-        several.then(|| {
-            refusal!(InvalidRecovery, names.join(","), recover = Playbook::Recover.run().limit(first).force(word);
-                "etcd_force={word} is set for clusters {}, and may apply to only one: select it with -l, as in {recover}, or set it only for the host in question",
-                names.join(" and "))
-        })
     }
 }

@@ -35,6 +35,8 @@ mod passwords;
 mod paths;
 /// The name that members require of each other.
 mod peers;
+/// The plan of all clusters.
+mod plan;
 /// Results of earlier releases.
 mod released;
 /// The result of the module.
@@ -48,158 +50,7 @@ mod steps;
 /// Versions of etcd.
 mod versions;
 
-use crate::answers::Answers;
-use crate::hosts::{self};
-use crate::steps::{Delegation, StepList};
 pub(crate) use action::Action;
-use checks::Stage;
-use cluster::ClusterStart;
 pub(crate) use cluster::Scope;
-use etcd_advice::Findings;
-use etcd_facts::{Cluster, Rotation};
+pub(crate) use plan::plan;
 pub(crate) use result::run;
-use serde::Serialize;
-use settings::Settings;
-use std::collections::BTreeMap;
-
-#[derive(Debug, Default)]
-pub(crate) struct Plan {
-    pub(crate) steps: StepList<Action>,
-    /// The lines at the end of the run: its changes, and how to use the clusters.
-    pub(crate) summary: Vec<String>,
-    pub(crate) closing: Vec<String>,
-    /// The values for each observed host.
-    pub(crate) hosts: BTreeMap<String, Settings>,
-    /// Whether the clusters have to be queried before the plan is complete.
-    pub(crate) inspect_clusters: bool,
-    /// Whether the existing cluster is removed first.
-    pub(crate) cleans: bool,
-    /// Hosts outside of the run that query their clusters, because joining hosts cannot.
-    pub(crate) ask: Vec<String>,
-    /// Members outside of the run, whose configuration files must list the new members.
-    pub(crate) other_members: Vec<Delegation>,
-    /// The rules for firewalls.
-    pub(crate) firewalls: Vec<firewall::Change>,
-    /// For each cluster, the host that queries it.
-    pub(crate) delegates: BTreeMap<String, String>,
-    /// For each cluster, a host whose member serves. It may be outside of the run.
-    pub(crate) serving_hosts: BTreeMap<String, String>,
-    /// The round that follows these steps, in which the inventory is read again.
-    pub(crate) next_round: Option<Round>,
-}
-
-/// A round of a move to TLS, of a rotation of the CA, or of a change of the certificates for peers.
-#[derive(Debug, Serialize)]
-pub(crate) struct Round {
-    number: usize,
-    plain_peers: migration::Plain,
-}
-
-/// Plans all clusters. They only have to be queried if the run starts members, and not all members serve as configured.
-pub(crate) fn plan(
-    clusters: &BTreeMap<String, Cluster>,
-    observed: &Answers,
-    outside: &Answers,
-    scope: Scope<'_>,
-    findings: &mut Findings,
-) -> Plan {
-    findings.problems.extend(hosts::one_machine(observed));
-
-    let (mut plan, mut planners) = (Plan::default(), Vec::new());
-    for cluster in clusters.values() {
-        let planner = ClusterStart::new(cluster, observed, outside, scope.unique, findings);
-        if let Some(stage) = planner.check(scope, findings) {
-            plan.add_cluster(&planner, stage, scope);
-            planners.push(planner);
-        }
-    }
-
-    let existing = planners.iter().filter(|planner| scope.starts && planner.instances().next().is_some());
-    let [replaced, kept] = [true, false].map(|cleans| {
-        Vec::from_iter(
-            existing.clone().filter(|planner| planner.cleans() == cleans).map(|planner| planner.cluster.name.as_str()),
-        )
-    });
-    findings.problems.extend(cleaning::replaced_beside_kept(&replaced, &kept));
-
-    add_steps(&planners, scope, &mut plan);
-    planners.iter().for_each(|planner| planner.check_starts(&plan.steps, findings));
-    plan
-}
-
-impl Plan {
-    /// Adds the values for the steps of a cluster.
-    fn add_cluster(&mut self, planner: &ClusterStart<'_>, stage: Stage, scope: Scope<'_>) {
-        self.cleans |= stage == Stage::Replaced;
-        self.inspect_clusters |= matches!(stage, Stage::Replaced | Stage::Unqueried);
-        if stage == Stage::Unqueried {
-            self.ask.extend(planner.ask(scope));
-        }
-
-        self.firewalls.extend(planner.firewall_changes(scope));
-        for (member, seen) in planner.members_seen() {
-            self.hosts.insert(member.host.clone(), planner.settings(member, seen, scope));
-        }
-
-        let (name, others) = (&planner.cluster.name, planner.joining.other_members.iter());
-        self.other_members.extend(others.map(|host| Delegation { host: host.clone(), cluster: name.clone() }));
-        self.delegates.extend(planner.delegate(scope.starts).map(|host| (name.clone(), host.to_owned())));
-        self.serving_hosts.extend(planner.serving_host().map(|host| (name.clone(), host.to_owned())));
-    }
-}
-
-fn add_steps(planners: &[ClusterStart<'_>], scope: Scope<'_>, plan: &mut Plan) {
-    let (starts, queries) = (scope.starts, plan.inspect_clusters && !scope.inspected);
-    for planner in planners {
-        planner.steps(scope, queries, &mut plan.steps);
-        if starts && planner.migrates() {
-            planner.restrict_to_round(scope, &mut plan.steps);
-        }
-    }
-
-    let regroups = starts && planners.iter().any(|planner| planner.other_round().is_some());
-    if regroups && !queries {
-        plan.steps = StepList::default();
-    }
-
-    let first = plan.hosts.keys().next();
-    if queries || scope.servers.is_some() && !scope.inspected {
-        plan.steps.add_all(Action::InspectOthers, &plan.ask);
-        plan.steps.add_all(Action::InspectMonitors, scope.servers.and(first));
-        plan.steps.add_all(Action::PlanAgain, plan.hosts.keys());
-        // The others depend on the answers.
-        plan.steps.retain(|action| action <= Action::PlanAgain);
-        return;
-    }
-
-    let registers = plan.hosts.keys().find(|host| plan.steps.has(Action::Register, host));
-    if let Some((servers, host)) = scope.servers.zip(registers) {
-        plan.steps.retain(|action| action != Action::Register);
-        if !servers.updates(false).is_empty() {
-            plan.steps.add(Action::Register, host).rows(servers.rows());
-        }
-    }
-
-    plan.next_round = next_round(planners, scope, regroups);
-    for planner in planners.iter().filter(|_| !scope.check_mode) {
-        plan.summary.extend(plan.steps.summary(|host| planner.cluster.hosts.contains(host)));
-        if starts && !regroups && planner.migrates() && planner.kept_plain().is_empty() {
-            plan.summary.push(migration::DONE.to_owned());
-        }
-        plan.closing.extend(planner.closing(scope, &plan.steps));
-    }
-}
-
-/// The next round. With `regroups`, it is this one again, with other members that keep http.
-fn next_round(planners: &[ClusterStart<'_>], scope: Scope<'_>, regroups: bool) -> Option<Round> {
-    let mut authorities =
-        planners.iter().flat_map(|planner| &planner.cluster.members).filter_map(|member| member.authority.as_ref());
-    let rotates = scope.steps.rotate && authorities.any(|authority| authority.rotation != Some(Rotation::Replaced));
-    let migrates = scope.starts && planners.iter().any(ClusterStart::migrates);
-    let plain = |planner: &ClusterStart<'_>| {
-        if regroups { planner.other_round().unwrap_or_else(|| planner.kept_plain()) } else { planner.next_round() }
-    };
-    let restricts = planners.iter().any(|planner| planner.restricts_next(scope));
-    (regroups || (rotates || migrates || restricts) && !scope.check_mode)
-        .then(|| Round { number: scope.round + 1, plain_peers: planners.iter().flat_map(plain).collect() })
-}

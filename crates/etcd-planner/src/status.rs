@@ -236,15 +236,7 @@ impl<'a> ClusterStatus<'a> {
 
     /// Why an etcd rejects a host. Then the state of the cluster is unknown.
     fn denied(&self) -> Option<String> {
-        self.seen.iter().find_map(|(host, seen)| {
-            // Any cluster rejects a host without a certificate.
-            let refused = |kind: ErrorKind| {
-                kind == ErrorKind::Auth || kind == ErrorKind::Tls && (has_process(seen) || seen.certificate.is_some())
-            };
-            let members = seen.cluster.iter().flat_map(|live| &live.members).filter_map(|listed| listed.error.as_ref());
-            let error = seen.cluster_error.iter().chain(members).find(|error| refused(error.kind))?;
-            Some(format!("{host}: {}", error.reason))
-        })
+        self.seen.iter().find_map(|(host, seen)| Some(format!("{host}: {}", seen.rejection(has_process(seen))?)))
     }
 
     /// Members that the inventory lacks.

@@ -77,7 +77,7 @@ fn passwords(desired: &Desired) -> impl Iterator<Item = (&str, &SecretString)> {
 
 /// The voters that serve. Learners accept no logins.
 async fn voters(session: &Session, client: &MemberClient) -> Result<Vec<MemberClient>, Failure> {
-    let list = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
+    let list = client.member_list().await?;
     let mut voters = Vec::new();
     for member in list.members().iter().filter(|member| !member.is_learner()) {
         if let Ok(voter) = client.connect_to(session, member.client_urls()).await

@@ -86,7 +86,7 @@ fn is_outdated(shared: &Shared, last: Point) -> bool {
 /// because a new key of age has to suffice from now on.
 async fn configuration(shared: &Shared, client: &MemberClient) -> Result<String, Failure> {
     let (major, minor) = client.cluster_version().await?.series();
-    let members = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
+    let members = client.member_list().await?;
     let members = members.members().iter().filter(|member| !member.is_learner()).map(Member::id).sorted().join(" ");
     let access = if (major, minor) < (3, 5) {
         format!("{:?} {:?}", client.auth_state().await?, Access::ask(client).await?)

@@ -36,6 +36,7 @@ mod tail;
 
 use ansible_protocol::{Failure, Fault};
 use etcd_facts::recorder::RecorderStatus;
+use etcd_wait::Wait;
 pub use settings::{Secrets, Settings};
 use state::{Shared, TICK};
 use std::fs::{File, TryLockError};
@@ -77,14 +78,11 @@ impl Recorder {
     /// Gives each destination a last upload, for a few seconds at most.
     pub fn finish(&self) {
         let began = Instant::now();
+        let wait = |limit| Wait::deadline(began + limit).every(TICK / 4);
         // The events of the last acknowledged writes may still be under way.
-        while began.elapsed() < LAST_UPLOAD / 2 && !self.has_flushed(began + TICK) {
-            thread::sleep(TICK / 4);
-        }
+        wait(LAST_UPLOAD / 2).block_while(|| !self.has_flushed(began + TICK));
         self.shared.state().is_ending = true;
-        while began.elapsed() < LAST_UPLOAD && !self.shippers.iter().all(JoinHandle::is_finished) {
-            thread::sleep(TICK / 4);
-        }
+        wait(LAST_UPLOAD).block_while(|| !self.shippers.iter().all(JoinHandle::is_finished));
     }
 
     fn has_flushed(&self, since: Instant) -> bool {

@@ -141,7 +141,7 @@ pub fn refuse_foreign(connection: &Connection, path: &Path, origin: &str) -> Res
     let saved = Lineage::of_path(origin).then(&saved(path)?);
     let (own, members) = block_on(async {
         let client = Session::new(connection)?.connect_any().await?;
-        let members = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
+        let members = client.member_list().await?;
         Ok((live(&client).await?.0, members))
     })?;
     let is_member = snapshot.contents.members.iter().any(|then| {

@@ -45,6 +45,11 @@ impl Wait {
         answer.now_or_never().unwrap_or_else(|| unreachable!("neither the question nor the pause yields"))
     }
 
+    /// Blocks the thread while a condition holds, for a caller that goes on either way.
+    pub fn block_while(self, condition: impl FnMut() -> bool) {
+        self.block_until(condition, |holds| !holds);
+    }
+
     async fn repeat<T>(
         self,
         mut ask: impl AsyncFnMut() -> T,

@@ -1,15 +1,7 @@
 //! Revisions and times that can be restored.
 
+pub use etcd_facts::timelines::Point;
 use jiff::Timestamp;
-
-/// A revision, and a time at which the cluster had it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Point {
-    /// The revision.
-    pub revision: i64,
-    /// The time.
-    pub time: Timestamp,
-}
 
 /// Two points, and all between them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -88,7 +88,7 @@ async fn attempt(url: &str, session: &Session, identity: &Identity) -> Result<bo
         return Ok(false);
     }
     client.read_linearizable().await?;
-    let list = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
+    let list = client.member_list().await?;
     let others: Vec<u64> = list.members().iter().map(Member::id).filter(|other| *other != id).collect();
     for id in &others {
         client.call("remove a lost member", async |mut etcd| etcd.member_remove(*id).await).await?;

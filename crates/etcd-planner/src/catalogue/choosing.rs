@@ -1,6 +1,7 @@
 //! Chooses the snapshot that `latest` or a time stands for, and words why there is none.
 
-use super::{Catalogue, Found, Purpose, Request, address, is_remote};
+use super::listing::{Catalogue, Found, address, is_remote};
+use super::request::{Purpose, Request};
 use ansible_protocol::clock;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_facts::backup::Indexed;

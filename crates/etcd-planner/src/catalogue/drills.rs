@@ -1,9 +1,10 @@
 //! The copies that a drill restores. A member's own snapshot proves nothing about a destination, or about the private key.
 
 use super::choosing::Chosen;
+use super::listing::{Catalogue, address};
+use super::request::Request;
 use super::targets::Reach;
 use super::timelines::{Recorded, best};
-use super::{Catalogue, Request, address};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::location::Location;
 use etcd_lineage::Lineage;
@@ -38,7 +39,7 @@ impl Catalogue<'_> {
     }
 
     pub(super) fn drills(&self, chosen: &Chosen<'_>, decrypts: bool, findings: &mut Findings) -> Drills {
-        let mut plan = Drills { drills: vec![super::location(chosen.snapshot)], unproved: Vec::new() };
+        let mut plan = Drills { drills: vec![super::listing::location(chosen.snapshot)], unproved: Vec::new() };
         for destination in self.written_destinations() {
             let mut copies =
                 self.histories.line(chosen.id()).filter(|copy| copy.item.1.destination.as_ref() == Some(destination));
@@ -53,12 +54,12 @@ impl Catalogue<'_> {
                 ));
             }
             match newest {
-                Some(copy) if plan.drills.contains(&super::location(copy)) => {}
+                Some(copy) if plan.drills.contains(&super::listing::location(copy)) => {}
                 Some(copy) if copy.item.1.place.ends_with(".age") && !decrypts => findings.warnings.push(format!(
                     "the drill does not prove {destination}, because {} is encrypted: set etcd_backup_identity to the file with the private key",
                     address(copy)
                 )),
-                Some(copy) => plan.drills.push(super::location(copy)),
+                Some(copy) => plan.drills.push(super::listing::location(copy)),
                 None if has_any => findings.warnings.push(format!(
                     "the drill does not prove {destination}, because all copies there are later than etcd_snapshot"
                 )),

@@ -1,70 +1,21 @@
 //! `-t etcd_history`: chooses the parts of timelines that cover a period, and plans `state=history`, which shows them.
 
 use super::eras::eras;
+use super::listing::{Catalogue, Planned};
+use super::request::{Inquiry, Request, SINCE, UNTIL};
 use super::targets::TIMELINE;
-use super::timelines::{Recorded, described_gaps, moment};
-use super::{Catalogue, Planned, Request};
+use super::timelines::{Recorded, described_gaps};
 use ansible_protocol::Outcome;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_facts::Cluster;
 use etcd_facts::changes::{Changes, Query};
 use etcd_facts::location::Location;
 use etcd_facts::timelines::Extent;
-use etcd_facts::{Cluster, KeySelection};
 use etcd_lineage::recording::Span;
 use itertools::Itertools;
-use jiff::Timestamp;
-use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-
-const SINCE: &str = "etcd_history_since";
-const UNTIL: &str = "etcd_history_until";
-/// How many rows there are by default.
-const CHANGES: usize = 50;
-const DELETIONS: usize = 10;
-
-/// The user's variables.
-#[derive(Debug, Deserialize)]
-pub(super) struct Inquiry {
-    #[serde(flatten)]
-    selection: KeySelection,
-    since: String,
-    until: String,
-    /// The words of `-e` that belong to no variable.
-    stray: String,
-    /// 0 for the default.
-    limit: usize,
-    show_values: bool,
-}
-
-impl Inquiry {
-    fn query(&self) -> Result<Query, Refusal> {
-        let (since, until) = (self.time(SINCE, &self.since)?, self.time(UNTIL, &self.until)?);
-        if let Some((since, until)) = since.zip(until).filter(|(since, until)| since > until) {
-            return Err(refusal!(InvalidRestore, ""; "{SINCE} is {since}, which is after {UNTIL}, {until}: swap them"));
-        }
-        let usual = if self.selection.is_unset() { DELETIONS } else { CHANGES };
-        Ok(Query {
-            selection: self.selection.normalized(),
-            since: since.map(Timestamp::as_millisecond),
-            until: until.map(Timestamp::as_millisecond),
-            limit: if self.limit == 0 { usual } else { self.limit },
-            show_values: self.show_values,
-        })
-    }
-
-    /// A time or an age. The period includes all of a day.
-    fn time(&self, variable: &str, text: &str) -> Result<Option<Timestamp>, Refusal> {
-        if text.is_empty() {
-            return Ok(None);
-        }
-        let time = etcd_desired::time_in(variable, text, &self.stray)?;
-        let is_start = variable == SINCE && text.chars().all(|letter| letter.is_ascii_digit() || letter == '-');
-        let midnight = time.to_zoned(TimeZone::UTC).start_of_day().ok().filter(|_| is_start);
-        Ok(Some(midnight.map_or(time, |midnight| midnight.timestamp())))
-    }
-}
 
 /// Whether a span may have changes of the period. The times in names are whole seconds.
 fn overlaps(span: &Span, query: &Query) -> bool {
@@ -109,7 +60,7 @@ impl<'a> Catalogue<'a> {
         let all = timelines.iter().flat_map(|one| &one.spans);
         if !all.clone().any(|span| overlaps(span, &query)) {
             let ends = all.flat_map(|span| [span.from, span.to]).minmax_by_key(|point| point.time).into_option();
-            let ends = ends.map(|(from, to)| format!(", and goes from {} to {}", moment(from), moment(to)));
+            let ends = ends.map(|(from, to)| format!(", and goes from {} to {}", from, to));
             return Err(refusal!(NotRecorded, self.name, list = self.list_command();
                 "the recording of cluster {} has nothing of that period{}: change {SINCE} or {UNTIL}; this shows all \
                  recordings: {list}", self.name, ends.unwrap_or_default()));

@@ -1,8 +1,9 @@
 //! Chooses between the newest snapshot and the end of a recording, or refuses to.
 
+use super::listing::{Catalogue, address};
+use super::request::{Purpose, Request};
 use super::targets::{Reach, TIMELINE, instead};
-use super::timelines::{Recorded, best, moment};
-use super::{Catalogue, Purpose, Request, address};
+use super::timelines::{Recorded, best};
 use ansible_protocol::clock;
 use etcd_advice::{Command, Refusal, refusal};
 use etcd_lineage::recording::{Point, Target};
@@ -55,10 +56,8 @@ impl<'a> Catalogue<'a> {
         let Some(last) = self.having(request, Target::Latest).ok().and_then(|reach| reach.recorded.last()) else {
             return refusal;
         };
-        refusal.or(
-            &format!("the recording in the other places reaches {}:", moment(last)),
-            instead(Target::Latest, last.revision),
-        )
+        refusal
+            .or(&format!("the recording in the other places reaches {}:", last), instead(Target::Latest, last.revision))
     }
 
     /// Refuses to guess whether the data went back on purpose. A static pod that has lost its data starts an empty
@@ -86,7 +85,7 @@ impl<'a> Catalogue<'a> {
         let Some(broken) = later.find(|one| !all.iter().any(|other| other.supersedes(one))) else { return Ok(()) };
         let refusal = refusal!(NotRecorded, self.name, option = instead(Target::Latest, last.revision);
             "the recording of cluster {} ends with {}, but {}; to go as far as {}: {option}",
-            self.name, broken.summary.end, broken.missing().join(", and "), moment(last));
+            self.name, broken.summary.end, broken.missing().join(", and "), last);
         Err(match self.histories.of(chosen.id()).first().filter(|newest| newest.entry.revision > last.revision) {
             Some(newest) => refusal.or(
                 &format!("for the snapshot at revision {}:", newest.entry.revision),

@@ -1,6 +1,7 @@
 //! The clusters that a restore has made of the one on the hosts, and the one that it is about to be made from.
 
-use super::{Catalogue, Found, Request};
+use super::listing::{Catalogue, Found};
+use super::request::Request;
 use ansible_protocol::clock;
 use etcd_advice::{Refusal, refusal};
 use etcd_lineage::Query;

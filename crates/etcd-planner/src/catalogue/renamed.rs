@@ -1,6 +1,6 @@
 //! The backups and recordings that a cluster may have under an earlier name. They are named, and never chosen: two clusters can have one ID.
 
-use super::{Catalogue, address, found};
+use super::listing::{Catalogue, address, found};
 use etcd_advice::{Code, Command, Playbook, Refusal};
 use itertools::Itertools;
 use std::collections::BTreeMap;

@@ -1,8 +1,9 @@
 //! Chooses the timeline for a time or a revision, and words why there is none.
 
 use super::choosing::{Chosen, choice};
-use super::timelines::{Recorded, best, moment};
-use super::{Catalogue, Purpose, Request, address};
+use super::listing::{Catalogue, address};
+use super::request::{Purpose, Request};
+use super::timelines::{Recorded, best};
 use ansible_protocol::clock;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::Phase;
@@ -158,7 +159,7 @@ impl<'a> Catalogue<'a> {
             kept = Command::again().set(TIMELINE, &chosen.summary.timeline);
             "at {}, cluster {} was not recorded, and its data went back afterwards: for the last state before that, {}: {lost}; \
              for the older one that it has continued with: {kept}",
-            described(target), self.name, moment(last)))
+            described(target), self.name, last))
     }
 
     /// The restore that this run would continue. Once members may start, that needs its data on all hosts, and no
@@ -220,7 +221,7 @@ impl<'a> Catalogue<'a> {
             if picked.is_some_and(|picked| picked.id() != one.id() || picked.supersedes(one)) {
                 option = option.set(TIMELINE, &one.summary.timeline);
             }
-            refusal = refusal.or(&format!("the nearest {side} state is {}:", moment(point)), option);
+            refusal = refusal.or(&format!("the nearest {side} state is {}:", point), option);
         }
         let others = self.timelines.iter().filter(|one| !lineage.has(one.id()) && one.has(target));
         for id in others.map(Recorded::id).unique().filter(|_| request.timeline.is_empty()) {
@@ -233,7 +234,7 @@ impl<'a> Catalogue<'a> {
     pub(super) fn account(&self, reach: &Reach<'_>) -> Vec<String> {
         let Reach { recorded, target, .. } = *reach;
         let end = recorded.last().filter(|_| target == Target::Latest);
-        let end = end.map_or_else(|| described(target), |end| format!("its end, {}", moment(end)));
+        let end = end.map_or_else(|| described(target), |end| format!("its end, {}", end));
         let mut lines = vec![
             format!("the snapshot is rebuilt from {}, up to {end}", recorded.described()),
             format!("that is the recording of the cluster ID {}", self.described(recorded.id())),
@@ -279,9 +280,8 @@ impl<'a> Catalogue<'a> {
     /// Says that the recording has more than the chosen snapshot.
     pub(super) fn later(&self, chosen: &Chosen<'_>) -> Option<String> {
         let last = pick(&chosen.lineage, &self.timelines_in(&chosen.lineage), Target::Latest)?.last()?;
-        (last.revision > chosen.snapshot.entry.revision).then(|| {
-            format!("the recording reaches {}; {TIME} instead of etcd_snapshot chooses a time in it", moment(last))
-        })
+        (last.revision > chosen.snapshot.entry.revision)
+            .then(|| format!("the recording reaches {}; {TIME} instead of etcd_snapshot chooses a time in it", last))
     }
 }
 

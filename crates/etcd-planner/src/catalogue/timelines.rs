@@ -1,12 +1,10 @@
 //! The timelines of recordings in all places, which of them to prefer, and their table.
 
-use super::eras::eras;
-use super::{Catalogue, Request};
+use super::request::Request;
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Indexed};
 use etcd_facts::location::Location;
-use etcd_facts::timelines::{Extent, Moment, Selection, Summary};
-use etcd_lineage::Lineage;
+use etcd_facts::timelines::{Extent, Selection, Summary};
 use etcd_lineage::recording::{Point, Span, Target, gaps};
 use itertools::Itertools;
 use std::cmp::Reverse;
@@ -22,23 +20,14 @@ pub(super) struct Recorded<'a> {
     is_locked: bool,
 }
 
-fn point(Moment { revision, time }: Moment) -> Point {
-    Point { revision, time }
-}
-
-fn span(&[from, to]: &[Moment; 2]) -> Span {
-    Span { from: point(from), to: point(to) }
+fn span(&[from, to]: &[Point; 2]) -> Span {
+    Span { from, to }
 }
 
 /// Whether a base is later than this point, and has a lower revision.
 pub(super) fn goes_back(earlier: Point, base: Point) -> bool {
     // The time of a base is rounded up, and that of a segment down.
     base.time.duration_since(earlier.time).as_secs() > 2 && base.revision < earlier.revision
-}
-
-/// For messages.
-pub(super) fn moment(Point { revision, time }: Point) -> Moment {
-    Moment { revision, time }
 }
 
 impl<'a> Recorded<'a> {
@@ -91,7 +80,7 @@ impl<'a> Recorded<'a> {
 
     /// Where its last file ends, even if that cannot be restored.
     pub(super) fn end(&self) -> Point {
-        point(self.summary.end)
+        self.summary.end
     }
 
     pub(super) fn has(&self, target: Target) -> bool {
@@ -210,50 +199,5 @@ pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: Target) -> Vec<&'
 
 /// A sentence for each period that none of these spans has.
 pub(super) fn described_gaps(spans: impl IntoIterator<Item = Span>) -> impl Iterator<Item = String> {
-    gaps(spans)
-        .into_iter()
-        .map(|Span { from, to }| format!("gap: nothing can be restored between {} and {}", moment(from), moment(to)))
-}
-
-impl<'a> Catalogue<'a> {
-    pub(super) fn timelines_of(&self, id: &str) -> Vec<&'a Recorded<'a>> {
-        self.timelines.iter().filter(|one| one.id() == id).collect()
-    }
-
-    /// The highest revision that clients may have seen, in any branch of the history; 0 without a recording.
-    pub(super) fn recorded_revision(&self, history: &Lineage) -> i64 {
-        let related = self.timelines.iter().filter(|one| self.histories.lineage(one.id()).meets(history));
-        related.map(|one| one.summary.end.revision).max().unwrap_or(0)
-    }
-
-    /// A table for each cluster ID, oldest first.
-    pub(super) fn recordings(&self) -> Vec<String> {
-        let mut lines = Vec::new();
-        for id in self.timelines.iter().sorted_by_key(|one| one.summary.end.time).map(Recorded::id).unique() {
-            let own = if self.own().as_deref() == Some(id) { ", which the hosts have" } else { "" };
-            lines.push(format!("recording of the cluster ID {}{own}", self.described(id)));
-            lines.push(row(["FROM", "TO", "REVISIONS", "TIMELINE", "PLACE"]));
-            for (index, era) in eras(&self.timelines_of(id)).into_iter().enumerate() {
-                lines.extend((index > 0).then(|| "the data went back, so that revisions repeat:".to_owned()));
-                lines.extend(era.iter().map(|(one, span)| span_row(one, span)));
-                lines.extend(described_gaps(era.iter().map(|(_, span)| *span)));
-            }
-            for one in self.timelines_of(id) {
-                let mut beside = self.timelines_of(id);
-                beside.retain(|other| other.address() == one.address());
-                lines.extend(one.missing().into_iter().filter(|_| !one.is_covered_by(&beside)));
-            }
-        }
-        lines
-    }
-}
-
-fn span_row(one: &Recorded<'_>, Span { from, to }: &Span) -> String {
-    let revisions = format!("{} to {}", from.revision, to.revision);
-    let place = one.address() + if one.summary.encrypted { "  (encrypted)" } else { "" };
-    row([&from.time.to_string(), &to.time.to_string(), &revisions, &one.summary.timeline, &place])
-}
-
-fn row([from, to, revisions, timeline, place]: [&str; 5]) -> String {
-    format!("{from:<20}  {to:<20}  {revisions:<24}  {timeline:<8}  {place}")
+    gaps(spans).into_iter().map(|Span { from, to }| format!("gap: nothing can be restored between {} and {}", from, to))
 }

@@ -1,6 +1,7 @@
 //! A cluster with the facts of its hosts.
 
-use super::{DataOwner, Request};
+use super::request::Request;
+use super::tasks::DataOwner;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read};
 use etcd_advice::{Command, Findings, Playbook, Refusal};

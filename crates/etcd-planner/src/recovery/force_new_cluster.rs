@@ -2,7 +2,7 @@
 
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains, with_logs};
-use super::{Action, Recovery};
+use super::tasks::{Action, Recovery};
 use crate::observed::Observed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{Force, Member};

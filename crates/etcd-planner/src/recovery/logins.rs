@@ -1,7 +1,7 @@
 //! Plans the repair of logins. It comes first, because all other repairs log in.
 
 use super::cluster::ClusterRecovery;
-use super::{Action, Recovery};
+use super::tasks::{Action, Recovery};
 use crate::logins::{Problem, problems};
 use crate::observed::{Observed, runs};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};

@@ -1,15 +1,12 @@
 //! Plans the repair of clusters without a quorum. Members with data are started first. After that, the user decides
 //! which data to continue with.
 
-use super::Recovery;
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains, with_logs};
-use crate::force_new_cluster;
-use crate::kubernetes;
+use super::tasks::Recovery;
 use crate::moved::Moved;
-use crate::observed::{Observed, Trouble};
-use crate::restoring;
-use ansible_protocol::ErrorKind;
+use crate::observed::Observed;
+use crate::{force_new_cluster, kubernetes, restoring};
 use etcd_advice::{Command, Manual, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_facts::{Force, Member};
@@ -116,16 +113,8 @@ impl ClusterRecovery<'_> {
 
     /// Refuses if a member rejects the password or the certificate.
     fn access_denied(&self) -> Option<Refusal> {
-        let (host, reason) = self.seen.iter().find_map(|(host, seen)| {
-            // Any cluster rejects a host without a certificate, so that proves nothing.
-            let asks = seen.is_active() || seen.certificate.is_some();
-            let refused = |kind: ErrorKind| kind == ErrorKind::Auth || (kind == ErrorKind::Tls && asks);
-            let of_all = seen.cluster_error.as_ref().filter(|error| refused(error.kind));
-            let members = seen.cluster.iter().flat_map(|live| &live.members);
-            let mut of_one =
-                members.filter_map(|listed| listed.error.as_ref()).filter(|error: &&Trouble| refused(error.kind));
-            of_all.or_else(|| of_one.next()).map(|error| (*host, error.reason.as_str()))
-        })?;
+        let (host, reason) =
+            self.seen.iter().find_map(|(host, seen)| Some((host, seen.rejection(seen.is_active())?)))?;
         Some(refusal!(AccessDenied, self.cluster.name;
             "cannot ask from {host} whether cluster {} has a quorum, because an etcd rejects the host: {reason}; correct that first",
             self.cluster.name))

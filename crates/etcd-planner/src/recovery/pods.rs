@@ -3,7 +3,8 @@
 
 use super::cluster::ClusterRecovery;
 use super::need::Need;
-use super::{Action, Recovery, Request};
+use super::request::Request;
+use super::tasks::{Action, Recovery};
 use crate::hosts::{self, Purpose};
 use crate::kubernetes::{self, Release};
 use crate::live::Listing;

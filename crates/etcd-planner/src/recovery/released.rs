@@ -1,7 +1,8 @@
 //! Results that repeat the steps. Earlier releases returned them, and no role reads them.
 
-use super::tasks::{Action, Planned};
-use serde_json::{Value, json};
+use super::tasks::Action;
+use crate::steps::StepList;
+use serde_json::Value;
 
 /// Each list in `recovery`, the flag of the hosts in it, and its steps. The next plan reads `start` and `join`.
 const LISTS: [(&str, &str, &[Action]); 6] = [
@@ -13,8 +14,7 @@ const LISTS: [(&str, &str, &[Action]); 6] = [
     ("join", "joins", &[Action::Join, Action::JoinPods, Action::PredictJoin]),
 ];
 
-pub(super) fn result(planned: &Planned<'_>, hosts: &[String]) -> Value {
-    let (steps, mut result) = (&planned.recovery.steps, json!(planned));
+pub(super) fn with_lists(mut result: Value, steps: &StepList<Action>, hosts: &[String]) -> Value {
     result["recovery"]["acts"] = (!steps.is_empty()).into();
     for (list, flag, actions) in LISTS {
         let mut due: Vec<&str> =

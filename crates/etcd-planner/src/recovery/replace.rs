@@ -1,7 +1,8 @@
 //! Plans to recreate members: they are removed from the cluster, their data is renamed, and they join again.
 
 use super::cluster::ClusterRecovery;
-use super::{Action, Leaving, Recovery};
+use super::tasks::{Action, Recovery};
+use crate::leaving::Leaving;
 use crate::observed::{Live, LiveMember};
 use etcd_advice::{Code, Refusal, refusal};
 use etcd_cluster::membership::{Roster, Standing};

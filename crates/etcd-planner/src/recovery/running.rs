@@ -3,10 +3,11 @@
 use super::cluster::ClusterRecovery;
 use super::compared::Compared;
 use super::need::Need;
-use super::{Action, Delegation, Recovery};
+use super::tasks::{Action, Recovery};
 use crate::hosts::paths;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
+use crate::steps::Delegation;
 use crate::{openings, releases, room};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Force, Member, Part};

@@ -1,14 +1,17 @@
 //! The steps of role `etcd_recover`, and the report.
 
-use super::{DataOwner, Recovery, Request, released};
+use super::request::Request;
 use crate::kubernetes::Release;
-use crate::report::Row;
+use crate::leaving::Leaving;
+use crate::room::Spaces;
 use crate::steps::Task;
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::{Findings, Refusal};
+use crate::steps::{Delegation, StepList};
+use etcd_advice::Refusal;
+use etcd_facts::Tried;
 use itertools::Itertools;
 use serde::Serialize;
 use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 /// What a step does, in the order in which a pass does it. The role has a file of tasks with each name.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,59 +54,53 @@ pub(super) enum Action {
 }
 
 impl Action {
-    fn joins(self) -> bool {
+    pub(super) fn joins(self) -> bool {
         matches!(self, Self::Join | Self::JoinPods)
     }
 }
 
-/// The result of `state=recover`.
-#[derive(Serialize)]
-pub(super) struct Planned<'a> {
-    steps: Vec<Task<Action>>,
-    hosts: BTreeMap<&'a str, Host<'a>>,
-    report: Vec<String>,
-    remains: String,
-    refusals: &'a [Refusal],
-    pub(super) recovery: &'a Recovery,
+/// The plan. Each pass gets the plan of the previous one.
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct Recovery {
+    /// The number of earlier passes, and the members that could not be started.
+    pub(super) passes: u32,
+    pub(super) tried: BTreeMap<String, Tried>,
+    /// The clusters whose logins this pass or an earlier one tries to repair.
+    pub(super) logins_tried: BTreeSet<String>,
+    /// Messages: the problems, the planned repairs, and the problems that only the user can solve.
+    pub(super) found: Vec<String>,
+    pub(super) intends: Vec<String>,
+    #[serde(serialize_with = "Refusal::serialize_messages")]
+    pub(super) left: Vec<Refusal>,
+    /// The summary of this pass and the earlier ones.
+    pub(super) done: Vec<String>,
+    /// The repairs of this pass.
+    #[serde(skip)]
+    pub(super) steps: StepList<Action>,
+    /// Clusters whose members' data has to be compared before anything else is planned.
+    pub(super) compare: Vec<Delegation>,
+    /// Clusters whose `CORRUPT` alarm is disarmed.
+    pub(super) disarm: Vec<Delegation>,
+    /// Members to remove from their cluster, in this order.
+    pub(super) leaving: Vec<Leaving>,
+    /// Hosts whose data is renamed, and its owner.
+    pub(super) aside: BTreeMap<String, DataOwner>,
+    /// Clusters that have to free space.
+    pub(super) space: Vec<Delegation>,
+    /// The free space of their members, by cluster.
+    pub(super) disks: BTreeMap<String, Spaces>,
+    /// The cluster that role `etcd_restore` restores from the snapshot. Empty if there is none.
+    pub(super) restore: String,
+    /// Whether all hosts of the run were inspected.
+    pub(super) complete: bool,
 }
 
-/// Plans `state=recover`.
-pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
-    let mut recovery = super::plan(asked, findings);
-    findings.report()?;
-    recovery.leaving = crate::leaving::in_turn(recovery.leaving, context);
-    let steps = &mut recovery.steps;
-    for leaving in &recovery.leaving {
-        steps.add(Action::Leave, &leaving.delegate).rows([Row::new(&leaving.label, "leave the cluster", "")]);
-    }
-    // A plan that compares data is not carried out.
-    let repairs = steps.summary(|_| recovery.compare.is_empty());
-    recovery.done = [asked.done.as_slice(), &repairs].concat();
-    if context.check_mode {
-        let joining = steps.iter().filter(|(action, _)| action.joins());
-        let joining: Vec<String> = joining.map(|(_, host)| host.to_owned()).collect();
-        steps.retain(|action| !action.joins());
-        steps.add_all(Action::PredictJoin, &joining);
-    } else if !steps.is_empty() && recovery.passes == 0 {
-        steps.add_all(Action::Pause, &asked.hosts);
-    }
-    let hosts = &asked.hosts;
-    let planned = Planned {
-        steps: recovery.tasks(context.check_mode),
-        hosts: hosts.iter().map(|host| (host.as_str(), Host { data: recovery.aside.get(host) })).collect(),
-        report: recovery.report(asked),
-        remains: Refusal::join(&recovery.left),
-        refusals: &recovery.left,
-        recovery: &recovery,
-    };
-    Ok(Outcome::new(false).with_fields(released::result(&planned, hosts)))
-}
-
-/// The plan for one host.
+/// The owner of data. Unknown if the data cannot be read.
 #[derive(Debug, Serialize)]
-struct Host<'a> {
-    /// The owner of the data that is renamed.
-    data: Option<&'a DataOwner>,
+pub(super) struct DataOwner {
+    pub(super) member_id: Option<String>,
+    pub(super) cluster_id: Option<String>,
+    pub(super) unreadable: bool,
 }
 
 impl Recovery {
@@ -124,7 +121,7 @@ impl Recovery {
     }
 
     /// The repairs, and what follows them: another pass, or the end of the run.
-    fn tasks(&self, check_mode: bool) -> Vec<Task<Action>> {
+    pub(super) fn tasks(&self, check_mode: bool) -> Vec<Task<Action>> {
         if !self.compare.is_empty() {
             return vec![Task::of_run(Action::Compare)];
         }
@@ -139,7 +136,7 @@ impl Recovery {
     }
 
     /// The report before each pass, and after the last one. Problems that only the user can solve are reported at the end.
-    fn report(&self, asked: &Request) -> Vec<String> {
+    pub(super) fn report(&self, asked: &Request) -> Vec<String> {
         if !self.compare.is_empty() {
             return Vec::new();
         }

@@ -1,27 +1,15 @@
 //! What the steps write on each host: its desired files, with the values that only the plan knows.
 
 use super::action::Action;
-use super::settings::Settings;
+use super::settings::{Settings, Writes};
 use crate::steps::StepList;
 use ansible_protocol::Object;
 use etcd_facts::Policy;
 use etcd_facts::desired::{Configuration, Desired};
-use serde::Serialize;
 use std::path::Path;
 
 const STATE: &str = "initial-cluster-state";
 const MEMBERS: &str = "initial-cluster";
-
-/// Options of modules. A host has only those of its steps.
-#[derive(Debug, Default, Serialize)]
-pub(super) struct Writes {
-    /// For `configure`.
-    configuration: Option<Configuration>,
-    /// For `restrict_peers`.
-    restricted: Option<Configuration>,
-    /// For `start` and `join`: the keys that replace those of the first start, so that a host that loses its data creates no cluster.
-    serving_config: Object,
-}
 
 impl Writes {
     pub(super) fn of(host: &str, desired: &Desired, settings: &Settings, steps: &StepList<Action>) -> Self {

@@ -1,7 +1,7 @@
 //! The results that earlier releases returned instead of the steps. No role and no decision reads them.
 
-use super::Plan;
 use super::cluster::{ClusterStart, Scope};
+use super::plan::Plan;
 use crate::observed::Observed;
 use etcd_facts::Member;
 use serde_json::{Value, json};

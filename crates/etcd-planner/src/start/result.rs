@@ -2,8 +2,9 @@
 
 use super::action::Action;
 use super::cluster::Scope;
-use super::files::{self, Writes};
-use super::{Plan, released};
+use super::plan::Plan;
+use super::settings::Writes;
+use super::{files, released};
 use crate::params::Start;
 use crate::steps::{Name, Task};
 use ansible_protocol::{Context, Failure, Outcome};
@@ -26,7 +27,7 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         round: start.round,
         check_mode: context.check_mode,
     };
-    let mut plan = super::plan(&start.clusters, &start.observed, &start.outside, scope, findings);
+    let mut plan = super::plan::plan(&start.clusters, &start.observed, &start.outside, scope, findings);
     refuse_unloaded(start, &plan, findings)?;
 
     findings.report_for(|work| scope.does(work))?;

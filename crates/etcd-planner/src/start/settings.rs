@@ -1,11 +1,12 @@
 //! The values that the steps on a host pass to modules.
 
 use super::cluster::{ClusterStart, Scope};
-use super::files::Writes;
 use super::{passwords, peers};
 use crate::hosts;
 use crate::joining::Entry;
 use crate::observed::Observed;
+use ansible_protocol::Object;
+use etcd_facts::desired::Configuration;
 use etcd_facts::{DataState, File, Force, MEMBER_RECORD, Member, PASSWORD_FILE, Policy};
 use serde::Serialize;
 use serde_json::Value;
@@ -56,6 +57,17 @@ pub(crate) struct Settings {
     pub(super) writes: Writes,
     #[serde(flatten)]
     pub(super) released: Value,
+}
+
+/// Options of modules. A host has only those of its steps.
+#[derive(Debug, Default, Serialize)]
+pub(super) struct Writes {
+    /// For `configure`.
+    pub(super) configuration: Option<Configuration>,
+    /// For `restrict_peers`.
+    pub(super) restricted: Option<Configuration>,
+    /// For `start` and `join`: the keys that replace those of the first start, so that a host that loses its data creates no cluster.
+    pub(super) serving_config: Object,
 }
 
 impl ClusterStart<'_> {

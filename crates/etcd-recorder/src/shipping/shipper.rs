@@ -4,11 +4,12 @@ use super::held::{Held, Step, held, step};
 use super::remote::Remote;
 use super::survey::Survey;
 use super::{slice, view};
-use crate::state::{Progress, Shared, TICK, new_timeline};
+use crate::state::{Progress, Shared, new_timeline};
 use ansible_protocol::Failure;
 use etcd_lineage::recording::{Piece, Span, Target, Timeline};
 use etcd_segments::RecordingFiles;
 use etcd_variables::Destination;
+use etcd_wait::Wait;
 use jiff::Timestamp;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::panic::resume_unwind;
@@ -166,9 +167,7 @@ impl<'a> Shipper<'a> {
             self.tags.clear();
         }
         // If the destination is ahead of this host, the next probe tells whether it is ahead of the cluster too.
-        while remote.listed.elapsed() < self.shared.settings.grace && self.is_behind(&remote) {
-            thread::sleep(TICK);
-        }
+        Wait::deadline(remote.listed + self.shared.settings.grace).block_while(|| self.is_behind(&remote));
         Ok(remote)
     }
 

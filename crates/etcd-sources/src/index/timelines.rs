@@ -2,7 +2,7 @@
 
 use ansible_protocol::Failure;
 use etcd_facts::backup::Index;
-use etcd_facts::timelines::{Moment, Summary};
+use etcd_facts::timelines::Summary;
 use etcd_lineage::recording::{Piece, Point, Span, Timeline};
 use etcd_segments::RecordingFiles;
 use etcd_variables::Place;
@@ -41,21 +41,17 @@ fn summary(timeline: &Timeline, place: &Place, is_copy: bool) -> Summary {
         lacks_room: false,
         encrypted: timeline.pieces().iter().any(Piece::is_encrypted),
         lineage: timeline.lineage.ids().to_vec(),
-        spans: moments(&timeline.spans()),
+        spans: ends(&timeline.spans()),
         missing: timeline.missing().iter().map(|range| [*range.start(), *range.end()]).collect(),
         unwatched: timeline
             .segments()
             .filter_map(|segment| Some(segment.unwatched?.map(Timestamp::as_second)))
             .collect(),
-        resumptions: moments(&timeline.resumptions()),
-        end: moment(timeline.end),
+        resumptions: ends(&timeline.resumptions()),
+        end: timeline.end,
     }
 }
 
-fn moments(spans: &[Span]) -> Vec<[Moment; 2]> {
-    spans.iter().map(|span| [span.from, span.to].map(moment)).collect()
-}
-
-fn moment(Point { revision, time }: Point) -> Moment {
-    Moment { revision, time }
+fn ends(spans: &[Span]) -> Vec<[Point; 2]> {
+    spans.iter().map(|span| [span.from, span.to]).collect()
 }

@@ -1,0 +1,110 @@
+//! What the user asks for, and what was listed.
+
+use crate::answers::Answers;
+use etcd_advice::{Refusal, refusal};
+use etcd_facts::Cluster;
+use etcd_facts::KeySelection;
+use etcd_facts::backup::{Form, Index};
+use etcd_facts::changes::Query;
+use etcd_facts::location::Location;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// The request, with the facts.
+#[derive(Debug, Deserialize)]
+pub struct Request {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    /// What `etcd_storage` has found on each host.
+    pub(super) indexed: Answers<Index>,
+    /// What it has found in buckets, registered for one host of each cluster.
+    pub(super) stored: Answers<Index>,
+    /// The snapshot that the user asks for, as `etcd_inventory` returned it. Without it, there is only a table.
+    pub(super) file: Option<Location>,
+    pub(super) purpose: Purpose,
+    /// `etcd_snapshot_cluster_id`.
+    pub(super) cluster_id: String,
+    /// Whether the run has a private key.
+    pub(super) decrypts: bool,
+    /// `etcd_restore_timeline`.
+    pub(super) timeline: String,
+    /// Why the cluster itself does not have the revision, if it was asked.
+    pub(super) unavailable: String,
+    /// What `-t etcd_history` asks for.
+    pub(super) inquiry: Option<Inquiry>,
+}
+
+/// What the snapshot is for.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Purpose {
+    /// It is fetched.
+    Read,
+    /// It is compared with the running cluster, as for putting keys back.
+    Compare,
+    Restore,
+    Drill,
+}
+
+impl Request {
+    /// What the user has asked for, if that needs a single cluster.
+    pub(super) fn for_one_cluster(&self) -> Option<&'static str> {
+        match &self.file {
+            Some(file) if file.form == Form::Recorded => Some("a time or a revision"),
+            Some(_) => Some("etcd_snapshot"),
+            None => self.inquiry.as_ref().map(|_| "-t etcd_history"),
+        }
+    }
+}
+
+pub(super) const SINCE: &str = "etcd_history_since";
+
+pub(super) const UNTIL: &str = "etcd_history_until";
+
+/// How many rows there are by default.
+pub(super) const CHANGES: usize = 50;
+
+pub(super) const DELETIONS: usize = 10;
+
+/// The user's variables.
+#[derive(Debug, Deserialize)]
+pub(super) struct Inquiry {
+    #[serde(flatten)]
+    pub(super) selection: KeySelection,
+    pub(super) since: String,
+    pub(super) until: String,
+    /// The words of `-e` that belong to no variable.
+    pub(super) stray: String,
+    /// 0 for the default.
+    pub(super) limit: usize,
+    pub(super) show_values: bool,
+}
+
+impl Inquiry {
+    pub(super) fn query(&self) -> Result<Query, Refusal> {
+        let (since, until) = (self.time(SINCE, &self.since)?, self.time(UNTIL, &self.until)?);
+        if let Some((since, until)) = since.zip(until).filter(|(since, until)| since > until) {
+            return Err(refusal!(InvalidRestore, ""; "{SINCE} is {since}, which is after {UNTIL}, {until}: swap them"));
+        }
+        let usual = if self.selection.is_unset() { DELETIONS } else { CHANGES };
+        Ok(Query {
+            selection: self.selection.normalized(),
+            since: since.map(Timestamp::as_millisecond),
+            until: until.map(Timestamp::as_millisecond),
+            limit: if self.limit == 0 { usual } else { self.limit },
+            show_values: self.show_values,
+        })
+    }
+
+    /// A time or an age. The period includes all of a day.
+    pub(super) fn time(&self, variable: &str, text: &str) -> Result<Option<Timestamp>, Refusal> {
+        if text.is_empty() {
+            return Ok(None);
+        }
+        let time = etcd_desired::time_in(variable, text, &self.stray)?;
+        let is_start = variable == SINCE && text.chars().all(|letter| letter.is_ascii_digit() || letter == '-');
+        let midnight = time.to_zoned(TimeZone::UTC).start_of_day().ok().filter(|_| is_start);
+        Ok(Some(midnight.map_or(time, |midnight| midnight.timestamp())))
+    }
+}
