@@ -151,8 +151,8 @@ const CERTIFICATE: &[Opt] = &[
 const ENDPOINTS: &[Opt] = &[
     Opt::new("path", Kind::Path, &["The file. In YAML and JSON, only the keys of the format are changed, and all else stays. Other formats replace the whole file, and refuse one with settings of others."]).required(),
     Opt::new("format", Kind::Str, &[include_str!("../docs/format.txt")])
-    .choices(&["env", "list", "json", "yaml", "patroni", "vip_manager", "haproxy", "confd", "kube_apiserver", "template"])
-    .default(Default::Str("env")),
+        .choices(&["env", "list", "json", "yaml", "patroni", "vip_manager", "haproxy", "confd", "kube_apiserver", "template"])
+        .default(Default::Str("env")),
     Opt::new("content", Kind::Str, &[include_str!("../docs/content.txt")]),
     Opt::new("owner", Kind::Str, &["The owner of the file. By default, the present one, or that of the certificate."]),
     Opt::new("group", Kind::Str, &["Its group."]),
