@@ -94,7 +94,7 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
         if check.is_unmanaged() {
             continue;
         }
-        if let Some(problem) = check.relocated() {
+        if let Some(problem) = check.relocated().or_else(|| check.relocated_pod()) {
             // All other facts are those of the wrong directory.
             problems.push(problem);
             continue;

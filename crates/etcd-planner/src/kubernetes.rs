@@ -3,7 +3,7 @@
 use crate::observed::{Observed, members_seen};
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_cluster::membership::address::same_url;
+use etcd_cluster::membership::address::{self, same_url};
 use etcd_config::version::Version;
 use etcd_facts::kubernetes::{Obstacle, Pod};
 use etcd_facts::{Cluster, Member};
@@ -22,6 +22,12 @@ impl Observed {
     /// The member, if it is a static pod of kubeadm.
     pub(crate) fn pod(&self) -> Option<&Pod> {
         self.host.pod.as_ref()
+    }
+
+    /// The same if it has the name and the peer URL of this member, wherever its data is.
+    pub(crate) fn pod_of(&self, member: &Member) -> Option<&Pod> {
+        let is_there = |pod: &&Pod| pod.settings.advertise_peer_urls.iter().any(|url| same_url(url, &member.peer_url));
+        self.pod().filter(|pod| pod.settings.name == member.name).filter(is_there)
     }
 
     /// Whether the host has neither a manifest nor a unit that would start a member.
@@ -88,6 +94,18 @@ pub(crate) fn expired(observed: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     (!hosts.is_empty()).then(
         || refusal!(CertificateExpired, hosts.join(","); "the certificate of {} has expired: {RENEW}", listed(&hosts)),
     )
+}
+
+/// Refuses a pod whose node no longer has the address in its manifest. That and the certificates are kubeadm's, so a person moves it.
+pub(crate) fn lost_address(host: &str, facts: &Observed) -> Option<Refusal> {
+    let url = facts.pod()?.settings.listen_peer_urls.iter().find(|url| facts.lacks_address_of(url))?;
+    let (old, id) = (address::host(url)?, facts.data.member_id.as_deref().unwrap_or("ID"));
+    Some(refusal!(AddressChanged, host;
+        "the pod of etcd on {host} listens on {old}, which no interface of that node has: bring that address back; or \
+         replace it in etcd_address, in your configuration FILE of kubeadm, and in manifests/*.yaml and *.conf of \
+         /etc/kubernetes, move pki/apiserver.*, pki/etcd/server.* and pki/etcd/peer.* away there, run kubeadm init \
+         phase certs all --config FILE && systemctl restart kubelet, and in a pod of etcd that serves: etcdctl member \
+         update {id} --peer-urls={}", url.replace(&old, "NEW")))
 }
 
 pub(crate) fn obstructed(host: &str, obstacle: &Obstacle) -> Refusal {

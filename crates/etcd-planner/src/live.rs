@@ -8,6 +8,7 @@ use etcd_cluster::membership::address;
 use etcd_facts::{AlarmKind, Cluster, Live, LiveMember, Member};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::path::Path;
 
 /// Queries on the member list.
 pub(crate) trait Listing {
@@ -44,7 +45,12 @@ impl Listing for Live {
     }
 
     fn of_host(&self, member: &Member, seen: Option<&Observed>) -> Option<&LiveMember> {
-        self.by_url(&member.peer_url).or_else(|| self.by_id(seen?.data.member_id.as_deref()))
+        let known = self.by_url(&member.peer_url).or_else(|| self.by_id(seen?.data.member_id.as_deref()));
+        // A restore by hand gives it another ID and peer URL, and the inventory may still name the old data.
+        let relocated = seen
+            .and_then(|seen| seen.pod_of(member))
+            .filter(|pod| pod.settings.data_dir != Path::new(&member.data_dir));
+        known.or_else(|| relocated.and(self.named(member)))
     }
 
     fn has_alarm(&self, kind: AlarmKind) -> bool {

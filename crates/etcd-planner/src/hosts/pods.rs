@@ -11,7 +11,14 @@ use std::path::Path;
 impl HostCheck<'_> {
     pub(super) fn pod_problems(&self, pod: &Pod) -> Vec<Refusal> {
         let obstacles = pod.obstacles.iter().map(|obstacle| kubernetes::obstructed(&self.member.host, obstacle));
-        obstacles.chain(self.differs_from(pod)).collect()
+        let moved = kubernetes::lost_address(&self.member.host, self.seen);
+        obstacles.chain(moved.or_else(|| self.differs_from(pod))).collect()
+    }
+
+    /// Refuses the member's pod if it has got another directory, as in a restore by hand.
+    pub(super) fn relocated_pod(&self) -> Option<Refusal> {
+        let pod = self.seen.pod_of(self.member).filter(|_| self.member.security.files != ClientFiles::default())?;
+        self.differs_from(pod)
     }
 
     fn differs_from(&self, pod: &Pod) -> Option<Refusal> {

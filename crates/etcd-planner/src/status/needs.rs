@@ -118,7 +118,8 @@ impl ClusterStatus<'_> {
             return Some(refusal!(NoLeader, name;
                 "nothing is known of cluster {name}, because none of its hosts answers: bring them back"));
         }
-        if let Some(moved) = Moved::of(self.cluster, &self.seen).all() {
+        let of_pod = self.seen.iter().find_map(|(host, seen)| kubernetes::lost_address(host, seen));
+        if let Some(moved) = of_pod.or_else(|| Moved::of(self.cluster, &self.seen).all()) {
             return Some(moved);
         }
         if self.seen.values().any(|seen| seen.host.dormant().is_some() && seen.is_configurable()) {

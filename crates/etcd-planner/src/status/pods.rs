@@ -50,7 +50,7 @@ impl ClusterStatus<'_> {
                 ));
             }
             // With a leader, each member that is down has a finding.
-            if self.live.is_none() && !is_restoring {
+            if self.live.is_none() && !is_restoring && kubernetes::lost_address(host, facts).is_none() {
                 messages.extend(starting(facts).map(|next| format!("the pod of etcd on {host} does not run: {next}")));
             }
         }

@@ -104,7 +104,11 @@ fn plan(situation: &Run, command: &Command) -> Result<Outcome, Failure> {
     if !command.force.is_empty() {
         run = run.set(json!({ "etcd_force": command.force }));
     }
-    run = run.limit(&command.hosts());
+    let hosts = Vec::from_iter(command.hosts().into_iter().filter(|host| run.hosts.contains_key(*host)));
+    if hosts.is_empty() {
+        return Ok(Outcome::new(false));
+    }
+    run = run.limit(&hosts);
     let tags = Vec::from_iter(command.tags.iter().map(String::as_str));
 
     match (command.playbook.unwrap_or(Playbook::Remove), &tags[..]) {
@@ -116,7 +120,7 @@ fn plan(situation: &Run, command: &Command) -> Result<Outcome, Failure> {
         (Playbook::Adopt, _) => run.take_over(&recorded(&run, "instances")),
         (Playbook::Backup, _) => run.backup(),
         (Playbook::Consumers, _) => {
-            run.plan("etcd_consumers", json!({ "state": "consumers", "hosts": HOSTS, "batch": HOSTS }))
+            run.plan("etcd_consumers", json!({ "state": "consumers", "hosts": hosts, "batch": hosts }))
         }
         (Playbook::Maintain, tags) => run.with(json!({ "role": "etcd_maintain" })).maintain(tags[0]),
         (Playbook::Monitor, _) => run.monitor(),
@@ -226,7 +230,23 @@ fn a_planted_circle_is_found() {
 #[test_case::test_case("theirs_without_quorum", "force-new-cluster")]
 #[test_case::test_case("theirs_expired", "have the same CA issue new ones")]
 #[test_case::test_case("theirs_damaged", "etcdutl snapshot restore")]
+#[test_case::test_case("kubeadm/new_address", "kubeadm init phase certs all")]
+#[test_case::test_case("kubeadm/other_directory", "correct etcd_data")]
 fn the_broken_cluster_of_another_installer_gets_the_steps_by_hand(name: &str, step: &str) {
     let failure = situation(name).recover().unwrap_err();
     assert!(failure.msg.contains(step), "{failure}");
+}
+
+/// No run moves a static pod, or removes it.
+#[test_case::test_case("new_address", "--peer-urls=https://NEW:2380", "./etcd.yml")]
+#[test_case::test_case("other_directory", "has its data in /var/lib/restored", "./etcd-rm.yml")]
+fn the_status_of_a_changed_node_names_the_change(name: &str, change: &str, refused: &str) {
+    let report = situation(&format!("kubeadm/{name}")).status().unwrap().values["report"].to_string();
+    assert!(report.contains(change) && !report.contains(refused), "{report}");
+}
+
+#[test]
+fn a_pod_with_another_directory_is_not_removed() {
+    let failure = situation("kubeadm/other_directory").force("in_use").remove().unwrap_err();
+    assert!(failure.msg.contains("correct etcd_data"), "{failure}");
 }

@@ -1,4 +1,4 @@
-//! Plans for a real kubeadm, whose facts the scenarios `kubeadm` and `kubeadm_repairs` have recorded.
+//! Plans for a real kubeadm, whose facts its scenarios have recorded.
 
 use crate::run::{Run, call, merged};
 use crate::verdict::{Verdict, says};
@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 use test_case::test_case;
 
 pub(crate) fn on(situation: &str) -> Run {
-    Run::on(&format!("kubeadm/{situation}"))
-        .set(json!({ "etcd_seq": null, "etcd_kubernetes_workers": null }))
-        .with(json!({ "role": "etcd_restore" }))
+    let mut run = Run::on(&format!("kubeadm/{situation}"));
+    run.hosts.retain(|host, _| run.recording.results.contains_key(host));
+    run.set(json!({ "etcd_seq": null, "etcd_kubernetes_workers": null })).with(json!({ "role": "etcd_restore" }))
 }
 
 fn with_worker(run: &Run) -> Run {
