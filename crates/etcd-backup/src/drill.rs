@@ -24,7 +24,6 @@ use etcd_advice::refused;
 use etcd_facts::backup::{Drill, Snapshot};
 use etcd_lineage::Lineage;
 pub use known::drill_status;
-pub(crate) use known::not_started;
 use restoring::{restore_and_compare, summary};
 use std::path::Path;
 
@@ -41,10 +40,7 @@ pub(crate) fn drill(config: &Config) -> Result<String, Failed> {
         Ok((said, last)) => (Ok(said), last),
         Err(failure) => (Err(failure), None),
     };
-    let written = known::write(&config.reports, begun, &said, last.or(known));
-    let said = said?;
-    written?;
-    Ok(said)
+    crate::status::write(&config.reports, begun, said, last.or(known).as_ref(), &[])
 }
 
 /// Runs a drill with any snapshot on this host, which messages call `origin`. It is recorded apart from the scheduled drills,

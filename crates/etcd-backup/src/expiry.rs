@@ -4,15 +4,15 @@ use crate::stored;
 use crate::taken::Taken;
 use ansible_protocol::clock;
 use etcd_host::disk::file_names;
-use etcd_host::files::{existing, remove};
 use etcd_lineage::Retention;
 use etcd_lineage::series::Entry;
+use etcd_snapshots::delete;
 use std::path::Path;
 
 /// Does so in a directory that contains this verified one.
 pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, warnings: &mut Vec<String>) {
     let names = names(dir, warnings);
-    delete(dir, &taken.expired(names.iter().map(String::as_str), warnings), warnings);
+    delete(dir, taken.expired(names.iter().map(String::as_str), warnings), warnings);
 }
 
 /// Does so in a directory that has no room for a new one. Otherwise a shorter retention would never free any. It keeps as many as after
@@ -31,7 +31,7 @@ pub(crate) fn make_room(
     if expired.is_empty() || path.extension().is_some_and(|suffix| suffix == "db") && stored::verify(&path).is_err() {
         return false;
     }
-    delete(dir, &expired, warnings);
+    delete(dir, expired, warnings);
     true
 }
 
@@ -39,12 +39,4 @@ fn names(dir: &Path, warnings: &mut Vec<String>) -> Vec<String> {
     file_names(dir)
         .map_err(|error| warnings.push(format!("cannot list {}: {error}", dir.display())))
         .unwrap_or_default()
-}
-
-fn delete(dir: &Path, names: &[String], warnings: &mut Vec<String>) {
-    for path in names.iter().map(|name| dir.join(name)) {
-        if let Err(error) = existing(remove(&path)) {
-            warnings.push(format!("cannot delete the old snapshot {}: {error}", path.display()));
-        }
-    }
 }

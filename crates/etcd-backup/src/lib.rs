@@ -60,6 +60,7 @@ use command::What;
 pub use config::{Config, NAME};
 pub use desired::DesiredCopies;
 pub use drill::{drill_file, drill_status};
+use etcd_facts::backup::{Backup, Drill};
 pub use record::bases::look_for_bases;
 use reports::Reports;
 use status::Failed;
@@ -74,9 +75,9 @@ pub use stored::list;
 fn execute(path: &Path, what: What) -> Result<String, Failed> {
     match (what, Config::read(path)) {
         (What::Take, Ok(config)) => run::take(&config),
-        (What::Take, Err(failure)) => status::not_started(&Reports::salvage(path), failure),
+        (What::Take, Err(failure)) => status::not_started::<Backup>(&Reports::salvage(path), failure),
         (What::Drill, Ok(config)) => drill::drill(&config),
-        (What::Drill, Err(failure)) => drill::not_started(&Reports::salvage(path), failure),
+        (What::Drill, Err(failure)) => status::not_started::<Drill>(&Reports::salvage(path), failure),
         (What::Record, config) => Ok(record::record(path, config)?),
         (What::Newest, config) => Ok(stored::newest(&config?)?),
     }

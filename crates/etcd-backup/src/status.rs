@@ -31,12 +31,25 @@ impl From<Failure> for Failed {
 /// The status of the last backup run; none if there was no run, or its file is not valid.
 #[must_use]
 pub fn backup_status(config: &Config) -> Option<Status<Backup>> {
-    read(&config.reports.backup)
+    read(&config.reports)
+}
+
+/// The record of a successful backup or drill.
+pub(crate) trait Record: Clone + Serialize + DeserializeOwned {
+    /// Where its job reports.
+    const FILES: fn(&Reports) -> &Files;
+    /// Its status as metrics.
+    const METRICS: fn(&Status<Self>) -> String;
+}
+
+impl Record for Backup {
+    const FILES: fn(&Reports) -> &Files = |reports| &reports.backup;
+    const METRICS: fn(&Status<Self>) -> String = metrics;
 }
 
 /// Reads a status file; none if there is no such file, or it is not valid.
-pub(crate) fn read<T: DeserializeOwned>(files: &Files) -> Option<Status<T>> {
-    recorded(files.status.as_ref()?)
+pub(crate) fn read<T: Record>(reports: &Reports) -> Option<Status<T>> {
+    recorded(T::FILES(reports).status.as_ref()?)
 }
 
 /// The status after a run with this start time and result.
@@ -59,16 +72,16 @@ pub(crate) fn after<T>(
     }
 }
 
-/// Writes both files, and returns the final result of the run. `last` is the last known backup.
+/// Writes both files, and returns the final result of the run. `last` is the last successful one.
 ///
 /// # Errors
 ///
 /// The run's own error, and those of writing the files.
-pub(crate) fn write(
+pub(crate) fn write<T: Record>(
     reports: &Reports,
     begun: Timestamp,
     said: Result<String, Failed>,
-    last: Option<&Backup>,
+    last: Option<&T>,
     destinations: &[Copied],
 ) -> Result<String, Failed> {
     let status = |said: &Result<String, Failed>| Status {
@@ -76,25 +89,24 @@ pub(crate) fn write(
         ..after(reports, begun, said, last.cloned())
     };
     // The metrics come first, so that the status can report errors of writing them.
-    let measured = put(reports.backup.metrics.as_deref(), &metrics(&status(&said)));
+    let measured = put(T::FILES(reports).metrics.as_deref(), &T::METRICS(&status(&said)));
     let said = and_then(said, measured);
-    let written = put(reports.backup.status.as_deref(), &json(&status(&said)));
+    let written = put(T::FILES(reports).status.as_deref(), &json(&status(&said)));
     and_then(said, written)
 }
 
-/// Reports a backup that could not start as a failed one.
+/// Reports a run that could not start as a failed one.
 ///
 /// # Errors
 ///
 /// Always: this failure, and those of writing the files.
-pub(crate) fn not_started(reports: &Reports, failure: Failure) -> Result<String, Failed> {
-    let (last, destinations) =
-        read::<Backup>(&reports.backup).map(|status| (status.last, status.destinations)).unwrap_or_default();
+pub(crate) fn not_started<T: Record>(reports: &Reports, failure: Failure) -> Result<String, Failed> {
+    let (last, destinations) = read::<T>(reports).map(|status| (status.last, status.destinations)).unwrap_or_default();
     write(reports, clock::now(), Err(failure.into()), last.as_ref(), &destinations)
 }
 
 /// Adds an error of writing to the run's result.
-pub(crate) fn and_then(said: Result<String, Failed>, written: Result<(), Failure>) -> Result<String, Failed> {
+fn and_then(said: Result<String, Failed>, written: Result<(), Failure>) -> Result<String, Failed> {
     let Err(unwritten) = written else { return said };
     Err(match said {
         Ok(said) => unwritten.context(said).into(),

@@ -17,7 +17,7 @@ pub(crate) const META_PAGE: u16 = 0x04;
 /// The exponents of possible page sizes, from 512 bytes to 64 KiB.
 const PAGE_SIZES: std::ops::RangeInclusive<u32> = 9..=16;
 
-/// An open database.
+/// An open database, as its newer meta page describes it.
 #[derive(Debug)]
 pub struct Bolt<'a> {
     file: &'a File,
@@ -30,44 +30,26 @@ pub struct Bolt<'a> {
     pub(crate) transaction: u64,
 }
 
-#[derive(Clone, Copy, Debug)]
-struct Meta {
-    page_size: u32,
-    root: u64,
-    pages: u64,
-    transaction: u64,
-}
-
 impl<'a> Bolt<'a> {
     /// Reads the meta pages. `None` if the file is not a bbolt database.
     pub fn open(file: &'a File) -> Result<Option<Self>, Damage> {
         let mut begins = false;
-        let mut at = |offset: u64| -> Result<Option<Meta>, Damage> {
+        let mut at = |offset: u64| -> Result<Option<Self>, Damage> {
             let Some(page) = read_start(file, offset)? else { return Ok(None) };
             begins |= number32(&page, PAGE_HEADER) == Some(MAGIC);
-            Ok(Meta::read(&page))
+            Ok(Self::of_meta(file, &page))
         };
         let first = at(0)?;
         // The position of the second meta page depends on the page size, which only a valid first page shows.
-        let sizes = first.map_or_else(
-            || PAGE_SIZES.map(|exponent| 1_u64 << exponent).collect(),
-            |meta| vec![u64::from(meta.page_size)],
-        );
+        let sizes = first
+            .as_ref()
+            .map_or_else(|| PAGE_SIZES.map(|exponent| 1_u64 << exponent).collect(), |meta| vec![meta.page_size]);
         let mut newest = first;
         for size in sizes {
-            let second = at(size)?.filter(|meta| u64::from(meta.page_size) == size);
+            let second = at(size)?.filter(|meta| meta.page_size == size);
             newest = newest.into_iter().chain(second).max_by_key(|meta| meta.transaction);
         }
-        let Some(meta) = newest else {
-            return if begins { Err(Damage::structure("both meta pages are damaged")) } else { Ok(None) };
-        };
-        Ok(Some(Self {
-            file,
-            page_size: meta.page_size.into(),
-            pages: meta.pages,
-            root: meta.root,
-            transaction: meta.transaction,
-        }))
+        if newest.is_none() && begins { Err(Damage::structure("both meta pages are damaged")) } else { Ok(newest) }
     }
 
     /// The size of the database in bytes.
@@ -79,15 +61,14 @@ impl<'a> Bolt<'a> {
     pub(crate) fn read(&self, page: u64, buffer: &mut [u8]) -> Result<(), Damage> {
         Ok(self.file.read_exact_at(buffer, page * self.page_size)?)
     }
-}
 
-impl Meta {
     /// Parses a meta page. `None` if it is invalid.
-    fn read(page: &[u8]) -> Option<Self> {
+    fn of_meta(file: &'a File, page: &[u8]) -> Option<Self> {
         let meta = &page[PAGE_HEADER..];
         let checksum = number64(meta, 56)?;
         let read = Self {
-            page_size: number32(meta, 8)?,
+            file,
+            page_size: number32(meta, 8)?.into(),
             root: number64(meta, 16)?,
             pages: number64(meta, 40)?,
             transaction: number64(meta, 48)?,
@@ -98,7 +79,7 @@ impl Meta {
             && checksum == fnv(&meta[..56])
             && PAGE_SIZES.clone().any(|exponent| read.page_size == 1 << exponent)
             && (2..read.pages).contains(&read.root)
-            && read.pages.checked_mul(read.page_size.into()).is_some();
+            && read.pages.checked_mul(read.page_size).is_some();
         valid.then_some(read)
     }
 }

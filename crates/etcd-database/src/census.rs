@@ -58,6 +58,12 @@ pub struct Granted {
     pub ttl: i64,
 }
 
+impl Granted {
+    pub(crate) fn read(message: &[u8]) -> Result<Self, Damage> {
+        Self::decode(message).map_err(|_| Damage::structure("a lease is invalid"))
+    }
+}
+
 /// What a database holds. Sizes are in bytes.
 #[derive(Debug, Default)]
 pub struct Census {
@@ -99,10 +105,7 @@ impl Census {
                     walk.entries(bucket, &mut |name, message| census.add_record(&mut index, name, message))?;
                     census.of_keys = walk.visited() - before;
                 }
-                b"meta" => {
-                    let last = compaction(&mut walk, bucket)?;
-                    census.compacted = last.finished.max(last.scheduled);
-                }
+                b"meta" => census.compacted = compaction(&mut walk, bucket)?.revision(),
                 other => walk.entries(bucket, &mut |name, message| census.add_other(other, name, message))?,
             }
         }
@@ -139,9 +142,7 @@ impl Census {
 
     fn add_other(&mut self, bucket: &[u8], name: &[u8], message: &[u8]) -> Result<(), Damage> {
         match bucket {
-            b"lease" => {
-                self.leases.push(Granted::decode(message).map_err(|_| Damage::structure("a lease is invalid"))?);
-            }
+            b"lease" => self.leases.push(Granted::read(message)?),
             b"alarm" => self.nospace |= alarm_of(name).as_deref() == Some("NOSPACE"),
             _ => {}
         }

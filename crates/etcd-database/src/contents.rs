@@ -5,11 +5,12 @@
 
 use crate::bolt::Bolt;
 use crate::damage::Damage;
-use crate::tree::{Bucket, Walk};
+use crate::tree::{Bucket, Walk, visit_bucket};
 use etcd_cluster::membership::parse_id;
+use prost::Message;
 use serde_json::Value;
 use std::collections::{BTreeSet, HashSet};
-use std::hash::{DefaultHasher, Hash, Hasher};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 /// The contents of a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,7 +47,7 @@ pub struct SavedMember {
 impl SavedMember {
     /// Reads a record: its name is the member ID, its value JSON. Invalid values are accepted, because etcd does not
     /// read them in a restore.
-    fn read(name: &[u8], value: &[u8]) -> Option<Self> {
+    pub(crate) fn read(name: &[u8], value: &[u8]) -> Option<Self> {
         let noted: Value = serde_json::from_slice(value).unwrap_or_default();
         let urls = noted["peerURLs"].as_array().into_iter().flatten();
         Some(Self {
@@ -62,6 +63,20 @@ impl SavedMember {
 pub struct Compaction {
     pub finished: i64,
     pub scheduled: i64,
+}
+
+impl Compaction {
+    /// Reads nothing else.
+    pub(crate) fn read(bolt: &Bolt<'_>) -> Result<Self, Damage> {
+        let mut walk = Walk::new(bolt);
+        let meta = walk.buckets()?.into_iter().find(|bucket| bucket.name == b"meta");
+        compaction(&mut walk, &meta.ok_or_else(|| Damage::structure("it does not belong to etcd"))?)
+    }
+
+    /// The revision up to which earlier versions may be gone.
+    pub(crate) fn revision(self) -> i64 {
+        self.finished.max(self.scheduled)
+    }
 }
 
 impl Contents {
@@ -96,23 +111,21 @@ impl Contents {
                 Ok(())
             })?;
         }
-        let revision = count.last.max(compaction.finished).max(compaction.scheduled);
+        let revision = count.last.max(compaction.revision());
         Ok(Self { revision, total_keys: count.total()?, cluster_version, members, auth, users, roles, alarms })
     }
 }
 
-/// The alarm type in an `etcdserverpb.AlarmMember`, which is the key of the records in the bucket `alarm`.
+/// An `etcdserverpb.AlarmMember`, which is the key of the records in the bucket `alarm`.
+#[derive(Message)]
+struct AlarmMember {
+    #[prost(int32, tag = "2")]
+    alarm: i32,
+}
+
+/// The type of the alarm in such a key.
 pub(crate) fn alarm_of(message: &[u8]) -> Option<String> {
-    let (mut kind, mut rest) = (0, message);
-    while !rest.is_empty() {
-        let (tag, after) = varint(rest)?;
-        let (number, after) = varint(after)?;
-        if tag == 2 << 3 {
-            kind = number;
-        }
-        rest = after;
-    }
-    match kind {
+    match AlarmMember::decode(message).ok()?.alarm {
         0 => None,
         1 => Some("NOSPACE".to_owned()),
         2 => Some("CORRUPT".to_owned()),
@@ -134,38 +147,27 @@ pub fn compaction(walk: &mut Walk<'_>, meta: &Bucket) -> Result<Compaction, Dama
     Ok(found)
 }
 
-/// Reads the index of the last applied log entry.
-pub(crate) fn applied(bolt: &Bolt<'_>) -> Result<Option<u64>, Damage> {
-    let read = |key: &[u8], value: &[u8]| value.first_chunk().filter(|_| key == b"consistent_index").copied();
-    Ok(records(bolt, b"meta", read)?.pop().map(u64::from_be_bytes))
-}
-
-/// Reads the member list, as of the last applied log entry.
-pub(crate) fn members(bolt: &Bolt<'_>) -> Result<Vec<SavedMember>, Damage> {
-    records(bolt, b"members", SavedMember::read)
-}
-
-/// Counts the members that the cluster has, or has had.
-pub(crate) fn members_ever(bolt: &Bolt<'_>) -> Result<usize, Damage> {
-    Ok(members(bolt)?.len() + records(bolt, b"members_removed", |_, _| Some(()))?.len())
-}
-
-/// Reads the cluster version, as of the last applied log entry.
-pub(crate) fn cluster_version(bolt: &Bolt<'_>) -> Result<Option<String>, Damage> {
-    let read = |key: &[u8], value: &[u8]| (key == b"clusterVersion").then(|| String::from_utf8_lossy(value).into());
-    Ok(records(bolt, b"cluster", read)?.pop())
-}
-
-/// The records of a bucket that `read` accepts. A missing bucket has none.
-fn records<T>(bolt: &Bolt<'_>, bucket: &[u8], read: fn(&[u8], &[u8]) -> Option<T>) -> Result<Vec<T>, Damage> {
-    let (mut walk, mut found) = (Walk::new(bolt), Vec::new());
-    if let Some(bucket) = walk.buckets()?.iter().find(|present| present.name == bucket) {
-        walk.entries(bucket, &mut |key, value| {
-            found.extend(read(key, value));
-            Ok(())
-        })?;
-    }
+/// The entries of a bucket that `read` accepts. A missing bucket has none.
+pub(crate) fn entries<T>(
+    bolt: &Bolt<'_>,
+    bucket: &[u8],
+    read: fn(&[u8], &[u8]) -> Option<T>,
+) -> Result<Vec<T>, Damage> {
+    let mut found = Vec::new();
+    visit_bucket(bolt, bucket, &mut |key, value| {
+        found.extend(read(key, value));
+        Ok(())
+    })?;
     Ok(found)
+}
+
+/// A callback for each record. It gets the parsed name, the name, and the value.
+type Visit<'v> = dyn FnMut(Record, &[u8], &[u8]) -> Result<(), Damage> + 'v;
+
+/// Visits all records of the bucket `key` in order.
+pub(crate) fn records(bolt: &Bolt<'_>, visit: &mut Visit<'_>) -> Result<(), Damage> {
+    let exists = visit_bucket(bolt, b"key", &mut |name, value| visit(Record::of(name)?, name, value))?;
+    if exists { Ok(()) } else { Err(Damage::structure("it has no keys of etcd")) }
 }
 
 /// Counts the keys at the last revision. The memory is constant, except during a compaction.
@@ -198,14 +200,10 @@ impl Count {
         } else if scheduled <= finished {
             // A finished compaction leaves one record for each existing key.
             self.live += i64::from(!record.deletes);
+        } else if record.deletes {
+            self.unsettled.remove(&key_hash(value)?);
         } else {
-            let mut hasher = DefaultHasher::new();
-            key_value(value)?.key.hash(&mut hasher);
-            if record.deletes {
-                self.unsettled.remove(&hasher.finish());
-            } else {
-                self.unsettled.insert(hasher.finish());
-            }
+            self.unsettled.insert(key_hash(value)?);
         }
         Ok(())
     }
@@ -288,6 +286,11 @@ pub fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
         }
     }
     Ok(found)
+}
+
+/// A number that stands for the key in the message.
+pub(crate) fn key_hash(message: &[u8]) -> Result<u64, Damage> {
+    Ok(BuildHasherDefault::<DefaultHasher>::new().hash_one(key_value(message)?.key))
 }
 
 /// Parses a protobuf varint. Returns it with the remaining bytes.

@@ -22,10 +22,8 @@ pub use leases::FALLBACK_TTL;
 pub use proof::{Checked, Verdict};
 pub use write::Written;
 
-use crate::contents::{compaction, key_value};
+use crate::contents::{Compaction, key_value, records};
 use crate::damage::Damage;
-use crate::fingerprint::records;
-use crate::tree::Walk;
 use crate::verify::open;
 pub use history::History;
 use leases::Grants;
@@ -41,7 +39,7 @@ use successors::Successors;
 /// Its methods fail with [`Damage::Io`] for a temporary file, and with [`Damage::Structure`] for what etcd cannot have
 /// written. After the latter, the committed revisions are still usable.
 pub struct Draft {
-    base: File,
+    history: History,
     base_revision: i64,
     base_compacted: i64,
     /// The last committed one.
@@ -50,9 +48,6 @@ pub struct Draft {
     deletion: i64,
     /// The number of records in the next revision.
     position: i64,
-    added: Spool,
-    grants: Grants,
-    successors: Successors,
     /// Kept for its buffers.
     decoded: Put,
 }
@@ -61,25 +56,19 @@ impl Draft {
     /// Starts with a verified snapshot. Temporary files are in `dir`.
     pub fn new(base: File, dir: &Path) -> Result<Self, Damage> {
         let bolt = open(&base)?;
-        let mut walk = Walk::new(&bolt);
-        let meta = walk.buckets()?.into_iter().find(|bucket| bucket.name == b"meta");
-        let last = compaction(&mut walk, &meta.ok_or_else(|| Damage::structure("it does not belong to etcd"))?)?;
-        let base_compacted = last.finished.max(last.scheduled);
+        let base_compacted = Compaction::read(&bolt)?.revision();
         let (mut successors, mut revision) = (Successors::new(dir)?, base_compacted.max(1));
         records(&bolt, &mut |record, _, value| {
             revision = revision.max(record.revision);
             Ok(successors.add(key_value(value)?.key, record.revision)?)
         })?;
         Ok(Self {
-            base,
+            history: History { base, added: Spool::new(dir)?, grants: Grants::new(dir)?, successors },
             base_revision: revision,
             base_compacted,
             revision,
             deletion: revision,
             position: 0,
-            added: Spool::new(dir)?,
-            grants: Grants::new(dir)?,
-            successors,
             decoded: Put::default(),
         })
     }
@@ -93,7 +82,7 @@ impl Draft {
     /// The bytes in its temporary files.
     #[must_use]
     pub fn spooled(&self) -> u64 {
-        self.added.size + self.grants.size() + self.successors.size()
+        self.history.added.size + self.history.grants.size() + self.history.successors.size()
     }
 
     /// Adds an encoded `mvccpb.KeyValue` to the next revision.
@@ -129,7 +118,7 @@ impl Draft {
 
     /// Notes the TTL that a lease was granted with.
     pub fn lease(&mut self, id: i64, ttl: i64) -> Result<(), Damage> {
-        Ok(self.grants.add(self.deletion, id, ttl)?)
+        Ok(self.history.grants.add(self.deletion, id, ttl)?)
     }
 
     /// Whether it has all records that count in this hash. A later compaction may have removed some from the base.
@@ -141,8 +130,8 @@ impl Draft {
 
     /// Ends the additions.
     pub fn finish(mut self) -> Result<History, Damage> {
-        self.successors.resolve()?;
-        Ok(History { base: self.base, added: self.added, grants: self.grants, successors: self.successors })
+        self.history.successors.resolve()?;
+        Ok(self.history)
     }
 
     fn next_revision(&self) -> Result<i64, Damage> {
@@ -157,7 +146,7 @@ impl Draft {
         let mut name = name_of(revision, self.position);
         name.extend(deletes.then_some(b't'));
         self.position += 1;
-        self.added.add(&name, message)?;
-        Ok(self.successors.add(key, revision)?)
+        self.history.added.add(&name, message)?;
+        Ok(self.history.successors.add(key, revision)?)
     }
 }

@@ -6,16 +6,15 @@
 //! deletions at the compacted revision never count. Earlier versions delete them, so the hash is the same.
 
 use crate::bolt::Bolt;
-use crate::contents::{Compaction, Contents, Record, compaction, key_value};
+use crate::contents::{Compaction, Contents, Record, entries, key_hash, records};
 use crate::crc::Crc;
 use crate::damage::Damage;
-use crate::tree::Walk;
 use crate::verify::open;
 use etcd_client::PermissionType;
+use fixedbitset::FixedBitSet;
 use prost::Message;
 use std::collections::{BTreeMap, HashMap};
 use std::fs::File;
-use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// The number of keys to process in one pass over the database. More keys need more passes instead of more memory.
 const AT_ONCE: u64 = 1 << 18;
@@ -95,7 +94,7 @@ impl Fingerprint {
     ///
     /// When the database is damaged or cannot be read.
     pub fn read_by(file: &File, at_once: u64) -> Result<Self, Damage> {
-        let bolt = Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"))?;
+        let bolt = open(file)?;
         let contents = Contents::read(&bolt, true)?;
         let hash = hash(&bolt, &contents, at_once)?.map(|reported| reported.hash);
         let Contents { revision, total_keys, .. } = contents;
@@ -117,32 +116,13 @@ impl Reported {
 
 impl Access {
     fn read(bolt: &Bolt<'_>) -> Result<Self, Damage> {
-        let mut walk = Walk::new(bolt);
-        let mut found = Self::default();
-        for bucket in walk.buckets()? {
-            let strange = |name: &[u8]| {
-                let name = String::from_utf8_lossy(name).into_owned();
-                move |_| Damage::structure(format!("its data about {name} cannot be read"))
-            };
-            match bucket.name.as_slice() {
-                b"auth" => walk.entries(&bucket, &mut |key, value| {
-                    if key == b"authEnabled" {
-                        found.enabled = value == [1];
-                    }
-                    Ok(())
-                })?,
-                b"authUsers" => walk.entries(&bucket, &mut |key, value| {
-                    let user = User::decode(value).map_err(strange(key))?;
-                    found.add_user(&String::from_utf8_lossy(key), user.roles);
-                    Ok(())
-                })?,
-                b"authRoles" => walk.entries(&bucket, &mut |key, value| {
-                    let role = Role::decode(value).map_err(strange(key))?;
-                    found.add_role(&String::from_utf8_lossy(key), role.permissions);
-                    Ok(())
-                })?,
-                _ => {}
-            }
+        let enabled = entries(bolt, b"auth", |key, value| (key == b"authEnabled").then_some(value == [1]))?;
+        let mut found = Self { enabled: enabled == [true], ..Self::default() };
+        for (name, user) in messages::<User>(bolt, b"authUsers")? {
+            found.add_user(&name, user.roles);
+        }
+        for (name, role) in messages::<Role>(bolt, b"authRoles")? {
+            found.add_role(&name, role.permissions);
         }
         Ok(found)
     }
@@ -161,26 +141,19 @@ impl Access {
     }
 }
 
-/// A callback for each record. It gets the parsed name, the name, and the value.
-type Visit<'v> = dyn FnMut(Record, &[u8], &[u8]) -> Result<(), Damage> + 'v;
-
-/// Visits all records in order.
-pub(crate) fn records(bolt: &Bolt<'_>, visit: &mut Visit<'_>) -> Result<(), Damage> {
-    let mut walk = Walk::new(bolt);
-    let buckets = walk.buckets()?;
-    let keys = buckets.iter().find(|bucket| bucket.name == b"key");
-    let keys = keys.ok_or_else(|| Damage::structure("it has no keys"))?;
-    walk.entries(keys, &mut |name, value| visit(Record::of(name)?, name, value))
+/// The entries of a bucket that has a message for each name.
+fn messages<T: Message + Default>(bolt: &Bolt<'_>, bucket: &[u8]) -> Result<Vec<(String, T)>, Damage> {
+    let decoded = entries(bolt, bucket, |name, value| {
+        let name = String::from_utf8_lossy(name).into_owned();
+        let message = T::decode(value).map_err(|_| Damage::structure(format!("its data about {name} cannot be read")));
+        Some(message.map(|message| (name, message)))
+    });
+    decoded?.into_iter().collect()
 }
 
 /// Computes `HashKV` at the newest revision.
 fn hash(bolt: &Bolt<'_>, contents: &Contents, at_once: u64) -> Result<Option<Reported>, Damage> {
-    let mut walk = Walk::new(bolt);
-    let buckets = walk.buckets()?;
-    let Compaction { finished, scheduled } = match buckets.iter().find(|bucket| bucket.name == b"meta") {
-        Some(meta) => compaction(&mut walk, meta)?,
-        None => Compaction::default(),
-    };
+    let Compaction { finished, scheduled } = Compaction::read(bolt)?;
     let (compacted, is_done) = (finished.max(scheduled), scheduled <= finished);
     // etcd then returns the hash from before the compaction.
     if !is_done && scheduled == contents.revision {
@@ -194,12 +167,12 @@ fn hash(bolt: &Bolt<'_>, contents: &Contents, at_once: u64) -> Result<Option<Rep
         if !(record.deletes && record.revision == compacted) {
             all.add(name, value);
         }
-        if !is_old || !(record.deletes || replaced.get(index)) {
+        if !is_old || !(record.deletes || replaced.contains(index)) {
             kept.add(name, value);
         }
         // After a restore with raised revisions, there is an empty record, which only the hash treats as a key.
         marked |= value.is_empty() && !record.deletes;
-        index += u64::from(is_old);
+        index += usize::from(is_old);
         Ok(())
     })?;
     let hash = if contents.total_keys > 0 || marked { Some(kept.sum()) } else { is_done.then_some(all.sum()) };
@@ -211,25 +184,20 @@ fn hash(bolt: &Bolt<'_>, contents: &Contents, at_once: u64) -> Result<Option<Rep
 }
 
 /// Finds the records up to the compacted revision that a later record of the same key replaces. Records are numbered in order.
-fn replaced(bolt: &Bolt<'_>, compacted: i64, is_done: bool, at_once: u64) -> Result<Bits, Damage> {
+fn replaced(bolt: &Bolt<'_>, compacted: i64, is_done: bool, at_once: u64) -> Result<FixedBitSet, Damage> {
     // After a finished compaction, each key has only one record up to its revision, so only later records can replace it.
     let may_follow = |record: Record| record.revision > compacted || !is_done;
     let (mut old, mut following) = (0, 0);
     records(bolt, &mut |record, _, _| {
-        old += u64::from(record.revision <= compacted);
+        old += usize::from(record.revision <= compacted);
         following += u64::from(may_follow(record));
         Ok(())
     })?;
-    let mut replaced = Bits::new(old)?;
+    let mut replaced = FixedBitSet::with_capacity(old);
     let parts = if old == 0 { 0 } else { following.div_ceil(at_once.max(1)) };
     for part in 0..parts {
-        let number = |value: &[u8]| -> Result<Option<u64>, Damage> {
-            let mut hasher = DefaultHasher::new();
-            key_value(value)?.key.hash(&mut hasher);
-            let number = hasher.finish();
-            Ok((number % parts == part).then_some(number))
-        };
-        let (mut newest, mut index) = (HashMap::new(), 0_u64);
+        let number = |value: &[u8]| key_hash(value).map(|number| (number % parts == part).then_some(number));
+        let (mut newest, mut index) = (HashMap::new(), 0);
         records(bolt, &mut |record, _, value| {
             if may_follow(record)
                 && let Some(number) = number(value)?
@@ -245,39 +213,13 @@ fn replaced(bolt: &Bolt<'_>, compacted: i64, is_done: bool, at_once: u64) -> Res
                 && let Some(number) = number(value)?
                 && newest.get(&number).is_some_and(|newest| *newest != index)
             {
-                replaced.set(index);
+                replaced.grow_and_insert(index);
             }
             index += 1;
             Ok(())
         })?;
     }
     Ok(replaced)
-}
-
-/// A bit set of fixed size.
-struct Bits(Vec<u64>);
-
-impl Bits {
-    fn new(count: u64) -> Result<Self, Damage> {
-        let words = usize::try_from(count / 64 + 1).map_err(|_| Damage::structure("it has too many records"))?;
-        Ok(Self(vec![0; words]))
-    }
-
-    fn at(index: u64) -> (usize, u64) {
-        (usize::try_from(index / 64).unwrap_or(usize::MAX), 1 << (index % 64))
-    }
-
-    fn set(&mut self, index: u64) {
-        let (word, bit) = Self::at(index);
-        if let Some(word) = self.0.get_mut(word) {
-            *word |= bit;
-        }
-    }
-
-    fn get(&self, index: u64) -> bool {
-        let (word, bit) = Self::at(index);
-        self.0.get(word).is_some_and(|word| word & bit != 0)
-    }
 }
 
 /// An answer to `HashKV`.

@@ -1,8 +1,7 @@
 //! Reads the keys of a snapshot, as of its revision.
 
-use crate::contents::{KeyValue, Record, key_value};
+use crate::contents::{Compaction, KeyValue, key_value, records};
 use crate::damage::Damage;
-use crate::tree::Walk;
 use etcd_keyspace::{Keys, Stored};
 use std::fs::File;
 
@@ -38,10 +37,7 @@ pub fn read_parts(file: &File, select: impl for<'a> Fn(&[u8], &'a [u8]) -> Optio
 
 /// The revision up to which earlier versions may be gone.
 pub fn read_compacted(file: &File) -> Result<i64, Damage> {
-    let bolt = super::verify::open(file)?;
-    let mut walk = Walk::new(&bolt);
-    let Some(meta) = walk.buckets()?.into_iter().find(|bucket| bucket.name == b"meta") else { return Ok(0) };
-    super::contents::compaction(&mut walk, &meta).map(|compaction| compaction.finished.max(compaction.scheduled))
+    Compaction::read(&super::verify::open(file)?).map(Compaction::revision)
 }
 
 /// Passes on each change that is not compacted, oldest first: its revision, its key, and `None` for a delete.
@@ -50,19 +46,11 @@ pub fn read_compacted(file: &File) -> Result<i64, Damage> {
 ///
 /// Fails if the file is not a valid etcd database.
 pub fn walk_changes(file: &File, mut visit: impl FnMut(i64, &[u8], Option<&KeyValue<'_>>)) -> Result<(), Damage> {
-    let bolt = super::verify::open(file)?;
-    let mut walk = Walk::new(&bolt);
-    let buckets = walk.buckets()?;
-    let changes = buckets
-        .iter()
-        .find(|bucket| bucket.name == b"key")
-        .ok_or_else(|| Damage::structure("it has no keys of etcd"))?;
-    walk.entries(changes, &mut |name, message| {
-        let (record, found) = (Record::of(name)?, key_value(message)?);
+    records(&super::verify::open(file)?, &mut |record, _, message| {
+        let found = key_value(message)?;
         if !found.key.is_empty() {
             visit(record.revision, found.key, (!record.deletes).then_some(&found));
         }
         Ok(())
-    })?;
-    Ok(())
+    })
 }

@@ -161,6 +161,13 @@ impl<'a> Walk<'a> {
     }
 }
 
+/// Visits the entries of the bucket with this name, and reads no other one. Returns whether it exists.
+pub(crate) fn visit_bucket(bolt: &Bolt<'_>, name: &[u8], visit: &mut Visit<'_>) -> Result<bool, Damage> {
+    let mut walk = Walk::new(bolt);
+    let Some(bucket) = walk.buckets()?.into_iter().find(|bucket| bucket.name == name) else { return Ok(false) };
+    walk.entries(&bucket, visit).map(|()| true)
+}
+
 type VisitFlagged<'v> = dyn FnMut(u32, &[u8], &[u8]) -> Result<(), Damage> + 'v;
 
 fn leaf(page: &[u8], order: &mut Order, visit: &mut VisitFlagged<'_>) -> Result<(), Damage> {

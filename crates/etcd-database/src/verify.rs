@@ -1,7 +1,7 @@
 //! Verifies that a file is a complete and undamaged snapshot.
 
 use crate::bolt::Bolt;
-use crate::contents::{Contents, SavedMember, applied, cluster_version, members};
+use crate::contents::{Contents, SavedMember, entries};
 use crate::damage::Damage;
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
@@ -151,7 +151,8 @@ pub fn read_revision(file: &File) -> Result<i64, Damage> {
 ///
 /// Fails if the file is not a readable etcd database.
 pub fn read_applied(file: &File) -> Result<Option<u64>, Damage> {
-    applied(&open(file)?)
+    let read = |key: &[u8], value: &[u8]| value.first_chunk().filter(|_| key == b"consistent_index").copied();
+    Ok(entries(&open(file)?, b"meta", read)?.pop().map(u64::from_be_bytes))
 }
 
 /// How often to read a changing database again. etcd commits about ten times a second, and reading is much faster.
@@ -163,12 +164,13 @@ const ATTEMPTS: usize = 20;
 ///
 /// Fails if the file is not a readable etcd database.
 pub fn read_members(file: &File) -> Result<Vec<SavedMember>, Damage> {
-    read_running(file, members)
+    read_running(file, |bolt| entries(bolt, b"members", SavedMember::read))
 }
 
 /// The same for the number of its present and removed members.
 pub fn count_members_ever(file: &File) -> Result<usize, Damage> {
-    read_running(file, super::contents::members_ever)
+    let count = |bolt: &Bolt<'_>, bucket: &[u8]| entries(bolt, bucket, |_, _| Some(())).map(|found| found.len());
+    read_running(file, |bolt| Ok(count(bolt, b"members")? + count(bolt, b"members_removed")?))
 }
 
 /// Reads the cluster version from a member's database, and nothing else. etcd may be running. `None` if the members had
@@ -178,7 +180,8 @@ pub fn count_members_ever(file: &File) -> Result<usize, Damage> {
 ///
 /// Fails if the file is not a readable etcd database.
 pub fn read_cluster_version(file: &File) -> Result<Option<String>, Damage> {
-    read_running(file, cluster_version)
+    let read = |key: &[u8], value: &[u8]| (key == b"clusterVersion").then(|| String::from_utf8_lossy(value).into());
+    read_running(file, |bolt| Ok(entries(bolt, b"cluster", read)?.pop()))
 }
 
 /// Reads a part of a database that may be in use: bbolt does not change the pages of its last committed transaction

@@ -110,19 +110,8 @@ fn keep(shared: &Shared, current: &Current, saved: &Saved<'_>, is_first: bool) -
         fill::fill(shared, current, file, Point { revision, time })?;
     }
     let Current { lineage, timeline, .. } = current.clone();
-    let (name, size, path) = (String::new(), saved.size, saved.part.path());
-    let base = Piece {
-        lineage,
-        timeline,
-        kind: Kind::Base,
-        time,
-        after: revision,
-        last: revision,
-        tag,
-        unwatched: None,
-        name,
-        size,
-    };
+    let path = saved.part.path();
+    let base = Piece { tag, size: saved.size, ..Piece::at(lineage, timeline, Kind::Base, Point { revision, time }) };
     shared.store().put(base, &COMPRESSED, || File::open(path))?;
     {
         let mut state = shared.state();

@@ -6,7 +6,7 @@ use crate::state::{DAY, Shared};
 use crate::tail::Tail;
 use ansible_protocol::Failure;
 use etcd_host::temporary;
-use etcd_lineage::recording::{Kind, Piece};
+use etcd_lineage::recording::{Kind, Piece, Point};
 use etcd_segments::segment::{Header, KeyValue, Linker, Record, Writer};
 use etcd_segments::{DIRECTORY, UNFINISHED};
 use jiff::Timestamp;
@@ -176,18 +176,7 @@ impl Segment {
         let (timeline, after) = (tail.of.timeline.clone(), tail.revision);
         let header = Header { cluster_id: tail.of.cluster_id, timeline: timeline.clone(), after, previous: tail.link };
         let (lineage, time) = (tail.of.lineage.clone(), Timestamp::now());
-        let start = Piece {
-            lineage,
-            timeline,
-            kind: Kind::Segment,
-            time,
-            after,
-            last: after,
-            tag: 0,
-            unwatched: None,
-            name: String::new(),
-            size: 0,
-        };
+        let start = Piece::at(lineage, timeline, Kind::Segment, Point { revision: after, time });
         let path = shared.dir.join(start.named(&shared.settings.cluster, UNFINISHED).name);
         let written = temporary::create(&shared.dir, DIRECTORY, ".part").and_then(|file| {
             let mut writer = Writer::new(file.as_file().try_clone()?, &header)?;

@@ -32,7 +32,7 @@ mod verified;
 
 pub use params::Save;
 pub use restore::Restore;
-pub use save::{Saved, Written, save};
+pub use save::{Saved, Written, delete, save};
 
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::block_on;

@@ -86,7 +86,7 @@ pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), 
         (name, size, revision, Some(Written { sha256, total_keys, cluster_version, duration_seconds }))
     };
     let expired = target.expired(params, &wanted, &name)?;
-    let deleted = if context.check_mode { expired } else { delete(&target.dir, expired, &mut outcome) };
+    let deleted = if context.check_mode { expired } else { delete(&target.dir, expired, &mut outcome.warnings) };
     report(&target, &before, &name, deleted, &mut outcome);
     let saved = Saved {
         path: target.dir.join(name),
@@ -241,24 +241,6 @@ impl Sink for ToDisk<'_> {
     }
 }
 
-/// Deletes expired snapshots. The new one is already saved, so errors are only warnings.
-fn delete(dir: &Path, expired: Vec<String>, outcome: &mut Outcome) -> Vec<String> {
-    let mut deleted = Vec::new();
-    for name in expired {
-        let path = dir.join(&name);
-        match std::fs::remove_file(&path) {
-            Ok(()) => deleted.push(name),
-            // Another run has deleted it.
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => outcome.warn(format!("cannot delete the old snapshot {}: {error}", path.display())),
-        }
-    }
-    if let Err(error) = sync_dir(dir) {
-        outcome.warn(format!("cannot sync {}: {error}", dir.display()));
-    }
-    deleted
-}
-
 fn report(target: &Target, before: &[String], name: &str, deleted: Vec<String>, outcome: &mut Outcome) {
     let list = |names: Vec<&str>| names.iter().map(|name| format!("{name}\n")).collect::<String>();
     let old = || before.iter().map(String::as_str);
@@ -267,4 +249,22 @@ fn report(target: &Target, before: &[String], name: &str, deleted: Vec<String>, 
     outcome.diff.push(Diff::of(target.dir.to_string_lossy(), list(old().collect()), after));
     let deleted: Vec<PathBuf> = deleted.iter().map(|name| target.dir.join(name)).collect();
     outcome.values.insert("deleted".into(), json!(deleted));
+}
+
+/// Deletes expired snapshots. Returns their names. No backup depends on that, so errors are only warnings.
+pub fn delete(dir: &Path, expired: Vec<String>, warnings: &mut Vec<String>) -> Vec<String> {
+    let mut deleted = Vec::new();
+    for name in expired {
+        let path = dir.join(&name);
+        match std::fs::remove_file(&path) {
+            Ok(()) => deleted.push(name),
+            // Another run has deleted it.
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+            Err(error) => warnings.push(format!("cannot delete the old snapshot {}: {error}", path.display())),
+        }
+    }
+    if let Err(error) = sync_dir(dir) {
+        warnings.push(format!("cannot sync {}: {error}", dir.display()));
+    }
+    deleted
 }

@@ -2,7 +2,7 @@
 
 use ansible_protocol::Failure;
 use etcd_host::disk;
-use etcd_host::files::parent;
+use etcd_host::files::{parent, unwritten};
 use etcd_host::part::{Part, sweep};
 use etcd_lineage::recording::Piece;
 use etcd_segments::DIRECTORY;
@@ -28,10 +28,6 @@ pub(crate) fn write(store: &mut RecordingFiles, pieces: &[Piece], dest: &Path) -
     }
     archive.into_inner().and_then(|_| part.complete(0o600)).map_err(|error| unwritten(dest, error))?;
     part.replace(dest).map_err(|error| unwritten(dest, error))
-}
-
-fn unwritten(dest: &Path, error: io::Error) -> Failure {
-    Failure::io(format_args!("write to {}", parent(dest).display()), error)
 }
 
 fn append(archive: &mut Builder<&File>, name: &str, mut content: impl io::Read) -> io::Result<()> {

@@ -13,6 +13,8 @@ use std::time::{Duration, Instant};
 
 /// The suffix of an incomplete copy.
 const PART: &str = ".quorum.part";
+/// ssh asks no question, and notices a host that is gone.
+const OPTIONS: [&str; 6] = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"];
 /// How many names fit into a command line.
 const BATCH: usize = 200;
 
@@ -39,15 +41,7 @@ impl Ssh {
     fn start(&self, script: &str, input: Stdio) -> io::Result<Script<'_>> {
         let seconds = self.until.saturating_duration_since(Instant::now()).as_secs().max(1);
         let mut command = Command::new("timeout");
-        command.arg(seconds.to_string()).args([
-            "ssh",
-            "-o",
-            "BatchMode=yes",
-            "-o",
-            "ConnectTimeout=10",
-            "-o",
-            "ServerAliveInterval=15",
-        ]);
+        command.args([&seconds.to_string(), "ssh"]).args(OPTIONS);
         if nix::unistd::geteuid().is_root() {
             // Firewalls block a host that logs in every few seconds. The master is this process's own, because it ends with its unit.
             let path = format!("ControlPath=/run/quorum-etcd-ssh-{}-%C", std::process::id());

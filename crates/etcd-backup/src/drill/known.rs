@@ -1,35 +1,23 @@
 //! The status after a drill, as JSON and as metrics.
 
 use crate::config::Config;
-use crate::reports::Reports;
-use crate::status::{self, Failed, json, labels, put, seconds};
-use ansible_protocol::{Failure, clock};
+use crate::reports::{Files, Reports};
+use crate::status::{self, json, labels, put, seconds};
+use ansible_protocol::Failure;
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
 use etcd_host::exposition::exposition;
 use etcd_host::files;
-use jiff::Timestamp;
 use std::collections::BTreeMap;
+
+impl status::Record for Drill {
+    const FILES: fn(&Reports) -> &Files = |reports| &reports.drill;
+    const METRICS: fn(&Status<Self>) -> String = metrics;
+}
 
 /// The status of the last drill; none if there was no drill, or its file is not valid.
 #[must_use]
 pub fn drill_status(config: &Config) -> Option<Status<Drill>> {
-    status::read(&config.reports.drill)
-}
-
-/// Writes both files. `last` is the last successful drill.
-///
-/// # Errors
-///
-/// Kind `io`, with the file.
-pub(super) fn write(
-    reports: &Reports,
-    begun: Timestamp,
-    said: &Result<String, Failed>,
-    last: Option<Drill>,
-) -> Result<(), Failure> {
-    let status = status::after(reports, begun, said, last);
-    put(reports.drill.status.as_deref(), &json(&status))?;
-    put(reports.drill.metrics.as_deref(), &metrics(&status))
+    status::read(&config.reports)
 }
 
 /// Records the successful drill of a chosen snapshot, also for the destination that it came from.
@@ -51,18 +39,6 @@ pub(super) fn write_chosen(config: &Config, drilled: &Drill) -> Result<(), Failu
     let mut times: BTreeMap<String, String> = files::recorded(&path).unwrap_or_default();
     times.insert(place.to_string(), drilled.finished_at.clone());
     put(Some(&path), &json(&times))
-}
-
-/// Reports a drill that could not start as a failed one.
-///
-/// # Errors
-///
-/// Always: this failure, and those of writing the files.
-pub(crate) fn not_started(reports: &Reports, failure: Failure) -> Result<String, Failed> {
-    let last = status::read(&reports.drill).and_then(|status| status.last);
-    let failed = Err(failure.into());
-    let written = write(reports, clock::now(), &failed, last);
-    status::and_then(failed, written)
 }
 
 /// The status in the format of node_exporter's textfile collector.

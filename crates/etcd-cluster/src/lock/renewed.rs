@@ -6,6 +6,7 @@ use crate::client::MemberClient;
 use crate::connection::Session;
 use crate::{block_on, claim};
 use ansible_protocol::{ErrorKind, Failure, Fault};
+use futures_util::FutureExt;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::Duration;
@@ -71,12 +72,7 @@ fn keep(session: Session, lease: i64, asked: Instant) -> Result<Lock, Failure> {
     let (over, ended) = oneshot::channel();
     let keeper = {
         let renewed = Arc::clone(&renewed);
-        let work = move || {
-            drop(block_on(async {
-                keep_alive(&session, lease, &renewed, ended).await;
-                Ok(())
-            }));
-        };
+        let work = move || drop(block_on(keep_alive(&session, lease, &renewed, ended).map(Ok)));
         std::thread::Builder::new().name("lock".into()).spawn(work)
     };
     let keeper = keeper.map_err(|error| Failure::io("start a thread that keeps the lock alive", error))?;

@@ -3,9 +3,8 @@
 use super::leases::Grants;
 use super::spooled::Spool;
 use super::successors::Successors;
-use crate::contents::{Record, key_value};
+use crate::contents::{Record, key_value, records};
 use crate::damage::Damage;
-use crate::fingerprint::records;
 use crate::verify::open;
 use std::fs::File;
 use std::io;

@@ -52,7 +52,7 @@ impl Leases {
 
     /// Takes the TTL from a `leasepb.Lease`.
     pub(super) fn learn(&mut self, message: &[u8], replaces: bool) -> Result<(), Damage> {
-        let granted = Granted::decode(message).map_err(|_| Damage::structure("a lease is invalid"))?;
+        let granted = Granted::read(message)?;
         if let Some(ttl) = self.0.get_mut(&granted.id.to_be_bytes()).filter(|ttl| replaces || ttl.is_none()) {
             *ttl = Some(granted.ttl);
         }

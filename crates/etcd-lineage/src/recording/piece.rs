@@ -42,6 +42,12 @@ pub struct Piece {
 }
 
 impl Piece {
+    /// One that begins and ends with this revision, and has no name or content yet.
+    #[must_use]
+    pub fn at(lineage: Lineage, timeline: String, kind: Kind, Point { revision: last, time }: Point) -> Self {
+        Self { lineage, timeline, kind, time, after: last, last, tag: 0, unwatched: None, name: String::new(), size: 0 }
+    }
+
     /// Parses a name, if it belongs to the cluster.
     #[must_use]
     pub fn read(cluster: &str, name: &str, size: u64) -> Option<Self> {

@@ -46,10 +46,10 @@ impl Client {
     ///
     /// Kind `invalid_option` without credentials, or with settings that cannot be used.
     pub(super) fn new(bucket: &Bucket, credentials: &[Credentials], until: Instant) -> Result<Self, Failure> {
-        let invalid = |error: &dyn Error| Failure::invalid_option(format!("cannot use {bucket}: {}", deepest(error)));
+        let unusable = |problem: &str| Failure::invalid_option(format!("cannot use {bucket}: {problem}"));
+        let invalid = |error: &dyn Error| unusable(&deepest(error));
         let limit = until.saturating_duration_since(Instant::now());
-        let transport = Transport::new(bucket, limit)
-            .map_err(|problem| Failure::invalid_option(format!("cannot use {bucket}: {problem}")))?;
+        let transport = Transport::new(bucket, limit).map_err(|problem| unusable(&problem))?;
         let mut builder = AmazonS3Builder::new()
             .with_bucket_name(&bucket.name)
             .with_virtual_hosted_style_request(!bucket.path_style)
@@ -58,7 +58,7 @@ impl Client {
             .with_retry(RETRY);
         let keys = Credentials::of(credentials, bucket);
         if let Some(keys) = keys {
-            keys.check().map_err(|problem| Failure::invalid_option(format!("cannot use {bucket}: {problem}")))?;
+            keys.check().map_err(unusable)?;
             builder = builder
                 .with_access_key_id(keys.access_key_id.trim())
                 .with_secret_access_key(keys.secret_access_key.expose_secret().trim());
