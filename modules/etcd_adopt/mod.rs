@@ -1,6 +1,49 @@
 //! The Ansible module `etcd_adopt`: describes running etcd members, however they were installed.
 
-/// The option table and documentation.
-mod spec;
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
-ansible_protocol::module!(EtcdAdopt, spec::SPEC, etcd_adoption::Params, etcd_adoption::run);
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_adopt",
+    version_added: "1.0.0",
+    summary: "Describes running etcd members, however they were installed",
+    description: &[
+        "Reads the arguments, the environment and the configuration file of each etcd process, and asks it for its members. Changes nothing on a host.",
+    ],
+    options: &[
+        Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
+            .choices(&["inspected", "described"])
+            .default(Default::Str("inspected")),
+        Opt::new(
+            "read",
+            Kind::Dict,
+            &[
+                "Options to fill with what a task registered on the hosts of the batch: the option's name, and that of the variable.",
+            ],
+        ),
+        Opt::new("observed", Kind::Dict, &["The result of O(state=inspected) on each host."])
+            .default(Default::EmptyDict),
+        Opt::new("connections", Kind::Dict, &["For each host, the variables with which Ansible connects to it."])
+            .default(Default::EmptyDict),
+        Opt::new("dest", Kind::Path, &["The inventory to write. A file with another content is never replaced."]),
+    ],
+    fragments: &[],
+    rules: &[Rule::RequiredIf("state", "described", &["dest"])],
+    check_mode: Support::Full,
+    diff_mode: Support::Full,
+    notes: &["It needs root to read the environment of a process."],
+    examples: include_str!("docs/examples.yml"),
+    returns: &[
+        Ret::new("etcd", "list", include_str!("docs/returned_etcd.txt")),
+        Ret::new(
+            "installer",
+            "dict",
+            "With O(state=inspected), the C(kind) and the C(path) of a static pod of etcd, or of the data of k3s; otherwise null.",
+        ),
+        Ret::new("inventory", "str", "With O(state=described), the content of O(dest)."),
+        Ret::new(
+            "report",
+            "list",
+            "With O(state=described), lines about the clusters, what cannot be carried over, and the next steps.",
+        ),
+    ],
+};

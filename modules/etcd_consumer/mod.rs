@@ -1,7 +1,35 @@
 //! The Ansible module `etcd_consumer`: keeps the files of an application that uses a cluster up to date, and lets it read
 //! them again.
 
-/// The documentation.
-mod spec;
+use ansible_protocol::{ModuleSpec, Ret, Support};
 
-ansible_protocol::module!(EtcdConsumer, spec::SPEC, etcd_consumers::Params, etcd_consumers::run);
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    version_added: "1.0.0",
+    summary: "Tells an application how to reach an etcd cluster",
+    description: &[
+        "Writes the file from which an application that uses etcd reads the endpoints of the cluster, its user and its certificate, and reloads or restarts the application if it needs that.",
+        "An application that has started since the last change has read it. One that does not run is not started.",
+    ],
+    check_mode: Support::Full,
+    diff_mode: Support::Full,
+    notes: &[
+        "The user and its role are created by M(quorum.etcd.etcd_auth), and the certificate by M(quorum.etcd.etcd_cert).",
+    ],
+    examples: include_str!("docs/examples.yml"),
+    returns: &[
+        Ret::new("actions", "list", "What was done: written files, and the reload or restart."),
+        Ret::new("outdated", "bool", "Whether the application runs with an older file, and was not told to read it."),
+        Ret::new(
+            "application",
+            "dict",
+            "The C(name) and the C(version) of the running application, if the preset is V(patroni) and its REST API answers; null otherwise.",
+        ),
+        Ret::new(
+            "certificate_days",
+            "int",
+            "The days until the application's certificate expires; null if it has none.",
+        ),
+        Ret::new("certify", "bool", "Whether the application needs another certificate."),
+    ],
+    ..etcd_consumers::TABLE
+};

@@ -1,6 +1,28 @@
 //! The Ansible module `etcd_resolve`: resolves host names on a host.
 
-/// The option table and documentation.
-mod spec;
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 
-ansible_protocol::module!(EtcdResolve, spec::SPEC, etcd_observed::lookup::Params, etcd_observed::lookup::run);
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_resolve",
+    version_added: "1.0.0",
+    summary: "Resolves host names on a host",
+    description: &[
+        "Changes nothing. M(quorum.etcd.etcd_inventory) chooses the addresses of members from the results of all hosts of a cluster.",
+    ],
+    options: &[
+        Opt::new("names", Kind::List(&Kind::Str), &["The host names."]).required(),
+        Opt::new("config_file", Kind::Path, &["The member's configuration file, which need not exist."])
+            .default(Default::Str("/etc/etcd/etcd.conf")),
+    ],
+    fragments: &[],
+    rules: &[],
+    check_mode: Support::Full,
+    diff_mode: Support::NotApplicable,
+    notes: &[],
+    examples: include_str!("docs/examples.yml"),
+    returns: &[Ret::new("etcd", "dict", "What the host knows.").contains(&[
+        Ret::new("addresses", "list", "The IP addresses of its interfaces."),
+        Ret::new("names", "dict", "The IP addresses of each name; none for a name that it does not know."),
+        Ret::new("members", "dict", "The peer URL of each member in O(config_file), by its name."),
+    ])],
+};

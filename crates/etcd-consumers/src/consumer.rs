@@ -176,13 +176,7 @@ pub static CONSUMER: [Opt; 9] = [
         "kube_apiserver",
     ]),
     Opt::new("unit", Kind::Str, &["Its unit in systemd. By default, that of the preset."]),
-    Opt::new(
-        "check",
-        Kind::Str,
-        &[
-            "After a reload or restart, wait until this command succeeds, or until this C(http) or C(https) URL answers with status 200, before the next host follows. The server's certificate is not verified.",
-        ],
-    ),
+    Opt::new("check", Kind::Str, &[include_str!("../docs/check.txt")]),
     Opt::new("state", Kind::Str, &["With V(absent), its user, role and files are deleted."])
         .choices(&["present", "absent"])
         .default(Default::Str("present")),

@@ -12,25 +12,12 @@ const FOREIGN_FILES: Opt = Opt::new("foreign_files", Kind::Str, &[include_str!("
     .choices(&["replace", "refuse", "keep", "backup"]);
 
 const OPTIONS: &[Opt] = &[
-    Opt::new(
-        "directories",
-        Kind::List(&Kind::Dict),
-        &[
-            "Directories to create or to remove. Missing parent directories are created with mode V(0755).",
-            "A symbolic link to a directory is followed if root owns it.",
-        ],
-    )
+    Opt::new("directories", Kind::List(&Kind::Dict), &[include_str!("../docs/directories.txt")])
     .suboptions(&[
         Opt::new("path", Kind::Path, &["The directory."]).required(),
-        Opt::new(
-            "state",
-            Kind::Str,
-            &[
-                "With V(absent), the directory is removed if it is empty after O(files) are removed. If it contains other files, or is a mount point or a symbolic link, it is kept, with a warning.",
-            ],
-        )
-        .choices(STATES)
-        .default(Default::Str("present")),
+        Opt::new("state", Kind::Str, &[include_str!("../docs/state.txt")])
+            .choices(STATES)
+            .default(Default::Str("present")),
         Opt::new("owner", Kind::Str, OWNER).default(Default::Str("root")),
         Opt::new("group", Kind::Str, GROUP).default(Default::Str("root")),
         Opt::new("mode", Kind::Raw, MODE).default(Default::Str("0755")),
@@ -41,15 +28,7 @@ const OPTIONS: &[Opt] = &[
     ]),
     Opt::new("config_file", Kind::Path, &["The path of the configuration file."])
         .default(Default::Str("/etc/etcd/etcd.conf")),
-    Opt::new(
-        "config",
-        Kind::Dict,
-        &[
-            "The keys and values of etcd's configuration file.",
-            "Values are converted to the type that etcd expects: V('1000') to a number, V(5s) to nanoseconds, a list of URLs to a string with commas.",
-            "Keys without a value are omitted. Without this option, the file is not changed.",
-        ],
-    ),
+    Opt::new("config", Kind::Dict, &[include_str!("../docs/config.txt")]),
     Opt::new(
         "config_state",
         Kind::Str,
@@ -89,20 +68,10 @@ const OPTIONS: &[Opt] = &[
             .default(Default::Bool(false)),
     ]),
     Opt::new("root_password", Kind::Str, &["The password of etcd's user root, for O(files)."]).no_log(),
-    Opt::new(
-        "units",
-        Kind::List(&Kind::Str),
-        &[
-            "Timers among O(files) to enable and start. They are restarted when their file changes, and disabled and stopped before it is removed. Use M(quorum.etcd.etcd_service) for the member's own unit.",
-        ],
-    )
-    .default(Default::Strs(&[])),
-    Opt::new(
-        "schedules",
-        Kind::Dict,
-        &["The OnCalendar expressions of O(units), by the name of the variable that sets them. If systemd rejects one, nothing is written. Empty ones are skipped."],
-    )
-    .default(Default::EmptyDict),
+    Opt::new("units", Kind::List(&Kind::Str), &[include_str!("../docs/units.txt")])
+        .default(Default::Strs(&[])),
+    Opt::new("schedules", Kind::Dict, &[include_str!("../docs/schedules.txt")])
+        .default(Default::EmptyDict),
     Opt::new(
         "version",
         Kind::Str,
@@ -110,14 +79,8 @@ const OPTIONS: &[Opt] = &[
     ),
     Opt::new("etcd_binary", Kind::Str, &[include_str!("../docs/etcd_binary.txt")])
         .default(Default::Str("etcd")),
-    Opt::new(
-        "translate",
-        Kind::Bool,
-        &[
-            "Convert renamed keys to those of the version, such as C(experimental-initial-corrupt-check) to a feature gate, and omit removed keys without an effect, such as C(enable-v2=false).",
-        ],
-    )
-    .default(Default::Bool(false)),
+    Opt::new("translate", Kind::Bool, &[include_str!("../docs/translate.txt")])
+        .default(Default::Bool(false)),
     Opt::new("backup", Kind::Bool, &["Keep a copy of files that are changed or removed as C(NAME.TIME~), except of private keys."])
         .default(Default::Bool(false)),
     Opt::new("certificate", Kind::Dict, &["A host's C(certificate) from M(quorum.etcd.etcd_inventory), to request after the files are written. The result then has the values of M(quorum.etcd.etcd_cert) with C(state=requested) too."]),

@@ -17,16 +17,8 @@ const OPTIONS: &[Opt] = &[
         .default(Default::Bool(false)),
     Opt::new("ca_validity_days", Kind::Int, &["For how many days a new or renewed CA is valid."])
         .default(Default::Int(7300)),
-    Opt::new(
-        "common_name",
-        Kind::Str,
-        &["The common name of the certificate's subject. Empty for none, which etcd's gRPC proxy requires, and its gateway if C(client-cert-auth) is on."],
-    ),
-    Opt::new(
-        "subject_alt_names",
-        Kind::List(&Kind::Str),
-        &["The host names and IP addresses of the certificate, in any order. Members reject a peer that connects from an address that its certificate lacks."],
-    ),
+    Opt::new("common_name", Kind::Str, &[include_str!("../docs/common_name.txt")]),
+    Opt::new("subject_alt_names", Kind::List(&Kind::Str), &[include_str!("../docs/subject_alt_names.txt")]),
     Opt::new("peers", Kind::List(&Kind::Str), &[include_str!("../docs/peers.txt")])
         .default(Default::Strs(&[])),
     Opt::new("source_addresses", Kind::List(&Kind::Str), &[include_str!("../docs/source_addresses.txt")])
@@ -70,18 +62,10 @@ const OPTIONS: &[Opt] = &[
         .default(Default::Bool(false)),
     Opt::new("new_key", Kind::Bool, &["Create a new key, and therefore a new certificate, in each run."])
         .default(Default::Bool(false)),
-    Opt::new(
-        "replace_foreign",
-        Kind::Bool,
-        &["Replace a valid certificate even if its CA is not in O(ca_certificate). Members with the old and the new CA reject each other until all are changed and restarted."],
-    )
-    .default(Default::Bool(false)),
-    Opt::new(
-        "trust_beside",
-        Kind::Bool,
-        &["Trust a CA that is yet to be created in addition to the one that issued the valid certificate. That certificate is kept, and replaced in the next run."],
-    )
-    .default(Default::Bool(false)),
+    Opt::new("replace_foreign", Kind::Bool, &[include_str!("../docs/replace_foreign.txt")])
+        .default(Default::Bool(false)),
+    Opt::new("trust_beside", Kind::Bool, &[include_str!("../docs/trust_beside.txt")])
+        .default(Default::Bool(false)),
     Opt::new("create_directory", Kind::Bool, &["With O(state=requested), create missing directories of the files, with their owner."]).default(Default::Bool(false)),
 ];
 

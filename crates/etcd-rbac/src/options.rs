@@ -9,15 +9,7 @@ const PRESENCE: Opt = Opt::new("state", Kind::Str, &["Whether it should exist."]
 
 const USER: &[Opt] = &[
     Opt::new("name", Kind::Str, &["The user's name. V(root) always exists; see O(root_password)."]).required(),
-    Opt::new(
-        "password",
-        Kind::Str,
-        &[
-            "The password. It is not set again if the user can already log in with it, so existing tokens stay valid.",
-            "If omitted, an existing user keeps its password.",
-        ],
-    )
-    .no_log(),
+    Opt::new("password", Kind::Str, &[include_str!("../docs/password.txt")]).no_log(),
     Opt::new(
         "no_password",
         Kind::Bool,
@@ -60,12 +52,8 @@ const ROLE: &[Opt] = &[
 
 const OPTIONS: &[Opt] = &[
     Opt::new("enabled", Kind::Bool, &["Whether authentication is enabled."]).default(Default::Bool(true)),
-    Opt::new(
-        "root_password",
-        Kind::Str,
-        &["The password of root. Defaults to O(login_password), unless O(login_user) is another user. It is not used if root has no password, and O(client_cert) logs in."],
-    )
-    .no_log(),
+    Opt::new("root_password", Kind::Str, &[include_str!("../docs/root_password.txt")])
+        .no_log(),
     Opt::new(
         "previous_passwords",
         Kind::List(&Kind::Str),

@@ -48,25 +48,13 @@ const OPTIONS: &[Opt] = &[
             "Deprecated: use M(quorum.etcd.etcd_plan) with C(state=remove). Its options C(hosts), C(members), C(steps) and C(all).",
         ],
     ),
-    Opt::new(
-        "restore",
-        Kind::Dict,
-        &[
-            "Deprecated: use M(quorum.etcd.etcd_plan) with C(state=restore). Its options C(hosts), C(time), C(bump), C(recovers) and C(rollback), and the verified C(snapshot), or why it is C(unverified).",
-        ],
-    ),
+    Opt::new("restore", Kind::Dict, &[include_str!("../docs/restore.txt")]),
     Opt::new(
         "restored",
         Kind::Dict,
         &["Deprecated: use M(quorum.etcd.etcd_plan) with C(state=restored). RV(restore) of an earlier call."],
     ),
-    Opt::new(
-        "foretold",
-        Kind::Dict,
-        &[
-            "Deprecated: use M(quorum.etcd.etcd_plan) with C(state=restore_ready). The value C(restored) that M(quorum.etcd.etcd_snapshot) returned in check mode on each host.",
-        ],
-    ),
+    Opt::new("foretold", Kind::Dict, &[include_str!("../docs/foretold.txt")]),
     Opt::new("recovery", Kind::Dict, &[include_str!("../docs/recovery.txt")]),
 ];
 

@@ -94,7 +94,7 @@ fn a_module_refuses_with_a_code_and_keeps_the_users_text(in_role: bool, setting:
 
 /// Where commands are written, and documentation.
 const EXEMPT: &[&str] =
-    &["crates/etcd-advice/", "crates/etcd-variables/", "crates/etcd-scripts/src/request.rs", "/options.rs", "/spec.rs"];
+    &["crates/etcd-advice/", "crates/etcd-variables/", "crates/etcd-scripts/src/request.rs", "/options.rs", "modules/"];
 
 /// A comment in a file on hosts, which must not change with the way a run was started.
 const DROP_IN: &str = "# Managed by quorum.etcd: a restore is in progress.";
