@@ -60,7 +60,7 @@ impl<'a> Catalogue<'a> {
         let all = timelines.iter().flat_map(|one| &one.spans);
         if !all.clone().any(|span| overlaps(span, &query)) {
             let ends = all.flat_map(|span| [span.from, span.to]).minmax_by_key(|point| point.time).into_option();
-            let ends = ends.map(|(from, to)| format!(", and goes from {} to {}", from, to));
+            let ends = ends.map(|(from, to)| format!(", and goes from {from} to {to}"));
             return Err(refusal!(NotRecorded, self.name, list = self.list_command();
                 "the recording of cluster {} has nothing of that period{}: change {SINCE} or {UNTIL}; this shows all \
                  recordings: {list}", self.name, ends.unwrap_or_default()));

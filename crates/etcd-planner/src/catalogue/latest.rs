@@ -57,7 +57,7 @@ impl<'a> Catalogue<'a> {
             return refusal;
         };
         refusal
-            .or(&format!("the recording in the other places reaches {}:", last), instead(Target::Latest, last.revision))
+            .or(&format!("the recording in the other places reaches {last}:"), instead(Target::Latest, last.revision))
     }
 
     /// Refuses to guess whether the data went back on purpose. A static pod that has lost its data starts an empty

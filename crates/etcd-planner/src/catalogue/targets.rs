@@ -221,7 +221,7 @@ impl<'a> Catalogue<'a> {
             if picked.is_some_and(|picked| picked.id() != one.id() || picked.supersedes(one)) {
                 option = option.set(TIMELINE, &one.summary.timeline);
             }
-            refusal = refusal.or(&format!("the nearest {side} state is {}:", point), option);
+            refusal = refusal.or(&format!("the nearest {side} state is {point}:"), option);
         }
         let others = self.timelines.iter().filter(|one| !lineage.has(one.id()) && one.has(target));
         for id in others.map(Recorded::id).unique().filter(|_| request.timeline.is_empty()) {
@@ -234,7 +234,7 @@ impl<'a> Catalogue<'a> {
     pub(super) fn account(&self, reach: &Reach<'_>) -> Vec<String> {
         let Reach { recorded, target, .. } = *reach;
         let end = recorded.last().filter(|_| target == Target::Latest);
-        let end = end.map_or_else(|| described(target), |end| format!("its end, {}", end));
+        let end = end.map_or_else(|| described(target), |end| format!("its end, {end}"));
         let mut lines = vec![
             format!("the snapshot is rebuilt from {}, up to {end}", recorded.described()),
             format!("that is the recording of the cluster ID {}", self.described(recorded.id())),
@@ -281,7 +281,7 @@ impl<'a> Catalogue<'a> {
     pub(super) fn later(&self, chosen: &Chosen<'_>) -> Option<String> {
         let last = pick(&chosen.lineage, &self.timelines_in(&chosen.lineage), Target::Latest)?.last()?;
         (last.revision > chosen.snapshot.entry.revision)
-            .then(|| format!("the recording reaches {}; {TIME} instead of etcd_snapshot chooses a time in it", last))
+            .then(|| format!("the recording reaches {last}; {TIME} instead of etcd_snapshot chooses a time in it"))
     }
 }
 

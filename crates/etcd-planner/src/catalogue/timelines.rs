@@ -199,5 +199,5 @@ pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: Target) -> Vec<&'
 
 /// A sentence for each period that none of these spans has.
 pub(super) fn described_gaps(spans: impl IntoIterator<Item = Span>) -> impl Iterator<Item = String> {
-    gaps(spans).into_iter().map(|Span { from, to }| format!("gap: nothing can be restored between {} and {}", from, to))
+    gaps(spans).into_iter().map(|Span { from, to }| format!("gap: nothing can be restored between {from} and {to}"))
 }
