@@ -25,8 +25,8 @@ interrupted: |
     touch {{ bed_dir }}/cut.log
     setsid {{ shared }}/play {{ bed }} etcd-restore.yml --timeout 3 "${begun[@]}" >{{ bed_dir }}/cut.log 2>&1 & playing=$!
     # The next task may begin a tenth of a second later.
-    grep -qF "$1" <(timeout 60 tail --follow --lines=+1 --sleep-interval=0.01 --pid=$playing {{ bed_dir }}/cut.log) ||
-      { cat {{ bed_dir }}/cut.log; echo "within a minute, the run did not reach: $1"; return 1; }
+    grep -qF "$1" <(tail --follow --lines=+1 --sleep-interval=0.01 --pid=$playing {{ bed_dir }}/cut.log) ||
+      { cat {{ bed_dir }}/cut.log; echo "the run has ended before: $1"; return 1; }
   }
   # A run that completes was not interrupted, and proves nothing.
   ended() { if wait $playing; then echo 'it was not interrupted' >&2; return 1; fi; }
