@@ -18,7 +18,10 @@ _etcd_restore_this: "{{ _etcd_restore_plan.hosts[inventory_hostname] }}"
 # What the run does, by its tag.
 _etcd_restore_mode: "{{ ['etcd_history', 'etcd_keys', 'etcd_rollback'] | select('in', ansible_run_tags) | first | default('etcd_restore') }}"
 # The plain snapshot: the file that the user has named, or the one that the run has made of any other source.
-_etcd_restore_source: "{{ _etcd_obtained if _etcd_located.form is defined else {'file': _etcd_located or {'host': '', 'path': ''}} }}"
+# Ansible reads it for `delegate_to` even in the modes that skip the task.
+_etcd_restore_source: >-
+  {{ {'file': {'host': '', 'path': ''}} if _etcd_restore_mode != 'etcd_restore' or not _etcd_located
+  else _etcd_obtained if _etcd_located.form is defined else {'file': _etcd_located} }}
 _etcd_restore_file: "{{ _etcd_restore_source.file }}"
 # A unique name, so that no other file is ever replaced or removed.
 _etcd_restore_copy: "{{ _etcd_parsed_restore_dir }}/.quorum-restore-{{ _etcd_restore_all.digest }}.db"

@@ -50,8 +50,15 @@ fn in_text(case: &Case, observed: &Observed) -> Vec<String> {
     let stdout = if observed.doubles_quotes { observed.stdout.replace("''", "'") } else { observed.stdout.clone() };
     let printed = without_white_space(&(stdout + &observed.stderr));
 
+    // `ignore_errors` hides this from the exit code.
+    let undefined = (!case.fails).then_some("' is undefined");
     let missing = case.says.iter().filter(|text| !printed.contains(&without_white_space(text)));
-    let forbidden = case.omits.iter().filter(|text| printed.contains(&without_white_space(text)));
+    let forbidden = case
+        .omits
+        .iter()
+        .map(String::as_str)
+        .chain(undefined)
+        .filter(|text| printed.contains(&without_white_space(text)));
     missing
         .map(|text| format!("missing in the output: {text}"))
         .chain(forbidden.map(|text| format!("must not be in the output: {text}")))
@@ -119,5 +126,11 @@ mod tests {
         let failed = Observed { exit_code: 2, doubles_quotes: true, ..observed() };
         assert_eq!(found(r#""fails": false"#, &failed), ["unexpected exit code 2"]);
         assert_eq!(found(r#""fails": true, "says": ["member's"]"#, &failed), [""; 0]);
+    }
+
+    #[test]
+    fn a_green_run_has_no_undefined_variable() {
+        let ignored = Observed { stdout: "'_etcd_a' is undefined\n...ignoring".into(), ..observed() };
+        assert_eq!(found(r#""fails": false"#, &ignored), ["must not be in the output: ' is undefined"]);
     }
 }
