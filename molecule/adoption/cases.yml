@@ -71,7 +71,7 @@ guest:
     playbook: etcd-status.yml
     args: [-t, "all,etcd_diagnose,etcd_usage", -e, etcd_status_strict=true]
     says: [leader, another installer has set up the members, .tar.gz, LARGEST KEYS]
-    omits: [does not serve, the inventory is not applied, differs from the inventory, ignoring]
+    omits: [does not serve, the inventory is not applied, differs from the inventory, ignoring, .service is inactive]
     foreign: true
 
   - name: So does defragmentation

@@ -103,7 +103,7 @@ broken_before_takeover() {
     for n in 1 2 3; do stored $n 'clusterVersion3[.]5'; done
     on_all openssl x509 -in /data/ca.crt -key /data/own.key -not_before 20200101000000Z -not_after 20210101000000Z -out /data/own.crt
     variables=$(jq '.all += {etcd_tls: true, etcd_cert_method: "files", etcd_cert_remote_src: true, etcd_cert_file: "/data/own.crt",
-        etcd_key_file: "/data/own.key", etcd_ca_file: "/data/ca.crt"}' <<<"$variables") record theirs_expired cluster
+        etcd_key_file: "/data/own.key", etcd_ca_file: "/data/ca.crt"}' <<<"$variables") record theirs_expired cluster recover
     on_all systemctl stop etcd
     for n in 1 2 3; do no_drop_in $n; done
 }

@@ -26,6 +26,14 @@ pub fn given(running: &Running) -> Result<Object, Failure> {
         .map_err(|problem| Failure::io(format!("read the configuration file of process {}", process.pid), problem))
 }
 
+/// The certificate that this process shows to clients.
+#[must_use]
+pub fn cert_file(pid: u32) -> Option<PathBuf> {
+    let [for_clients, _] = SECTIONS;
+    let running = crate::facts::running().ok()?.into_iter().find(|running| running.process.pid == pid)?;
+    Some(running.directory.join(given(&running).ok()?.get(for_clients)?["cert-file"].as_str()?))
+}
+
 /// Paths may start at the working directory of the process.
 pub fn make_absolute(config: &mut Object, directory: &Path) {
     for (key, value) in config {

@@ -24,6 +24,15 @@ pub fn kubernetes() -> Option<Installer> {
     of_kubernetes(Path::new("/"))
 }
 
+/// The unit with which another installer runs the member in this data directory, also while it is down.
+#[must_use]
+pub fn unit_of(data_dir: &Path) -> Option<String> {
+    match observe(Path::new("/"), data_dir)? {
+        Installer::Unit { name } => Some(name),
+        Installer::StaticPod { .. } | Installer::K3s { .. } => None,
+    }
+}
+
 /// The trace of another installer, unless the host has the collection's unit. A unit counts only if it names this data directory.
 pub(super) fn observe(root: &Path, data_dir: &Path) -> Option<Installer> {
     if has_own_unit(root) {
@@ -56,7 +65,7 @@ fn is_manifest(path: &Path) -> bool {
 
 fn of_units(root: &Path, data_dir: &Path) -> Option<Installer> {
     if !has_member(data_dir) {
-        return None;
+        return claiming(root, data_dir).map(|name| Installer::Unit { name });
     }
     let data_dir = resolved(data_dir);
     data_of_units(root).find(|(path, _)| *path == data_dir).map(|(_, name)| Installer::Unit { name })
@@ -79,7 +88,22 @@ fn has_member(data_dir: &Path) -> bool {
     data_dir.join("member").is_dir()
 }
 
+/// An enabled unit that names an empty data directory. It would start beside ours, which replaces only a unit of its own name.
+fn claiming(root: &Path, data_dir: &Path) -> Option<String> {
+    let wants = entries(&root.join("etc/systemd/system"));
+    let is_enabled = |name: &str| wants.iter().any(|directory| directory.join(name).is_symlink());
+    let mut others = units(root).filter(|(name, _)| name != unit_file::NAME && is_enabled(name));
+    others.find(|(_, path)| Service::read(root, path).names(data_dir)).map(|(name, _)| name)
+}
+
 fn data_of_units(root: &Path) -> impl Iterator<Item = (PathBuf, String)> {
+    units(root).flat_map(move |(name, path)| {
+        Service::read(root, &path).data_directories().into_iter().map(move |data_dir| (data_dir, name.clone()))
+    })
+}
+
+/// The name and the file of each service.
+fn units(root: &Path) -> impl Iterator<Item = (String, PathBuf)> {
     let mut units: BTreeMap<OsString, PathBuf> = BTreeMap::new();
     for path in DIRECTORIES.iter().flat_map(|directory| entries(&root.join(directory))) {
         if let Some(name) = path.file_name().filter(|_| path.extension().is_some_and(|end| end == "service")) {
@@ -87,11 +111,10 @@ fn data_of_units(root: &Path) -> impl Iterator<Item = (PathBuf, String)> {
         }
     }
 
-    units.into_values().flat_map(move |path| {
-        // It may be an alias.
-        let name = |path: &Path| resolved(path).file_name().unwrap_or_default().to_string_lossy().into_owned();
-        Service::read(root, &path).data_directories().into_iter().map(move |data_dir| (data_dir, name(&path)))
-    })
+    // It may be an alias.
+    units
+        .into_values()
+        .map(|path| (resolved(&path).file_name().unwrap_or_default().to_string_lossy().into_owned(), path))
 }
 
 /// The text of a unit with its drop-ins.
@@ -119,15 +142,15 @@ impl Service {
         self.0.starts_with(unit_file::HEADER) || config_file(&self.0) == Some("/etc/etcd/etcd.conf")
     }
 
-    /// The data that it runs etcd with. The path may be in the unit, in a script that it runs, or in their settings.
-    fn data_directories(&self) -> Vec<PathBuf> {
+    /// The unit, the scripts that it runs, and their settings. `None` unless it runs etcd.
+    fn settings(&self) -> Option<String> {
         if self.values("Type").any(|kind| kind.trim() == "oneshot") {
-            return Vec::new();
+            return None;
         }
         let scripts = words(self.command()).filter(|word| word.starts_with('/')).map(|word| text(Path::new(word)));
         let scripts = scripts.filter(|text| text.starts_with("#!")).join("\n");
         if !words(self.command()).chain(words(&scripts)).any(is_etcd) {
-            return Vec::new();
+            return None;
         }
         let mut settings = vec![self.0.clone(), scripts];
         settings
@@ -136,11 +159,21 @@ impl Service {
         if let Some(path) = config_file(&settings).map(PathBuf::from) {
             settings = format!("{settings}\n{}", text(&path));
         }
+        Some(settings)
+    }
+
+    /// Whether this is the value of its `data-dir`.
+    fn names(&self, data_dir: &Path) -> bool {
+        let settings = self.settings().unwrap_or_default();
+        words(&settings).tuple_windows().any(|(key, value)| is_data_dir(key) && Path::new(value) == data_dir)
+    }
+
+    /// The data that it runs etcd with.
+    fn data_directories(&self) -> Vec<PathBuf> {
+        let Some(settings) = self.settings() else { return Vec::new() };
         let working = Path::new(self.values("WorkingDirectory").next_back().unwrap_or("/").trim());
 
-        let is_named =
-            words(&settings).any(|word| matches!(word.trim_start_matches('-'), "data-dir" | "ETCD_DATA_DIR"));
-        let candidates = if is_named {
+        let candidates = if words(&settings).any(is_data_dir) {
             words(&settings).map(|word| working.join(word)).collect_vec()
         } else {
             // etcd's default is NAME.etcd in the working directory.
@@ -155,6 +188,10 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     let lines = text.lines().filter(|line| !line.trim_start().starts_with(['#', ';']));
     let words = lines.flat_map(|line| line.split(|letter: char| letter.is_whitespace() || "=:,'\"[]".contains(letter)));
     words.filter(|word| !word.is_empty())
+}
+
+fn is_data_dir(word: &str) -> bool {
+    matches!(word.trim_start_matches('-'), "data-dir" | "ETCD_DATA_DIR")
 }
 
 fn config_file(text: &str) -> Option<&str> {
@@ -238,5 +275,22 @@ mod tests {
 
         std::fs::write(root.join(UNIT), unit_file::HEADER).unwrap();
         assert_eq!(data_directories(&root), []);
+    }
+
+    #[test_case("kv.service", true, "one.etcd", true; "enabled")]
+    #[test_case("kv.service", false, "one.etcd", false; "disabled")]
+    #[test_case("kv.service", true, "other", false; "another directory")]
+    #[test_case("etcd.service", true, "one.etcd", false; "ours replaces it")]
+    fn a_unit_whose_data_is_gone_counts_if_it_would_start(name: &str, is_enabled: bool, data_dir: &str, counts: bool) {
+        let root = tempfile::tempdir().unwrap();
+        let (root, units) = (root.path(), root.path().join("etc/systemd/system"));
+        let wants = units.join("multi-user.target.wants");
+        std::fs::create_dir_all(&wants).unwrap();
+        std::fs::write(units.join(name), FLAGS.replace('@', root.to_str().unwrap())).unwrap();
+        if is_enabled {
+            std::os::unix::fs::symlink(units.join(name), wants.join(name)).unwrap();
+        }
+
+        assert_eq!(observe(root, &root.join(data_dir)), counts.then(|| Installer::Unit { name: name.into() }));
     }
 }

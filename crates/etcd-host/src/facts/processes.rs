@@ -76,7 +76,7 @@ impl Process {
             (None, None) => PathBuf::new(),
         };
         let place = place(wanted.data_dir, &data_dir, open.as_ref().map(|(_, file)| *file));
-        Some(EtcdProcess {
+        let found = EtcdProcess {
             pid: self.pid,
             unit: if main { Some(unit.name.clone()) } else { self.unit() },
             uid: std::fs::metadata(format!("/proc/{}", self.pid)).ok()?.uid(),
@@ -90,7 +90,10 @@ impl Process {
             place,
             command,
             keys: None,
-        })
+        };
+
+        // In a crash loop, it may have exited meanwhile. Its data would then seem absent, because that is read through /proc.
+        (!self.command().is_empty()).then_some(found)
     }
 
     /// Whether the process or its executable is named `etcd`, or like `etcd-3.6.1`.

@@ -18,7 +18,7 @@ use etcd_host::process::file_id;
 use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Started};
 use etcd_host::systemd::{self, Unit};
-use etcd_host::{access, fapolicyd, firewall, mark, mounts, programs};
+use etcd_host::{access, fapolicyd, firewall, instance, mark, mounts, programs};
 use etcd_lineage::Lineage;
 use etcd_snapshots::origin;
 use serde_json::{Value, json};
@@ -47,8 +47,6 @@ pub(crate) fn observe(params: &Params) -> Host {
     let binary = programs::etcd(&params.binary);
     let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
     let pending = running::pending(&params.files, &unit);
-    let of_pod = MemberPod::find().and_then(|pod| pod.arguments.files("cert-file").pop());
-    let certificate = etcd_pki::ca::installed(of_pod.as_ref().unwrap_or(&params.cert_file), &params.files.ca_file);
     let restore = noted(&params.restore_file);
     let log = params.log.then(|| member::log_end(&params.data_dir, params.wal_dir.as_deref())).flatten();
     let left_wal = datadir::left_log(&params.data_dir, params.wal_dir.as_deref());
@@ -77,6 +75,7 @@ pub(crate) fn observe(params: &Params) -> Host {
         let status = params.backup_status_dir.join("status.json");
         pod.contradicted_by = origin::contradiction(&params.data_dir, params.wal_dir.as_deref(), &status);
     }
+    let certificate = certificate(params, &facts);
     let (data, own) = (params.data(), Own::observe(params));
     if matches!(data, DataDir::Absent) {
         facts.stopped = stopped_members(params, &facts);
@@ -98,6 +97,13 @@ pub(crate) fn observe(params: &Params) -> Host {
         facts,
         client_urls,
     }
+}
+
+/// The member's certificate. That of another installer is not where runs put theirs.
+fn certificate(params: &Params, facts: &etcd_facts::Host) -> Option<Fact<Installed>> {
+    let read = |path: &Path| etcd_pki::ca::installed(path, &params.files.ca_file);
+    let of_pod = MemberPod::find().and_then(|pod| pod.arguments.files("cert-file").pop());
+    read(of_pod.as_ref().unwrap_or(&params.cert_file)).or_else(|| read(&instance::cert_file(facts.unmanaged()?.pid)?))
 }
 
 fn stopped_members(params: &Params, facts: &etcd_facts::Host) -> Vec<StoppedMember> {
