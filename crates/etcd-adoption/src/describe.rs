@@ -52,6 +52,9 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
             refusal!(NothingToAdopt, ""; "no member was found that can be described ({}): {next}", remarks.join("; ")),
         );
     }
+    // An empty inventory is no reason to replace the one that exists.
+    findings.report()?;
+
     let mut lines = Vec::new();
     let mut groups = Object::new();
     let mut refused = Vec::new();

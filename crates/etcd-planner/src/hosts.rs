@@ -24,7 +24,7 @@ mod standalone;
 /// Members that are down, and not in the inventory.
 mod stopped;
 
-pub(crate) use by_hand::repair_by_hand;
+pub(crate) use by_hand::{JOIN, repair_by_hand};
 pub(crate) use executable::{other_release, replaced_release};
 pub(crate) use foreign::replaced;
 pub(crate) use schemes::is_http;

@@ -1,6 +1,6 @@
 //! Other instances of etcd on a host: another process, or another member configured for the member's unit.
 
-use super::by_hand::RESTORE;
+use super::by_hand;
 use super::{HostCheck, Purpose, UNIT, WITHOUT_TAKEOVER};
 use crate::observed::Observed;
 use ansible_protocol::listed;
@@ -41,9 +41,8 @@ pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
         Installer::Unit { name: unit } => {
             let takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover").after(Manual::RepairHost);
             refusal!(NotTakenOver, subject, takeover = takeover;
-                "another installer has set up {installer} on {hosts}, which is down: start it ({start}); if it fails, \
-                 journalctl -u {unit} says why; if the data of all members is damaged, {RESTORE}; all but \
-                 {WITHOUT_TAKEOVER} then needs a takeover: {takeover}")
+                "another installer has set up {installer} on {hosts}, which is down: {}; all but {WITHOUT_TAKEOVER} \
+                 then needs a takeover: {takeover}", by_hand::reviving(unit, checks))
         }
     })
 }

@@ -1,5 +1,6 @@
 //! Members that are down, and that the inventory does not describe. An empty cluster must not take their place.
 
+use super::by_hand::RESTORE;
 use super::standalone::PEER_URL;
 use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, quoted, refusal};
@@ -34,11 +35,12 @@ fn describe(member: &Member, stopped: &StoppedMember) -> Refusal {
         ),
         None => ("no unit".to_owned(), String::new(), String::new()),
     };
+    let damaged = stopped.keys.unknown().map(|_| format!("; if the data of all members is damaged, first {RESTORE}"));
 
     refusal!(ForeignInstance, host, adopt = Playbook::Adopt;
         "{host} has an etcd member that is down: {unit}, data directory {data_dir} ({keys}), while the inventory says {}: to \
-         keep it, start it{start}, and have its inventory written: {adopt}; if it is not needed, run there: {disable}{}",
-        member.data_dir, retiring(&stopped.data_dir))
+         keep it, start it{start}, and have its inventory written: {adopt}{}; if it is not needed, run there: {disable}{}",
+        member.data_dir, damaged.unwrap_or_default(), retiring(&stopped.data_dir))
 }
 
 /// The command after which the data is kept, and no longer counts as a member. It also works on a mount point.

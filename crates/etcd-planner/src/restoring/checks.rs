@@ -1,8 +1,8 @@
 //! Checks whether the hosts, the cluster and the snapshot are ready for a restore. There is one function for each kind of risk.
 
 use super::{ClusterRestore, Note, Snapshot, saved_members};
-use crate::kubernetes;
-use crate::observed::in_use;
+use crate::observed::{in_use, members_seen};
+use crate::{hosts, kubernetes};
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
@@ -88,7 +88,7 @@ impl ClusterRestore<'_> {
             (without, "no working etcd (etcd_binary): install and configure it"),
             (unconfigured, "no configuration of etcd: write it and the certificates"),
         ];
-        for (hosts, lack) in unprepared.into_iter().filter(|(hosts, _)| !hosts.is_empty()) {
+        for (hosts, lack) in unprepared.into_iter().filter(|(hosts, _)| !hosts.is_empty() && !self.is_theirs()) {
             problems.push(refusal!(RestoreHostNotReady, hosts.join(","),
                 converge = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config");
                 "{} has {lack} first, without starting it: {converge}", hosts.join(", ")));
@@ -98,6 +98,13 @@ impl ClusterRestore<'_> {
                 "etcd is masked on {}, and cannot start: systemctl unmask etcd", masked.join(", ")));
         }
         problems
+    }
+
+    /// Whether the restore is refused for another installer's unit. So would be a run that prepares the hosts.
+    fn is_theirs(&self) -> bool {
+        members_seen(self.cluster, &self.seen).any(|(member, seen)| {
+            seen.is_configurable() && (seen.host.has_other_installer() || !hosts::stopped(member, seen).is_empty())
+        })
     }
 
     /// Refuses while the cluster has members that are not in the inventory, because they would continue with the old data.

@@ -157,9 +157,16 @@ impl ClusterStart<'_> {
         let mut problems = Vec::from_iter(under_way(self.cluster, &self.seen));
         problems.extend(force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some()));
         problems.extend(self.several_learners());
+        problems.extend(self.joins_other_installer());
         problems.extend(self.kept(scope.starts));
         problems.extend(self.batches(scope));
         problems
+    }
+
+    /// A join changes the files of the members outside of the run too.
+    fn joins_other_installer(&self) -> Option<Refusal> {
+        let joins = self.members_seen().any(|(member, seen)| member.joins && !seen.serving);
+        hosts::not_taken_over(self.cluster, &self.others).filter(|_| joins)
     }
 
     /// Hosts without data. Without a running cluster, their plan depends on the others being in order.

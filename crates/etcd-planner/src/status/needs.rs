@@ -31,13 +31,14 @@ impl ClusterStatus<'_> {
         let mut add = |urgency, messages: Vec<String>| {
             needs.extend(messages.into_iter().map(|message| Finding { urgency, message }));
         };
-        add(Urgency::Critical, Refusal::messages(&self.outage()));
-        add(Urgency::Critical, Refusal::messages(&self.alarms()));
+        let by_hand = hosts::repair_by_hand(self.cluster, &self.seen);
+        let critical = Vec::from_iter(self.outage().into_iter().chain(self.alarms()).chain(by_hand).dedup());
+        add(Urgency::Critical, Refusal::messages(&critical));
         add(Urgency::Critical, self.without_spare().into_iter().collect());
         let mut of_hosts = hosts::problems(self.cluster, &self.seen, Purpose::Repair);
         let unmanaged = hosts::not_taken_over(self.cluster, &self.seen);
-        of_hosts.retain(|problem| !self.outage().contains(problem) && Some(problem) != unmanaged.as_ref());
-        let unmanaged = unmanaged.filter(|problem| !self.outage().contains(problem));
+        of_hosts.retain(|problem| !critical.contains(problem) && Some(problem) != unmanaged.as_ref());
+        let unmanaged = unmanaged.filter(|problem| !critical.contains(problem));
         add(Urgency::Note, unmanaged.into_iter().map(String::from).collect());
         add(Urgency::Warning, self.rotating().into_iter().collect());
         add(Urgency::Warning, Refusal::messages(&of_hosts));
@@ -80,7 +81,7 @@ impl ClusterStatus<'_> {
         let alone = force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some());
         let mut urgent: Vec<Refusal> = restoring.into_iter().chain(alone).chain(self.unclear()).collect();
         if urgent.is_empty() {
-            urgent.extend(self.leaderless());
+            urgent.extend(self.leaderless().map(|usual| self.or_by_hand(usual)));
         }
         urgent
     }
@@ -94,7 +95,7 @@ impl ClusterStatus<'_> {
             return self.two.clone().into_iter().chain([unmanaged]).collect();
         }
         // Members with expired certificates reject each other, and us.
-        let expired = kubernetes::expired(&self.seen).or_else(|| self.expired());
+        let expired = kubernetes::expired(&self.seen).or_else(|| self.expired().map(|usual| self.or_by_hand(usual)));
         let denied = self.denied().filter(|_| expired.is_none() && self.live.is_none()).map(|reason| {
             let name = &self.cluster.name;
             if self.is_undescribed() {
@@ -130,8 +131,9 @@ impl ClusterStatus<'_> {
         if all(|seen| seen.data.state == DataState::Absent && seen.note.is_none() && seen.data.unmounted.is_none()) {
             let mut problems = hosts::problems(self.cluster, &self.seen, Purpose::Repair).into_iter();
             let other = problems.find(|problem| problem.code == Code::ForeignInstance);
-            return other.or(Some(refusal!(NoLeader, name, converge = Playbook::Etcd;
-                "cluster {name} does not exist yet: create it with {converge}")));
+            return other.or(Some(refusal!(NoLeader, name, converge = Playbook::Etcd, recover = Playbook::Recover;
+                "cluster {name} does not exist yet: create it with {converge}; if its hosts replace lost ones, see \
+                 first what {recover} says")));
         }
         if all(|seen| seen.data.state == DataState::Member && !has_process(seen)) {
             return Some(refusal!(NoLeader, name, converge = Playbook::Etcd;
@@ -189,7 +191,12 @@ impl ClusterStatus<'_> {
                 "cluster {name} has the alarm {kind}, so {effect}: {recover} repairs it{helps}")
             .suggesting((kind == AlarmKind::NoSpace).then(|| self.usage_command()))
         };
-        kinds.into_iter().map(alarm).collect()
+        kinds.into_iter().map(|kind| self.or_by_hand(alarm(kind))).dedup().collect()
+    }
+
+    /// Advice that names a repair or, where that would refuse the members of another installer, the steps by hand.
+    fn or_by_hand(&self, usual: Refusal) -> Refusal {
+        hosts::repair_by_hand(self.cluster, &self.seen).unwrap_or(usual)
     }
 
     /// Operations that are too slow for etcd.
@@ -296,6 +303,12 @@ impl ClusterStatus<'_> {
                     Playbook::Recover
                 ));
             }
+            if self.seen.values().any(|seen| seen.unmanaged().is_some()) {
+                return Some(format!(
+                    "{host} is not a member of cluster {name}, which another installer has set up: {}",
+                    hosts::JOIN
+                ));
+            }
             return Some(format!(
                 "{host} is not a member of cluster {name}: let it join with {join}",
                 join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing")
@@ -342,8 +355,12 @@ impl ClusterStatus<'_> {
                 let starts = own && !runs(seen) && !seen.data.alone && !live.accuses(listed);
                 let next = if let Some(next) = pods::starting(seen) {
                     next
+                } else if seen.host.dormant().is_some() && seen.data.state == DataState::Absent {
+                    format!("its data is gone, so run etcdctl member remove {}; then {}", listed.id, hosts::JOIN)
                 } else if let Some(installer) = seen.host.dormant() {
                     installer.starting()
+                } else if let Some(unit) = seen.unmanaged().and_then(|process| process.unit.as_ref()) {
+                    format!("journalctl -u {} says why", etcd_advice::quoted(unit))
                 } else if let Some(closed) = crate::hosts::paths::closed_configuration(member, seen) {
                     closed.message
                 } else if starts {

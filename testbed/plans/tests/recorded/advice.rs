@@ -237,6 +237,49 @@ fn the_broken_cluster_of_another_installer_gets_the_steps_by_hand(name: &str, st
     assert!(failure.msg.contains(step), "{failure}");
 }
 
+#[test_case::test_case("theirs_full", "etcdctl alarm disarm")]
+#[test_case::test_case("theirs_without_quorum", "initial-cluster-state existing")]
+#[test_case::test_case("theirs_expired", "have the same CA issue new ones")]
+#[test_case::test_case("theirs_damaged", "--bump-revision")]
+fn its_status_and_its_restore_name_no_run_that_would_refuse(name: &str, step: &str) {
+    let run = situation(name);
+    let report = run.status().unwrap().values["report"].clone();
+    let lines = report.as_array().unwrap().iter().map(|line| line.as_str().unwrap());
+    let critical = Vec::from_iter(lines.filter(|line| line.starts_with("CRITICAL")));
+    assert!(critical.len() == 1 && critical[0].contains(step), "{report}");
+
+    let refused = run.set(json!({ "etcd_snapshot": "/good.db" })).restore_with("good", restoring(&run, &[]));
+    let refused = refused.unwrap_err().msg;
+    assert!(refused.contains(step) && !refused.contains("etcd_install"), "{refused}");
+}
+
+#[test]
+fn members_of_another_installer_that_have_founded_a_second_cluster_are_named() {
+    let run = situation("theirs_full").edit(|host, facts| {
+        if host == FIRST {
+            facts["data"]["cluster_id"] = json!("abc");
+        }
+    });
+    let failure = run.recover().unwrap_err();
+    assert!(failure.msg.contains("data of several clusters") && failure.msg.contains("abc on 192.0.2.11"), "{failure}");
+}
+
+#[test]
+fn no_host_joins_the_members_of_another_installer() {
+    let mut run = situation("theirs_full").set(json!({ "etcd_init": "existing" })).limit(&[HOSTS[2]]);
+    run.recording.results.insert(HOSTS[2].into(), situation("fresh").recording.results[HOSTS[2]].clone());
+    let failure = run.converge().unwrap_err();
+    assert!(failure.msg.contains("another installer has set up"), "{failure}");
+}
+
+#[test]
+fn a_cluster_that_is_down_is_no_reason_to_delete_its_inventory() {
+    let run = situation("theirs_damaged");
+    std::fs::write(run.path("adopted.yml"), "etcd: {}").unwrap();
+    let failure = plan(&run, &Command { playbook: Some(Playbook::Adopt), ..Command::default() }).unwrap_err();
+    assert!(failure.msg.contains("no member was found") && !failure.msg.contains("delete it"), "{failure}");
+}
+
 /// No run moves a static pod, or removes it.
 #[test_case::test_case("new_address", "--peer-urls=https://NEW:2380", "./etcd.yml")]
 #[test_case::test_case("other_directory", "has its data in /var/lib/restored", "./etcd-rm.yml")]
