@@ -1,5 +1,7 @@
 ---
 - name: Run a drill with the snapshot
+  vars:
+    _etcd_title: Run a drill with the snapshot
   block:
     - name: Bring the snapshot to a member
       ansible.builtin.import_tasks: ../../etcd_common/tasks/lend_snapshot.yml

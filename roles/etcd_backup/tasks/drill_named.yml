@@ -3,6 +3,7 @@
   ansible.builtin.import_tasks: ../../etcd_common/tasks/choose_snapshot.yml
   vars:
     _etcd_snapshot_purpose: drill
+    _etcd_title: Choose the snapshots
 
 - name: Choose a host
   ansible.builtin.import_tasks: ../../etcd_common/tasks/choose_worker.yml
