@@ -63,7 +63,7 @@
           args: [-t, etcd_rollback]
           fails: true
           leaves: []
-          says: ["{{ addresses[2] }} had no data before the restore", -e etcd_force=restore]
+          says: ["{{ addresses[2] }} had no data before the restore", that restore is complete]
 
         - name: The root password is changed
           playbook: etcd.yml

@@ -10,3 +10,10 @@ bugfixes:
   - etcd_service - a forced stop for an upgrade, a takeover or a reboot goes on if the leadership cannot be transferred, like a forced restart.
   - A node of kubeadm that has a new address gets the steps by hand, instead of commands that are refused.
   - etcd_status - a static pod that was restored by hand to another directory no longer counts as a second member that could be removed.
+  - etcd - no host joins the members of another installer before their takeover. Such a run failed half way.
+  - etcd - no cluster is created in the empty data directory of another enabled unit.
+  - etcd_diagnose - reads the unit and the log of another installer's member, whatever that unit is called.
+  - etcd_info - a member in a crash loop no longer seems to have no data.
+  - etcd_adopt - if no member runs, it no longer suggests deleting the inventory that describes them.
+  - etcd_recover - on new hosts, it names the restore before the creation of an empty cluster.
+  - etcd_restore - a refused rollback no longer suggests repeating a complete restore, and a restore warns if the hosts take no backups.

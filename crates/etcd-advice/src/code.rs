@@ -364,7 +364,7 @@ codes! {
             "you decide what is lost; the message names the survivor with the newest data";
         QuorumOfData: Conflict, "a cluster that does not serve although a quorum of its members has its data",
             "the cause is elsewhere; unless those members run, `-e etcd_force=replace` continues with the data of one";
-        NoData: Conflict, "a cluster of which no inspected host has usable data, without `etcd_snapshot`",
+        NoData: Conflict, "a cluster of which no inspected host has usable data, without `etcd_snapshot` or on new hosts",
             "restore a snapshot, or create the cluster";
         SplitCluster: Conflict, "hosts that belong to several clusters, running or by their data",
             "you decide which one to keep";

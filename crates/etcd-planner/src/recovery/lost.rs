@@ -158,8 +158,12 @@ impl ClusterRecovery<'_> {
         let bare = |seen: &Observed| !seen.is_set_up() && !seen.data.left_wal;
         let is_kubeadm = kubernetes::is_kubeadm(self.cluster, &self.seen);
         if !is_kubeadm && self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
-            return vec![refusal!(NoData, name, converge = Playbook::Etcd;
-                "cluster {name} does not exist yet, so there is nothing to recover: to create it: {converge}")];
+            return vec![refusal!(NoData, name, converge = Playbook::Etcd,
+                prepare = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config"),
+                restore = Playbook::Restore.run().set("etcd_snapshot", "latest").after(Manual::RepairHost);
+                "cluster {name} does not exist yet on these hosts, so there is nothing to recover: if they replace lost \
+                 ones, prepare them: {prepare}; then restore a file, or the newest copy: {restore}; to create it, \
+                 empty: {converge}")];
         }
         let mut found = match &away {
             None => format!("all data of cluster {name} is lost: no host has usable data"),

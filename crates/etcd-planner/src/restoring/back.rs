@@ -86,11 +86,24 @@ impl ClusterRestore<'_> {
     fn too_few(&self, note: &Note, empty: &[String]) -> Option<Refusal> {
         let voters = self.cluster.members.len().max(note.initial_cluster.split(',').count());
         let had = self.cluster.members.len() - empty.len();
-        (!empty.is_empty() && had < quorum(voters)).then(|| {
+        if empty.is_empty() || had >= quorum(voters) {
+            return None;
+        }
+
+        let others = if had == 0 { "" } else { ", and the others have no quorum" };
+        let cause = format!(
+            "{} had no data before the restore of {}, so there is none to put back{others}",
+            empty.join(", "),
+            note.time
+        );
+        // Repeating a complete restore would discard what was written since.
+        Some(if note.phase == Phase::Restored {
+            refusal!(RollbackImpossible, empty.join(","), restore = Playbook::Restore.run().limit(self.name()).set("etcd_snapshot", "FILE");
+                "{cause}; that restore is complete, and the cluster can stay as it is; to replace its data: {restore}")
+        } else {
             refusal!(RollbackImpossible, empty.join(","), finish = self.same_again(note),
                 restore = Command::again().set("etcd_snapshot", "FILE").force(Force::Restore);
-                "{} had no data before the restore of {}, so there is none to put back, and the others have no quorum; finish the restore: {finish}, or restore another snapshot: {restore}",
-                empty.join(", "), note.time)
+                "{cause}; finish the restore: {finish}, or restore another snapshot: {restore}")
         })
     }
 

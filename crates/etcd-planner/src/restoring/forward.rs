@@ -85,6 +85,8 @@ impl ClusterRestore<'_> {
         };
         let notes = BTreeMap::from_iter(self.cluster.hosts.iter().map(|host| (host.clone(), note(host))));
         let asides = notes.iter().flat_map(|(host, note)| note.asides.iter().map(move |path| format!("{host}:{path}")));
+        let had_data = notes.values().any(|note| note.former != DataState::Absent);
+        let rollback = had_data.then(|| Playbook::Restore.run().tag("etcd_rollback"));
         Plan {
             moves,
             served: self.live().is_some_and(|live| live.id == cluster_id),
@@ -96,10 +98,10 @@ impl ClusterRestore<'_> {
             revision: Some(revision),
             asides: asides.collect(),
             snapshot: Some(snapshot.clone()),
-            prompt: self.prompt(&continuation, snapshot, &time),
+            prompt: self.prompt(&continuation, snapshot, &time, rollback.as_ref()),
             next: format!(
-                "correct the error, then run the same command again, or put the previous data back: {rollback}",
-                rollback = Playbook::Restore.run().tag("etcd_rollback")
+                "correct the error, then run the same command again{}",
+                rollback.map(|rollback| format!(", or put the previous data back: {rollback}")).unwrap_or_default()
             ),
             notes,
             cluster_id,
@@ -200,7 +202,13 @@ impl ClusterRestore<'_> {
         }
     }
 
-    fn prompt(&self, continuation: &Continuation<'_>, snapshot: &Snapshot, time: &str) -> String {
+    fn prompt(
+        &self,
+        continuation: &Continuation<'_>,
+        snapshot: &Snapshot,
+        time: &str,
+        rollback: Option<&Command>,
+    ) -> String {
         let verb = match continuation {
             Continuation::New => "restores",
             Continuation::Continue(_) => "continues to restore",
@@ -209,16 +217,22 @@ impl ClusterRestore<'_> {
         let members = saved_members(snapshot);
         let of = if members.is_empty() { members } else { format!(", of a cluster with the members {members}") };
         let mut dirs = self.cluster.members.iter().map(|member| &member.data_dir).sorted().dedup();
+        let kept = format!(
+            " All its members stop; their current data is kept as {}.MEMBER_ID.{time}, or inside that directory if it \
+             holds other files or has to stay.",
+            dirs.join(" or ")
+        );
+        let (kept, back) = rollback
+            .map(|rollback| (kept, format!(", or {rollback}, which puts the previous data back")))
+            .unwrap_or_default();
         format!(
-            "This {verb} cluster {} on {} from {} (revision {}, {} keys{of}). All its members stop; their current data is kept as {}.MEMBER_ID.{time}, or inside that directory if it holds other files or has to stay. \
- If the run is interrupted, etcd stays down on all hosts until you run the same command again, or {rollback}, which puts the previous data back",
+            "This {verb} cluster {} on {} from {} (revision {}, {} keys{of}).{kept} If the run is interrupted, etcd \
+             stays down on all hosts until you run the same command again{back}",
             self.name(),
             self.cluster.hosts.join(", "),
             snapshot.path,
             snapshot.revision,
             snapshot.total_keys,
-            dirs.join(" or "),
-            rollback = Playbook::Restore.run().tag("etcd_rollback")
         )
     }
 }

@@ -81,7 +81,14 @@ impl ClusterRestore<'_> {
         }
         let cause = match snapshot {
             Some(snapshot) if note.sha256 != snapshot.sha256 => {
-                format!("another snapshot, {} (SHA-256 {}), instead of {}", note.snapshot, note.sha256, snapshot.path)
+                // An age such as 2m means another revision of the same recording in each run.
+                let [old, new] = [&note.rebuilt, &self.request.rebuilt].map(|rebuilt| {
+                    rebuilt.as_ref().map(|recipe| format!(" at revision {}", recipe.revision)).unwrap_or_default()
+                });
+                format!(
+                    "another snapshot, {}{old} (SHA-256 {}), instead of {}{new}",
+                    note.snapshot, note.sha256, snapshot.path
+                )
             }
             _ if note.initial_cluster != self.cluster.initial_cluster => {
                 format!("other members, {}, instead of {}", note.initial_cluster, self.cluster.initial_cluster)

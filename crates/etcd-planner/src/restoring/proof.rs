@@ -5,7 +5,7 @@ use crate::answers::Answers;
 use crate::observed::{Contents, Live, Observed, read};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::{Findings, Playbook, refusal};
-use etcd_facts::{AuthState, Cluster, Force, Member};
+use etcd_facts::{AuthState, Cluster, Force, Job, Member};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -63,6 +63,7 @@ pub(crate) fn prove(
     let password = planner.answers();
     findings.warnings.append(&mut planner.warnings);
     if planner.problems.is_empty() {
+        findings.warnings.extend(planner.without_backups());
         let ready = plan.awaited_api_servers().join(", ");
         let ready = if ready.is_empty() { ready } else { format!("; the API server is ready on {ready}") };
         let message = format!("{}{ready}{}{}", planner.message(), plan.kubernetes.left_to_do(), plan.kept(moved));
@@ -102,6 +103,18 @@ impl RestoredCluster<'_> {
     /// The members that must serve.
     fn members(&self) -> impl Iterator<Item = &Member> {
         self.cluster.members.iter().filter(|member| !self.plan.empty.contains(&member.host))
+    }
+
+    /// A restore installs no jobs, so hosts that replace lost ones have none.
+    fn without_backups(&self) -> Option<String> {
+        let name = &self.cluster.name;
+        let has_none = self.seen.values().all(|seen| seen.backups.is_none()) && !self.cluster.turns_off(Job::Backup);
+        (has_none && !self.plan.rollback).then(|| {
+            format!(
+                "the hosts of cluster {name} take no backups: set them up with {}",
+                Playbook::Backup.run().limit(name)
+            )
+        })
     }
 
     /// Checks the facts of each host.
@@ -164,7 +177,11 @@ impl RestoredCluster<'_> {
                         hashes.revision, hashes.members
                     ));
                 }
-                self.compared.push(format!("{count} members with equal hashes"));
+                self.compared.push(if count == 1 {
+                    "1 member".into()
+                } else {
+                    format!("{count} members with equal hashes")
+                });
             }
             None if wrong => {}
             None => self.problems.push("its members' hashes are unknown".into()),

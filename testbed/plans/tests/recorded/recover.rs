@@ -17,7 +17,9 @@ fn a_healthy_cluster_needs_no_recovery() {
 
 #[test]
 fn new_hosts_have_nothing_to_recover() {
-    Run::on("fresh").recover().refused(&[Code::NoData], &["cluster etcd does not exist yet", "./etcd.yml"]);
+    Run::on("fresh")
+        .recover()
+        .refused(&[Code::NoData], &["cluster etcd does not exist yet", "./etcd.yml", "etcd_snapshot=latest"]);
 }
 
 #[test]

@@ -34,18 +34,19 @@ fn an_interrupted_force_new_cluster_is_not_put_back() {
 
 #[test]
 fn lost_data_cannot_be_put_back() {
-    let lost = |count: usize| {
+    let lost = |count: usize, phase: &str| {
         let absent = |scene: Scene, index: usize| scene.on(index, |seen| seen["data"] = json!({ "state": "absent" }));
         let lost = (3 - count..3).fold(Scene::new(), absent);
         let notes = lost.plan().unwrap()["notes"].clone();
-        let done = (0..3).fold(lost, |scene, index| scene.noted(index, &notes, "restored", "new"));
+        let done = (0..3).fold(lost, |scene, index| scene.noted(index, &notes, phase, "new"));
         done.ask("rollback", json!(true))
     };
-    lost(2).refused(
+    lost(3, "restored").refused(&[Code::RollbackImpossible], &["none to put back; that restore is complete"]);
+    lost(2, "restoring").refused(
         &[Code::RollbackImpossible],
         &["10.0.0.2, 10.0.0.3 had no data before", "have no quorum", "-e etcd_snapshot=/backups/it.db"],
     );
-    let back = lost(1).plan().unwrap();
+    let back = lost(1, "restored").plan().unwrap();
     assert_eq!(back["empty"], json!(["10.0.0.3"]));
     assert!(back["prompt"].as_str().unwrap().contains("10.0.0.3 had none"));
 }

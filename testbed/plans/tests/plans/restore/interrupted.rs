@@ -66,7 +66,7 @@ fn a_removed_host_does_not_block_a_restore() {
     interrupted
         .clone()
         .ask("rollback", json!(true))
-        .refused(&[Code::RollbackImpossible], &["have no quorum", "-e etcd_force=restore"]);
+        .refused(&[Code::RollbackImpossible], &["none to put back; finish the restore", "-e etcd_force=restore"]);
     assert_eq!(interrupted.set("etcd_force", json!("restore")).plan().unwrap()["moves"], true);
 }
 

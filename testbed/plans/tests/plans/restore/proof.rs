@@ -97,6 +97,13 @@ fn the_message_says_what_was_compared() {
 }
 
 #[test]
+fn hosts_without_backups_are_a_warning() {
+    assert_eq!(proved(|_| {}).unwrap().warnings, [""; 0]);
+    let new = proved(|scene| scene.seen.iter_mut().for_each(|seen| seen["backups"] = Value::Null)).unwrap();
+    assert!(new.warnings[0].contains("take no backups: set them up with ./etcd-backup.yml"), "{:?}", new.warnings);
+}
+
+#[test]
 fn saved_alarms_are_warnings() {
     let mut scene = Scene::new();
     scene.request["snapshot"]["alarms"] = json!(["NOSPACE"]);
