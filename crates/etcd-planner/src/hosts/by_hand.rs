@@ -47,9 +47,12 @@ pub(super) fn reviving(unit: &str, checks: &[HostCheck<'_>]) -> String {
     if !empty.is_empty() {
         steps.push(format!("it has no data on {}; if it is not needed: systemctl disable {unit}", listed(&empty)));
     }
-    steps.push(if checks.iter().any(|check| check.seen.serving) {
+    // A run that lets a host join may leave out the members that serve.
+    steps.push(if let Some(check) = checks.iter().find(|check| check.seen.serving || check.member.joins) {
+        let options = if check.seen.serving { format!("; {}", etcdctl_options(check.member)) } else { String::new() };
         format!(
-            "if its data is lost or damaged, stop it, move that away, and run etcdctl member remove ID; then {JOIN}"
+            "if its data is lost or damaged, stop it, move that away, and run etcdctl member remove ID if it is still \
+             listed; then {JOIN}{options}"
         )
     } else {
         format!("if the data of all members is lost or damaged, {RESTORE}")

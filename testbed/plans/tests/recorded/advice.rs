@@ -273,6 +273,13 @@ fn no_host_joins_the_members_of_another_installer() {
 }
 
 #[test]
+fn a_host_that_is_to_join_gets_no_steps_for_a_restore() {
+    let run = situation("theirs_damaged").set(json!({ "etcd_init": "existing" })).limit(&[HOSTS[2]]);
+    let failure = run.converge().unwrap_err();
+    assert!(failure.msg.contains("etcdctl member add") && !failure.msg.contains("snapshot restore"), "{failure}");
+}
+
+#[test]
 fn a_cluster_that_is_down_is_no_reason_to_delete_its_inventory() {
     let run = situation("theirs_damaged");
     std::fs::write(run.path("adopted.yml"), "etcd: {}").unwrap();
