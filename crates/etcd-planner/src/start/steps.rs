@@ -303,9 +303,9 @@ impl ClusterStart<'_> {
             let is_listed = self.listed.as_ref().is_some_and(|list| list.by_url(&member.peer_url).is_some());
             is_listed || steps.has(Action::Start, &member.host) || scope.steps.member && self.starts_late(member)
         };
-        let members = self.cluster.members.iter().filter(is_member);
-        let (names, urls): (Vec<&str>, Vec<&str>) =
-            members.map(|member| (member.name.as_str(), member.client_url.as_str())).unzip();
+        let names = Vec::from_iter(self.cluster.members.iter().filter(is_member).map(|member| member.name.as_str()));
+        // A learner refuses most requests.
+        let urls = Vec::from_iter(self.cluster.voters().filter(is_member).map(|member| member.client_url.as_str()));
         lines.extend([
             format!("cluster {} has the members {}", self.cluster.name, names.join(", ")),
             format!("its endpoints are {}", urls.join(",")),

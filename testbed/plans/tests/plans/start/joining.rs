@@ -82,6 +82,16 @@ fn new_hosts_join_one_by_one() {
 }
 
 #[test]
+fn a_permanent_learner_is_no_endpoint() {
+    let mut inventory = five(json!({ "etcd_init": "existing" }));
+    inventory["hosts"]["10.0.0.5"]["etcd_learner"] = json!(true);
+    let outcome = joined(inventory, &[("10.0.0.4", fresh()), ("10.0.0.5", fresh())], Some(live([true; 3]))).unwrap();
+    let closing = outcome.values["closing"].to_string();
+    assert!(closing.contains("etcd-4, etcd-5"), "{closing}");
+    assert!(closing.contains("https://10.0.0.4:2379") && !closing.contains("https://10.0.0.5:2379"), "{closing}");
+}
+
+#[test]
 fn hosts_that_join_get_the_scheduled_jobs_of_a_member() {
     let (mut new, mut former) = (fresh(), fresh());
     new["backups"] = Value::Null;
