@@ -17,3 +17,5 @@ bugfixes:
   - etcd_adopt - if no member runs, it no longer suggests deleting the inventory that describes them.
   - etcd_recover - on new hosts, it names the restore before the creation of an empty cluster.
   - etcd_restore - a refused rollback no longer suggests repeating a complete restore, and a restore warns if the hosts take no backups.
+  - etcd_restore - the rollback is offered only if it is possible, and a restore that is refused no longer suggests undoing the one before.
+  - etcd - the endpoints in the summary of a run leave out members that stay learners.

@@ -61,7 +61,8 @@ pub(crate) fn run(mut request: Request, context: &Context, findings: &mut Findin
         check(&request, findings);
     }
     findings.report()?;
-    findings.warnings.extend(request.clusters.values().filter(|_| takes).filter_map(jobs::without_backups));
+    let unscheduled = request.clusters.values().filter(|cluster| takes && cluster.turns_off(Job::Backup));
+    findings.warnings.extend(unscheduled.map(jobs::without_backups));
     let is_named = !request.snapshot.is_empty();
     for member in request.clusters.values().flat_map(|cluster| &cluster.members) {
         let takes = takes && !member.jobs_off.contains(&Job::Backup);

@@ -105,14 +105,16 @@ pub(crate) fn unscheduled(cluster: &Cluster, observed: &BTreeMap<&str, Observed>
     messages
 }
 
-/// The message about a cluster whose backups the inventory turns off.
-pub(crate) fn without_backups(cluster: &Cluster) -> Option<String> {
-    cluster.turns_off(Job::Backup).then(|| {
+/// The message about a cluster whose hosts have no backup job.
+pub(crate) fn without_backups(cluster: &Cluster) -> String {
+    let name = &cluster.name;
+    if cluster.turns_off(Job::Backup) {
         format!(
-            "cluster {} has no scheduled backups or drills, because etcd_backup_schedule is false: to have them, give it a schedule",
-            cluster.name
+            "cluster {name} has no scheduled backups or drills, because etcd_backup_schedule is false: to have them, give it a schedule"
         )
-    })
+    } else {
+        format!("cluster {name} has no backups: set them up with {}", Playbook::Backup.run().limit(name))
+    }
 }
 
 /// What a run does about the differences of a host.

@@ -2,7 +2,6 @@
 
 use super::{ClusterRestore, Note, Plan};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_cluster::guard::quorum;
 use etcd_facts::{DataState, Force, Phase};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,8 +19,7 @@ impl ClusterRestore<'_> {
         };
         let mut notes = BTreeMap::new();
         for host in &self.cluster.hosts {
-            // A restore that replaces another one may have been interrupted before all hosts had its record.
-            match self.notes.get(host.as_str()).filter(|own| own.fenced() || own.token == note.token) {
+            match self.notes.get(host.as_str()).filter(|own| note.covers(own)) {
                 Some(own) => drop(notes.insert(host.clone(), Note { phase: Phase::Returning, ..own.clone() })),
                 None if self.holds(host, &note.cluster_id) => findings.problems.push(refusal!(RollbackImpossible, host,
                     remove = Playbook::Remove.run().limit(host);
@@ -84,13 +82,11 @@ impl ClusterRestore<'_> {
 
     /// Refuses if too many hosts had no data before the restore, because the others would have no quorum.
     fn too_few(&self, note: &Note, empty: &[String]) -> Option<Refusal> {
-        let voters = self.cluster.members.len().max(note.initial_cluster.split(',').count());
-        let had = self.cluster.members.len() - empty.len();
-        if empty.is_empty() || had >= quorum(voters) {
+        if self.rollback(note).is_some() {
             return None;
         }
 
-        let others = if had == 0 { "" } else { ", and the others have no quorum" };
+        let others = if empty.len() == self.cluster.members.len() { "" } else { ", and the others have no quorum" };
         let cause = format!(
             "{} had no data before the restore of {}, so there is none to put back{others}",
             empty.join(", "),

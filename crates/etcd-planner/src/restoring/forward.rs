@@ -1,6 +1,7 @@
 //! Plans to restore a snapshot.
 
 use super::interrupted::Continuation;
+use super::note::or_put_back;
 use super::{ClusterRestore, Note, Plan, Snapshot, saved_members};
 use crate::observed::{Observed, members_seen};
 use crate::{kubernetes, moved, own};
@@ -86,7 +87,8 @@ impl ClusterRestore<'_> {
         let notes = BTreeMap::from_iter(self.cluster.hosts.iter().map(|host| (host.clone(), note(host))));
         let asides = notes.iter().flat_map(|(host, note)| note.asides.iter().map(move |path| format!("{host}:{path}")));
         let had_data = notes.values().any(|note| note.former != DataState::Absent);
-        let rollback = had_data.then(|| Playbook::Restore.run().tag("etcd_rollback"));
+        let rollback = notes.values().next().and_then(|note| note.rollback(self.cluster, notes.values()));
+        let back = rollback.as_ref().map(|rollback| format!(", or {rollback}, which puts the previous data back"));
         Plan {
             moves,
             served: self.live().is_some_and(|live| live.id == cluster_id),
@@ -98,11 +100,8 @@ impl ClusterRestore<'_> {
             revision: Some(revision),
             asides: asides.collect(),
             snapshot: Some(snapshot.clone()),
-            prompt: self.prompt(&continuation, snapshot, &time, rollback.as_ref()),
-            next: format!(
-                "correct the error, then run the same command again{}",
-                rollback.map(|rollback| format!(", or put the previous data back: {rollback}")).unwrap_or_default()
-            ),
+            prompt: self.prompt(&continuation, snapshot, &time, had_data) + &back.unwrap_or_default(),
+            next: format!("correct the error, then run the same command again{}", or_put_back(rollback.as_ref())),
             notes,
             cluster_id,
             token,
@@ -161,8 +160,7 @@ impl ClusterRestore<'_> {
 
     /// The host's record of an interrupted restore, which contains the location of the previous data.
     fn kept(&self, host: &str, begun: Option<&Note>) -> Option<Note> {
-        let begun = begun?;
-        self.notes.get(host).filter(|note| note.fenced() || note.token == begun.token).cloned()
+        self.notes.get(host).filter(|note| begun.is_some_and(|begun| begun.covers(note))).cloned()
     }
 
     /// Creates the record of a new restore, with the current data of the host.
@@ -202,13 +200,7 @@ impl ClusterRestore<'_> {
         }
     }
 
-    fn prompt(
-        &self,
-        continuation: &Continuation<'_>,
-        snapshot: &Snapshot,
-        time: &str,
-        rollback: Option<&Command>,
-    ) -> String {
+    fn prompt(&self, continuation: &Continuation<'_>, snapshot: &Snapshot, time: &str, had_data: bool) -> String {
         let verb = match continuation {
             Continuation::New => "restores",
             Continuation::Continue(_) => "continues to restore",
@@ -222,12 +214,10 @@ impl ClusterRestore<'_> {
              holds other files or has to stay.",
             dirs.join(" or ")
         );
-        let (kept, back) = rollback
-            .map(|rollback| (kept, format!(", or {rollback}, which puts the previous data back")))
-            .unwrap_or_default();
+        let kept = if had_data { kept.as_str() } else { "" };
         format!(
             "This {verb} cluster {} on {} from {} (revision {}, {} keys{of}).{kept} If the run is interrupted, etcd \
-             stays down on all hosts until you run the same command again{back}",
+             stays down on all hosts until you run the same command again",
             self.name(),
             self.cluster.hosts.join(", "),
             snapshot.path,

@@ -1,5 +1,6 @@
 //! Finds interrupted restores of earlier runs, and decides how this run continues.
 
+use super::note::or_put_back;
 use super::{ClusterRestore, Note, Snapshot};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Force, Phase};
@@ -95,9 +96,11 @@ impl ClusterRestore<'_> {
             }
             _ => return None,
         };
-        Some(refusal!(OtherRestore, name, finish = self.same_again(note),
-            rollback = Playbook::Restore.run().tag("etcd_rollback"), force = Force::Restore;
-            "the interrupted restore of cluster {name} has {cause}: finish it with {finish}, or undo it first: {rollback}, {replace} {force}"))
+        let rollback = self.rollback(note);
+        let refusal = refusal!(OtherRestore, name, finish = self.same_again(note), force = Force::Restore;
+            "the interrupted restore of cluster {name} has {cause}: finish it with {finish}{}, {replace} {force}",
+            or_put_back(rollback.as_ref()));
+        Some(refusal.suggesting(rollback))
     }
 
     /// Refuses to recreate a member with the same ID after the restored cluster has started, because the member would
@@ -120,14 +123,20 @@ impl ClusterRestore<'_> {
         note.same_again(self.cluster, &self.seen)
     }
 
+    /// The command that undoes the restore, if that is possible.
+    pub(super) fn rollback(&self, note: &Note) -> Option<Command> {
+        note.rollback(self.cluster, self.notes.values())
+    }
+
     /// The state of the cluster if the run stops before it changes anything.
     pub(super) fn otherwise(&self) -> String {
         match self.interrupted() {
             None => format!("cluster {} is as it was", self.name()),
             Some(note) => format!(
-                "the interrupted restore of cluster {} is unchanged, and etcd stays down on its hosts until the restore is finished, with {}, or undone, with -t etcd_rollback",
+                "the interrupted restore of cluster {} is unchanged, and etcd stays down on its hosts until the restore is finished, with {}{}",
                 self.name(),
-                self.same_again(note)
+                self.same_again(note),
+                if self.rollback(note).is_some() { ", or undone, with -t etcd_rollback" } else { "" }
             ),
         }
     }

@@ -2,6 +2,7 @@
 
 use crate::observed::Observed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_cluster::guard::quorum;
 use etcd_facts::timelines::Recipe;
 use etcd_facts::{Cluster, DataState, Force, Phase};
 use etcd_lineage::Lineage;
@@ -65,6 +66,20 @@ impl Note {
     /// Whether etcd must not start, because not all hosts are done.
     pub(super) fn fenced(&self) -> bool {
         matches!(self.phase, Phase::Restoring | Phase::Returning)
+    }
+
+    /// Whether a rollback of this restore covers the record `other`. A restore that replaces another one may have been
+    /// interrupted before all hosts had its record.
+    pub(super) fn covers(&self, other: &Self) -> bool {
+        other.fenced() || other.token == self.token
+    }
+
+    /// The command that undoes the restore. `None` if the hosts that had data before it would have no quorum.
+    pub(super) fn rollback<'a>(&self, cluster: &Cluster, notes: impl Iterator<Item = &'a Self>) -> Option<Command> {
+        let empty = notes.filter(|own| self.covers(own) && own.former == DataState::Absent).count();
+        let voters = cluster.members.len().max(self.initial_cluster.split(',').count());
+        let is_possible = empty == 0 || cluster.members.len() >= empty + quorum(voters);
+        is_possible.then(|| Playbook::Restore.run().tag("etcd_rollback"))
     }
 
     /// The options that finish the restore.
@@ -134,31 +149,34 @@ pub(crate) fn unfinished(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> 
 /// Refuses while a restore is in progress on any host, because no other run may start the members.
 pub(crate) fn under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     let name = &cluster.name;
-    let mut last: Option<(&str, Note)> = None;
+    let mut notes = Vec::new();
     for (host, observed) in seen {
         match read(observed.restore.as_ref()) {
-            Ok(Some(note)) if note.fenced() => {
-                if last.as_ref().is_none_or(|(_, last)| note.token > last.token) {
-                    last = Some((host, note));
-                }
-            }
-            Ok(_) => {}
+            Ok(note) => notes.extend(note.map(|note| (*host, note))),
             Err(problem) => {
                 return Some(refusal!(RestoreRecordUnreadable, host, restore = Playbook::Restore;
                     "cannot read the record of a restore of cluster {name} on {host} ({problem}): to see what to do: {restore}"));
             }
         }
     }
-    let (host, note) = last?;
-    Some(if note.phase == Phase::Returning {
-        refusal!(RestoreInterrupted, name, rollback = Playbook::Restore.run().tag("etcd_rollback");
-            "a rollback of cluster {name} was interrupted on {host}: finish it first: {rollback}")
-    } else {
-        refusal!(RestoreInterrupted, name,
-            finish = Command { playbook: Some(Playbook::Restore), ..note.same_again(cluster, seen) },
-            rollback = Playbook::Restore.run().tag("etcd_rollback");
-            "a restore of cluster {name} was interrupted on {host}: finish it: {finish}, or put the previous data back: {rollback}")
-    })
+
+    // The first host with the latest restore.
+    let (host, note) = notes.iter().rev().filter(|(_, note)| note.fenced()).max_by_key(|(_, note)| &note.token)?;
+    if note.phase == Phase::Returning {
+        return Some(refusal!(RestoreInterrupted, name, rollback = Playbook::Restore.run().tag("etcd_rollback");
+            "a rollback of cluster {name} was interrupted on {host}: finish it first: {rollback}"));
+    }
+
+    let rollback = note.rollback(cluster, notes.iter().map(|(_, note)| note));
+    let refusal = refusal!(RestoreInterrupted, name,
+        finish = Command { playbook: Some(Playbook::Restore), ..note.same_again(cluster, seen) };
+        "a restore of cluster {name} was interrupted on {host}: finish it: {finish}{}", or_put_back(rollback.as_ref()));
+    Some(refusal.suggesting(rollback))
+}
+
+/// The end of a message that offers the rollback, if there is one.
+pub(super) fn or_put_back(rollback: Option<&Command>) -> String {
+    rollback.map(|rollback| format!(", or put the previous data back: {rollback}")).unwrap_or_default()
 }
 
 #[cfg(test)]

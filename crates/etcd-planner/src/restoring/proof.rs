@@ -2,6 +2,7 @@
 
 use super::{Plan, Snapshot};
 use crate::answers::Answers;
+use crate::jobs;
 use crate::observed::{Contents, Live, Observed, read};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::{Findings, Playbook, refusal};
@@ -70,10 +71,10 @@ pub(crate) fn prove(
         return Ok(Proof { message, password });
     }
     let name = &cluster.name;
-    let (purpose, remedy) = if plan.rollback {
-        ("to find out what is wrong with a member:", Playbook::Recover.run())
-    } else {
-        ("to put the previous data back:", Playbook::Restore.run().tag("etcd_rollback"))
+    let restore = plan.notes.values().next().filter(|_| !plan.rollback);
+    let (purpose, remedy) = match restore.and_then(|note| note.rollback(cluster, plan.notes.values())) {
+        Some(rollback) => ("to put the previous data back:", rollback),
+        None => ("to find out what is wrong with a member:", Playbook::Recover.run()),
     };
     let problems = planner.problems.join("; ");
     let refusal = refusal!(VerificationFailed, name; "cluster {name} did not reach the requested state: {problems}");
@@ -107,14 +108,8 @@ impl RestoredCluster<'_> {
 
     /// A restore installs no jobs, so hosts that replace lost ones have none.
     fn without_backups(&self) -> Option<String> {
-        let name = &self.cluster.name;
         let has_none = self.seen.values().all(|seen| seen.backups.is_none()) && !self.cluster.turns_off(Job::Backup);
-        (has_none && !self.plan.rollback).then(|| {
-            format!(
-                "the hosts of cluster {name} take no backups: set them up with {}",
-                Playbook::Backup.run().limit(name)
-            )
-        })
+        (has_none && !self.plan.rollback).then(|| jobs::without_backups(self.cluster))
     }
 
     /// Checks the facts of each host.

@@ -2,7 +2,7 @@
 //! have the snapshot.
 
 use super::Plan;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_advice::{Command, Refusal, refusal};
 use etcd_facts::Restored;
 use itertools::Itertools;
 use serde::Deserialize;
@@ -68,9 +68,9 @@ impl Plan {
             self.notes.keys().map(|host| of(host).and_then(|restored| restored.revision)).collect();
         let (Some(Some(revision)), 1) = (revisions.first().copied(), revisions.len()) else {
             let each = self.notes.keys().map(|host| describe(host, of(host))).join(", ");
-            return Err(refusal!(RevisionsDiffer, "", rollback = Playbook::Restore.run().tag("etcd_rollback");
+            return Err(refusal!(RevisionsDiffer, "";
                 "{}: the members would start with different revisions, and so serve different data ({each}): install the \
-                 same etcdutl on all hosts, 3.5.10 or newer, or undo the restore: {rollback}",
+                 same etcdutl on all hosts, 3.5.10 or newer",
                 self.otherwise));
         };
         let mut plan = self.clone();

@@ -222,13 +222,8 @@ impl ClusterStatus<'_> {
     }
 
     fn without_backups(&self) -> Option<String> {
-        let name = &self.cluster.name;
         let has_none = self.seen.values().all(|seen| seen.backups.is_none() && !jobs::differs(seen, Job::Backup));
-        (self.live.is_some() && has_none).then(|| {
-            jobs::without_backups(self.cluster).unwrap_or_else(|| {
-                format!("cluster {name} has no backups: set them up with {}", Playbook::Backup.run().limit(name))
-            })
-        })
+        (self.live.is_some() && has_none).then(|| jobs::without_backups(self.cluster))
     }
 
     /// Backups that fail, or are old.

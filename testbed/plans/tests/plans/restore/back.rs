@@ -1,6 +1,6 @@
 //! Which rollbacks are accepted.
 
-use super::scene::{Scene, agreed};
+use super::scene::{Scene, agreed, run, snapshot};
 use etcd_advice::Code;
 use serde_json::{Value, json};
 
@@ -49,4 +49,38 @@ fn lost_data_cannot_be_put_back() {
     let back = lost(1, "restored").plan().unwrap();
     assert_eq!(back["empty"], json!(["10.0.0.3"]));
     assert!(back["prompt"].as_str().unwrap().contains("10.0.0.3 had none"));
+}
+
+#[test]
+fn only_a_possible_rollback_is_offered() {
+    for (count, is_possible) in [(0, true), (1, true), (2, false), (3, false)] {
+        let absent = |scene: Scene, index: usize| scene.on(index, |seen| seen["data"] = json!({ "state": "absent" }));
+        let lost = (3 - count..3).fold(Scene::new(), absent);
+        let plan = lost.plan().unwrap();
+        let interrupted = (0..3).fold(lost, |scene, index| scene.noted(index, &plan["notes"], "restoring", "none"));
+        assert_eq!(interrupted.clone().ask("rollback", json!(true)).plan().is_ok(), is_possible);
+
+        let refused = |state: &str| {
+            let (clusters, observed) = (interrupted.clusters(), interrupted.observed());
+            let arguments = json!({ "state": state, "clusters": clusters, "observed": observed, "restore": plan });
+            run(&arguments).unwrap_err().msg
+        };
+        let messages = [
+            plan["prompt"].to_string(),
+            plan["next"].to_string(),
+            interrupted.plan().unwrap()["otherwise"].to_string(),
+            interrupted.clone().ask("snapshot", snapshot("fedcba9876543210")).plan().unwrap_err().msg,
+            refused("restored"),
+        ];
+        for message in messages {
+            assert_eq!(message.contains("etcd_rollback"), is_possible, "{count} hosts without data: {message}");
+        }
+        assert_eq!(plan["prompt"].to_string().contains("their current data is kept"), count < 3);
+    }
+}
+
+#[test]
+fn a_refused_restore_does_not_offer_to_undo_the_one_before() {
+    let refusal = agreed(&Scene::new().plan().unwrap(), [Some(1009), Some(1009), Some(6)]).unwrap_err();
+    assert!(refusal.contains("different revisions") && !refusal.contains("etcd_rollback"), "{refusal}");
 }

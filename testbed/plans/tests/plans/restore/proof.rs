@@ -100,7 +100,7 @@ fn the_message_says_what_was_compared() {
 fn hosts_without_backups_are_a_warning() {
     assert_eq!(proved(|_| {}).unwrap().warnings, [""; 0]);
     let new = proved(|scene| scene.seen.iter_mut().for_each(|seen| seen["backups"] = Value::Null)).unwrap();
-    assert!(new.warnings[0].contains("take no backups: set them up with ./etcd-backup.yml"), "{:?}", new.warnings);
+    assert!(new.warnings[0].contains("has no backups: set them up with ./etcd-backup.yml"), "{:?}", new.warnings);
 }
 
 #[test]
