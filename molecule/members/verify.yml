@@ -8,8 +8,6 @@
     join: [-l, "{{ addresses[4] }}", -e, etcd_init=existing]
     # The other hosts have another member list, and no other changes.
     elsewhere: ['^etcd-5 ', ' member [0-9a-f]+, ', ' revision ']
-    # etcdctl is pointed at voters only, on all hosts.
-    endpoints: file /etc/profile.d/etcdctl.sh
     unstarted: ", unstarted, , https://{{ addresses[4] }}:2380, , true"
     voter: ", started, etcd-5, https://{{ addresses[4] }}:2380, https://{{ addresses[4] }}:2379, false"
   tasks:
@@ -43,13 +41,12 @@
             kill_run $run
             etcdctl etcd-1 member list | grep -F '{{ unstarted }}'
           args: "{{ join + ['-e', 'etcd_learner=true'] }}"
-          leaves: "{{ elsewhere + [endpoints] }}"
+          leaves: "{{ elsewhere }}"
           alters: ["{{ unstarted }}", "{{ voter | replace('false', 'true') }}"]
 
         - name: A permanent learner stays a learner
-          prepare: |
-            on etcd-1 grep -F {{ addresses[3] }}:2379 /etc/profile.d/etcdctl.sh
-            on etcd-1 sh -c '! grep -F {{ last }}:2379 /etc/profile.d/etcdctl.sh'
+          # The extra variable holds for the voters too, and must not take them from etcdctl.
+          prepare: on etcd-5 grep -F {{ addresses[0] }}:2379 /etc/profile.d/etcdctl.sh
           args: "{{ join + ['-e', 'etcd_learner=true'] }}"
           recap: 0
           leaves: []
@@ -57,12 +54,11 @@
         - name: Without etcd_learner, it is promoted
           args: "{{ join }}"
           # A learner does not answer etcdctl.
-          leaves: [' member [0-9a-f]+, ', '^etcd-5 (member|cluster|revision|authentication)', "{{ endpoints }}"]
+          leaves: [' member [0-9a-f]+, ', '^etcd-5 (member|cluster|revision|authentication)']
           alters: ["{{ voter }}"]
 
         - name: A run for all hosts changes nothing
           prepare: |
-            on etcd-1 grep -F {{ last }}:2379 /etc/profile.d/etcdctl.sh
             id_of etcd-1 etcd-5 >{{ bed_dir }}/found
             grep -q . {{ bed_dir }}/found
             ! cmp {{ bed_dir }}/lost {{ bed_dir }}/found

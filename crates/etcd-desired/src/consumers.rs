@@ -64,7 +64,7 @@ pub(crate) fn of(
             }
         };
         let members = &cluster.members;
-        let stays = |member: &&Member| !member.learns && !leaving(&member.host);
+        let stays = |member: &&Member| cluster.votes(member) && !leaving(&member.host);
         let endpoints: Vec<String> = members.iter().filter(stays).map(|member| member.client_url.clone()).collect();
         let member = members.first().and_then(|member| hosts.get(member.host.as_str()));
         let (mut places, mut controller, mut certificates) = (Vec::new(), Vec::new(), Vec::new());

@@ -76,7 +76,13 @@ impl Cluster {
 
     /// The members that do not stay learners.
     pub fn voters(&self) -> impl Iterator<Item = &Member> {
-        self.members.iter().filter(|member| !member.learns)
+        self.members.iter().filter(|member| self.votes(member))
+    }
+
+    /// Whether the inventory has the member as a voter. Set for all hosts, as by `-e`, `etcd_learner` only says how new ones join.
+    #[must_use]
+    pub fn votes(&self, member: &Member) -> bool {
+        !member.learns || self.members.iter().all(|other| other.learns)
     }
 
     /// How many learners each of its members allows.

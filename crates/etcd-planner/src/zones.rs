@@ -7,7 +7,7 @@ use etcd_facts::{Cluster, Member};
 /// Names each zone without which too few voters are left, and the voters without a zone. `counts` selects the members
 /// that the cluster will have.
 pub(crate) fn risks(cluster: &Cluster, counts: impl Fn(&Member) -> bool) -> Vec<String> {
-    let voters = Vec::from_iter(cluster.members.iter().filter(|member| !member.learns && counts(member)));
+    let voters = Vec::from_iter(cluster.voters().filter(|member| counts(member)));
     if voters.len() < 2 || voters.iter().all(|member| member.zone.is_empty()) {
         return Vec::new();
     }

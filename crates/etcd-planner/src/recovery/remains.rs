@@ -90,7 +90,7 @@ impl ClusterRecovery<'_> {
         if let Some(live) = self.listed(remains) {
             return live.members.iter().filter(|listed| !listed.is_learner).count();
         }
-        let votes = |member: &&Member| !member.learns && self.was_member(remains, member);
+        let votes = |member: &&Member| self.cluster.votes(member) && self.was_member(remains, member);
         // Lost hosts may have been removed from the inventory. Their members still count.
         let known = |listed: &Listed| {
             let at = |member: &Member| listed.peer_urls.iter().any(|url| same_url(url, &member.peer_url));
@@ -116,7 +116,7 @@ impl ClusterRecovery<'_> {
     /// Whether the member with this data is a voter.
     pub(super) fn votes(&self, remains: &Remains<'_>, (member, seen): Found<'_>) -> bool {
         let listed = self.listed(remains).and_then(|live| live.by_id(seen.data.member_id.as_deref()));
-        listed.map_or(!member.learns, |listed| !listed.is_learner)
+        listed.map_or(self.cluster.votes(member), |listed| !listed.is_learner)
     }
 
     /// Members that answer, although their hosts cannot be inspected or are not in the inventory.

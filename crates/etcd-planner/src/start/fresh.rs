@@ -166,7 +166,7 @@ impl ClusterStart<'_> {
         let later: Vec<&str> =
             self.outside().filter(|host| scope.batched.iter().any(|batched| batched == host)).collect();
         let runs = self.live.is_some() || self.seen.values().any(|seen| seen.serving);
-        let voting = self.with_data().filter(|(member, _)| !member.learns);
+        let voting = self.with_data().filter(|(member, _)| self.cluster.votes(member));
         let enough = voting.count() >= guard::quorum(self.cluster.voters().count());
         let batch: Vec<&str> = self.seen.keys().copied().collect();
         (scope.starts && !runs && !enough && !later.is_empty()).then(|| batches(&self.cluster.name, &batch, &later))

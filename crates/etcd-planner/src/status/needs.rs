@@ -159,7 +159,7 @@ impl ClusterStatus<'_> {
         let removed = self.cluster.members.iter().filter(|member| {
             let seen = self.seen.get(member.host.as_str());
             let was_member = seen.is_some_and(|seen| seen.data.cluster_id.as_ref() == Some(&live.id));
-            was_member && !member.learns && self.listed(member).is_none()
+            was_member && self.cluster.votes(member) && self.listed(member).is_none()
         });
         let built = all + removed.count();
         (serving <= quorum(all) && built > quorum(built)).then(|| {

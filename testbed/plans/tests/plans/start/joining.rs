@@ -92,6 +92,20 @@ fn a_permanent_learner_is_no_endpoint() {
 }
 
 #[test]
+fn a_cluster_keeps_its_endpoints_if_etcd_learner_is_set_for_all_hosts() {
+    let mut inventory = five(json!({ "etcd_init": "existing" }));
+    for host in inventory["hosts"].as_object_mut().unwrap().values_mut() {
+        host["etcd_learner"] = json!(true);
+    }
+    inventory["play_hosts"] = json!(["10.0.0.4"]);
+    let voters = "https://10.0.0.1:2379,https://10.0.0.2:2379,https://10.0.0.3:2379";
+
+    let outcome = joined(inventory, &[("10.0.0.4", fresh())], Some(live([true; 3]))).unwrap();
+    let closing = outcome.values["closing"].to_string();
+    assert!(closing.contains(&format!("its endpoints are {voters}")), "{closing}");
+}
+
+#[test]
 fn hosts_that_join_get_the_scheduled_jobs_of_a_member() {
     let (mut new, mut former) = (fresh(), fresh());
     new["backups"] = Value::Null;
