@@ -102,6 +102,7 @@ fn collect(params: &Params, passwords: &[&str]) -> Result<Outcome, Failure> {
     let findings = patterns::count(before.lines().chain(since.lines()));
     let summary = match unit.error {
         Some(error) => error,
+        None if unit.load_state == "not-found" && !unit.is_running() => format!("there is no {}", unit.name),
         None => format!("{} is {} ({})", unit.name, unit.active_state, unit.sub_state),
     };
     let summary = match state.filter(|_| supervisor.name() != name) {
