@@ -34,7 +34,7 @@ SIFT = """
 in_use() { case ${1##*/} in .quorum-restore-run-*) t=$(stat -c %Y "$1") || return 0; [ $(($(date +%s) - t)) -lt 21600 ];; *) false;; esac; };
 others() { for o in "$2/$3"*; do [ "$o" = "$1" ] || [ ! -f "$o" ] || in_use "$o" || echo "$o"; done; };
 """
-LOOK = SIFT + 'if [ -f "$1" ]; then s=$(sha256sum <"$1") && echo "here ${s%% *}"; fi; others "$1" "$2" "$3"'
+LOOK = SIFT + 'if [ -f "$1" ]; then s=unread; [ -z "$4" ] || s=$(sha256sum <"$1") && echo "here ${s%% *}"; fi; others "$1" "$2" "$3"'
 SWEEP = SIFT + 'others "$1" "$2" "$3" | while read -r o; do rm -f "$o" || exit 1; done'
 REMOVE = 'rm -f "$1" || exit 1;' + SWEEP
 BEGIN = 'set -e; umask 077; [ -d "$2" ] || mkdir -p "$2"; : >"$1.part"'
@@ -70,7 +70,7 @@ class ActionModule(Native):
                 raise ValueError(f"its name does not begin with {' or '.join(PREFIXES)}, so it could be somebody else's")
             self.words = [self.dest, directory, prefix]
             src, wanted = self._source(args) if sends else (None, None)
-            found = self._sh(LOOK).splitlines()
+            found = self._sh(LOOK, wanted or "").splitlines()
             here = next((line.split()[1] for line in found if line.startswith("here ")), None)
             left = any(line.startswith("/") for line in found)
             result["changed"] = here != wanted or left

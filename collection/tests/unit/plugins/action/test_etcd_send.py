@@ -121,6 +121,15 @@ def test_what_others_left_goes_and_nothing_else(host):
     assert not host.act(b"it", state="absent")["changed"]
 
 
+def test_a_file_is_removed_without_being_hashed(host, tmp_path):
+    host.act(b"it")
+    (tmp_path / "sha256sum").symlink_to(shutil.which("false"))
+    host.before = f"PATH={tmp_path}:$PATH; "
+
+    assert host.act(b"it", state="absent") == {"dest": str(host.dest(b"it")), "changed": True}
+    assert not host.dest(b"it").exists()
+
+
 def test_the_file_of_a_run_that_may_go_on_stays(host):
     host.dir.mkdir()
     recent, old, own = (host.dir / f".quorum-restore-run-{name}" for name in ("a.db.part", "b.tar", "c.db"))
