@@ -19,5 +19,6 @@ bugfixes:
   - etcd_restore - a refused rollback no longer suggests repeating a complete restore, and a restore warns if the hosts take no backups.
   - etcd_restore - the rollback is offered only if it is possible, and a restore that is refused no longer suggests undoing the one before.
   - etcd - the endpoints in the summary of a run leave out members that stay learners.
-  - etcd - with ``etcd_learner`` for all hosts, as by ``-e``, etcdctl and applications keep their endpoints.
+  - etcd - with ``etcd_learner`` for all hosts, as by ``-e``, etcdctl and applications keep their endpoints, and the status does not
+    suggest removing the voters.
   - etcd_diagnose - a unit that does not exist is no longer called inactive.

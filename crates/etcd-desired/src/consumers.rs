@@ -251,6 +251,16 @@ mod tests {
     }
 
     #[test]
+    fn the_endpoints_stay_when_all_members_have_etcd_learner() {
+        let more = json!({ "hosts": {
+            "10.0.0.1": { "etcd_seq": 1, "etcd_cluster": "a", "etcd_learner": true },
+            "10.0.0.2": { "etcd_seq": 1, "etcd_cluster": "b" },
+        }});
+        let found = read_with(&json!([app("one", &json!(["x"]), &json!({}))]), &json!([]), &more).unwrap();
+        assert_eq!(found["a"]["endpoints"], json!(["https://10.0.0.1:2379"]));
+    }
+
+    #[test]
     fn kubernetes_gets_no_password() {
         let list = json!([app("one", &json!(["x"]), &json!({ "preset": "kube_apiserver" }))]);
         assert!(read(&list, &json!([])).unwrap_err().contains("kube-apiserver cannot send a password"));

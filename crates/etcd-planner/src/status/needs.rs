@@ -333,7 +333,7 @@ impl ClusterStatus<'_> {
                 backup = Playbook::Backup,
                 recover = Playbook::Recover
             )),
-            (true, true) if member.learns && !listed.is_learner => Some(format!(
+            (true, true) if !self.cluster.votes(member) && !listed.is_learner => Some(format!(
                 "{label} votes although etcd_learner is true, because only a member that joins can be a learner: {remove}; then: {join}",
                 remove = Playbook::Remove.run().limit(host),
                 join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing")

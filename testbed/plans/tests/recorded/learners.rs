@@ -42,3 +42,9 @@ fn the_status_names_a_voter_that_should_be_a_learner() {
     let status = Run::on("healthy").set_on(THIRD, json!({ "etcd_learner": true })).status().accepted();
     says(&status["report"], &["votes although etcd_learner is true"]);
 }
+
+#[test]
+fn etcd_learner_for_all_hosts_does_not_make_the_status_advise_removals() {
+    let status = Run::on("healthy").set(json!({ "etcd_learner": true })).status().accepted();
+    assert!(!status["report"].to_string().contains("votes although"), "{}", status["report"]);
+}
