@@ -22,3 +22,4 @@ bugfixes:
   - etcd - with ``etcd_learner`` for all hosts, as by ``-e``, etcdctl and applications keep their endpoints, and the status does not
     suggest removing the voters.
   - etcd_diagnose - a unit that does not exist is no longer called inactive.
+  - A static pod that is not like kubeadm's is no longer told to be taken over, which is refused.

@@ -155,8 +155,8 @@ fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
             "the members of cluster {name} on {} are static pods, so status, monitoring, backups, defragmentation, \
              reboots, restores and recovery work; use kubeadm to add, remove, configure or upgrade them", listed(&pods)));
     }
-    if let Some(dormant) = foreign::dormant(name, checks) {
-        return Some(dormant);
+    if let Some(refusal) = foreign::dormant(name, checks).or_else(|| foreign::other_pod(name, checks)) {
+        return Some(refusal);
     }
     let hosts: Vec<&str> =
         checks.iter().filter(|check| check.is_unmanaged()).map(|check| check.member.host.as_str()).collect();

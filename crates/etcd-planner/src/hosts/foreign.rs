@@ -47,6 +47,19 @@ pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     })
 }
 
+/// The message about a running static pod whose manifest is not like kubeadm's. Its takeover would be refused.
+pub(super) fn other_pod(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
+    checks.iter().filter(|check| check.is_unmanaged()).find_map(|check| {
+        let pod =
+            check.facts.installer.as_ref().filter(|installer| matches!(installer, Installer::StaticPod { .. }))?;
+        check.seen.unmanaged()?.unit.is_none().then(|| {
+            refusal!(NotTakenOver, name;
+                "another installer has set up the members of cluster {name} as {pod}, which cannot be read as one of \
+                 kubeadm, so only {WITHOUT_TAKEOVER} work; for all else, use the tool that wrote that file")
+        })
+    })
+}
+
 impl HostCheck<'_> {
     /// Refuses other instances, each with the next step.
     pub(super) fn foreign(&self, purpose: Purpose) -> Vec<Refusal> {

@@ -233,6 +233,20 @@ fn static_pods_and_parts_of_a_cluster_are_not_taken_over() {
 }
 
 #[test]
+fn no_takeover_is_advised_for_a_static_pod_that_is_not_like_kubeadms() {
+    let beside_a_pod = described(&instances(|_| ())).edit(|_, facts| {
+        facts["host"]["installer"] = json!({ "kind": "static_pod", "path": "/etcd.yaml" });
+    });
+    beside_a_pod.converge().refused(&[Code::NotTakenOver], &["-t etcd_takeover"]);
+
+    let in_a_pod = beside_a_pod.edit(|_, facts| facts["host"]["processes"]["known"][0]["unit"] = Value::Null);
+    let refusal = in_a_pod.converge().refused(&[Code::NotTakenOver], &["the static pod /etcd.yaml"]);
+    for text in [refusal, in_a_pod.status().accepted()["report"].to_string()] {
+        assert!(text.contains("the tool that wrote that file") && !text.contains("etcd_takeover"), "{text}");
+    }
+}
+
+#[test]
 fn no_inventory_is_empty_overwritten_or_a_template() {
     let run = foreign();
     describe(&run, &json!({ FIRST: { "etcd": [] } })).refused(&[Code::NothingToAdopt], &["no member runs there"]);
