@@ -15,6 +15,7 @@ use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_config::version::Version;
 use etcd_facts::AlarmKind;
 use etcd_facts::backup::{Backup, Copied};
+use etcd_wait::Wait;
 use itertools::Itertools;
 use jiff::Timestamp;
 use serde_json::Value;
@@ -69,27 +70,30 @@ pub(crate) async fn turn(
         known: known.cloned(),
         version: None,
     };
+
     let mut poll = etcd_cluster::polling(POLL);
     loop {
         poll.tick().await;
-        let until = Instant::now() + LOOK;
-        let (me, client) = match Box::pin(look(&base.with_deadline(until), config, &mut memory)).await {
-            Ok(found) => found,
-            Err(failure) if memory.is_passing(&failure, config) => continue,
-            Err(failure) => return Err(failure),
-        };
-        while Instant::now() < until {
-            let client = client.with_deadline(Instant::now() + LOOK);
-            let turn = Box::pin(next(config, &client, me, begun, &mut memory)).await;
-            match turn {
-                Ok(Some(turn)) => return Ok(turn),
-                Ok(None) => {}
-                Err(failure) if memory.is_passing(&failure, config) => break,
-                Err(failure) => return Err(failure),
-            }
-            poll.tick().await;
+        match Box::pin(round(&base, config, begun, &mut memory)).await {
+            Ok(Some(turn)) => return Ok(turn),
+            Err(failure) if !memory.is_passing(&failure, config) => return Err(failure),
+            Ok(None) | Err(_) => {}
         }
     }
+}
+
+/// Queries the members, and reads the keys until there is a result, or the members have to be queried again.
+async fn round(
+    base: &Session,
+    config: &Config,
+    begun: Timestamp,
+    memory: &mut Memory,
+) -> Result<Option<Turn>, Failure> {
+    let until = Instant::now() + LOOK;
+    let (me, client) = Box::pin(look(&base.with_deadline(until), config, memory)).await?;
+
+    let read = async || next(config, &client.with_deadline(Instant::now() + LOOK), me, begun, memory).await;
+    Wait::deadline(until).every(POLL).until(read, |turn| !matches!(turn, Ok(None))).await
 }
 
 /// What the run remembers while it waits.
