@@ -23,3 +23,4 @@ bugfixes:
     suggest removing the voters.
   - etcd_diagnose - a unit that does not exist is no longer called inactive.
   - A static pod that is not like kubeadm's is no longer told to be taken over, which is refused.
+  - etcd - if the members that still have data are no quorum, or run already, it names the recovery instead of a start that times out.

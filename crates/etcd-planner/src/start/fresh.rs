@@ -155,10 +155,27 @@ impl ClusterStart<'_> {
         {
             return None;
         }
+
         let hosts = holders.iter().map(|(member, _)| member.host.as_str()).collect::<Vec<_>>().join(",");
-        Some(refusal!(PartialData, self.cluster.name, converge = Playbook::Etcd.run().limit(&hosts);
-            "{fresh} has no data, while {hosts} holds that of cluster {}, which has been in use and is down: recreating members could lose it; start the members with data first: {converge}, then run the same command again",
-            holders.first().and_then(|(_, seen)| seen.data.cluster_id.clone()).unwrap_or_default()))
+        let id = holders.first().and_then(|(_, seen)| seen.data.cluster_id.clone()).unwrap_or_default();
+        let cause = format!(
+            "{fresh} has no data, while {hosts} holds that of cluster {id}, which has been in use and is down: recreating members could lose it"
+        );
+
+        // Otherwise their start would time out, and lead back here.
+        let start_helps = self.quorum_has_data() && holders.iter().any(|(_, seen)| !seen.is_active());
+        Some(if start_helps {
+            refusal!(PartialData, self.cluster.name, converge = Playbook::Etcd.run().limit(&hosts);
+                "{cause}; start the members with data first: {converge}, then run the same command again")
+        } else {
+            refusal!(PartialData, self.cluster.name, recover = Playbook::Recover.run().limit(&self.cluster.name);
+                "{cause}; this repairs it, or says what it needs: {recover}")
+        })
+    }
+
+    fn quorum_has_data(&self) -> bool {
+        let voting = self.with_data().filter(|(member, _)| self.cluster.votes(member));
+        voting.count() >= guard::quorum(self.cluster.voters().count())
     }
 
     /// A cluster that does not run needs a quorum to start, and all its members to be created.
@@ -166,8 +183,7 @@ impl ClusterStart<'_> {
         let later: Vec<&str> =
             self.outside().filter(|host| scope.batched.iter().any(|batched| batched == host)).collect();
         let runs = self.live.is_some() || self.seen.values().any(|seen| seen.serving);
-        let voting = self.with_data().filter(|(member, _)| self.cluster.votes(member));
-        let enough = voting.count() >= guard::quorum(self.cluster.voters().count());
+        let enough = self.quorum_has_data();
         let batch: Vec<&str> = self.seen.keys().copied().collect();
         (scope.starts && !runs && !enough && !later.is_empty()).then(|| batches(&self.cluster.name, &batch, &later))
     }

@@ -96,6 +96,22 @@ fn a_member_without_data_in_a_cluster_that_is_down() {
 }
 
 #[test]
+fn no_start_is_advised_that_cannot_give_a_quorum() {
+    let mut too_few = Run::on("stopped_and_data_lost");
+    too_few.recording.results.insert(SECOND.into(), Run::on("all_data_lost").recording.results[SECOND].clone());
+    let running = Run::on("stopped_and_data_lost").edit(|host, facts| {
+        if host != THIRD {
+            facts["unit"]["active_state"] = json!("active");
+        }
+    });
+
+    for run in [too_few, running] {
+        let refusal = run.converge().refused(&[Code::PartialData], &["./etcd-recover.yml"]);
+        assert!(!refusal.contains("start the members"), "{refusal}");
+    }
+}
+
+#[test]
 fn former_members_create_a_new_cluster_only_by_force() {
     let run = Run::on("all_data_lost");
     run.converge().refused(

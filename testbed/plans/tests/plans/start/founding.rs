@@ -73,7 +73,7 @@ fn an_initial_member_that_never_started_is_started() {
 fn an_interrupted_creation_continues_unless_the_cluster_was_in_use() {
     let observed = |had_leader| [(HOSTS[0], holder(0, had_leader)), (HOSTS[1], fresh()), (HOSTS[2], fresh())];
     assert!(planned(three(), &observed(false)).is_ok());
-    refused(planned(three(), &observed(true)), &[Code::PartialData], &["./etcd.yml -l 10.0.0.1"]);
+    refused(planned(three(), &observed(true)), &[Code::PartialData], &["./etcd-recover.yml"]);
 }
 
 #[test]
