@@ -15,7 +15,8 @@ bugfixes:
   - etcd_diagnose - reads the unit and the log of another installer's member, whatever that unit is called.
   - etcd_info - a member in a crash loop no longer seems to have no data.
   - etcd_adopt - if no member runs, it no longer suggests deleting the inventory that describes them.
-  - etcd_recover - on new hosts, it names the restore before the creation of an empty cluster.
+  - etcd_recover - on new hosts, it names the restore, with the snapshot that was asked for, before the creation of an empty cluster.
+  - etcd_recover - without a quorum, it names the surviving data first, and says what a snapshot lacks.
   - etcd_restore - a refused rollback no longer suggests repeating a complete restore, and a restore warns if the hosts take no backups.
   - etcd_restore - the rollback is offered only if it is possible, and a restore that is refused no longer suggests undoing the one before.
   - etcd - the endpoints in the summary of a run leave out members that stay learners.

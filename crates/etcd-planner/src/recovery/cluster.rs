@@ -80,8 +80,9 @@ impl<'a> ClusterRecovery<'a> {
         self.cluster.members.iter().find(|member| member.host == self.request.from)
     }
 
-    pub(super) fn restore(&self) -> Command {
-        let file = if self.request.snapshot.is_empty() { "FILE" } else { &self.request.snapshot };
+    /// The restore of the source that the user has named.
+    pub(super) fn restore(&self, unless_named: &str) -> Command {
+        let file = if self.request.snapshot.is_empty() { unless_named } else { &self.request.snapshot };
         Playbook::Restore.run().set(&self.request.source_variable, file)
     }
 

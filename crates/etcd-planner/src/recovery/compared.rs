@@ -72,7 +72,7 @@ impl ClusterRecovery<'_> {
         let counts = voters().filter_map(|listed| held.get(listed.id.as_str()).copied()).counts();
         let right = counts.iter().find(|(_, count)| **count > voters().count() / 2).map(|(held, _)| *held);
         if right.is_none() && counts.len() > 1 {
-            return Compared::Unclear(refusal!(NoMajority, name, restore = self.restore();
+            return Compared::Unclear(refusal!(NoMajority, name, restore = self.restore("FILE");
                 "the members of cluster {name} hold different data, and no majority agrees ({each}), so nothing shows which data is right: restore a snapshot: {restore}"));
         }
         // Recreated members copy the data of the leader.

@@ -160,9 +160,9 @@ impl ClusterRecovery<'_> {
         if !is_kubeadm && self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
             return vec![refusal!(NoData, name, converge = Playbook::Etcd,
                 prepare = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config"),
-                restore = Playbook::Restore.run().set("etcd_snapshot", "latest").after(Manual::RepairHost);
+                restore = self.restore("latest").after(Manual::RepairHost);
                 "cluster {name} does not exist yet on these hosts, so there is nothing to recover: if they replace lost \
-                 ones, prepare them: {prepare}; then restore a file, or the newest copy: {restore}; to create it, \
+                 ones, prepare them: {prepare}; then restore your backup, which may be a file: {restore}; to create it, \
                  empty: {converge}")];
         }
         let mut found = match &away {
@@ -178,18 +178,18 @@ impl ClusterRecovery<'_> {
             self.restore_snapshot(found, recovery);
             return vec![];
         }
+
+        let restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
         vec![if away.is_some() {
-            refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
+            refusal!(NoData, name, restore = restore;
                 "{found}; bring these hosts back first; if their data is lost too: {restore}")
         } else if remains.damaged.is_empty() && is_kubeadm {
-            refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
-                "{found}; restore a snapshot: {restore}")
+            refusal!(NoData, name, restore = restore; "{found}; restore a snapshot: {restore}")
         } else if remains.damaged.is_empty() {
-            refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
-                converge = Playbook::Etcd.run().force(Force::Bootstrap);
+            refusal!(NoData, name, restore = restore, converge = Playbook::Etcd.run().force(Force::Bootstrap);
                 "{found}; restore a snapshot: {restore}; to create a new, empty cluster: {converge}")
         } else {
-            refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
+            refusal!(NoData, name, restore = restore,
                 database = Command::again().set("etcd_snapshot", "HOST:DATA_DIR/member/snap/db").force(Force::Unhashed);
                 "{found}; restore a snapshot: {restore}; without one, try the database of a damaged member: {database}")
         }]
@@ -198,7 +198,7 @@ impl ClusterRecovery<'_> {
     fn restore_snapshot(&self, found: String, recovery: &mut Recovery) {
         recovery.found.push(found);
         recovery.intends.push(format!(
-            "cluster {}: restore {} on all hosts; the current data is kept under another name",
+            "cluster {}: restore {} on all hosts; any current data is kept under another name",
             self.cluster.name,
             self.request.source()
         ));
@@ -236,9 +236,10 @@ impl ClusterRecovery<'_> {
         } else {
             "bring these hosts back first if you can (a restore needs each host of the inventory); ".to_owned()
         };
-        let refusal = refusal!(NoQuorum, self.cluster.name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
-            recover_from = recover_from;
-            "{found}; {back}to restore a snapshot: {restore}; to continue with the data of {newest}, which may lack the newest writes: {recover_from}");
+        let refusal = refusal!(NoQuorum, self.cluster.name, recover_from = recover_from,
+            restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
+            "{found}; {back}to continue with the data of {newest}, which may lack the newest writes: {recover_from}; \
+             to restore a snapshot, which lacks all that was written after it: {restore}");
         self.recorded().into_iter().fold(refusal, |refusal, (purpose, latest)| refusal.or(&purpose, latest))
     }
 

@@ -49,7 +49,7 @@ impl ClusterRecovery<'_> {
             return None;
         }
         let refusal = refusal!(NoQuorum, self.cluster.name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
-            "{}, and no other member of cluster {} serves; to restore a snapshot: {restore}",
+            "{}, and no other member of cluster {} serves; to restore a snapshot, which lacks all that was written after it: {restore}",
             kubernetes::bootstrapped_cause(empty, &self.seen), self.cluster.name);
         let with_data = others.iter().filter(|(_, facts)| facts.data.state == DataState::Member);
         let Some((newest, _)) = with_data.max_by_key(|(_, facts)| facts.newness()) else { return Some(refusal) };

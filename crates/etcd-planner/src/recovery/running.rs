@@ -157,7 +157,7 @@ impl ClusterRecovery<'_> {
                 member.host));
         }
         (!self.request.snapshot.is_empty()).then(|| {
-            refusal!(HasQuorum, name, restore = self.restore(), recover = Playbook::Recover;
+            refusal!(HasQuorum, name, restore = self.restore("FILE"), recover = Playbook::Recover;
                 "cluster {name} has a quorum, led by {leader}, and needs no snapshot to recover: run {recover} without {}; to restore the snapshot anyway: {restore}",
                 self.request.source_variable)
         })

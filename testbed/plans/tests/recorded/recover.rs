@@ -23,6 +23,12 @@ fn new_hosts_have_nothing_to_recover() {
 }
 
 #[test]
+fn the_advice_for_new_hosts_keeps_the_named_snapshot() {
+    let run = Run::on("fresh").set(json!({ "etcd_snapshot": "/good.db" }));
+    run.recover().refused(&[Code::NoData], &["./etcd-restore.yml -e etcd_snapshot=/good.db"]);
+}
+
+#[test]
 fn a_cluster_with_a_quorum_keeps_its_data() {
     let run = Run::on("healthy");
     from(&run, FIRST)
