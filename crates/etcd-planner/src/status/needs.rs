@@ -139,7 +139,9 @@ impl ClusterStatus<'_> {
             return Some(refusal!(NoLeader, name, converge = Playbook::Etcd;
                 "cluster {name} is stopped on all its hosts: start it with {converge}"));
         }
-        let reason = |(host, seen): (&&str, &Observed)| Some(format!("{host}: {}", seen.cluster_trouble()?));
+        let reason = |(host, seen): (&&str, &Observed)| {
+            Some(format!("{host}: {}", if has_process(seen) { seen.cluster_trouble()? } else { "etcd does not run" }))
+        };
         let reasons: Vec<String> = self.seen.iter().filter_map(reason).collect();
         let because = if reasons.is_empty() { String::new() } else { format!(" ({})", reasons.join("; ")) };
         if self.is_unreached() {
