@@ -3,7 +3,7 @@
 use ansible_protocol::clock;
 use etcd_advice::{Command, Refusal, refusal};
 use etcd_facts::Location;
-use etcd_facts::backup::Form;
+use etcd_facts::backup::{Form, is_in_bucket};
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 use jiff::{Span, SpanRelativeTo, Timestamp};
@@ -132,7 +132,7 @@ impl Named {
             }
             None => {}
         }
-        if named.starts_with("s3://") {
+        if is_in_bucket(named) {
             return Ok(Location { host: String::new(), path: named.into(), form });
         }
         match named.split_once(":/") {

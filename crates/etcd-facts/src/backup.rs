@@ -138,12 +138,17 @@ pub enum Form {
     Recorded,
 }
 
+/// Whether an address is that of an object which the controller reaches itself, with keys.
+#[must_use]
+pub fn is_in_bucket(address: &str) -> bool {
+    address.starts_with("s3://")
+}
+
 impl Form {
     /// That of a path or an address.
     #[must_use]
     pub fn of(place: &str) -> Self {
-        let is_packed =
-            place.starts_with("s3://") || [".gz", ".zst", ".zstd", ".age"].iter().any(|end| place.ends_with(end));
+        let is_packed = is_in_bucket(place) || [".gz", ".zst", ".zstd", ".age"].iter().any(|end| place.ends_with(end));
         if is_packed { Self::Packed } else { Self::Plain }
     }
 

@@ -1,4 +1,4 @@
-//! Where copies are kept. Snapshots and segments are both objects in a [`Store`], and only this file knows the kinds.
+//! Where copies are kept. Snapshots and segments are both objects in a [`Store`], and this file selects its kind.
 
 /// What is written to a store.
 mod content;

@@ -1,4 +1,4 @@
-//! What starts and stops a member. Only this file knows the kinds; all others ask a [`Supervisor`].
+//! What starts and stops a member. This file selects the kind, and callers ask a [`Supervisor`].
 //!
 //! A supervisor does not know the cluster. Its caller decides whether the member may go down, and finds out whether it serves.
 

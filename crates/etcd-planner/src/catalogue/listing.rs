@@ -5,7 +5,7 @@ use super::timelines::Recorded;
 use crate::status::size;
 use ansible_protocol::{Outcome, clock};
 use etcd_facts::Cluster;
-use etcd_facts::backup::{Form, Index, Indexed};
+use etcd_facts::backup::{Form, Index, Indexed, is_in_bucket};
 use etcd_facts::location::Location;
 use etcd_lineage::series::Entry;
 use etcd_lineage::{Histories, Lineage, Saved};
@@ -32,7 +32,7 @@ pub(super) fn address(found: &Found<'_>) -> String {
 
 /// Whether only the members' own ssh reaches it.
 pub(super) fn is_remote(snapshot: &Indexed) -> bool {
-    !snapshot.place.starts_with('/') && !snapshot.place.starts_with("s3://")
+    !snapshot.place.starts_with('/') && !is_in_bucket(&snapshot.place)
 }
 
 pub(super) fn found<'a>((host, indexed): (&'a str, &'a Indexed)) -> Option<Found<'a>> {
