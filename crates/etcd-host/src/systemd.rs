@@ -46,13 +46,18 @@ pub fn show_all(units: &[&str]) -> Result<BTreeMap<String, Unit>, Failure> {
     Ok(parse_all(units, &properties(units)?))
 }
 
+/// The value of a property that [`Unit`] lacks. Several names with commas give a line each.
+pub fn property(unit: &str, name: &str) -> Result<String, Failure> {
+    Ok(systemctl(&["show", unit, &format!("--property={name}"), "--value"])?.trim().to_owned())
+}
+
 /// The files from which a unit gets variables.
 ///
 /// # Errors
 ///
 /// Those of systemctl.
 pub fn environment_files(unit: &str) -> Result<Vec<PathBuf>, Failure> {
-    let listed = systemctl(&["show", unit, "--property=EnvironmentFiles", "--value"])?;
+    let listed = property(unit, "EnvironmentFiles")?;
     Ok(listed.lines().filter_map(|line| Some(line.rsplit_once(" (")?.0.into())).collect())
 }
 

@@ -36,7 +36,7 @@ impl User {
     /// The same with the groups that a drop-in of the member's unit adds.
     #[must_use]
     pub fn in_unit(mut self) -> Self {
-        let names = systemd::systemctl(&["show", unit_file::NAME, "--property=SupplementaryGroups", "--value"]);
+        let names = systemd::property(unit_file::NAME, "SupplementaryGroups");
         self.groups.extend(names.unwrap_or_default().split_whitespace().filter_map(group_id));
         self
     }

@@ -41,8 +41,8 @@ pub fn disabled_runtime() -> Result<Option<String>, Failure> {
     for name in RUNTIMES {
         let unit = systemd::show(name)?;
         if unit.is_running() && !unit.starts_at_boot() {
-            let starters = systemctl(&["show", name, "--property=WantedBy,RequiredBy,BoundBy,TriggeredBy", "--value"])?;
-            if starters.trim().is_empty() {
+            let starters = systemd::property(name, "WantedBy,RequiredBy,BoundBy,TriggeredBy")?;
+            if starters.is_empty() {
                 return Ok(Some(name.to_owned()));
             }
         }

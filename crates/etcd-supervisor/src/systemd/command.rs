@@ -3,7 +3,7 @@
 use ansible_protocol::{Failure, Object};
 use etcd_config::{file, flags};
 use etcd_host::process::file_id;
-use etcd_host::systemd::{self, systemctl};
+use etcd_host::systemd::{self, property};
 use etcd_host::{files, instance, unit_file};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -35,10 +35,6 @@ pub(super) fn settings(unit: &str, data_dir: &Path) -> Result<Option<Object>, Fa
     let has_data = file_id(&directory.join(value("data-dir").unwrap_or(&default))) == file_id(data_dir);
     config.insert("data-dir".into(), data_dir.to_string_lossy().into());
     Ok(has_data.then_some(config))
-}
-
-fn property(unit: &str, name: &str) -> Result<String, Failure> {
-    Ok(systemctl(&["show", unit, "--value", &format!("--property={name}")])?.trim().to_owned())
 }
 
 /// Kubespray's script that starts a container is called `etcd` too.
