@@ -2,14 +2,13 @@
 
 use crate::service::params::Params;
 use etcd_advice::Playbook;
-use etcd_host::{datadir, own};
+use etcd_host::own;
 use etcd_supervisor::{Phase, State};
 
 /// Whether the record of a running member is missing or outdated. Other members get their record once they serve.
 pub(crate) fn is_due(params: &Params, state: &State) -> bool {
-    let (data_dir, wal_dir) = (&params.data_dir, params.wal_dir.as_deref());
     let recorded = || own::read(&own::path(&params.files.config_file)).ok().flatten();
-    let due = || own::of(&datadir::observe(data_dir, wal_dir), data_dir, wal_dir);
+    let due = || own::of(&params.data(), &params.data_dir, params.wal_dir.as_deref());
     state.phase == Phase::Ready
         && params.files.config_file.is_file()
         && due().is_some_and(|due| recorded().as_ref() != Some(&due))
