@@ -264,12 +264,11 @@ impl<'a> Upgrade<'a> {
         session: &Session,
         warnings: &mut Vec<String>,
     ) -> Result<Option<(ClusterView, u64)>, Failure> {
-        let starting = found.is_starting(self.to);
-        if let Some(clearance) = clearance.as_mut().filter(|_| !starting) {
+        if let Some(clearance) = clearance.as_mut().filter(|_| !found.is_starting(self.to)) {
             clearance.hand_over(session).await?;
         }
         let view = clearance.and_then(|clearance| clearance.view.as_ref());
-        let served = match self.attempt(&found.state, starting, view, warnings).await {
+        let served = match self.attempt(found, view, warnings).await {
             Err(Trouble::Loading(cause)) => return Err(cause),
             Err(cause) if self.params.wait => return Err(self.put_back(cause.into()).await),
             served => served?,
@@ -283,11 +282,11 @@ impl<'a> Upgrade<'a> {
 
     async fn attempt(
         &self,
-        before: &State,
-        starting: bool,
+        found: &Found,
         view: Option<&ClusterView>,
         warnings: &mut Vec<String>,
     ) -> Result<Option<(ClusterView, u64)>, Trouble> {
+        let starting = found.is_starting(self.to);
         if !starting {
             self.supervisor.stop(Exit::Rolling).await?;
             if let Some(from) = self.from.filter(|_| self.params.check_v2_store) {
@@ -301,7 +300,7 @@ impl<'a> Upgrade<'a> {
         if !self.params.wait {
             return Ok(None);
         }
-        let run = if starting { Run::Any } else { Run::Replaced(&before.run) };
+        let run = if starting { Run::Any } else { Run::Replaced(&found.state.run) };
         self.await_release(run, self.to).await.map(Some)
     }
 
