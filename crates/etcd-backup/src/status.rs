@@ -52,26 +52,6 @@ pub(crate) fn read<T: Record>(reports: &Reports) -> Option<Status<T>> {
     recorded(T::FILES(reports).status.as_ref()?)
 }
 
-/// The status after a run with this start time and result.
-pub(crate) fn after<T>(
-    reports: &Reports,
-    begun: Timestamp,
-    said: &Result<String, Failed>,
-    last: Option<T>,
-) -> Status<T> {
-    Status {
-        cluster: reports.cluster.clone(),
-        member: reports.member.clone(),
-        last_attempt: begun.to_string(),
-        last_run_success: said.is_ok(),
-        message: said.as_ref().ok().cloned(),
-        error: said.as_ref().err().map(|failed| failed.failure.msg.clone()),
-        damaged: said.as_ref().is_err_and(|failed| failed.damaged),
-        last,
-        destinations: Vec::new(),
-    }
-}
-
 /// Writes both files, and returns the final result of the run. `last` is the last successful one.
 ///
 /// # Errors
@@ -85,9 +65,17 @@ pub(crate) fn write<T: Record>(
     destinations: &[Copied],
 ) -> Result<String, Failed> {
     let status = |said: &Result<String, Failed>| Status {
+        cluster: reports.cluster.clone(),
+        member: reports.member.clone(),
+        last_attempt: begun.to_string(),
+        last_run_success: said.is_ok(),
+        message: said.as_ref().ok().cloned(),
+        error: said.as_ref().err().map(|failed| failed.failure.msg.clone()),
+        damaged: said.as_ref().is_err_and(|failed| failed.damaged),
+        last: last.cloned(),
         destinations: destinations.to_vec(),
-        ..after(reports, begun, said, last.cloned())
     };
+
     // The metrics come first, so that the status can report errors of writing them.
     let measured = put(T::FILES(reports).metrics.as_deref(), &T::METRICS(&status(&said)));
     let said = and_then(said, measured);
