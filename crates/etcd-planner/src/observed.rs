@@ -36,11 +36,6 @@ impl Observed {
         self.supervision().is_active
     }
 
-    /// The state of that unit or pod, for messages.
-    pub(crate) fn state(&self) -> String {
-        self.supervision().state
-    }
-
     /// Whether the configuration file has the name and the peer URL of the inventory.
     fn is_named_and_placed(&self, member: &Member) -> bool {
         let Some(configured) = self.configured() else { return true };
@@ -227,6 +222,11 @@ pub(crate) fn members_seen<'a>(
     seen: &'a BTreeMap<&str, Observed>,
 ) -> impl Iterator<Item = (&'a Member, &'a Observed)> {
     cluster.members.iter().filter_map(|member| Some((member, seen.get(member.host.as_str())?)))
+}
+
+/// The hosts without facts, in the order of the inventory.
+pub(crate) fn hosts_unseen<'a>(cluster: &'a Cluster, seen: &BTreeMap<&str, Observed>) -> impl Iterator<Item = &'a str> {
+    cluster.hosts.iter().map(String::as_str).filter(|host| !seen.contains_key(host))
 }
 
 /// The ID of the cluster whose data most hosts have. If there are several, prefers `founding`, the ID of a new cluster

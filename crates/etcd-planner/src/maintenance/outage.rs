@@ -2,7 +2,7 @@
 
 use super::{Action, Maintenance};
 use crate::force_new_cluster::interrupted;
-use crate::observed::{in_use, runs};
+use crate::observed::{hosts_unseen, in_use, runs};
 use crate::restoring::under_way;
 use crate::room;
 use crate::status::ClusterStatus;
@@ -25,7 +25,7 @@ impl ClusterStatus<'_> {
             return;
         }
         if !self.cluster.is_forced(Force::Unreachable) {
-            let unseen = self.cluster.hosts.iter().filter(|host| !self.seen.contains_key(host.as_str()));
+            let unseen = hosts_unseen(self.cluster, &self.seen);
             findings.problems.extend(unseen.map(|host| {
                 refusal!(PartialStop, host, force = Force::Unreachable;
                     "{host} {}, so its member may go on: bring it back first; if it is down, stop the others with {force}",
@@ -64,7 +64,7 @@ impl ClusterStatus<'_> {
                 "cluster {name} cannot be started, because none of its hosts answers: bring them back first"));
             return;
         }
-        let unseen = self.cluster.hosts.iter().filter(|host| !self.seen.contains_key(host.as_str()));
+        let unseen = hosts_unseen(self.cluster, &self.seen);
         findings.warnings.extend(unseen.filter(|host| self.observed.asked(host)).map(|host| {
             format!(
                 "{host} {}, so its member may not run: bring it back, and run the same command again",

@@ -3,7 +3,7 @@
 use super::request::Request;
 use super::tasks::DataOwner;
 use crate::live::{Listing, leading, together};
-use crate::observed::{Live, LiveMember, Observed, read};
+use crate::observed::{Live, LiveMember, Observed, hosts_unseen, read};
 use etcd_advice::{Command, Findings, Playbook, Refusal};
 use etcd_facts::{Cluster, DataState, Member, Tried};
 use std::cmp::Reverse;
@@ -35,19 +35,14 @@ impl<'a> ClusterRecovery<'a> {
         self.seen.get(member.host.as_str())
     }
 
-    /// Hosts without facts.
-    pub(super) fn unseen(&self) -> impl Iterator<Item = &'a str> {
-        self.cluster.hosts.iter().map(String::as_str).filter(|host| !self.seen.contains_key(host))
-    }
-
     /// Hosts that cannot be reached over SSH.
     pub(super) fn unreachable(&self) -> Vec<&'a str> {
-        self.unseen().filter(|host| self.failure(host).is_none()).collect()
+        hosts_unseen(self.cluster, &self.seen).filter(|host| self.failure(host).is_none()).collect()
     }
 
     /// Hosts that can be reached but not inspected.
     pub(super) fn failed(&self) -> Vec<&'a str> {
-        self.unseen().filter(|host| self.failure(host).is_some()).collect()
+        hosts_unseen(self.cluster, &self.seen).filter(|host| self.failure(host).is_some()).collect()
     }
 
     /// The error of a host that could not be inspected.

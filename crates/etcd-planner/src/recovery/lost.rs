@@ -5,7 +5,7 @@ use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains, with_logs};
 use super::tasks::Recovery;
 use crate::moved::Moved;
-use crate::observed::Observed;
+use crate::observed::{Observed, hosts_unseen};
 use crate::{force_new_cluster, kubernetes, restoring};
 use etcd_advice::{Command, Manual, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
@@ -40,7 +40,7 @@ impl ClusterRecovery<'_> {
         let idle: Vec<&Found<'_>> = remains.whole.iter().filter(|found| !finishes && self.is_idle(**found)).collect();
         if !idle.is_empty() {
             // Members that cannot reach a quorum take minutes to fail, and then hosts that are away prevent the restore.
-            let absent: Vec<&str> = self.unseen().collect();
+            let absent: Vec<&str> = hosts_unseen(self.cluster, &self.seen).collect();
             let hopeless = remains.whole.len() + self.alive_elsewhere().len() < quorum(self.voters(&remains));
             let restores = hopeless && !self.request.snapshot.is_empty();
             if let Some(problem) = restoring::without(&absent).filter(|_| restores) {

@@ -162,7 +162,8 @@ impl ClusterRecovery<'_> {
             );
         }
         let Some(tried) = self.tried(member) else {
-            return Need::Start(format!("{} on {host} does not serve ({trouble}; {})", listed.label(), seen.state()));
+            let state = seen.supervision().state;
+            return Need::Start(format!("{} on {host} does not serve ({trouble}; {state})", listed.label()));
         };
         let msg = tried.msg.trim_end_matches('.');
         if tried.damaged {

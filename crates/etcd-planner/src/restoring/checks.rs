@@ -1,7 +1,7 @@
 //! Checks whether the hosts, the cluster and the snapshot are ready for a restore. There is one function for each kind of risk.
 
 use super::{ClusterRestore, Note, Snapshot, saved_members};
-use crate::observed::{in_use, members_seen};
+use crate::observed::{hosts_unseen, in_use, members_seen};
 use crate::{hosts, kubernetes};
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
@@ -42,12 +42,8 @@ impl ClusterRestore<'_> {
 
     /// All members are restored together, because a member that is left out would come back with the old data.
     pub(super) fn incomplete(&self) -> Vec<Refusal> {
-        let missing = |in_run: bool| {
-            let hosts = self.cluster.hosts.iter().map(String::as_str);
-            let missing = hosts.filter(|host| !self.seen.contains_key(host));
-            missing.filter(|host| self.request.hosts.iter().any(|other| other == host) == in_run).collect::<Vec<_>>()
-        };
-        let (outside, silent) = (missing(false), missing(true));
+        let (silent, outside): (Vec<_>, Vec<_>) = hosts_unseen(self.cluster, &self.seen)
+            .partition(|host| self.request.hosts.iter().any(|other| other == host));
         let mut problems = Vec::new();
         if !outside.is_empty() {
             problems.push(refusal!(RestoreHostNotReady, outside.join(","), option = Command::again().limit(self.name());

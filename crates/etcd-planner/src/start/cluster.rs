@@ -3,7 +3,7 @@
 use crate::answers::Answers;
 use crate::joining::Joining;
 use crate::monitors::Servers;
-use crate::observed::{Live, Observed, members_seen, read};
+use crate::observed::{Live, Observed, hosts_unseen, members_seen, read};
 use crate::own;
 use etcd_advice::{Findings, Work};
 use etcd_facts::{Cluster, DataState, Force, Member, Steps};
@@ -90,7 +90,7 @@ impl<'a> ClusterStart<'a> {
 
     /// Its hosts that are not in the run, or do not answer.
     pub(super) fn outside(&self) -> impl Iterator<Item = &str> {
-        self.cluster.hosts.iter().map(String::as_str).filter(|host| !self.seen.contains_key(host))
+        hosts_unseen(self.cluster, &self.seen)
     }
 
     pub(super) fn members_seen(&self) -> impl Iterator<Item = (&Member, &Observed)> {
