@@ -106,7 +106,7 @@ impl Catalogue<'_> {
             let lines = chosen.lines().into_iter().chain(self.copies(&chosen)).chain(self.later(&chosen)).collect();
             (lines, location(chosen.snapshot), self.histories.lineage(chosen.snapshot.id()), Some(chosen))
         };
-        if request.purpose == Purpose::Restore {
+        if restores {
             findings.warnings.extend(history.id().and_then(|id| self.beside_parent(id)));
         }
 

@@ -34,7 +34,6 @@ use crate::steps::Task;
 use ansible_protocol::{Context, Failure, Outcome};
 use cluster::ClusterRecovery;
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::Hashes;
 pub(crate) use request::Request;
 use serde::Serialize;
 use serde_json::json;

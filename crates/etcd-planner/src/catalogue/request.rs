@@ -2,11 +2,10 @@
 
 use crate::answers::Answers;
 use etcd_advice::{Refusal, refusal};
-use etcd_facts::Cluster;
-use etcd_facts::KeySelection;
 use etcd_facts::backup::{Form, Index};
 use etcd_facts::changes::Query;
 use etcd_facts::location::Location;
+use etcd_facts::{Cluster, KeySelection};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::Deserialize;
@@ -63,9 +62,9 @@ pub(super) const SINCE: &str = "etcd_history_since";
 pub(super) const UNTIL: &str = "etcd_history_until";
 
 /// How many rows there are by default.
-pub(super) const CHANGES: usize = 50;
+const CHANGES: usize = 50;
 
-pub(super) const DELETIONS: usize = 10;
+const DELETIONS: usize = 10;
 
 /// The user's variables.
 #[derive(Debug, Deserialize)]
@@ -98,7 +97,7 @@ impl Inquiry {
     }
 
     /// A time or an age. The period includes all of a day.
-    pub(super) fn time(&self, variable: &str, text: &str) -> Result<Option<Timestamp>, Refusal> {
+    fn time(&self, variable: &str, text: &str) -> Result<Option<Timestamp>, Refusal> {
         if text.is_empty() {
             return Ok(None);
         }

@@ -1,13 +1,12 @@
 //! Finds members whose data differs.
 
-use super::Hashes;
 use super::cluster::ClusterRecovery;
 use super::tasks::{Action, Recovery};
 use crate::live::{Listing, tells_of};
 use crate::observed::{Live, LiveMember};
 use crate::steps::Delegation;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, Member};
+use etcd_facts::{AlarmKind, Hashes, Member};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 

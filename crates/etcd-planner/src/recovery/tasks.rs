@@ -4,14 +4,12 @@ use super::request::Request;
 use crate::kubernetes::Release;
 use crate::leaving::Leaving;
 use crate::room::Spaces;
-use crate::steps::Task;
-use crate::steps::{Delegation, StepList};
+use crate::steps::{Delegation, StepList, Task};
 use etcd_advice::Refusal;
 use etcd_facts::Tried;
 use itertools::Itertools;
 use serde::Serialize;
-use std::collections::BTreeMap;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// What a step does, in the order in which a pass does it. The role has a file of tasks with each name.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,12 +2,9 @@
 
 use super::action::Action;
 use super::checks::Stage;
-use super::cleaning;
-use super::cluster::ClusterStart;
-use super::cluster::Scope;
-use super::firewall;
-use super::migration;
+use super::cluster::{ClusterStart, Scope};
 use super::settings::Settings;
+use super::{cleaning, firewall, migration};
 use crate::answers::Answers;
 use crate::hosts;
 use crate::steps::{Delegation, StepList};
