@@ -25,17 +25,12 @@ use std::time::{Duration, Instant};
 
 pub(crate) fn open(bucket: &Bucket, below: Option<&str>, access: Access<'_>) -> Result<Client, Failure> {
     let prefix = format!("{}/{}", bucket.prefix, below.unwrap_or_default()).trim_matches('/').to_owned();
-    let client =
-        Client::new(&Bucket { prefix, ..bucket.clone() }, access.credentials, Instant::now() + access.timeout)?;
-    if access.has_alternatives {
-        client.transport.give_up_soon();
-    }
-    Ok(client)
+    Client::new(&Bucket { prefix, ..bucket.clone() }, access)
 }
 
 impl Store for Client {
     fn page(&self, start: &str, after: &str) -> Result<Page, Failure> {
-        self.current_page(start, after).map(|(objects, has_more)| Page { objects, has_more })
+        self.current_page(start, after)
     }
 
     /// With tokens, because some stores ignore `start-after`.
@@ -48,7 +43,7 @@ impl Store for Client {
     }
 
     fn write(&self, name: &str, content: Content<'_>) -> Result<Digest, Failure> {
-        self.upload(name, |output| content.write_to(output))
+        self.upload(name, content)
     }
 
     fn delete(&self, names: &[String]) -> Result<(), Failure> {

@@ -2,6 +2,7 @@
 
 use super::transport::{METADATA_SERVICE, Transport, deepest};
 use crate::credentials::Credentials;
+use crate::store::Access;
 use ansible_protocol::{Failure, Fault};
 use etcd_variables::Bucket;
 use futures_util::TryStreamExt;
@@ -45,18 +46,18 @@ impl Client {
     /// # Errors
     ///
     /// Kind `invalid_option` without credentials, or with settings that cannot be used.
-    pub(super) fn new(bucket: &Bucket, credentials: &[Credentials], until: Instant) -> Result<Self, Failure> {
+    pub(super) fn new(bucket: &Bucket, access: Access<'_>) -> Result<Self, Failure> {
         let unusable = |problem: &str| Failure::invalid_option(format!("cannot use {bucket}: {problem}"));
         let invalid = |error: &dyn Error| unusable(&deepest(error));
-        let limit = until.saturating_duration_since(Instant::now());
-        let transport = Transport::new(bucket, limit).map_err(|problem| unusable(&problem))?;
+        let until = Instant::now() + access.timeout;
+        let transport = Transport::new(bucket, access).map_err(|problem| unusable(&problem))?;
         let mut builder = AmazonS3Builder::new()
             .with_bucket_name(&bucket.name)
             .with_virtual_hosted_style_request(!bucket.path_style)
             .with_http_connector(transport.clone())
             .with_disable_bulk_delete(true)
             .with_retry(RETRY);
-        let keys = Credentials::of(credentials, bucket);
+        let keys = Credentials::of(access.credentials, bucket);
         if let Some(keys) = keys {
             keys.check().map_err(unusable)?;
             builder = builder
@@ -102,7 +103,7 @@ impl Client {
             was_denied: AtomicBool::new(false),
             transport,
             until,
-            limit,
+            limit: access.timeout,
         })
     }
 

@@ -3,13 +3,12 @@
 //! `object_store` knows no versions, and fails a whole listing for one key that is no path, such as `PREFIX//x`.
 
 use super::client::Client;
-use crate::store::Version;
+use crate::store::{self, Objects, Version};
 use ansible_protocol::{Failure, Fault};
 use object_store::aws::AwsAuthorizer;
 use object_store::client::{HttpRequest, HttpRequestBody, HttpService};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use std::collections::BTreeMap;
 use url::form_urlencoded;
 
 /// A response to `ListObjectsV2` or `ListObjectVersions`.
@@ -73,17 +72,17 @@ pub(super) type Answer<T> = Result<T, Failure>;
 
 impl Client {
     /// The names and sizes of all objects directly below the prefix.
-    pub(super) fn current(&self) -> Result<BTreeMap<String, u64>, Failure> {
+    pub(super) fn current(&self) -> Result<Objects, Failure> {
         let objects = self.objects(("list-type", "2"), "")??;
         Ok(objects.into_iter().map(|object| (object.key, object.size)).collect())
     }
 
-    /// One page of [`Self::current`]: the names that begin with `start`, and follow `after`. Also returns whether there are more.
-    pub(super) fn current_page(&self, start: &str, after: &str) -> Result<(BTreeMap<String, u64>, bool), Failure> {
+    /// One page of [`Self::current`]: the names that begin with `start`, and follow `after`.
+    pub(super) fn current_page(&self, start: &str, after: &str) -> Result<store::Page, Failure> {
         let prefix = self.prefix();
         let [start, marker] = [start, after].map(|name| format!("{prefix}{name}"));
         let (mut objects, mut next) =
-            (BTreeMap::new(), Vec::from_iter((!after.is_empty()).then_some(("start-after", marker))));
+            (Objects::new(), Vec::from_iter((!after.is_empty()).then_some(("start-after", marker))));
         // A store may ignore `start-after`, and a page may have only delete markers.
         loop {
             let page = self.one_page(("list-type", "2"), &start, &next)??;
@@ -91,7 +90,7 @@ impl Client {
             let later = page.below(&prefix).into_iter().filter(|object| object.key.as_str() > after);
             objects.extend(later.map(|object| (object.key, object.size)));
             if next.is_empty() || !objects.is_empty() {
-                return Ok((objects, !next.is_empty()));
+                return Ok(store::Page { objects, has_more: !next.is_empty() });
             }
         }
     }

@@ -3,6 +3,7 @@
 //! `object_store` has one limit for all failures. But a busy store is worth all the time that there is, a wrong address is not, and a
 //! certificate does not get better.
 
+use crate::store::Access;
 use etcd_variables::Bucket;
 use object_store::ClientOptions;
 use object_store::client::{
@@ -30,6 +31,7 @@ pub(super) struct Transport {
     http: HttpClient,
     /// The time limit of all calls.
     limit: Duration,
+    gives_up_soon: bool,
     history: Arc<Mutex<History>>,
 }
 
@@ -37,7 +39,6 @@ pub(super) struct Transport {
 #[derive(Debug, Default)]
 struct History {
     has_answered: bool,
-    gives_up_soon: bool,
     /// Since when requests fail, and the last cause.
     failing: Option<(Instant, String)>,
 }
@@ -74,13 +75,13 @@ impl Fault {
 }
 
 impl Transport {
-    pub(super) fn new(bucket: &Bucket, limit: Duration) -> Result<Self, String> {
+    pub(super) fn new(bucket: &Bucket, access: Access<'_>) -> Result<Self, String> {
         // It fails only if there is one already.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let mut builder = reqwest::Client::builder()
             .no_proxy()
             .connect_timeout(CONNECT)
-            .read_timeout(SILENCE.max(limit / 2))
+            .read_timeout(SILENCE.max(access.timeout / 2))
             .redirect(reqwest::redirect::Policy::none())
             .user_agent(concat!("quorum.etcd/", env!("CARGO_PKG_VERSION")));
         if let Some(proxy) = &bucket.proxy {
@@ -96,11 +97,7 @@ impl Transport {
             builder = builder.tls_certs_only([]);
         }
         let http = HttpClient::new(builder.build().map_err(|error| deepest(&error))?);
-        Ok(Self { http, limit, history: Arc::default() })
-    }
-
-    pub(super) fn give_up_soon(&self) {
-        self.history().gives_up_soon = true;
+        Ok(Self { http, limit: access.timeout, gives_up_soon: access.has_alternatives, history: Arc::default() })
     }
 
     /// Why the last request has failed, unless one has succeeded since.
@@ -126,7 +123,7 @@ impl Transport {
         history.failing = Some((since, cause));
         // The pauses grow with the length of the fault.
         let pause = (since.elapsed() / 2).clamp(Duration::from_millis(200), Duration::from_secs(10));
-        let is_down = history.gives_up_soon && !history.has_answered;
+        let is_down = self.gives_up_soon && !history.has_answered;
         let patience = if is_down { SOON } else { fault.patience(history.has_answered, self.limit) };
         (since.elapsed() < patience).then_some(pause)
     }

@@ -1,6 +1,7 @@
 //! Streams a snapshot into a bucket while it is packed. A store shows an object only once it is complete.
 
 use super::client::Client;
+use crate::content::Content;
 use crate::pack::Digest;
 use ansible_protocol::{Failure, Fault};
 use futures_util::{StreamExt, TryStreamExt, stream};
@@ -44,21 +45,17 @@ impl Parts {
 }
 
 impl Client {
-    /// Stores what `write` writes, unless that fails. The store checks each part against the SHA-256 in its signed request.
+    /// Stores the content, unless packing it fails. The store checks each part against the SHA-256 in its signed request.
     ///
     /// # Errors
     ///
-    /// Those of the store, and of `write`.
-    pub(super) fn upload(
-        &self,
-        name: &str,
-        write: impl FnOnce(&mut dyn Write) -> io::Result<Digest> + Send,
-    ) -> Result<Digest, Failure> {
+    /// Those of the store, and of packing.
+    pub(super) fn upload(&self, name: &str, content: Content<'_>) -> Result<Digest, Failure> {
         let (sender, mut receiver) = mpsc::channel(1);
         std::thread::scope(|scope| {
             let writer = scope.spawn(|| {
                 let mut parts = Parts { current: Vec::new(), sender };
-                let digest = write(&mut parts)?;
+                let digest = content.write_to(&mut parts)?;
                 parts.send().map(|()| digest)
             });
             let written = || {
