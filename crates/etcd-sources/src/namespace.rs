@@ -7,7 +7,7 @@ mod order;
 
 use ansible_protocol::{Failure, listed};
 use etcd_advice::{Setting, refused};
-use etcd_database::kubernetes::{Metadata, Root, check_namespace, claimed_volume};
+use etcd_database::kubernetes::{Metadata, Root, claimed_volume};
 use etcd_database::{Keys, Stored};
 use etcd_keyspace::{Difference, Live, range_end};
 
@@ -17,9 +17,8 @@ pub(crate) struct Namespace<'a> {
 }
 
 impl<'a> Namespace<'a> {
-    pub(crate) fn new(prefix: &str, name: &'a str) -> Result<Self, Failure> {
-        check_namespace(name)?;
-        Ok(Self { root: Root::new(prefix), name })
+    pub(crate) fn new(prefix: &str, name: &'a str) -> Self {
+        Self { root: Root::new(prefix), name }
     }
 
     /// The key of the Namespace object.

@@ -28,8 +28,7 @@ impl<'a> Scope<'a> {
             ));
         }
 
-        let namespace =
-            selection.namespace.as_deref().map(|name| Namespace::new(&selection.prefix, name)).transpose()?;
+        let namespace = selection.namespace.as_deref().map(|name| Namespace::new(&selection.prefix, name));
         Ok(Self { selector, namespace })
     }
 
