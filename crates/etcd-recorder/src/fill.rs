@@ -2,12 +2,13 @@
 
 use crate::spool::{Change, Spool, Stop};
 use crate::state::{Current, Shared};
-use crate::tail::{Tail, as_io};
+use crate::tail::Tail;
 use ansible_protocol::Failure;
 use etcd_database::changes;
 use etcd_lineage::recording::Point;
 use etcd_segments::segment::Record;
 use std::fs::File;
+use std::io;
 
 /// Continues the previous timeline of the cluster up to this base, as far as its changes follow from that.
 pub(crate) fn fill(shared: &Shared, current: &Current, base: &File, end: Point) -> Result<(), Failure> {
@@ -34,7 +35,7 @@ pub(crate) fn fill(shared: &Shared, current: &Current, base: &File, end: Point) 
         return Err(failure);
     }
     if spool.tail.revision > first {
-        changes::leases(base, |id, ttl| spool.write(Record::Lease { id, ttl }).map_err(as_io))
+        changes::leases(base, |id, ttl| spool.write(Record::Lease { id, ttl }).map_err(io::Error::other))
             .map_err(|damage| shared.unwritable(damage))?;
     }
     spool.flush()

@@ -2,7 +2,6 @@
 
 use crate::room::Room;
 use crate::state::{Shared, Stock, Task};
-use crate::tail::as_io;
 use ansible_protocol::Failure;
 use etcd_facts::recorder::Gap;
 use etcd_host::files::sync_dir;
@@ -54,7 +53,10 @@ fn finish(shared: &Shared, start: Piece, syncs: bool) -> io::Result<()> {
         return if syncs { file.sync_data().and_then(|()| sync_dir(&shared.dir)) } else { Ok(()) };
     }
     if let Some(unfinished) = Unfinished::read(file)? {
-        shared.store().put(unfinished.end.piece(start), &COMPRESSED, || unfinished.finished()).map_err(as_io)?;
+        shared
+            .store()
+            .put(unfinished.end.piece(start), &COMPRESSED, || unfinished.finished())
+            .map_err(io::Error::other)?;
     }
     std::fs::remove_file(path)
 }

@@ -1,7 +1,6 @@
 //! Where a timeline on this host ends.
 
 use crate::state::Current;
-use ansible_protocol::Failure;
 use etcd_lineage::recording::{Piece, Timeline};
 use etcd_segments::RecordingFiles;
 use etcd_segments::segment::{Link, Reader, Record};
@@ -48,7 +47,7 @@ impl Tail {
 
 /// The content of a file on this host.
 pub(crate) fn unpacked<'a>(store: &'a mut RecordingFiles, piece: &Piece) -> io::Result<Box<dyn Read + 'a>> {
-    layers(store.open(piece).map_err(as_io)?, None).map_err(io::Error::other)
+    layers(store.open(piece).map_err(io::Error::other)?, None).map_err(io::Error::other)
 }
 
 pub(crate) fn read_segment<'a>(
@@ -56,8 +55,4 @@ pub(crate) fn read_segment<'a>(
     segment: &Piece,
 ) -> io::Result<Reader<Box<dyn Read + 'a>>> {
     Reader::new(unpacked(store, segment)?)
-}
-
-pub(crate) fn as_io(failure: Failure) -> io::Error {
-    io::Error::other(failure.msg)
 }
