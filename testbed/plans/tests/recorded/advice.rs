@@ -300,3 +300,10 @@ fn a_pod_with_another_directory_is_not_removed() {
     let failure = situation("kubeadm/other_directory").force("in_use").remove().unwrap_err();
     assert!(failure.msg.contains("correct etcd_data"), "{failure}");
 }
+
+#[test]
+fn the_status_without_a_quorum_names_the_members_that_do_not_run() {
+    let report = situation("no_quorum").status().unwrap().values["report"].to_string();
+    assert!(report.contains("192.0.2.12: etcd does not run"), "{report}");
+    assert!(!report.contains("192.0.2.11: etcd does not run"), "{report}");
+}

@@ -97,9 +97,14 @@ fn a_member_without_data_in_a_cluster_that_is_down() {
 
 #[test]
 fn no_start_is_advised_that_cannot_give_a_quorum() {
-    let mut too_few = Run::on("stopped_and_data_lost");
-    too_few.recording.results.insert(SECOND.into(), Run::on("all_data_lost").recording.results[SECOND].clone());
-    let running = Run::on("stopped_and_data_lost").edit(|host, facts| {
+    let stopped = Run::on("stopped_and_data_lost");
+    let lost = stopped.recording.results[THIRD]["host"]["etcd"]["data"].clone();
+    let too_few = stopped.edit(|host, facts| {
+        if host == SECOND {
+            facts["data"] = lost.clone();
+        }
+    });
+    let running = stopped.edit(|host, facts| {
         if host != THIRD {
             facts["unit"]["active_state"] = json!("active");
         }

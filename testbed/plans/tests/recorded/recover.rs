@@ -154,10 +154,3 @@ fn from(run: &Run, host: &str) -> Run {
 fn with_snapshot(run: &Run) -> Run {
     run.set(json!({ "etcd_snapshot": "/good.db" }))
 }
-
-#[test]
-fn the_status_without_a_quorum_names_the_members_that_do_not_run() {
-    let report = Run::on("no_quorum").status().accepted()["report"].to_string();
-    assert!(report.contains("192.0.2.12: etcd does not run"), "{report}");
-    assert!(!report.contains("192.0.2.11: etcd does not run"), "{report}");
-}
