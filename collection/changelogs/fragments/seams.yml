@@ -25,3 +25,4 @@ bugfixes:
   - etcd_diagnose - a unit that does not exist is no longer called inactive.
   - A static pod that is not like kubeadm's is no longer told to be taken over, which is refused.
   - etcd - if the members that still have data are no quorum, or run already, it names the recovery instead of a start that times out.
+  - Backups under the alarm NOSPACE no longer fail if the copy of another member has replaced theirs in a destination.

@@ -99,9 +99,8 @@ fn copy_to(
         content = Content::File(file, digest);
     }
 
-    let address = format!("{}/{name}", place.to_string().trim_end_matches('/'));
     let sent = store.write(&name, content)?;
-    rotate(store.as_ref(), &Taken { size: sent.size, ..taken }, &address, warnings).map(|()| address)
+    rotate(store.as_ref(), &Taken { size: sent.size, ..taken }, place, warnings)
 }
 
 /// If a directory has no room for the copy, what has expired there is deleted first.
@@ -114,12 +113,17 @@ fn make_room(dir: &Path, size: u64, taken: &Taken<'_>, warnings: &mut Vec<String
     })
 }
 
-/// Deletes the expired copies, if the store lists the new one.
-fn rotate(store: &dyn Store, copy: &Taken<'_>, address: &str, warnings: &mut Vec<String>) -> Result<(), Failure> {
+/// Deletes the expired copies, if the store lists the new one. Returns the address of that.
+fn rotate(store: &dyn Store, copy: &Taken<'_>, place: &Place, warnings: &mut Vec<String>) -> Result<String, Failure> {
     let objects = store.list()?;
     if objects.get(copy.name) != Some(&copy.size) {
+        // Its member checks that one, and deletes what has expired.
+        if let Some(successor) = copy.successor(objects.keys().map(String::as_str)) {
+            return Ok(address(place, &successor.name));
+        }
         let msg = format!(
-            "the store has accepted {address}, but does not list it with its {} bytes; check the store",
+            "the store has accepted {}, but does not list it with its {} bytes; check the store",
+            address(place, copy.name),
             copy.size
         );
         return Err(Failure::new(Fault::Io, msg));
@@ -129,7 +133,11 @@ fn rotate(store: &dyn Store, copy: &Taken<'_>, address: &str, warnings: &mut Vec
         warnings.push(format!("{failure}; if the store forbids that, let its own rules delete them"));
     }
     warnings.extend(store.retention_warning());
-    Ok(())
+    Ok(address(place, copy.name))
+}
+
+fn address(place: &Place, name: &str) -> String {
+    format!("{}/{name}", place.to_string().trim_end_matches('/'))
 }
 
 /// What is wrong with a destination that is the directory of the member's own snapshots, under any name.
@@ -138,4 +146,44 @@ pub(crate) fn is_no_copy(place: &Place, own: &Path) -> Option<String> {
     (path == own || file_id(path).is_some_and(|found| Some(found) == file_id(own))).then(|| {
         format!("{place} in etcd_backup_copy_to is etcd_backup_dir, which has the snapshots themselves: name another directory")
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use etcd_lineage::series::Series;
+    use etcd_stores::Directory;
+    use test_case::test_case;
+
+    const EARLIER: &str = "etcd-main-92a052c8-20260101T000000Z-11.db";
+    const OWN: &str = "etcd-main-92a052c8-20260102T000000Z-11.db";
+    const LATER: &str = "etcd-main-92a052c8-20260102T000001Z-11.db";
+
+    #[test_case(OWN, false, true; "replaced by another member")]
+    #[test_case(LATER, false, true; "expired by another member")]
+    #[test_case(EARLIER, false, false; "lost by the store")]
+    #[test_case(OWN, true, false; "another size under a claim")]
+    #[test_case(LATER, true, false; "missing under a claim")]
+    fn a_copy_that_is_not_listed_needs_a_successor(listed: &str, is_claimed: bool, succeeds: bool) {
+        let dir = tempfile::tempdir().unwrap();
+        for name in [EARLIER, listed] {
+            std::fs::write(dir.path().join(name), "another size").unwrap();
+        }
+        let copy = Taken {
+            series: &Series::new("etcd", "main-92a052c8"),
+            retention: Retention { keep: Some(1), ..Retention::default() },
+            path: Path::new(OWN),
+            name: OWN,
+            size: 1,
+            sha256: "",
+            until: Instant::now(),
+            is_claimed,
+        };
+
+        let store = Directory::new(dir.path(), None, false);
+        let address = rotate(&store, &copy, &Place::local(dir.path()), &mut Vec::new());
+
+        assert_eq!(address.ok(), succeeds.then(|| dir.path().join(listed).display().to_string()));
+        assert!(dir.path().join(EARLIER).exists());
+    }
 }

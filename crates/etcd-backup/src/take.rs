@@ -51,6 +51,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         size: found.size,
         sha256: &found.sha256,
         until,
+        is_claimed: mine.claim.is_some(),
     };
     warnings.append(&mut outcome.warnings);
     // Not earlier: if the new one is damaged, the old ones are needed.

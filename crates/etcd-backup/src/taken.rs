@@ -18,6 +18,8 @@ pub(crate) struct Taken<'a> {
     pub(crate) sha256: &'a str,
     /// When all copies must be done.
     pub(crate) until: Instant,
+    /// Whether this member has the claim. Without one, all members copy their snapshots at the same time.
+    pub(crate) is_claimed: bool,
 }
 
 impl Taken<'_> {
@@ -57,6 +59,12 @@ impl Taken<'_> {
     pub(crate) fn predecessor(&self, name: &str) -> Option<Entry> {
         let own = self.entry(self.name)?;
         self.entry(name).filter(|other| other.revision <= own.revision)
+    }
+
+    /// The copy of another member that may have taken its place: one with the same name replaces it, and a later one lets it expire.
+    pub(crate) fn successor<'a>(&self, names: impl Iterator<Item = &'a str>) -> Option<Entry> {
+        let own = self.entry(self.name).filter(|_| !self.is_claimed)?;
+        names.filter_map(|name| self.entry(name)).filter(|other| *other >= own && !other.is_ahead(clock::now())).max()
     }
 
     fn entry(&self, name: &str) -> Option<Entry> {
