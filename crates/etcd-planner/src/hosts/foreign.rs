@@ -55,7 +55,7 @@ pub(super) fn other_pod(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal>
         check.seen.unmanaged()?.unit.is_none().then(|| {
             refusal!(NotTakenOver, name;
                 "another installer has set up the members of cluster {name} as {pod}, which cannot be read as one of \
-                 kubeadm, so only {WITHOUT_TAKEOVER} work; for all else, use the tool that wrote that file")
+                 kubeadm: status, backups and defragmentation work; to change the members, use the tool that wrote that file")
         })
     })
 }
