@@ -119,6 +119,10 @@ fn rotate(store: &dyn Store, copy: &Taken<'_>, place: &Place, warnings: &mut Vec
     if objects.get(copy.name) != Some(&copy.size) {
         // Its member checks that one, and deletes what has expired.
         if let Some(successor) = copy.successor(objects.keys().map(String::as_str)) {
+            warnings.push(format!(
+                "{place} does not list {} as it was sent, probably because of another member's copy",
+                copy.name
+            ));
             return Ok(address(place, &successor.name));
         }
         let msg = format!(
@@ -181,9 +185,11 @@ mod tests {
         };
 
         let store = Directory::new(dir.path(), None, false);
-        let address = rotate(&store, &copy, &Place::local(dir.path()), &mut Vec::new());
+        let mut warnings = Vec::new();
+        let address = rotate(&store, &copy, &Place::local(dir.path()), &mut warnings);
 
         assert_eq!(address.ok(), succeeds.then(|| dir.path().join(listed).display().to_string()));
+        assert_eq!(warnings.iter().any(|warning| warning.contains("another member's copy")), succeeds);
         assert!(dir.path().join(EARLIER).exists());
     }
 }
