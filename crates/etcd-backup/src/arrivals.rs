@@ -7,8 +7,7 @@ use crate::config::Config;
 use crate::status::{Failed, seconds};
 use ansible_protocol::clock;
 use etcd_facts::backup::{Backup, Copied};
-use etcd_stores::fingerprint;
-use etcd_variables::Destination;
+use etcd_stores::Destination;
 use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
@@ -21,7 +20,7 @@ const LOOK: Duration = Duration::from_secs(20);
 /// The leader wants a copy in each of its destinations from after `since`, in seconds since 1970. A follower passes none, and only
 /// makes up for a destination that has never got a copy. Otherwise members with different ones would each take every backup.
 pub(crate) fn are_served(config: &Config, known: &[Copied], recorded: &[String], since: Option<i64>) -> bool {
-    let mut missing = config.copy_to.iter().map(fingerprint).filter(|desired| !recorded.contains(desired));
+    let mut missing = config.copy_to.iter().map(Destination::fingerprint).filter(|desired| !recorded.contains(desired));
     missing.all(|desired| {
         let arrived = known.iter().filter(|copied| copied.fingerprint.as_ref() == Some(&desired));
         arrived.filter_map(|copied| copied.taken_at.as_ref()).any(|at| since.is_none_or(|since| seconds(at) > since))
@@ -43,7 +42,7 @@ pub(crate) fn after_run(
         if all.iter().any(|other| other.destination == destination) {
             continue;
         }
-        let fingerprint = fingerprint(desired);
+        let fingerprint = desired.fingerprint();
         let same = tried.iter().chain(known).filter(|copied| copied.fingerprint.as_ref() == Some(&fingerprint));
         let recorded = last.filter(|last| last.fingerprints.contains(&fingerprint)).map(|last| &last.taken_at);
         let proven = same.filter_map(|copied| copied.taken_at.as_ref()).chain(recorded).max().cloned();

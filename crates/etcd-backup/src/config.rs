@@ -6,8 +6,7 @@ use etcd_cluster::connection::Connection;
 use etcd_host::running;
 use etcd_lineage::Retention;
 use etcd_lineage::series::Series;
-use etcd_stores::{Access, Store};
-use etcd_variables::Destination;
+use etcd_stores::{Access, Destination, Store};
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -189,7 +188,7 @@ impl Config {
 
     /// Those that a destination may need. A file that is invalid concerns only buckets.
     pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<etcd_stores::Credentials>, Failure> {
-        if destination.place.bucket().is_some() { self.credentials() } else { Ok(Vec::new()) }
+        if destination.place.is_bucket() { self.credentials() } else { Ok(Vec::new()) }
     }
 
     /// The store of a destination, for calls that take this long together.

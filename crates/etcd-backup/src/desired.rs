@@ -9,8 +9,7 @@ use crate::status::backup_status;
 use crate::untried::{copy_in, probe};
 use ansible_protocol::Failure;
 use etcd_advice::{Findings, refusal};
-use etcd_stores::{Access, Credentials, Store, read_destinations};
-use etcd_variables::Destination;
+use etcd_stores::{Access, Credentials, Destination, Store, read_destinations};
 use serde_json::Value;
 use std::path::Path;
 use std::time::Duration;
@@ -35,7 +34,7 @@ impl DesiredCopies {
             problems.extend(problem.map(|problem| format!("cannot encrypt for {place}: {problem}")));
         }
         let credentials = Credentials::parse(credentials.as_bytes());
-        for Destination { place, .. } in copy_to.iter().filter(|destination| destination.place.bucket().is_some()) {
+        for Destination { place, .. } in copy_to.iter().filter(|destination| destination.place.is_bucket()) {
             let keys = credentials.as_ref().map_err(Failure::clone);
             let store = keys.and_then(|keys| etcd_stores::open(place, Access::new(keys, timeout)));
             problems.extend(store.err().map(|failure| failure.msg));
@@ -61,7 +60,7 @@ impl DesiredCopies {
     /// The first backup may be days away. The mounts of installed ones are left alone, because one may hang.
     fn unusable(&self, installed: &[Destination], tries_buckets: bool) -> Vec<String> {
         let new = self.copy_to.iter().filter(|new| installed.iter().all(|old| old.place != new.place));
-        let tried = new.filter(|new| new.place.directory().is_some() || tries_buckets && new.place.bucket().is_some());
+        let tried = new.filter(|new| new.place.directory().is_some() || tries_buckets && new.place.is_bucket());
         let failures = tried.filter_map(|new| probe(new, &self.credentials, self.timeout).err());
         failures.map(|failure| format!("backups will fail until etcd_backup_copy_to works: {failure}")).collect()
     }
@@ -124,11 +123,9 @@ impl DesiredCopies {
         others: &'a [Destination],
         installed_keys: &'a [Credentials],
     ) -> impl Iterator<Item = &'a Destination> {
-        some.iter().filter(move |one| {
-            one.place.bucket().is_some_and(|bucket| {
-                !others.iter().any(|other| other.place == one.place)
-                    || !Credentials::are_same(&self.credentials, installed_keys, bucket)
-            })
+        some.iter().filter(|one| one.place.is_bucket()).filter(move |one| {
+            !others.iter().any(|other| other.place == one.place)
+                || !Credentials::are_same(&self.credentials, installed_keys, &one.place)
         })
     }
 

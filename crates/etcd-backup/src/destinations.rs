@@ -10,8 +10,7 @@ use etcd_host::disk;
 use etcd_host::part::sweep;
 use etcd_host::process::file_id;
 use etcd_lineage::Retention;
-use etcd_stores::{Content, Digest, Store, check_recipients, fingerprint};
-use etcd_variables::{Destination, Place};
+use etcd_stores::{Content, Destination, Digest, Place, Store, check_recipients};
 use std::panic::resume_unwind;
 use std::path::Path;
 use std::sync::mpsc;
@@ -37,7 +36,7 @@ pub(crate) fn copy_to_all(
         results.push(Copied {
             destination: destination.place.to_string(),
             taken_at: copied.is_ok().then(|| taken_at.to_owned()),
-            fingerprint: copied.is_ok().then(|| fingerprint(destination)),
+            fingerprint: copied.is_ok().then(|| destination.fingerprint()),
             error: copied.map(|copy| copies.push(copy)).err().map(|failure| failure.msg),
         });
     }

@@ -71,7 +71,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         revision: found.contents.revision,
         verified: true,
         copies,
-        fingerprints: config.copy_to.iter().map(etcd_stores::fingerprint).collect(),
+        fingerprints: config.copy_to.iter().map(etcd_stores::Destination::fingerprint).collect(),
         warnings,
     })
 }

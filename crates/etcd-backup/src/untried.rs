@@ -3,8 +3,7 @@
 use crate::config::Config;
 use ansible_protocol::Failure;
 use etcd_facts::backup::Backup;
-use etcd_stores::{Access, Credentials, fingerprint};
-use etcd_variables::Destination;
+use etcd_stores::{Access, Credentials, Destination};
 use std::time::Duration;
 
 /// Checks that this member could copy a snapshot. Returns warnings about destinations that only other members reach.
@@ -39,7 +38,7 @@ pub(crate) fn check_destinations(config: &Config, last: Option<&Backup>) -> Resu
 
 /// The backup's copy in the destination. Earlier releases have recorded only its address.
 pub(crate) fn copy_in<'a>(backup: &'a Backup, destination: &Destination) -> Option<&'a String> {
-    let is_same = backup.fingerprints.is_empty() || backup.fingerprints.contains(&fingerprint(destination));
+    let is_same = backup.fingerprints.is_empty() || backup.fingerprints.contains(&destination.fingerprint());
     backup.copies.iter().find(|copy| is_same && destination.place.has(copy))
 }
 
@@ -52,8 +51,8 @@ pub(crate) fn probe(
     etcd_stores::check_recipients(&destination.packing).map_err(Failure::invalid_option)?;
     let store = etcd_stores::open(&destination.place, Access::new(keys, timeout))?;
     // The trial of an upload would be a write.
-    match destination.place.bucket() {
-        Some(_) => Ok(Some(store.list()?.into_keys().collect())),
-        None => store.check_writable().map(|()| None),
+    if destination.place.is_bucket() {
+        return Ok(Some(store.list()?.into_keys().collect()));
     }
+    store.check_writable().map(|()| None)
 }

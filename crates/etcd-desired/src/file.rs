@@ -3,7 +3,7 @@
 use ansible_protocol::clock;
 use etcd_advice::{Command, Refusal, refusal};
 use etcd_facts::Location;
-use etcd_facts::backup::{Form, is_in_bucket};
+use etcd_facts::backup::Form;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 use jiff::{Span, SpanRelativeTo, Timestamp};
@@ -132,7 +132,7 @@ impl Named {
             }
             None => {}
         }
-        if is_in_bucket(named) {
+        if etcd_stores::has_scheme(named) {
             return Ok(Location { host: String::new(), path: named.into(), form });
         }
         match named.split_once(":/") {
@@ -141,7 +141,7 @@ impl Named {
                     return Err(refusal!(SnapshotLocation, host;
                         "{host} in {variable} is not a host in the inventory: use HOST:/FILE with one of its hosts, or a file on this machine"));
                 }
-                Ok(Location { host: host.to_owned(), path: PathBuf::from(format!("/{path}")), form })
+                Ok(Location { host: host.to_owned(), path: PathBuf::from(format!("/{path}")), form: Form::of(path) })
             }
             _ => match named.split_once(':') {
                 Some((host, path)) if self.hosts.iter().any(|known| known == host) => Err(refusal!(SnapshotLocation,
@@ -169,6 +169,7 @@ mod tests {
     #[test_case("a:b/c.db", "", "/home/me/a:b/c.db"; "a name with a colon")]
     #[test_case("dir/x:/c.db", "", "/home/me/dir/x:/c.db"; "a directory with a colon")]
     #[test_case("10.0.0.1:/a/b.db", "10.0.0.1", "/a/b.db"; "on a host")]
+    #[test_case("etcd-1://a/b.db", "etcd-1", "/a/b.db"; "on a host that looks like a scheme")]
     #[test_case("fe80::1:/a/b.db", "fe80::1", "/a/b.db"; "on a host with colons")]
     #[test_case("etcd-1:/a/x:/b.db", "etcd-1", "/a/x:/b.db"; "on a host, with a colon in the path")]
     fn valid_locations(named: &str, host: &str, path: &str) {

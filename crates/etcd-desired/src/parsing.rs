@@ -3,7 +3,7 @@
 use crate::relative::Bases;
 use ansible_protocol::{Object, boolean, listed};
 use etcd_advice::{Findings, refusal};
-use etcd_variables::{ROLES, Read, Variable, named};
+use etcd_variables::{ROLES, Read, Values, Variable, named};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -43,7 +43,7 @@ impl Parsed {
             for (name, value) in variables.iter().filter(|(name, _)| !overrides.contains_key(*name)).chain(&overrides) {
                 let Some(variable) = named(name) else { continue };
                 let mut remark = |fails, text| remarks.entry((name, fails, text)).or_default().push(host);
-                match variable.parse(&bases.value(variables, name, value)) {
+                match checked(variable, &bases.value(variables, name, value)) {
                     Ok(plain) => {
                         if let Some(comment) = variable.comment(&plain) {
                             remark(false, commented(name, &plain, comment));
@@ -62,6 +62,15 @@ impl Parsed {
         }
         parsed
     }
+}
+
+/// Like [`Variable::parse`], which does not know the kinds of stores.
+pub(crate) fn checked(variable: &Variable, value: &Value) -> Result<Value, String> {
+    let plain = variable.parse(value)?;
+    if let (Values::Destinations, Value::Array(items)) = (variable.values, &plain) {
+        etcd_stores::check_destinations(items)?;
+    }
+    Ok(plain)
 }
 
 /// The variables of each host as they were given, with the values that the play sets for it.
@@ -122,6 +131,13 @@ mod tests {
         let mut findings = Findings::default();
         let parsed = Parsed::of(&hosts, &play, Some(&"a".to_owned()), role, &Bases::default(), &mut findings);
         (json!(parsed.corrections), findings)
+    }
+
+    #[test_case::test_case("/mnt/a, nas:srv", "has \"nas:srv\", but must have absolute")]
+    #[test_case::test_case("s3://b/etcd, s3://b//etcd/", "has s3://b/etcd twice")]
+    fn the_stores_check_destinations(copy_to: &str, cause: &str) {
+        let problems = parsed(json!({ "a": { "etcd_backup_copy_to": copy_to } }), json!({}), "etcd_backup").1.problems;
+        assert!(problems[0].message.contains(cause), "{problems:?}");
     }
 
     #[test]

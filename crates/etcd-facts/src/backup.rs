@@ -141,7 +141,7 @@ pub enum Form {
 /// Whether an address is that of an object which the controller reaches itself, with keys.
 #[must_use]
 pub fn is_in_bucket(address: &str) -> bool {
-    address.starts_with("s3://")
+    address.split_once("://").is_some_and(|(scheme, _)| !scheme.contains('/'))
 }
 
 impl Form {

@@ -15,7 +15,7 @@ use etcd_host::files::write_atomic;
 use etcd_lineage::recording::{Kind, Piece, Point};
 use etcd_segments::segment::Linker;
 use etcd_snapshots::origin;
-use etcd_stores::fingerprint;
+use etcd_stores::Destination;
 use itertools::Itertools;
 use jiff::{RoundMode, Timestamp, TimestampRound, Unit};
 use std::fs::File;
@@ -95,7 +95,7 @@ async fn configuration(shared: &Shared, client: &MemberClient) -> Result<String,
             client.auth_status().await?.map_err(|status| client.refused("read the authentication status", &status))?;
         format!("{} {}", status.enabled, status.revision)
     };
-    let destinations = shared.settings.copy_to.iter().map(fingerprint).join(" ");
+    let destinations = shared.settings.copy_to.iter().map(Destination::fingerprint).join(" ");
     Ok(format!("{major}.{minor}\n{members}\n{access}\n{destinations}\n"))
 }
 

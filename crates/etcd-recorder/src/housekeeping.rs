@@ -8,7 +8,7 @@ use etcd_host::files::sync_dir;
 use etcd_host::{disk, part};
 use etcd_lineage::recording::{self, Piece, Span, Timeline};
 use etcd_segments::{UNFINISHED, Unfinished};
-use etcd_variables::Packing;
+use etcd_stores::Packing;
 use itertools::Itertools;
 use jiff::Timestamp;
 use std::fs::File;

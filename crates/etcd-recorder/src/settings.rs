@@ -2,8 +2,7 @@
 
 use ansible_protocol::Failure;
 use etcd_cluster::connection::Connection;
-use etcd_stores::Credentials;
-use etcd_variables::Destination;
+use etcd_stores::{Credentials, Destination};
 use std::path::PathBuf;
 use std::time::Duration;
 

@@ -16,8 +16,7 @@ use etcd_host::kubernetes::MemberPod;
 use etcd_host::space::FileSystem;
 use etcd_segments::RecordingFiles;
 use etcd_snapshots::origin;
-use etcd_stores::{Access, destinations};
-use etcd_variables::Place;
+use etcd_stores::{Access, Place, destinations};
 use members::Members;
 use serde::Deserialize;
 use serde_json::Value;
@@ -49,12 +48,12 @@ impl Search {
             rolled_back: origin::rolled_back(),
             ..Index::default()
         };
-        self.list(index, |place| place.bucket().is_none())
+        self.list(index, |place| !place.is_bucket())
     }
 
     /// What the controller reaches itself.
     pub(crate) fn in_buckets(&self) -> Result<Outcome, Failure> {
-        self.list(Index::default(), |place| place.bucket().is_some())
+        self.list(Index::default(), Place::is_bucket)
     }
 
     fn list(&self, mut index: Index, is_meant: fn(&Place) -> bool) -> Result<Outcome, Failure> {

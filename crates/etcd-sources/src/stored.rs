@@ -6,8 +6,7 @@ use ansible_protocol::{Failure, clock};
 use etcd_host::disk;
 use etcd_host::files::parent;
 use etcd_host::part::{Part, sweep};
-use etcd_stores::{Store, place_of};
-use etcd_variables::Place;
+use etcd_stores::{Place, Store, place_of};
 use std::io;
 use std::path::{Path, PathBuf};
 

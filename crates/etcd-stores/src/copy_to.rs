@@ -1,7 +1,9 @@
 //! The option `copy_to`.
 
+use crate::destination::Destination;
+use crate::kinds::has_scheme;
+use crate::place::Place;
 use ansible_protocol::Failure;
-use etcd_variables::{Bucket, Destination, Place};
 use itertools::Itertools;
 use serde_json::Value;
 use std::path::Path;
@@ -9,8 +11,28 @@ use std::path::Path;
 /// The valid destinations, and the problems of the other items. Those begin with the name of the `option`.
 fn read_all(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
     let read = |item| Destination::read(item).map_err(|problem| format!("{option} {problem}"));
-    let (destinations, problems) = items.iter().map(read).partition_result();
-    (Destination::together(destinations), problems)
+    let (mut all, problems): (Vec<Destination>, _) = items.iter().map(read).partition_result();
+
+    // If a bucket has no `instance_credentials`, the keys without a `path` are for that one.
+    let are_taken = all.iter().any(|one| one.place.is_bucket() && !one.place.has_instance_credentials());
+    for Destination { place, .. } in &mut all {
+        place.needs_own_keys = are_taken && place.has_instance_credentials();
+    }
+    (all, problems)
+}
+
+/// Checks the destinations of an inventory.
+///
+/// # Errors
+///
+/// The first problem, to follow the name of the variable.
+pub fn check_destinations(items: &[Value]) -> Result<(), String> {
+    let all: Vec<Destination> = items.iter().map(Destination::read).try_collect()?;
+    let buckets = all.iter().filter(|one| one.place.is_bucket()).map(|one| &one.place.address);
+    let Some(bucket) = buckets.duplicates().next() else { return Ok(()) };
+    Err(format!(
+        "has {bucket} twice: give each store its own bucket name or prefix, by which a restore tells them apart"
+    ))
 }
 
 /// The same without those that are only read. All that writes or deletes copies takes its destinations from here.
@@ -47,21 +69,38 @@ pub fn place_of(address: &str, copy_to: &[Value]) -> Result<Place, Failure> {
     if address.starts_with('/') {
         return Ok(Place::local(address));
     }
-    let Some(path) = address.strip_prefix("s3://") else {
+    if !has_scheme(address) {
         let read = Destination::read(&address.into());
         return Ok(read.map_err(|problem| Failure::invalid_option(format!("the address {problem}")))?.place);
-    };
+    }
 
-    let path = path.trim_end_matches('/');
-    let (name, prefix) = path.split_once('/').unwrap_or((path, ""));
-    let destinations = destinations(copy_to)?;
-    let buckets =
-        destinations.iter().filter_map(|destination| destination.place.bucket()).filter(|bucket| bucket.name == name);
-    let nearest = buckets.max_by_key(|bucket| (Path::new(prefix).starts_with(&bucket.prefix), bucket.prefix.len()));
+    let places = destinations(copy_to)?.into_iter().map(|destination| destination.place);
+    let in_bucket =
+        places.filter(|place| Path::new(&place.address).iter().take(2).eq(Path::new(address).iter().take(2)));
+    let nearest = in_bucket.max_by_key(|place| (Path::new(address).starts_with(&place.address), place.address.len()));
     let nearest = nearest.ok_or_else(|| {
         Failure::invalid_option(format!(
             "etcd_backup_copy_to has no destination in the bucket of {address}: add one, with the endpoint of its store"
         ))
     })?;
-    Ok(Place::Bucket(Box::new(Bucket { prefix: prefix.to_owned(), ..nearest.clone() })))
+    Ok(Place { address: address.trim_end_matches('/').to_owned(), ..nearest })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::credentials::Credentials;
+
+    #[test_case::test_case(None, false, true; "the only keys for the only bucket")]
+    #[test_case::test_case(Some("s3://a"), true, true; "keys with its path")]
+    #[test_case::test_case(None, true, false; "the keys of another destination")]
+    #[test_case::test_case(Some("s3://b"), false, false; "keys with another path")]
+    fn given_keys_win_over_those_of_the_instance(path: Option<&str>, has_other: bool, wins: bool) {
+        let keys = serde_json::json!([{ "path": path, "access_key_id": "given", "secret_access_key": "s" }]);
+        let keys = Credentials::parse(keys.to_string().as_bytes()).unwrap();
+        let mut copy_to = vec![serde_json::json!({ "path": "s3://a/etcd", "instance_credentials": true })];
+        copy_to.extend(has_other.then(|| "s3://b".into()));
+        let place = destinations(&copy_to).unwrap().remove(0).place;
+        assert_eq!(Credentials::of(&keys, &place).is_some(), wins);
+    }
 }

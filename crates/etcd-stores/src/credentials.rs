@@ -1,7 +1,7 @@
 //! The keys for object stores.
 
+use crate::place::Place;
 use ansible_protocol::Failure;
-use etcd_variables::Bucket;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use std::path::Path;
@@ -57,7 +57,7 @@ impl Credentials {
 
     /// Whether the bucket gets the same keys from both lists.
     #[must_use]
-    pub fn are_same(some: &[Self], others: &[Self], bucket: &Bucket) -> bool {
+    pub fn are_same(some: &[Self], others: &[Self], bucket: &Place) -> bool {
         Self::of(some, bucket).map(Self::exposed) == Self::of(others, bucket).map(Self::exposed)
     }
 
@@ -67,12 +67,12 @@ impl Credentials {
     }
 
     /// Those with the longest path that the bucket begins with. They take precedence over `instance_credentials`.
-    pub(crate) fn of<'a>(all: &'a [Self], bucket: &Bucket) -> Option<&'a Self> {
-        let address = bucket.to_string();
+    pub(crate) fn of<'a>(all: &'a [Self], bucket: &Place) -> Option<&'a Self> {
+        let address = Path::new(&bucket.address);
         let applies = |one: &&Self| {
             // An empty variable, as on a machine with a role of its own.
-            let is_unset = bucket.instance_credentials && one.access_key_id.trim().is_empty();
-            !is_unset && one.path.as_ref().map_or(!bucket.needs_own_keys, |path| Path::new(&address).starts_with(path))
+            let is_unset = bucket.has_instance_credentials() && one.access_key_id.trim().is_empty();
+            !is_unset && one.path.as_ref().map_or(!bucket.needs_own_keys, |path| address.starts_with(path))
         };
         all.iter().rev().filter(applies).max_by_key(|one| one.path.as_ref().map(String::len))
     }
@@ -88,23 +88,9 @@ mod tests {
         let all: Vec<Credentials> =
             serde_json::from_value(serde_json::json!([item(Some("s3://a/"), "own"), item(None, "any")])).unwrap();
         let id = |name: &str| {
-            Credentials::of(&all, &Bucket { name: name.into(), prefix: "etcd".into(), ..Bucket::default() })
+            Credentials::of(&all, &Place { address: format!("s3://{name}/etcd"), ..Place::default() })
                 .map(|one| one.access_key_id.as_str())
         };
         assert_eq!([id("a"), id("ab")], [Some("own"), Some("any")]);
-    }
-
-    #[test_case::test_case(None, false, true; "the only keys for the only bucket")]
-    #[test_case::test_case(Some("s3://a"), true, true; "keys with its path")]
-    #[test_case::test_case(None, true, false; "the keys of another destination")]
-    #[test_case::test_case(Some("s3://b"), false, false; "keys with another path")]
-    fn given_keys_win_over_those_of_the_instance(path: Option<&str>, has_other: bool, wins: bool) {
-        let keys = serde_json::json!([{ "path": path, "access_key_id": "given", "secret_access_key": "s" }]);
-        let keys = Credentials::parse(keys.to_string().as_bytes()).unwrap();
-        let mut copy_to = vec![serde_json::json!({ "path": "s3://a/etcd", "instance_credentials": true })];
-        copy_to.extend(has_other.then(|| "s3://b".into()));
-        let place = crate::copy_to::destinations(&copy_to).unwrap().remove(0).place;
-        let etcd_variables::Place::Bucket(bucket) = place else { panic!("{place} is no bucket") };
-        assert_eq!(Credentials::of(&keys, &bucket).is_some(), wins);
     }
 }

@@ -1,15 +1,30 @@
 //! Compresses with zstd and encrypts with age, so that `age -d | zstd -d` yields the snapshot.
 
 use age::Recipient;
-use etcd_variables::{Destination, Packing};
 use sha2::{Digest as _, Sha256};
-use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::path::Path;
 
 /// The size of one read or write.
 pub const BUFFER: usize = 256 << 10;
+
+/// The form of a copy.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Packing {
+    /// Whether it is compressed with zstd.
+    pub compresses: bool,
+    /// The public keys of age for which it is then encrypted.
+    pub recipients: Vec<String>,
+}
+
+impl Packing {
+    /// What follows the snapshot's name.
+    #[must_use]
+    pub fn suffix(&self) -> String {
+        [if self.compresses { ".zst" } else { "" }, if self.recipients.is_empty() { "" } else { ".age" }].concat()
+    }
+}
 
 /// What identifies the content of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,16 +94,6 @@ impl<T: Write> Write for Hashing<T> {
 /// Those of reading it.
 pub fn digest(path: &Path) -> io::Result<Digest> {
     Digest::of(&File::open(path)?)
-}
-
-/// Tells where the copies of a destination are, and in which form. An address does not: it lacks the store and the recipients.
-#[must_use]
-pub fn fingerprint(destination: &Destination) -> String {
-    let Destination { place, packing, .. } = destination;
-    let store = place.bucket().map(|bucket| [&bucket.endpoint, &bucket.server_side_encryption, &bucket.kms_key_id]);
-    let recipients: BTreeSet<&String> = packing.recipients.iter().collect();
-    let parts = serde_json::json!([place.to_string().trim_end_matches('/'), store, packing.compresses, recipients]);
-    base16ct::lower::encode_string(&Sha256::digest(parts.to_string())[..8])
 }
 
 #[expect(deprecated, reason = "age-keygen of most distributions creates only these keys")]

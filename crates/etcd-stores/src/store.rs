@@ -3,6 +3,7 @@
 use crate::content::Content;
 use crate::credentials::Credentials;
 use crate::pack::Digest;
+use crate::place::Place;
 use ansible_protocol::Failure;
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -11,6 +12,24 @@ use std::time::Duration;
 
 /// The sizes of objects, by their names.
 pub type Objects = BTreeMap<String, u64>;
+
+/// A kind of store: how its places are written, and how one is opened.
+pub(crate) struct Kind {
+    /// What its addresses begin with. With `SCHEME://`, they are [buckets](Place::is_bucket), whose name follows.
+    pub(crate) start: &'static str,
+    /// How they are written, for messages.
+    pub(crate) notation: &'static str,
+    /// The keys that its destinations have besides the common ones.
+    pub(crate) options: &'static [&'static str],
+    /// Checks a place as the user has written it, and returns its address in one form. `None` if it does not have the notation.
+    pub(crate) address: fn(&Place) -> Result<Option<String>, String>,
+    /// Those options with which the same address has other copies, such as a server. Hosts keep a digest of this.
+    pub(crate) identity: fn(&Place) -> serde_json::Value,
+    pub(crate) open: Open,
+}
+
+/// Opens the store in a place, or in a subdirectory of it. Connects to nothing yet.
+type Open = fn(&Place, Option<&str>, Access<'_>) -> Result<Box<dyn Store>, Failure>;
 
 /// Objects with names, side by side. Failures name the place. The methods after `check_writable` are for what only some kinds have.
 pub trait Store: Send {

@@ -57,8 +57,7 @@ fn decrypt<'a>(input: Box<dyn Read + 'a>, identity: Option<&SecretString>) -> Re
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pack::{digest, pack};
-    use etcd_variables::Packing;
+    use crate::pack::{Packing, digest, pack};
 
     /// Packs bytes that do not compress much. Returns them, the packed ones, and the private key.
     #[expect(deprecated, reason = "the usual kind of key")]

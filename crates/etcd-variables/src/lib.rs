@@ -4,8 +4,6 @@
 mod adopt;
 mod backup;
 mod consumers;
-/// Where copies of snapshots go.
-mod destination;
 mod etcd;
 mod maintain;
 mod monitor;
@@ -26,7 +24,6 @@ mod value;
 pub mod window;
 
 use ansible_protocol::{Default, Kind, Object, Opt};
-pub use destination::{Bucket, Destination, Packing, Place};
 use serde_json::Value;
 pub use unit::Unit;
 pub use value::{flag, full_path, plain, text, words};
@@ -89,7 +86,7 @@ pub enum Values {
     Schedule,
     /// A [`window`].
     Window,
-    /// A list of [`Destination`].
+    /// A list of destinations, whose items the kinds of stores check.
     Destinations,
     /// What their reader accepts, whose message has more to say.
     Reader,

@@ -2,7 +2,7 @@
 
 use crate::unit::whole;
 use crate::value::{full_path, plain, words};
-use crate::{Destination, Values, Variable, named, window};
+use crate::{Values, Variable, named, window};
 use ansible_protocol::{Kind, Object, boolean, nearest};
 use itertools::Itertools;
 use serde_json::Value;
@@ -18,7 +18,6 @@ impl Variable {
             return Ok(Value::Null);
         }
         match (self.values, self.option.kind) {
-            (Values::Destinations, _) => destinations(value),
             (_, Kind::List(element)) => list(*element, value).ok_or_else(|| "is not a list".to_owned()),
             (Values::Reader, _) => Ok(value.clone()),
             (_, Kind::Dict) => mapping(value),
@@ -106,21 +105,6 @@ fn list(element: Kind, value: &Value) -> Option<Value> {
     }
 }
 
-fn destinations(value: &Value) -> Result<Value, String> {
-    let items = list(Kind::Raw, value).ok_or("is not a list")?;
-    let mut buckets = std::collections::BTreeSet::new();
-    for item in items.as_array().into_iter().flatten() {
-        if let crate::Place::Bucket(bucket) = Destination::read(item)?.place
-            && !buckets.insert(bucket.to_string())
-        {
-            return Err(format!(
-                "has {bucket} twice: give each store its own bucket name or prefix, by which a restore tells them apart"
-            ));
-        }
-    }
-    Ok(items)
-}
-
 /// `etcd_config_extra`. Keys that also have a variable take the notations of that.
 fn mapping(value: &Value) -> Result<Value, String> {
     let parsed = value.as_str().and_then(structure);
@@ -164,7 +148,6 @@ mod tests {
     #[test_case("etcd_cert_validity", json!("6m"), "of days"; "minutes that may mean months")]
     #[test_case("etcd_quota_backend_bytes", json!("8 gigs"), "a size such as 8GB"; "an unknown unit")]
     #[test_case("etcd_backup_keep", json!("7d"), "a whole number"; "a duration for a count")]
-    #[test_case("etcd_backup_copy_to", json!("/mnt/a, nas:srv"), "has \"nas:srv\", but must have absolute"; "no destination")]
     #[test_case("etcd_port", json!(65536), "a port from 1 to 65535"; "no port")]
     #[test_case("etcd_install_method", json!("pakage"), "did you mean package?"; "misspelt method")]
     #[test_case("etcd_init", json!("exsting"), "did you mean existing?"; "misspelt state")]

@@ -55,7 +55,7 @@ fn parsed(given: &Object, name: &str) -> Result<Value, String> {
     let Some((variable, value)) = named(name).zip(given.get(name)) else { return Ok(Value::Null) };
     match value["unreadable"].as_str() {
         Some(reason) => Err(format!("cannot be read ({reason}): correct it")),
-        None => variable.parse(value),
+        None => crate::parsing::checked(variable, value),
     }
 }
 

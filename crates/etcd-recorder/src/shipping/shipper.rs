@@ -8,7 +8,7 @@ use crate::state::{Progress, Shared, new_timeline};
 use ansible_protocol::Failure;
 use etcd_lineage::recording::{Piece, Span, Target, Timeline};
 use etcd_segments::RecordingFiles;
-use etcd_variables::Destination;
+use etcd_stores::Destination;
 use etcd_wait::Wait;
 use jiff::Timestamp;
 use std::collections::{BTreeMap, BTreeSet, HashMap};

@@ -5,7 +5,7 @@ use super::view::View;
 use crate::state::Shared;
 use ansible_protocol::Failure;
 use etcd_lineage::Lineage;
-use etcd_variables::Destination;
+use etcd_stores::Destination;
 use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};

@@ -4,7 +4,7 @@ use super::*;
 use crate::segment::Writer;
 use etcd_lineage::Lineage;
 use etcd_lineage::recording::Kind;
-use etcd_variables::Packing;
+use etcd_stores::Packing;
 use jiff::Timestamp;
 use test_case::test_case;
 

@@ -5,7 +5,7 @@ use etcd_facts::backup::Index;
 use etcd_facts::timelines::Summary;
 use etcd_lineage::recording::{Piece, Point, Span, Timeline};
 use etcd_segments::RecordingFiles;
-use etcd_variables::Place;
+use etcd_stores::Place;
 use jiff::Timestamp;
 
 /// Adds the timelines in a place, and returns them. Reading one takes room for a database of this size.

@@ -1,8 +1,7 @@
 //! The one suite that each store passes, against the real server.
 
-use etcd_stores::{Access, Content, Credentials, Digest, Objects, Store, digest, layers};
+use etcd_stores::{Access, Content, Credentials, Destination, Digest, Objects, Packing, Store, digest, layers};
 use etcd_testbed::Store as Server;
-use etcd_variables::{Destination, Packing};
 use serde_json::{Value, json};
 use std::io::{self, Read};
 use std::process::Command;

@@ -2,7 +2,7 @@
 
 use crate::content::Content;
 use crate::pack::{BUFFER, Digest, digest};
-use crate::store::{Page, Store};
+use crate::store::{Kind, Page, Store};
 use ansible_protocol::{Failure, Fault};
 use etcd_host::disk;
 use etcd_host::files::{existing, sync_dir};
@@ -14,6 +14,15 @@ use nix::unistd::{AccessFlags, access};
 use std::fs::{self, DirEntry, File};
 use std::io::{self, BufReader, Read};
 use std::path::{Path, PathBuf};
+
+pub(super) const KIND: Kind = Kind {
+    start: "/",
+    notation: "absolute directories, {path, anywhere: true}",
+    options: &[],
+    address: |place| Ok(Some(place.address.clone())),
+    identity: |_| serde_json::Value::Null,
+    open: |place, below, _| Ok(Box::new(Directory::new(place.address.as_ref(), below, !place.anywhere))),
+};
 
 /// A directory whose regular files are the objects.
 #[derive(Debug)]

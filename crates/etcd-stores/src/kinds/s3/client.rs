@@ -1,10 +1,11 @@
 //! A client of an object store, for code that does not run in an async runtime.
 
+use super::bucket::Bucket;
 use super::transport::{METADATA_SERVICE, Transport, deepest};
 use crate::credentials::Credentials;
+use crate::place::Place;
 use crate::store::Access;
 use ansible_protocol::{Failure, Fault};
-use etcd_variables::Bucket;
 use futures_util::TryStreamExt;
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::path::Path as Key;
@@ -46,8 +47,9 @@ impl Client {
     /// # Errors
     ///
     /// Kind `invalid_option` without credentials, or with settings that cannot be used.
-    pub(super) fn new(bucket: &Bucket, access: Access<'_>) -> Result<Self, Failure> {
-        let unusable = |problem: &str| Failure::invalid_option(format!("cannot use {bucket}: {problem}"));
+    pub(super) fn new(place: &Place, access: Access<'_>) -> Result<Self, Failure> {
+        let unusable = |problem: &str| Failure::invalid_option(format!("cannot use {place}: {problem}"));
+        let bucket = &Bucket::of(place).map_err(|problem| unusable(&problem))?;
         let invalid = |error: &dyn Error| unusable(&deepest(error));
         let until = Instant::now() + access.timeout;
         let transport = Transport::new(bucket, access).map_err(|problem| unusable(&problem))?;
@@ -57,13 +59,13 @@ impl Client {
             .with_http_connector(transport.clone())
             .with_disable_bulk_delete(true)
             .with_retry(RETRY);
-        let keys = Credentials::of(access.credentials, bucket);
+        let keys = Credentials::of(access.credentials, place);
         if let Some(keys) = keys {
             keys.check().map_err(unusable)?;
             builder = builder
                 .with_access_key_id(keys.access_key_id.trim())
                 .with_secret_access_key(keys.secret_access_key.expose_secret().trim());
-        } else if !bucket.instance_credentials {
+        } else if !place.has_instance_credentials() {
             return Err(Failure::invalid_option(format!(
                 "there are no keys for {bucket}: set etcd_backup_credentials, or give the destination instance_credentials: true"
             )));

@@ -3,8 +3,8 @@
 //! `object_store` has one limit for all failures. But a busy store is worth all the time that there is, a wrong address is not, and a
 //! certificate does not get better.
 
+use super::bucket::Bucket;
 use crate::store::Access;
-use etcd_variables::Bucket;
 use object_store::ClientOptions;
 use object_store::client::{
     HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpService,

@@ -2,12 +2,13 @@
 
 use crate::content::Content;
 use crate::pack::{BUFFER, Digest};
-use crate::store::{Access, Page, Store};
+use crate::place::Place;
+use crate::store::{Access, Kind, Page, Store};
 use ansible_protocol::Failure;
 use etcd_host::programs::quoted;
 use itertools::Itertools;
 use std::io::{self, BufRead, BufReader, Read};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -18,7 +19,27 @@ const OPTIONS: [&str; 6] = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-
 /// How many names fit into a command line.
 const BATCH: usize = 200;
 
-pub(crate) struct Ssh {
+pub(super) const KIND: Kind = Kind {
+    start: "",
+    notation: "[USER@]HOST:/DIR",
+    options: &[],
+    address: |place| Ok(address(place)),
+    identity: |_| serde_json::Value::Null,
+    open: |place, below, access| Ok(Box::new(Ssh::new(&place.below(below), access))),
+};
+
+fn address(place: &Place) -> Option<String> {
+    let (host, path) = place.address.split_once(":/")?;
+    // ssh looks up an IPv6 address in brackets as a name.
+    let host = host.replace(['[', ']'], "");
+
+    let is_host = |letter: char| letter.is_ascii_alphanumeric() || "@._-:%".contains(letter);
+    let is_named = !host.is_empty() && !host.starts_with('-') && host.chars().all(is_host);
+    let is_url = ["http://", "https://"].iter().any(|scheme| place.address.starts_with(scheme));
+    (is_named && !place.anywhere && !is_url).then(|| format!("{host}:/{}", path.trim_start_matches('/')))
+}
+
+struct Ssh {
     host: String,
     path: String,
     until: Instant,
@@ -27,10 +48,11 @@ pub(crate) struct Ssh {
 }
 
 impl Ssh {
-    pub(crate) fn new(host: &str, place: &Path, below: Option<&str>, access: Access<'_>) -> Self {
+    fn new(place: &Place, access: Access<'_>) -> Self {
+        let (host, path) = place.address.split_once(":/").unwrap_or_default();
         Self {
             host: host.to_owned(),
-            path: below.map_or_else(|| place.to_owned(), |name| place.join(name)).display().to_string(),
+            path: format!("/{path}"),
             until: Instant::now() + access.timeout,
             scratch: access.scratch.to_owned(),
             writer: access.writer.map(str::to_owned),

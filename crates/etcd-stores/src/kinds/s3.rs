@@ -1,5 +1,7 @@
 //! A prefix in a bucket of S3, or of a compatible store.
 
+/// The settings of a destination.
+mod bucket;
 /// Requests, for code that does not run in an async runtime.
 mod client;
 /// Lists a bucket.
@@ -13,20 +15,23 @@ mod versioning;
 
 use crate::content::Content;
 use crate::pack::Digest;
-use crate::store::{Access, Objects, Page, Store, Version};
+use crate::store::{Kind, Objects, Page, Store, Version};
 use ansible_protocol::Failure;
 use client::Client;
-use etcd_variables::Bucket;
 use futures_util::{StreamExt, TryStreamExt};
 use object_store::ObjectStoreExt;
 use std::io::Read;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-pub(crate) fn open(bucket: &Bucket, below: Option<&str>, access: Access<'_>) -> Result<Client, Failure> {
-    let prefix = format!("{}/{}", bucket.prefix, below.unwrap_or_default()).trim_matches('/').to_owned();
-    Client::new(&Bucket { prefix, ..bucket.clone() }, access)
-}
+pub(super) const KIND: Kind = Kind {
+    start: "s3://",
+    notation: "s3://BUCKET/PREFIX",
+    options: bucket::OPTIONS,
+    address: bucket::address,
+    identity: bucket::identity,
+    open: |place, below, access| Ok(Box::new(Client::new(&place.below(below), access)?)),
+};
 
 impl Store for Client {
     fn page(&self, start: &str, after: &str) -> Result<Page, Failure> {

@@ -1,0 +1,43 @@
+//! The kinds of stores. A further one is a module with a [`Kind`], and an entry in [`ALL`].
+
+/// A directory of this host.
+pub(crate) mod directory;
+/// A prefix in a bucket.
+mod s3;
+/// A directory of another host.
+mod ssh;
+
+use crate::place::Place;
+use crate::store::{Access, Kind, Store};
+use ansible_protocol::Failure;
+
+pub(crate) const ALL: &[Kind] = &[directory::KIND, ssh::KIND, s3::KIND];
+
+/// The kind with the longest start that the address has.
+pub(crate) fn of(address: &str) -> &'static Kind {
+    ALL.iter().filter(|kind| address.starts_with(kind.start)).max_by_key(|kind| kind.start.len()).unwrap_or(&ssh::KIND)
+}
+
+/// Whether a user's text begins with the scheme of a kind. Any other word before `://` is the name of a host.
+#[must_use]
+pub fn has_scheme(text: &str) -> bool {
+    of(text).start.ends_with("://")
+}
+
+/// The store in a place. Connects to nothing yet.
+///
+/// # Errors
+///
+/// Kind `invalid_option` without the keys that it needs, or with settings that cannot be used.
+pub fn open(place: &Place, access: Access<'_>) -> Result<Box<dyn Store>, Failure> {
+    open_below(place, None, access)
+}
+
+/// The same for a subdirectory of the place.
+///
+/// # Errors
+///
+/// Like [`open`].
+pub fn open_below(place: &Place, below: Option<&str>, access: Access<'_>) -> Result<Box<dyn Store>, Failure> {
+    (of(&place.address).open)(place, below, access)
+}

@@ -1,0 +1,100 @@
+//! The settings of a destination in S3.
+
+use crate::place::Place;
+
+pub(super) const OPTIONS: &[&str] = &[
+    "endpoint",
+    "region",
+    "ca",
+    "path_style",
+    "proxy",
+    "server_side_encryption",
+    "kms_key_id",
+    "checksum",
+    "instance_credentials",
+];
+
+/// A prefix in a bucket, and how to reach it.
+#[derive(Clone, derive_more::Display)]
+#[display("s3://{name}{}{prefix}", if prefix.is_empty() { "" } else { "/" })]
+pub(super) struct Bucket {
+    /// The bucket.
+    pub(super) name: String,
+    /// Without a slash at either end; may be empty.
+    pub(super) prefix: String,
+    /// The URL of the store, if that is not AWS.
+    pub(super) endpoint: Option<String>,
+    /// The region.
+    pub(super) region: Option<String>,
+    /// The CAs to trust instead of the system's, in PEM format.
+    pub(super) ca: Option<String>,
+    /// Whether the bucket is in the path of URLs, and not in their host name.
+    pub(super) path_style: bool,
+    /// The URL of a proxy.
+    pub(super) proxy: Option<String>,
+    /// `AES256`, `aws:kms` or `aws:kms:dsse`.
+    pub(super) server_side_encryption: Option<String>,
+    /// The key for the latter two.
+    pub(super) kms_key_id: Option<String>,
+    /// Whether uploads have a checksum header, which object lock requires and some stores reject.
+    pub(super) checksum: bool,
+}
+
+impl Bucket {
+    /// The region for which requests are signed.
+    pub(super) fn region(&self) -> &str {
+        self.region.as_deref().unwrap_or("us-east-1")
+    }
+
+    /// The URL of the whole bucket.
+    pub(super) fn url(&self) -> String {
+        let store = self.endpoint.clone().unwrap_or_else(|| format!("https://s3.{}.amazonaws.com", self.region()));
+        if self.path_style {
+            format!("{store}/{}", self.name)
+        } else {
+            store.replacen("://", &format!("://{}.", self.name), 1)
+        }
+    }
+
+    pub(super) fn of(place: &Place) -> Result<Self, String> {
+        let (options, mut parts) = (&place.options, place.address.split('/').filter(|part| !part.is_empty()));
+        let name = parts.nth(1).unwrap_or_default();
+
+        let endpoint = options.url("endpoint")?;
+        let ca = options.text("ca")?;
+        if ca.as_ref().is_some_and(|ca| !ca.contains("-----BEGIN CERTIFICATE-----") || ca.contains("PRIVATE KEY")) {
+            return Err("ca must be the text of certificates alone, as from the lookup file".into());
+        }
+        let kms_key_id = options.text("kms_key_id")?;
+        let encryption = options.choice("server_side_encryption", &["AES256", "aws:kms", "aws:kms:dsse"])?;
+        options.flag("instance_credentials")?;
+
+        Ok(Self {
+            name: name.to_owned(),
+            prefix: parts.collect::<Vec<_>>().join("/"),
+            // A certificate for *.s3.amazonaws.com does not cover a name with dots.
+            path_style: options.flag("path_style")?.unwrap_or(endpoint.is_some() || name.contains('.')),
+            region: options.text("region")?,
+            proxy: options.url("proxy")?,
+            server_side_encryption: encryption.or_else(|| kms_key_id.as_ref().map(|_| "aws:kms".to_owned())),
+            checksum: options.flag("checksum")?.unwrap_or(false),
+            endpoint,
+            ca,
+            kms_key_id,
+        })
+    }
+}
+
+pub(super) fn address(place: &Place) -> Result<Option<String>, String> {
+    let (_, path) = place.address.split_once("://").unwrap_or_default();
+    if let Some(letter) = path.chars().find(|letter| !letter.is_ascii_alphanumeric() && !"._-=/".contains(*letter)) {
+        return Err(format!("bucket or prefix has {letter:?}; use only letters and digits of ASCII, and . _ - = /"));
+    }
+
+    let bucket = Bucket::of(place)?;
+    Ok((!bucket.name.is_empty() && path.split('/').all(|part| part != ".")).then(|| bucket.to_string()))
+}
+
+pub(super) fn identity(place: &Place) -> serde_json::Value {
+    Bucket::of(place).ok().map(|bucket| [bucket.endpoint, bucket.server_side_encryption, bucket.kms_key_id]).into()
+}

@@ -1,0 +1,60 @@
+//! Where a store is, whatever its kind.
+
+use crate::options::Options;
+use std::path::{Component, Path};
+
+/// The address of a store, and how to reach it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, derive_more::Display)]
+#[display("{address}")]
+pub struct Place {
+    /// In the form that its kind has given it.
+    pub(crate) address: String,
+    /// Those of its kind.
+    pub(crate) options: Options,
+    /// Whether a directory need not be a mount point.
+    pub(crate) anywhere: bool,
+    /// Whether keys without a `path` are meant for other destinations.
+    pub(crate) needs_own_keys: bool,
+}
+
+impl Place {
+    /// A directory that need not be a mount point.
+    pub fn local(path: impl AsRef<Path>) -> Self {
+        let absolute = std::env::current_dir().unwrap_or_else(|_| "/".into()).join(path);
+        Self { address: absolute.display().to_string(), anywhere: true, ..Self::default() }
+    }
+
+    /// Whether it is reached with keys. Then the controller reaches it too, and otherwise only the members do.
+    #[must_use]
+    pub fn is_bucket(&self) -> bool {
+        etcd_facts::backup::is_in_bucket(&self.address)
+    }
+
+    /// Its path, if it is on the member's own host.
+    #[must_use]
+    pub fn directory(&self) -> Option<&Path> {
+        Some(Path::new(&self.address)).filter(|path| path.is_absolute())
+    }
+
+    /// Whether the path or address of a copy is directly in it.
+    #[must_use]
+    pub fn has(&self, copy: &str) -> bool {
+        copy.rsplit_once('/').is_some_and(|(parent, _)| Path::new(parent) == Path::new(&self.address))
+    }
+
+    /// A subdirectory of it, or itself.
+    pub(crate) fn below(&self, name: Option<&str>) -> Self {
+        let below = name.map(|name| Path::new(&self.address).join(name).display().to_string());
+        Self { address: below.unwrap_or_else(|| self.address.clone()), ..self.clone() }
+    }
+
+    /// Whether to ask the machine for keys, unless some are given.
+    pub(crate) fn has_instance_credentials(&self) -> bool {
+        self.options.flag("instance_credentials") == Ok(Some(true))
+    }
+
+    /// Whether its path has `..`.
+    pub(crate) fn leads_upwards(&self) -> bool {
+        Path::new(&self.address).components().any(|part| part == Component::ParentDir)
+    }
+}
