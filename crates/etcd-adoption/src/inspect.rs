@@ -9,12 +9,13 @@ use etcd_cluster::{block_on, hex};
 use etcd_config::flags;
 use etcd_config::version::Version;
 use etcd_database::member;
-use etcd_facts::{Fact, Holds, Installer, Instance, Listed, Settings};
+use etcd_facts::{Fact, Holds, Installer, Instance, Listed, Settings, Supervised};
 use etcd_host::access::{User, named};
 use etcd_host::facts::{self, Running, installer};
 use etcd_host::instance::{connect, given, make_absolute};
 use etcd_host::kubernetes::MemberPod;
 use etcd_host::{datadir, programs, systemd, unit_file};
+use etcd_supervisor::Supervisor;
 use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -25,24 +26,27 @@ pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
         return Err(refused!(NotRoot; "only root can read the settings of a process: use become"));
     }
     let running = facts::running().map_err(|error| Failure::io("list the processes", error))?;
-    let pod = MemberPod::find();
-    let pid = pod.as_ref().and_then(|pod| pod.pid());
+    let supervisor = etcd_supervisor::of_host();
+    let member = supervisor.supervised();
+    let pid = member.as_ref().and_then(|_| supervisor.state().ok()?.pid);
+
+    let supervised = member.map(|member| of_definition(supervisor.as_ref(), member, pid));
     let others = running.into_iter().filter(|running| Some(running.process.pid) != pid);
-    pod.iter().map(of_pod).map(Ok).chain(others.filter_map(|running| instance(running).transpose())).collect()
+    supervised.into_iter().chain(others.filter_map(|running| instance(running).transpose())).collect()
 }
 
-/// A static pod is read from its manifest, so that a cluster can be described when it is down and needs a restore.
-fn of_pod(pod: &MemberPod) -> Instance {
-    let running = pod.pid().and_then(|pid| programs::etcd_version(Path::new(&format!("/proc/{pid}/exe"))));
-    let version = running.or(pod.version());
-    let Settings { data_dir, wal_dir, .. } = pod.settings();
+/// Needs no process, so that a cluster can be described when it is down and needs a restore.
+fn of_definition(supervisor: &dyn Supervisor, member: Supervised, pid: Option<u32>) -> Result<Instance, Failure> {
+    let running = pid.and_then(|pid| programs::etcd_version(Path::new(&format!("/proc/{pid}/exe"))));
+    let version = running.or_else(|| member.version?.parse().ok());
+    let Settings { data_dir, wal_dir, .. } = member.settings;
     let identity = datadir::observe(&data_dir, wal_dir.as_deref()).identity();
     let (member_id, cluster_id) = identity.map(|own| (hex(own.member_id), hex(own.cluster_id))).unwrap_or_default();
     let members = member::listed(&data_dir, wal_dir.as_deref());
     let mut instance = Instance {
-        static_pod: true,
+        static_pod: MemberPod::find().is_some(),
         version: version.map(|version| version.to_string()),
-        config: flags::split(version, &pod.config()).0,
+        config: flags::split(version, &supervisor.settings(&data_dir)?.unwrap_or_default()).0,
         members: members.and_then(|members| members.known().cloned()).unwrap_or_default(),
         data_dir,
         member_id,
@@ -50,8 +54,9 @@ fn of_pod(pod: &MemberPod) -> Instance {
         ..Instance::default()
     };
     // kubeadm never enables it.
-    instance.authentication = Fact::Known(block_on(Box::pin(ask(&mut instance))).unwrap_or(false));
-    instance
+    let asked = block_on(Box::pin(ask(&mut instance))).map_err(|failure| failure.msg);
+    instance.authentication = if instance.static_pod { Fact::Known(asked.unwrap_or(false)) } else { asked.into() };
+    Ok(instance)
 }
 
 /// `None` for a process that has no data of a member yet.

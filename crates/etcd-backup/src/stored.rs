@@ -7,7 +7,6 @@ use etcd_advice::refused;
 use etcd_database::Snapshot;
 use etcd_facts::backup::{self, Listing, Other};
 use etcd_host::files::existing;
-use etcd_host::kubernetes::MemberPod;
 use etcd_host::{datadir, disk, space};
 use etcd_lineage::{Histories, Lineage, Saved};
 use etcd_snapshots::origin;
@@ -49,13 +48,13 @@ fn saved(stem: &str, path: PathBuf) -> Option<Saved<PathBuf>> {
 /// The cluster ID of the member's data, and those that the host's last restore has made it from. After a restore or a rollback, the last
 /// backup has another one.
 pub(crate) fn held(config: &Config) -> Option<Lineage> {
-    let (file, pod) = (config.member_file.as_ref()?, MemberPod::find());
-    let member = pod.as_ref().map(MemberPod::settings).or_else(|| space::configured(file));
+    let (file, supervised) = (config.member_file.as_ref()?, etcd_supervisor::of_host().supervised());
+    let member = supervised.clone().map(|member| member.settings).or_else(|| space::configured(file));
     let member = member.filter(|member| member.name == config.member)?;
     let identity = datadir::observe(&member.data_dir, member.wal_dir.as_deref()).identity()?;
 
-    // A static pod that has lost its data has the first ID again, so only a restored one says more than the last backup.
-    Some(origin::of_cluster(identity.cluster_id)).filter(|held| pod.is_none() || !held.earlier().is_empty())
+    // Its supervisor starts a member that has lost its data with the first ID again, so only a restored one says more than the last backup.
+    Some(origin::of_cluster(identity.cluster_id)).filter(|held| supervised.is_none() || !held.earlier().is_empty())
 }
 
 /// The newest undamaged snapshot on this host, and what may make it the wrong one: damaged newer ones, those with a time in the future,

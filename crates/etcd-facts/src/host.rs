@@ -30,7 +30,10 @@ pub struct Host {
     /// The version of its systemd, if that is too old for our units.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub old_systemd: Option<u32>,
-    /// Its member, if that is a static pod of kubeadm.
+    /// Its member, if only another tool configures that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub supervised: Option<Supervised>,
+    /// What else there is to know if that tool is kubeadm.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<Pod>,
     /// Whether its member comes from another installer, and has been taken over.
@@ -60,6 +63,35 @@ pub struct Host {
     /// The time of day at which unattended-upgrades reboots it, if the run asks about timers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub automatic_reboot: Option<String>,
+}
+
+/// A member that only another tool configures, as its supervisor reports it. Runs repair its data, and write none of its files.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Supervised {
+    /// What it is, as a noun whose plural ends in s: `static pod`.
+    pub kind: String,
+    /// The file that defines it.
+    pub file: PathBuf,
+    /// The tool that writes that file, upgrades the member, and renews its certificates.
+    pub tool: String,
+    /// The release that the next start would run.
+    pub version: Option<String>,
+    /// Its settings, with the paths of the host.
+    pub settings: Settings,
+    /// Whether it has a process.
+    pub runs: bool,
+    /// Whether it is to stay down, also through a boot, even if the process still runs.
+    pub stopped: bool,
+    /// The commands with which a person stops it in that way.
+    pub stop_command: String,
+}
+
+impl Supervised {
+    /// How such members get a quota that was raised in the inventory.
+    #[must_use]
+    pub fn applying_quota(&self) -> String {
+        format!("set --quota-backend-bytes to it in {} of one host at a time", self.file.display())
+    }
 }
 
 /// The identity of a machine. Cloned machines share `id`, and containers share `boot` with their host. Two hosts are
@@ -104,7 +136,7 @@ impl Host {
     /// Whether another installer has set up the member, running or not.
     #[must_use]
     pub fn has_other_installer(&self) -> bool {
-        self.pod.is_some() || self.unmanaged().is_some() || self.dormant().is_some()
+        self.supervised.is_some() || self.unmanaged().is_some() || self.dormant().is_some()
     }
 }
 

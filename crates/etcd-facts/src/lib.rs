@@ -85,7 +85,7 @@ pub use fact::Fact;
 pub use file::{BACKUP_CREDENTIALS, Directory, File, PASSWORD_FILE, PROGRAM, Policy, State, UNIT_FILE};
 pub use force::Force;
 pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
-pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};
+pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings, Supervised};
 pub use info::{
     AuthEffects, Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log,
     MEMBER_RECORD, MemberRecord, Mismatch, Note, UnitEtcd,

@@ -23,7 +23,7 @@ use crate::kubernetes::MemberPod;
 use crate::patching::unattended;
 use crate::systemd::Unit;
 use crate::{files, mounts};
-use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Machine, Paths};
+use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Machine, Paths, Supervised};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -69,7 +69,7 @@ pub struct Wanted<'a> {
 /// Observes the host, except for databases, versions, paths, firewall, fapolicyd and automatic reboots. Runs other programs
 /// only if it finds an etcd process that does not belong to `unit`.
 #[must_use]
-pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
+pub fn observe(wanted: &Wanted<'_>, unit: &Unit, supervised: Option<Supervised>) -> Host {
     let inside = wanted.data_dir.join("member");
     let apart = wanted.wal_dir.filter(|wal| !wal.starts_with(&inside));
     Host {
@@ -82,6 +82,7 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
         addresses: addresses::observe().into(),
         processes: processes::observe(wanted, unit).into(),
         installer: installer::observe(Path::new("/"), wanted.data_dir),
+        supervised,
         pod: MemberPod::find().map(|pod| pod.facts()),
         drop_ins: drop_ins::observe(&unit.name, &unit.drop_in_paths).into(),
         configured: configured(wanted.config_file),

@@ -14,4 +14,4 @@ mod manifest;
 mod member;
 
 pub use manifest::{Arguments, Component, Manifest, Manifests};
-pub use member::{MemberPod, QUOTA_OF_PODS, applying_quota};
+pub use member::MemberPod;

@@ -56,7 +56,7 @@ pub(crate) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision
                 "the cluster has the alarm NOSPACE, and accepts no writes, although it has room for the keys: end it with {disarm}{keep}")
         });
     };
-    let (apply, command) = etcd_host::kubernetes::applying_quota();
+    let (apply, command) = etcd_supervisor::applying_quota();
     let refused = refusal!(NoRoomForKeys, subject;
         "the keys take up to {growth} bytes, and the database of {} has {size} of its quota of {quota}, beyond which the cluster rejects \
          the writes of all clients{keep}: raise etcd_quota_backend_bytes to {enough} or more, and {apply}",

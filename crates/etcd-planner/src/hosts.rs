@@ -13,8 +13,6 @@ mod foreign;
 pub(crate) mod paths;
 /// Addresses and directories of a member.
 mod places;
-/// Static pods.
-mod pods;
 /// Members whose directories the inventory has changed.
 mod relocated;
 /// Members with another scheme than the inventory.
@@ -23,6 +21,8 @@ mod schemes;
 mod standalone;
 /// Members that are down, and not in the inventory.
 mod stopped;
+/// Members that another tool configures.
+mod supervised;
 
 pub(crate) use by_hand::{JOIN, repair_by_hand};
 pub(crate) use executable::{other_release, replaced_release};
@@ -36,7 +36,7 @@ use crate::observed::{Observed, members_seen};
 use crate::{jobs, kubernetes};
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Host, Machine, Member, Part};
+use etcd_facts::{Cluster, Host, Machine, Member, Part, Supervised};
 use std::collections::BTreeMap;
 
 /// The unit of a member.
@@ -79,22 +79,22 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
     if !problems.is_empty() {
         return problems;
     }
-    let repairs_pods = purpose == Purpose::Repair && kubernetes::is_kubeadm(cluster, seen);
+    let repairs = purpose == Purpose::Repair;
     for check in checks(cluster, seen) {
         if let Some(problem) = check.not_root() {
             // Without root, the facts are incomplete.
             problems.push(problem);
             continue;
         }
-        if let Some(pod) = check.seen.pod().filter(|_| repairs_pods) {
-            problems.extend(check.pod_problems(pod));
+        if let Some(own) = check.seen.supervised().filter(|_| repairs) {
+            problems.extend(check.supervised_problems(own));
             continue;
         }
-        problems.extend(check.without_manifest().filter(|_| repairs_pods));
+        problems.extend(check.without_manifest().filter(|_| repairs && kubernetes::is_kubeadm(cluster, seen)));
         if check.is_unmanaged() {
             continue;
         }
-        if let Some(problem) = check.relocated().or_else(|| check.relocated_pod()) {
+        if let Some(problem) = check.relocated().or_else(|| check.relocated_by_tool()) {
             // All other facts are those of the wrong directory.
             problems.push(problem);
             continue;
@@ -123,7 +123,7 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
             problems.extend(check.places());
         }
     }
-    let others = checks(cluster, seen).filter(|check| !(repairs_pods && check.seen.pod().is_some()));
+    let others = checks(cluster, seen).filter(|check| !repairs || check.seen.is_configurable());
     let unmanaged = of_other_installer(&cluster.name, &Vec::from_iter(others))
         .map(|usual| repair_by_hand(cluster, seen).unwrap_or(usual));
     let moves = purpose == Purpose::Converge && cluster.members.iter().all(|member| member.security.plain_clients);
@@ -148,12 +148,13 @@ pub(crate) const WITHOUT_TAKEOVER: &str =
     "status, diagnosis, backups, putting keys back, endpoints for applications, defragmentation and reboots";
 
 fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
-    let pods = checks.iter().filter(|check| check.seen.pod().is_some() && check.is_unmanaged());
-    let pods: Vec<&str> = pods.map(|check| check.member.host.as_str()).collect();
-    if !pods.is_empty() {
-        return Some(refusal!(NotTakenOver, pods.join(",");
-            "the members of cluster {name} on {} are static pods, so status, monitoring, backups, defragmentation, \
-             reboots, restores and recovery work; use kubeadm to add, remove, configure or upgrade them", listed(&pods)));
+    let supervised =
+        Vec::from_iter(checks.iter().filter(|check| !check.seen.is_configurable() && check.is_unmanaged()));
+    if let Some(Supervised { kind, tool, .. }) = supervised.first().and_then(|check| check.seen.supervised()) {
+        let hosts: Vec<&str> = supervised.iter().map(|check| check.member.host.as_str()).collect();
+        return Some(refusal!(NotTakenOver, hosts.join(",");
+            "the members of cluster {name} on {} are {kind}s, so status, monitoring, backups, defragmentation, \
+             reboots, restores and recovery work; use {tool} to add, remove, configure or upgrade them", listed(&hosts)));
     }
     if let Some(refusal) = foreign::dormant(name, checks).or_else(|| foreign::other_pod(name, checks)) {
         return Some(refusal);

@@ -15,19 +15,11 @@ use std::collections::BTreeMap;
 pub(crate) const RENEW: &str = "run kubeadm certs renew all there, and restart the other pods of the control plane";
 /// How a host without a manifest becomes a member.
 pub(crate) const JOIN: &str = "kubeadm join --control-plane";
-/// How the user stops a pod, so that it does not start without data, and a recovery can start it.
-pub(crate) const STOP: &str = "cd /etc/kubernetes/manifests; mv etcd.yaml .stopped-by-quorum-etcd.etcd.yaml; systemctl restart kubelet; pkill -x etcd";
 
 impl Observed {
     /// The member, if it is a static pod of kubeadm.
     pub(crate) fn pod(&self) -> Option<&Pod> {
         self.host.pod.as_ref()
-    }
-
-    /// The same if it has the name and the peer URL of this member, wherever its data is.
-    pub(crate) fn pod_of(&self, member: &Member) -> Option<&Pod> {
-        let is_there = |pod: &&Pod| pod.settings.advertise_peer_urls.iter().any(|url| same_url(url, &member.peer_url));
-        self.pod().filter(|pod| pod.settings.name == member.name).filter(is_there)
     }
 
     /// Whether the host has neither a manifest nor a unit that would start a member.

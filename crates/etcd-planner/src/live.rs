@@ -48,8 +48,8 @@ impl Listing for Live {
         let known = self.by_url(&member.peer_url).or_else(|| self.by_id(seen?.data.member_id.as_deref()));
         // A restore by hand gives it another ID and peer URL, and the inventory may still name the old data.
         let relocated = seen
-            .and_then(|seen| seen.pod_of(member))
-            .filter(|pod| pod.settings.data_dir != Path::new(&member.data_dir));
+            .and_then(|seen| seen.supervised_as(member))
+            .filter(|own| own.settings.data_dir != Path::new(&member.data_dir));
         known.or_else(|| relocated.and(self.named(member)))
     }
 

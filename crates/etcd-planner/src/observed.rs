@@ -31,11 +31,6 @@ impl Observed {
         up && as_wanted && (!self.learner || member.learns) && self.is_named_and_placed(member)
     }
 
-    /// Whether the member's unit is active, or its static pod runs.
-    pub(crate) fn is_active(&self) -> bool {
-        self.supervision().is_active
-    }
-
     /// Whether the configuration file has the name and the peer URL of the inventory.
     fn is_named_and_placed(&self, member: &Member) -> bool {
         let Some(configured) = self.configured() else { return true };
@@ -104,8 +99,10 @@ impl Observed {
     pub(crate) fn moving(&self, data_dir: &str) -> String {
         let mut processes = self.host.processes.known().into_iter().flatten();
         if processes.any(|process| process.place != Place::Elsewhere) || self.is_active() || !self.is_configurable() {
-            let stop = self.supervision().stop_by_hand;
-            return format!("if its data is not needed, {stop}, then move it: mv {data_dir} {data_dir}.old");
+            let stop = self.supervised().map_or("systemctl stop etcd", |own| &own.stop_command);
+            return format!(
+                "if its data is not needed, stop the etcd that uses it ({stop}), then move it: mv {data_dir} {data_dir}.old"
+            );
         }
         format!("move it if its data is not needed: mv {data_dir} {data_dir}.old")
     }

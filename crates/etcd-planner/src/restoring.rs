@@ -86,6 +86,9 @@ pub(crate) struct Plan {
     /// Whether the inventory has a previous password of root, which the snapshot may have.
     #[serde(default)]
     changes_password: bool,
+    /// Hosts whose members only another tool configures.
+    #[serde(default)]
+    supervised: Vec<String>,
     /// The static pods and the control plane.
     #[serde(default)]
     kubernetes: control_plane::Kubernetes,
@@ -161,6 +164,7 @@ impl ClusterRestore<'_> {
             hosts: self.cluster.hosts.clone(),
             prepared: prepared.map(|(host, _)| (*host).to_owned()).collect(),
             changes_password: self.cluster.changes_password,
+            supervised: self.seen.iter().filter_map(|(host, seen)| seen.supervised().map(|_| (*host).into())).collect(),
             kubernetes: self.kubernetes(),
             otherwise: self.otherwise(),
             ..Plan::default()

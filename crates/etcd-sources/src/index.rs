@@ -12,7 +12,6 @@ use ansible_protocol::{Failure, Outcome};
 use etcd_facts::backup::Index;
 use etcd_host::datadir;
 use etcd_host::files::recorded;
-use etcd_host::kubernetes::MemberPod;
 use etcd_host::space::FileSystem;
 use etcd_segments::RecordingFiles;
 use etcd_snapshots::origin;
@@ -104,9 +103,9 @@ impl Search {
 
     fn cluster_id(&self) -> Option<String> {
         let (data_dir, wal_dir) = (self.data_dir.as_ref()?, self.wal_dir.as_deref());
-        // A static pod that has lost its data creates a cluster with the ID that it began with, which looks like a rollback.
-        let of_pod = self.status_file.as_ref().filter(|_| MemberPod::find().is_some());
-        if of_pod.is_some_and(|status| origin::contradiction(data_dir, wal_dir, status).is_some()) {
+        // A member of another tool that has lost its data creates a cluster with the ID that it began with, which looks like a rollback.
+        let status = self.status_file.as_ref().filter(|_| etcd_supervisor::of_host().supervised().is_some());
+        if status.is_some_and(|status| origin::contradiction(data_dir, wal_dir, status).is_some()) {
             return origin::last_restore().id().map(str::to_owned);
         }
         let identity = datadir::observe(data_dir, wal_dir).identity()?;

@@ -14,27 +14,39 @@ mod systemd;
 pub use supervisor::{Definition, Exit, Log, Phase, State, Supervisor};
 pub use systemd::Systemd;
 
-use etcd_host::kubernetes::{MemberPod, kubelet};
-use static_pod::StaticPod;
+use etcd_advice::{Command, Playbook};
+use etcd_facts::Supervised;
 use std::path::Path;
 
 /// The name of a member's unit, unless a task names another one.
 pub const USUAL_UNIT: &str = "etcd";
 
+/// The kinds besides systemd. A further one is a module, and an entry here.
+fn kinds() -> Vec<Box<dyn Supervisor>> {
+    vec![Box::new(static_pod::StaticPod::default())]
+}
+
 /// The supervisor of the member that a task means by this unit and, if it has one, this data directory.
 #[must_use]
 pub fn select(unit: &str, data_dir: Option<&Path>) -> Box<dyn Supervisor> {
-    match unit {
-        kubelet::UNIT => Box::new(StaticPod::default()),
-        USUAL_UNIT if data_dir.map_or_else(MemberPod::find, MemberPod::with_data).is_some() => {
-            Box::new(StaticPod::default())
-        }
-        _ => Box::new(Systemd::new(unit)),
-    }
+    let has_data = |member: Supervised| data_dir.is_none_or(|data_dir| member.settings.data_dir == data_dir);
+    let is_meant = |kind: &dyn Supervisor| match unit {
+        USUAL_UNIT => kind.supervised().is_some_and(has_data),
+        _ => kind.unit() == unit,
+    };
+    kinds().into_iter().find(|kind| is_meant(kind.as_ref())).unwrap_or_else(|| Box::new(Systemd::new(unit)))
 }
 
 /// The supervisor of the host's usual member.
 #[must_use]
 pub fn of_host() -> Box<dyn Supervisor> {
     select(USUAL_UNIT, None)
+}
+
+/// How that member gets a quota that was raised in the inventory, with the command if a run does it.
+#[must_use]
+pub fn applying_quota() -> (String, Option<Command>) {
+    let command = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
+    let by_hand = of_host().supervised().map(|member| (member.applying_quota(), None));
+    by_hand.unwrap_or_else(|| (format!("apply it with {command}"), Some(command)))
 }

@@ -4,7 +4,7 @@ use crate::dead_peers;
 use crate::supervisor::{Definition, Exit, Log, Phase, State, Supervisor};
 use ansible_protocol::{Failure, Fault, Object};
 use async_trait::async_trait;
-use etcd_config::version::Version;
+use etcd_facts::Supervised;
 use etcd_host::kubernetes::{Component, MemberPod, image, kubelet, logs};
 use etcd_host::{programs, systemd};
 use std::cell::RefCell;
@@ -13,6 +13,8 @@ use std::time::Duration;
 
 /// As long as the kubelet would wait for the exit.
 const GRACE: Duration = Duration::from_secs(30);
+/// How the user stops a pod, so that it does not start without data, and a recovery can start it.
+const STOP: &str = "cd /etc/kubernetes/manifests; mv etcd.yaml .stopped-by-quorum-etcd.etcd.yaml; systemctl restart kubelet; pkill -x etcd";
 
 #[derive(Debug, Default)]
 pub(crate) struct StaticPod {
@@ -31,6 +33,19 @@ fn manifest() -> Result<MemberPod, Failure> {
     MemberPod::find().ok_or_else(|| Failure::new(Fault::Io, msg))
 }
 
+fn describe(pod: &MemberPod, pid: Option<u32>) -> Supervised {
+    Supervised {
+        kind: "static pod".into(),
+        file: pod.path.clone(),
+        tool: "kubeadm".into(),
+        version: pod.version().map(|version| version.to_string()),
+        settings: pod.settings(),
+        runs: pid.is_some(),
+        stopped: pod.is_stopped,
+        stop_command: STOP.into(),
+    }
+}
+
 #[async_trait(?Send)]
 impl Supervisor for StaticPod {
     fn name(&self) -> &str {
@@ -39,6 +54,10 @@ impl Supervisor for StaticPod {
 
     fn unit(&self) -> &str {
         kubelet::UNIT
+    }
+
+    fn supervised(&self) -> Option<Supervised> {
+        MemberPod::find().map(|pod| describe(&pod, pod.pid()))
     }
 
     fn state(&self) -> Result<State, Failure> {
@@ -63,7 +82,7 @@ impl Supervisor for StaticPod {
             has_failed: !pod.is_stopped && pid.is_none() && log.is_some(),
             run: of_process.or(log.map(|log| log.0.display().to_string())).unwrap_or_default(),
             is_enabled: None,
-            definition: Definition::Fixed { kind: "the static pod", file: pod.path.clone(), tool: "kubeadm" },
+            definition: Definition::Fixed(Box::new(describe(&pod, pid))),
         })
     }
 
@@ -113,10 +132,6 @@ impl Supervisor for StaticPod {
             return Ok(programs::etcd(binary));
         }
         image::etcd(&manifest()?).or_else(|failure| programs::etcd(binary).ok_or(failure)).map(Some)
-    }
-
-    fn next_release(&self, _executable: &Path) -> Option<Version> {
-        MemberPod::find()?.version()
     }
 
     fn settings(&self, _data_dir: &Path) -> Result<Option<Object>, Failure> {

@@ -3,7 +3,7 @@
 use ansible_protocol::{Failure, Object};
 use async_trait::async_trait;
 use etcd_advice::refused;
-use etcd_config::version::Version;
+use etcd_facts::Supervised;
 use etcd_host::programs;
 use etcd_host::systemd::Unit;
 use std::path::{Path, PathBuf};
@@ -17,6 +17,12 @@ pub trait Supervisor {
     /// The unit of systemd that has to run for the member to start.
     fn unit(&self) -> &str {
         self.name()
+    }
+
+    /// The host's member of this kind, running or not, if only another tool configures it. This selects the kind, and is all that
+    /// planners know of it.
+    fn supervised(&self) -> Option<Supervised> {
+        None
     }
 
     /// The member as it is now.
@@ -80,11 +86,6 @@ pub trait Supervisor {
     /// An executable of the member's release that runs on the host, with its tools beside it. `binary` is the one that the task names.
     fn etcd(&self, binary: &str) -> Result<Option<PathBuf>, Failure> {
         Ok(programs::etcd(binary))
-    }
-
-    /// The release that the next start would run, for a member that was started from `executable`.
-    fn next_release(&self, executable: &Path) -> Option<Version> {
-        programs::etcd_version(executable)
     }
 
     /// The settings with which it starts etcd on this data, as keys of a configuration file. `None` if the member has the collection's file.
@@ -152,14 +153,7 @@ pub enum Definition {
     /// A unit, whose files a run can compare and replace.
     Unit(Box<Unit>),
     /// A file that only another tool writes.
-    Fixed {
-        /// What it defines, such as `the static pod`.
-        kind: &'static str,
-        /// The file.
-        file: PathBuf,
-        /// The tool.
-        tool: &'static str,
-    },
+    Fixed(Box<Supervised>),
 }
 
 /// The end of a run's log.
@@ -191,7 +185,7 @@ impl State {
     pub fn header(&self) -> String {
         match &self.definition {
             Definition::Unit(unit) => unit.name.clone(),
-            Definition::Fixed { file, .. } => file.display().to_string(),
+            Definition::Fixed(member) => member.file.display().to_string(),
         }
     }
 
@@ -203,8 +197,9 @@ impl State {
     pub fn configurable(&self) -> Result<&Unit, Failure> {
         match &self.definition {
             Definition::Unit(unit) => Ok(unit),
-            Definition::Fixed { kind, file, tool } => {
-                Err(refused!(NotTakenOver; "the member is {kind} {}: change it with {tool}", file.display()))
+            Definition::Fixed(member) => {
+                let Supervised { kind, file, tool, .. } = member.as_ref();
+                Err(refused!(NotTakenOver; "the member is the {kind} {}: change it with {tool}", file.display()))
             }
         }
     }

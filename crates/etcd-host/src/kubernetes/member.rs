@@ -3,22 +3,11 @@
 use super::{Component, Manifest, Manifests};
 use crate::facts::{installer, settings};
 use ansible_protocol::Object;
-use etcd_advice::{Command, Playbook};
 use etcd_config::flags;
 use etcd_config::version::Version;
 use etcd_facts::Settings;
 use etcd_facts::kubernetes::Pod;
 use std::path::Path;
-
-/// How static pods get a quota that was raised in the inventory.
-pub const QUOTA_OF_PODS: &str = "set --quota-backend-bytes to it in the manifest of one node at a time";
-
-/// The same for the member of this host, whatever it is, with the command if a run does it.
-#[must_use]
-pub fn applying_quota() -> (String, Option<Command>) {
-    let command = MemberPod::find().is_none().then(|| Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch"));
-    (command.as_ref().map_or_else(|| QUOTA_OF_PODS.to_owned(), |command| format!("apply it with {command}")), command)
-}
 
 /// The manifest of a host's member.
 #[derive(Clone, Debug, derive_more::Deref)]
@@ -32,12 +21,6 @@ impl MemberPod {
         // kubeadm gives etcd all of its settings as flags.
         let has_flags = manifest.arguments.flag("listen-peer-urls").is_some();
         (has_flags && !installer::has_own_unit(Path::new("/"))).then_some(Self(manifest))
-    }
-
-    /// The same, if it has this data directory.
-    #[must_use]
-    pub fn with_data(data_dir: &Path) -> Option<Self> {
-        Self::find().filter(|pod| pod.settings().data_dir == data_dir)
     }
 
     /// The release in the tag of its image.

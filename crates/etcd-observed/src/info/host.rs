@@ -12,7 +12,6 @@ use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, 
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::{Wanted, installer};
 use etcd_host::files::{read_parsed, recorded};
-use etcd_host::kubernetes::MemberPod;
 use etcd_host::patching::unattended;
 use etcd_host::process::file_id;
 use etcd_host::release::{self, Releases};
@@ -68,7 +67,7 @@ pub(crate) fn observe(params: &Params) -> Host {
         paths: access::observe(&params.data_dir, params.wal_dir.as_deref(), binary.as_deref()),
         untrusted: fapolicyd::observe(binary.as_deref()),
         automatic_reboot: params.timers.then(unattended::automatic_reboot).flatten(),
-        ..etcd_host::facts::observe(&wanted, &unit)
+        ..etcd_host::facts::observe(&wanted, &unit, etcd_supervisor::of_host().supervised())
     };
     if let Some(pod) = &mut facts.pod {
         pod.bootstrapped = member::is_bootstrapped(&params.data_dir, params.wal_dir.as_deref());
@@ -102,8 +101,9 @@ pub(crate) fn observe(params: &Params) -> Host {
 /// The member's certificate. That of another installer is not where runs put theirs.
 fn certificate(params: &Params, facts: &etcd_facts::Host) -> Option<Fact<Installed>> {
     let read = |path: &Path| etcd_pki::ca::installed(path, &params.files.ca_file);
-    let of_pod = MemberPod::find().and_then(|pod| pod.arguments.files("cert-file").pop());
-    read(of_pod.as_ref().unwrap_or(&params.cert_file)).or_else(|| read(&instance::cert_file(facts.unmanaged()?.pid)?))
+    let config = facts.supervised.as_ref().and_then(|_| etcd_supervisor::of_host().settings(&params.data_dir).ok()?);
+    let named = config.as_ref().and_then(|config| config.get("client-transport-security")?["cert-file"].as_str());
+    read(named.map_or(&params.cert_file, Path::new)).or_else(|| read(&instance::cert_file(facts.unmanaged()?.pid)?))
 }
 
 fn stopped_members(params: &Params, facts: &etcd_facts::Host) -> Vec<StoppedMember> {
@@ -114,9 +114,9 @@ fn stopped_members(params: &Params, facts: &etcd_facts::Host) -> Vec<StoppedMemb
 }
 
 impl Host {
-    /// Whether its unit or its static pod runs.
+    /// Whether its supervisor has the member running.
     pub(crate) fn runs(&self) -> bool {
-        self.unit.is_running() || self.facts.pod.as_ref().is_some_and(|pod| pod.runs)
+        self.unit.is_running() || self.facts.supervised.as_ref().is_some_and(|member| member.runs)
     }
 
     /// Converts the facts for the result, and adds those from querying the member and its cluster (`said`).
@@ -209,8 +209,8 @@ impl Host {
     /// The installed version. If the running process uses this executable, it has reported its version already.
     /// Otherwise the executable is run, which takes about 15 ms.
     fn version(&self, running: Option<&str>) -> Option<Version> {
-        if let Some(pod) = &self.facts.pod {
-            return running.or(pod.version.as_deref())?.parse().ok();
+        if let Some(member) = &self.facts.supervised {
+            return running.or(member.version.as_deref())?.parse().ok();
         }
         let binary = self.binary.as_deref()?;
         let same = runs(self.unit.main_pid, binary);

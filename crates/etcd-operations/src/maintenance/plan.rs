@@ -6,7 +6,7 @@ use etcd_client::AlarmType;
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_facts::Space;
-use etcd_host::kubernetes::applying_quota;
+use etcd_supervisor::applying_quota;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};

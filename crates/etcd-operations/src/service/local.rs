@@ -66,7 +66,8 @@ impl LocalMember {
     /// The facts of its host, which has this unit.
     pub(super) fn observe_host(&self, unit: &Unit) -> Host {
         let Self { data_dir, wal_dir, files: Files { config_file, runtime_dir, .. }, .. } = self;
-        facts::observe(&Wanted { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir }, unit)
+        let wanted = Wanted { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir };
+        facts::observe(&wanted, unit, etcd_supervisor::of_host().supervised())
     }
 
     /// The executable for a run outside of its supervisor.

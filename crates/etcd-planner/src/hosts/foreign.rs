@@ -113,7 +113,7 @@ impl HostCheck<'_> {
     /// Whether another installer has set up the inventory's member, running or not.
     pub(super) fn is_unmanaged(&self) -> bool {
         let settings = self.seen.unmanaged().and_then(|process| process.settings.known());
-        let fixed = self.seen.supervision().settings;
+        let fixed = self.seen.supervised().map(|own| &own.settings);
         let settings = settings.or(fixed.filter(|settings| settings.data_dir == Path::new(&self.member.data_dir)));
         settings.is_some_and(|settings| self.is_same(settings)) || self.facts.dormant().is_some()
     }

@@ -67,7 +67,7 @@ impl HostCheck<'_> {
     /// Whether the data belongs to a member that uses http, while the inventory requires https. If the configuration
     /// has https already, the data belongs to another cluster, or the member is moving to TLS.
     pub(super) fn uses_http(&self) -> bool {
-        let settings = self.seen.supervision().settings.or(self.seen.configured());
+        let settings = self.seen.supervised().map(|own| &own.settings).or(self.seen.configured());
         let plainly = settings.is_none_or(|settings| settings.plain_urls().next().is_some());
         let bare = self.seen.data.state == DataState::Member && plainly;
         let listed = bare && !is_http(&self.member.peer_url);

@@ -32,7 +32,7 @@ impl ClusterRecovery<'_> {
                 "{} has newer data of cluster {name} than {} ({}, while {} has {}): {recover_from}", member.host,
                 from.host, seen.log(), from.host, own.log()));
         }
-        if own.version.is_none() && !own.supervision().has_programs {
+        if own.version.is_none() && own.supervised().is_none() {
             problems.push(refusal!(SurvivorUnusable, from.host;
                 "{} has no working etcd to run force-new-cluster with: install the release that its member had, or set etcd_binary to its path",
                 from.host));
@@ -150,8 +150,8 @@ impl ClusterRecovery<'_> {
 
     /// How the user keeps a former member from serving its old data.
     pub(super) fn retiring(&self, member: &Member) -> String {
-        let is_kubeadm = crate::kubernetes::is_kubeadm(self.cluster, &self.seen);
-        let stop = if is_kubeadm { crate::kubernetes::STOP } else { "systemctl disable --now etcd" };
+        let supervised = self.seen.values().find_map(|seen| seen.supervised());
+        let stop = supervised.map_or("systemctl disable --now etcd", |own| &own.stop_command);
         format!("stop etcd there and rename its data directory ({stop}; mv {0} {0}.old)", member.data_dir)
     }
 }

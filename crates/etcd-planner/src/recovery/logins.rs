@@ -94,6 +94,6 @@ impl ClusterRecovery<'_> {
 
 /// Whether the member is stopped, and may be started with its data.
 fn is_stopped(seen: &Observed) -> bool {
-    let enabled = seen.supervision().is_startable;
+    let enabled = seen.supervised().is_some() || seen.unit.unit_file_state == "enabled";
     !runs(seen) && enabled && seen.data.state == DataState::Member && !seen.data.alone && seen.data.unmounted.is_none()
 }

@@ -6,7 +6,8 @@ use super::remains::{Found, Remains, with_logs};
 use super::tasks::Recovery;
 use crate::moved::Moved;
 use crate::observed::{Observed, hosts_unseen};
-use crate::{force_new_cluster, kubernetes, restoring};
+use crate::supervision::are_configurable;
+use crate::{force_new_cluster, restoring};
 use etcd_advice::{Command, Manual, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_facts::{Force, Member};
@@ -156,8 +157,8 @@ impl ClusterRecovery<'_> {
         let name = &self.cluster.name;
         let away = self.away();
         let bare = |seen: &Observed| !seen.is_set_up() && !seen.data.left_wal;
-        let is_kubeadm = kubernetes::is_kubeadm(self.cluster, &self.seen);
-        if !is_kubeadm && self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
+        let can_create = are_configurable(self.cluster, &self.seen);
+        if can_create && self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
             return vec![refusal!(NoData, name, converge = Playbook::Etcd,
                 prepare = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config"),
                 restore = self.restore("latest").after(Manual::RepairHost);
@@ -183,7 +184,7 @@ impl ClusterRecovery<'_> {
         vec![if away.is_some() {
             refusal!(NoData, name, restore = restore;
                 "{found}; bring these hosts back first; if their data is lost too: {restore}")
-        } else if remains.damaged.is_empty() && is_kubeadm {
+        } else if remains.damaged.is_empty() && !can_create {
             refusal!(NoData, name, restore = restore; "{found}; restore a snapshot: {restore}")
         } else if remains.damaged.is_empty() {
             refusal!(NoData, name, restore = restore, converge = Playbook::Etcd.run().force(Force::Bootstrap);

@@ -69,7 +69,7 @@ impl ClusterRecovery<'_> {
                     "force-new-cluster was interrupted for {} on {host}, which serves now",
                     listed.label()
                 ))
-            } else if seen.supervision().is_held_down {
+            } else if seen.supervised().is_some_and(|own| own.stopped) {
                 Need::Start(format!("a run was interrupted while it stopped {} on {host}", listed.label()))
             } else {
                 Need::Nothing
@@ -148,10 +148,9 @@ impl ClusterRecovery<'_> {
                 ),
             );
         }
-        let is_disabled = seen.supervision().is_disabled;
         let trouble = listed.error.as_ref().map_or("", |error| error.reason.as_str());
         // A member that was stopped because its data differs must not start with that data again.
-        if !runs(seen) && is_disabled && live.accuses(listed) {
+        if !runs(seen) && seen.is_disabled() && live.accuses(listed) {
             return Need::Replace(
                 listed,
                 format!(
@@ -162,7 +161,7 @@ impl ClusterRecovery<'_> {
             );
         }
         let Some(tried) = self.tried(member) else {
-            let state = seen.supervision().state;
+            let state = seen.activity();
             return Need::Start(format!("{} on {host} does not serve ({trouble}; {state})", listed.label()));
         };
         let msg = tried.msg.trim_end_matches('.');

@@ -62,7 +62,7 @@ impl ClusterRecovery<'_> {
         self.seen(member).is_some_and(Observed::is_bare) && kubernetes::is_kubeadm(self.cluster, &self.seen)
     }
 
-    /// Adapts a repair to a node of kubeadm. A pod joins only while it is stopped and has no data.
+    /// Adapts a repair to a member that another tool configures. It joins only while it is stopped and has no data.
     pub(super) fn need_of_node<'b>(&self, member: &Member, listed: Option<&'b LiveMember>, need: Need<'b>) -> Need<'b> {
         let host = &member.host;
         if self.awaits_kubeadm(member) {
@@ -74,7 +74,7 @@ impl ClusterRecovery<'_> {
                      then {} on that host", self.cluster.name, member.name, kubernetes::JOIN)),
             };
         }
-        if self.seen(member).is_none_or(|facts| facts.pod().is_none()) {
+        if self.seen(member).is_none_or(Observed::is_configurable) {
             return need;
         }
         match (need, listed) {
@@ -87,8 +87,8 @@ impl ClusterRecovery<'_> {
 
     /// Plans that the host becomes a member, in the way of its installer.
     pub(super) fn rejoin(&self, member: &Member, recovery: &mut Recovery) {
-        if self.seen(member).is_some_and(|facts| facts.pod().is_some()) {
-            recovery.add(Action::JoinPods, &member.host, "join as a new member");
+        if self.seen(member).is_some_and(|facts| !facts.is_configurable()) {
+            recovery.add(Action::JoinSupervised, &member.host, "join as a new member");
         } else if !self.awaits_kubeadm(member) {
             recovery.add(Action::Join, &member.host, "join as a new member, with its files and jobs");
         }

@@ -11,7 +11,7 @@ const LISTS: [(&str, &str, &[Action]); 6] = [
     ("start", "starts", &[Action::Start]),
     ("stop", "stops", &[Action::Stop]),
     ("alone", "survives", &[Action::ForceNewCluster]),
-    ("join", "joins", &[Action::Join, Action::JoinPods, Action::PredictJoin]),
+    ("join", "joins", &[Action::Join, Action::JoinSupervised, Action::PredictJoin]),
 ];
 
 pub(super) fn with_lists(mut result: Value, steps: &StepList<Action>, hosts: &[String]) -> Value {

@@ -41,7 +41,7 @@ pub(super) enum Action {
     Disarm,
     FreeSpace,
     Join,
-    JoinPods,
+    JoinSupervised,
     /// In check mode the member is still in the list, and its data still exists, so role `etcd` would predict something else.
     PredictJoin,
     /// Inspect, and plan the next pass.
@@ -53,7 +53,7 @@ pub(super) enum Action {
 
 impl Action {
     pub(super) fn joins(self) -> bool {
-        matches!(self, Self::Join | Self::JoinPods)
+        matches!(self, Self::Join | Self::JoinSupervised)
     }
 }
 

@@ -138,14 +138,14 @@ impl ClusterRestore<'_> {
         let quotas = self.cluster.members.iter().filter_map(|member| u64::try_from(member.quota).ok());
         let quota = quotas.map(|quota| if quota == 0 { etcd_cluster::quota::DEFAULT } else { quota }).min()?;
         (snapshot.size >= quota && snapshot.alarms.is_empty()).then(|| {
-            if kubernetes::is_kubeadm(self.cluster, &self.seen) {
-                return refusal!(SnapshotExceedsQuota, self.name();
-                    "snapshot {} has {} bytes, and the quota of cluster {} is {quota}, so that it would reject all writes: raise etcd_quota_backend_bytes, and {}",
-                    snapshot.path, snapshot.size, self.name(), etcd_host::kubernetes::QUOTA_OF_PODS);
+            let raise = format!(
+                "snapshot {} has {} bytes, and the quota of cluster {} is {quota}, so that it would reject all writes: raise etcd_quota_backend_bytes",
+                snapshot.path, snapshot.size, self.name());
+            match self.seen.values().find_map(|seen| seen.supervised()) {
+                Some(own) => refusal!(SnapshotExceedsQuota, self.name(); "{raise}, and {}", own.applying_quota()),
+                None => refusal!(SnapshotExceedsQuota, self.name(), configure = Playbook::Etcd.run().tag("etcd_config");
+                    "{raise}, and write it with {configure}"),
             }
-            refusal!(SnapshotExceedsQuota, self.name(), configure = Playbook::Etcd.run().tag("etcd_config");
-                "snapshot {} has {} bytes, and the quota of cluster {} is {quota}, so that it would reject all writes: raise etcd_quota_backend_bytes, and write it with {configure}",
-                snapshot.path, snapshot.size, self.name())
         })
     }
 

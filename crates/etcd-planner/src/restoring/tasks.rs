@@ -137,7 +137,7 @@ impl Plan {
     }
 
     fn has_unit(&self, host: &str) -> bool {
-        !self.kubernetes.pods.contains_key(host)
+        self.supervised.iter().all(|other| other != host)
     }
 
     fn directories(&self) -> Vec<Directory> {

@@ -12,12 +12,12 @@ use crate::perf;
 use crate::releases;
 use crate::report::{Finding, Urgency};
 use crate::restoring::under_way;
+use crate::supervision::are_configurable;
 use ansible_protocol::{clock, grouped};
 use etcd_advice::{Code, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
 use etcd_facts::{AlarmKind, DataState, Force, Job, Member};
-use etcd_host::kubernetes::QUOTA_OF_PODS;
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -126,7 +126,7 @@ impl ClusterStatus<'_> {
         if self.seen.values().any(|seen| seen.host.dormant().is_some() && seen.is_configurable()) {
             return hosts::not_taken_over(self.cluster, &self.seen);
         }
-        let are_ours = self.seen.len() == self.cluster.members.len() && !self.is_kubeadm();
+        let are_ours = self.seen.len() == self.cluster.members.len() && are_configurable(self.cluster, &self.seen);
         let all = |is: fn(&Observed) -> bool| are_ours && self.seen.values().all(is);
         if all(|seen| seen.data.state == DataState::Absent && seen.note.is_none() && seen.data.unmounted.is_none()) {
             let mut problems = hosts::problems(self.cluster, &self.seen, Purpose::Repair).into_iter();
@@ -294,7 +294,7 @@ impl ClusterStatus<'_> {
         // Without a leader, the member list is unknown.
         let live = self.live.as_ref()?;
         let Some(listed) = listed else {
-            if self.is_kubeadm() {
+            if !are_configurable(self.cluster, &self.seen) {
                 return Some(format!(
                     "{host} is not a member of cluster {name}: {} repairs that, or says how",
                     Playbook::Recover
@@ -341,11 +341,9 @@ impl ClusterStatus<'_> {
                 join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing")
             )),
             (true, true) => (listed.is_learner && !member.learns).then(|| {
-                format!(
-                    "{label} is still a learner: promote it with {converge}",
-                    converge =
-                        if self.is_kubeadm() { Playbook::Recover.run() } else { Playbook::Etcd.run().limit(host) }
-                )
+                let run =
+                    if seen.is_configurable() { Playbook::Etcd.run().limit(host) } else { Playbook::Recover.run() };
+                format!("{label} is still a learner: promote it with {run}")
             }),
             (false, _) => {
                 // A member that was stopped because of its data must not start with that again.
@@ -360,7 +358,7 @@ impl ClusterStatus<'_> {
                     format!("journalctl -u {} says why", etcd_advice::quoted(unit))
                 } else if let Some(closed) = crate::hosts::paths::closed_configuration(member, seen) {
                     closed.message
-                } else if starts {
+                } else if starts && seen.is_configurable() {
                     format!("start it with {converge}", converge = Playbook::Etcd)
                 } else {
                     format!("{recover} repairs it", recover = Playbook::Recover)
@@ -385,8 +383,8 @@ impl ClusterStatus<'_> {
         let name = &self.cluster.name;
         let next = if row.fragmented {
             self.defragmentation()
-        } else if self.is_kubeadm() {
-            format!("make room, or raise etcd_quota_backend_bytes, and {QUOTA_OF_PODS}")
+        } else if let Some(own) = self.seen.values().find_map(Observed::supervised) {
+            format!("make room, or raise etcd_quota_backend_bytes, and {}", own.applying_quota())
         } else {
             format!("make room, or raise etcd_quota_backend_bytes and run {converge}", converge = Playbook::Etcd)
         };
@@ -404,7 +402,7 @@ impl ClusterStatus<'_> {
         let running = self.live.iter().flat_map(|live| &live.members).filter_map(|listed| listed.status.as_ref());
         let versions: BTreeSet<Version> = running.filter_map(|status| status.version.parse().ok()).collect();
         let (oldest, newest) = (versions.first()?, versions.last().filter(|_| versions.len() > 1)?);
-        if self.is_kubeadm() {
+        if kubernetes::is_kubeadm(self.cluster, &self.seen) {
             return Some(refusal!(UpgradeUnfinished, name;
                 "the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with kubeadm upgrade node"));
         } else if self.managed().next().is_none() {
@@ -430,8 +428,8 @@ impl ClusterStatus<'_> {
             || "upgrade it to a newer series".to_owned(),
             |floor| releases::upgrade(self.cluster, [seen], floor).to_string(),
         );
-        let next = if let Some(tool) = seen.supervision().managed_by {
-            format!("upgrade it with {tool}")
+        let next = if let Some(own) = seen.supervised() {
+            format!("upgrade it with {}", own.tool)
         } else if seen.host.has_other_installer() {
             "upgrade it with its installer, or take it over first".to_owned()
         } else {

@@ -11,10 +11,6 @@ use etcd_facts::DataState;
 const NOTICE_DAYS: i64 = 30;
 
 impl ClusterStatus<'_> {
-    pub(super) fn is_kubeadm(&self) -> bool {
-        kubernetes::is_kubeadm(self.cluster, &self.seen)
-    }
-
     /// Pods that run clusters of their own. Their IDs do not show that, because they may be the same.
     pub(super) fn split_pods(&self) -> Option<Refusal> {
         let empty = kubernetes::bootstrapped(self.cluster, &self.seen);

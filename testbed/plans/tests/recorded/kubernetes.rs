@@ -111,7 +111,7 @@ fn the_inventory_has_to_describe_the_pods(variable: &str, value: &str) {
 #[test]
 fn manifests_that_were_moved_away_have_to_return() {
     let run = on("healthy").edit(|_, facts| {
-        let gone = json!({ "pod": null, "installer": null, "processes": { "known": [] } });
+        let gone = json!({ "pod": null, "supervised": null, "installer": null, "processes": { "known": [] } });
         facts["host"] = merged(facts["host"].take(), &gone);
     });
     let message = restore(&run).refused(&[Code::ManifestUnusable; 3], &["manifests back"]);
@@ -176,7 +176,7 @@ fn the_api_servers_of_an_external_etcd_stop_too() {
 }
 
 #[test_case("healthy", "")]
-#[test_case("data_lost", "pause:123 stop_control_plane:2 stop:2 leave:1 join_pods:2 plan_again:")]
+#[test_case("data_lost", "pause:123 stop_control_plane:2 stop:2 leave:1 join_supervised:2 plan_again:")]
 #[test_case("first_lost", "pause:123 stop_control_plane:1 stop:1 rename_data:1 plan_again:")]
 #[test_case("reinstalled", "pause:123 leave:1 plan_again:")]
 fn a_repair_stops_only_the_node_that_needs_it(situation: &str, expected: &str) {
@@ -284,5 +284,34 @@ fn a_node_that_the_cluster_has_left_behind_gets_the_steps_of_kubeadm() {
     says(
         &failure.msg.into(),
         &["serves without it", "mv /var/lib/etcd /var/lib/etcd.old", "kubectl delete node etcd-3"],
+    );
+}
+
+/// The same members without all that is kubeadm's, as a further kind of supervisor reports them.
+fn of_another_kind(situation: &str) -> Run {
+    on(situation).edit(|_, facts| {
+        let member = json!({ "kind": "runit service", "file": "/etc/sv/etcd/run", "tool": "Chef", "stop_command": "sv down etcd" });
+        facts["host"] = merged(facts["host"].take(), &json!({ "pod": null, "installer": null, "supervised": member }));
+    })
+}
+
+#[test]
+fn a_further_kind_of_supervisor_is_restored_and_repaired_as_it_is() {
+    let plan = of_another_kind("healthy").force("in_use").restore_with("good", json!({})).accepted();
+    assert!(steps(&plan).contains("record:123 stop:123 restore:123 allow_start:123 start:123"), "{plan}");
+    assert!(!json!([plan["directories"], plan["hosts"][FIRST]["files"]["stop"]]).to_string().contains("systemd"));
+
+    let repair = of_another_kind("data_lost").recover().accepted();
+    assert_eq!(steps(&repair), "pause:123 stop:2 leave:1 join_supervised:2 plan_again:");
+}
+
+#[test]
+fn a_further_kind_of_supervisor_gets_advice_in_its_own_words() {
+    of_another_kind("healthy").maintain("etcd_start").refused(&[Code::NotTakenOver], &["runit services", "use Chef"]);
+
+    let status = of_another_kind("down").status().accepted()["status"].to_string();
+    assert!(
+        status.contains("etcd-recover.yml") && !status.contains("kubelet") && !status.contains("./etcd.yml"),
+        "{status}"
     );
 }

@@ -3,8 +3,8 @@
 use super::params::Params;
 use ansible_protocol::Failure;
 use etcd_advice::{Playbook, refused};
-use etcd_facts::Place;
 use etcd_facts::reboot::Obstacle;
+use etcd_facts::{Place, Supervised};
 use etcd_host::kubernetes::kubelet;
 use etcd_host::process::file_id;
 use etcd_host::programs::{self, etcd_version};
@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Launcher {
-    /// The member's own unit, or that of the kubelet.
+    /// The member's own unit, or that of its supervisor, such as the kubelet.
     pub(super) unit: Option<String>,
     /// The path by which it was started, which may be a link. Empty if it is in a container.
     pub(super) executable: PathBuf,
@@ -39,10 +39,8 @@ impl Launcher {
         };
         let pid = process.pid;
 
-        let supervisor = etcd_supervisor::of_host();
-        if supervisor.unit() != USUAL_UNIT {
-            let (unit, executable) = (Some(supervisor.unit().to_owned()), PathBuf::new());
-            let release = supervisor.next_release(&executable).map(|version| version.to_string());
+        if let Some(Supervised { version: release, .. }) = host.supervised {
+            let (unit, executable) = (Some(etcd_supervisor::of_host().unit().to_owned()), PathBuf::new());
             return Ok(Self { unit, executable, pid, release, is_foreign: false, config_file: None });
         }
 
@@ -88,13 +86,13 @@ impl Launcher {
     }
 
     pub(super) fn other_release(&self) -> Option<Obstacle> {
-        // The image of a container that a unit starts is unknown.
-        if !self.executable.is_absolute() && !self.has_kubelet() {
-            return None;
-        }
-        let installed = self.supervisor().next_release(&self.executable);
-        let (running, installed) =
-            (self.release.clone()?, installed.map_or_else(|| "none".into(), |version| version.to_string()));
+        let installed = match self.supervisor().supervised() {
+            Some(member) => member.version,
+            None if self.executable.is_absolute() => etcd_version(&self.executable).map(|version| version.to_string()),
+            // The image of a container that a unit starts is unknown.
+            None => return None,
+        };
+        let (running, installed) = (self.release.clone()?, installed.unwrap_or_else(|| "none".into()));
         (running != installed).then_some(Obstacle::Release { running, installed })
     }
 }

@@ -10,7 +10,7 @@
         state: announced
       register: _etcd_recover_announced
 
-    - name: Give it its data, and start its pod
+    - name: Give it its data, and start it
       quorum.etcd.etcd_service:
         state: started
         initial_cluster: "{{ _etcd_recover_announced.initial_cluster }}"

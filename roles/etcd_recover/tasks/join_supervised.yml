@@ -1,7 +1,7 @@
 ---
 # One after the other, because a cluster may have only one learner.
-- name: Let the static pods join
-  ansible.builtin.include_tasks: join_pod.yml
+- name: Let the members of another tool join
+  ansible.builtin.include_tasks: join_one.yml
   loop: "{{ _etcd_step.hosts }}"
   loop_control:
     loop_var: _etcd_recover_joining

@@ -1,32 +1,33 @@
-//! Checks that the static pod of a host is the member that the inventory describes.
+//! Checks that a member which another tool configures is the one that the inventory describes.
 
 use super::HostCheck;
 use crate::kubernetes;
 use etcd_advice::{Refusal, refusal};
 use etcd_cluster::membership::address::same_url;
-use etcd_facts::kubernetes::Pod;
-use etcd_facts::{ClientFiles, DataState};
+use etcd_facts::{ClientFiles, DataState, Supervised};
 use std::path::Path;
 
 impl HostCheck<'_> {
-    pub(super) fn pod_problems(&self, pod: &Pod) -> Vec<Refusal> {
-        let obstacles = pod.obstacles.iter().map(|obstacle| kubernetes::obstructed(&self.member.host, obstacle));
+    pub(super) fn supervised_problems(&self, own: &Supervised) -> Vec<Refusal> {
+        let of_pod = self.seen.pod().into_iter().flat_map(|pod| &pod.obstacles);
+        let obstacles = of_pod.map(|obstacle| kubernetes::obstructed(&self.member.host, obstacle));
         let moved = kubernetes::lost_address(&self.member.host, self.seen);
-        obstacles.chain(moved.or_else(|| self.differs_from(pod))).collect()
+        obstacles.chain(moved.or_else(|| self.differs_from(own))).collect()
     }
 
-    /// Refuses the member's pod if it has got another directory, as in a restore by hand.
-    pub(super) fn relocated_pod(&self) -> Option<Refusal> {
-        let pod = self.seen.pod_of(self.member).filter(|_| self.member.security.files != ClientFiles::default())?;
-        self.differs_from(pod)
+    /// Refuses the member if it has got another directory, as in a restore by hand.
+    pub(super) fn relocated_by_tool(&self) -> Option<Refusal> {
+        let own =
+            self.seen.supervised_as(self.member).filter(|_| self.member.security.files != ClientFiles::default())?;
+        self.differs_from(own)
     }
 
-    fn differs_from(&self, pod: &Pod) -> Option<Refusal> {
-        let (member, settings, manifest) = (self.member, &pod.settings, pod.manifest.display());
+    fn differs_from(&self, own: &Supervised) -> Option<Refusal> {
+        let (member, settings, kind, file) = (self.member, &own.settings, &own.kind, own.file.display());
         let host = &member.host;
         if member.security.tls && member.security.files == ClientFiles::default() {
             return Some(refusal!(ManifestDiffers, host, adopt = etcd_advice::Playbook::Adopt;
-                "the inventory does not describe the static pod {manifest} on {host}: have one written: {adopt}"));
+                "the inventory does not describe the {kind} {file} on {host}: have one written: {adopt}"));
         }
         let (has, variable) = if settings.data_dir != Path::new(&member.data_dir) {
             (format!("its data in {}, not {}", settings.data_dir.display(), member.data_dir), "etcd_data")
@@ -41,9 +42,8 @@ impl HostCheck<'_> {
         } else {
             return None;
         };
-        Some(
-            refusal!(ManifestDiffers, host; "the pod of {manifest} on {host} has {has}: correct {variable} for that host"),
-        )
+        Some(refusal!(ManifestDiffers, host;
+            "the {kind} {file} on {host} has {has}: correct {variable} for that host"))
     }
 
     /// Refuses a node of kubeadm that has data, and nothing that would start it.
