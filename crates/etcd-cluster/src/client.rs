@@ -66,6 +66,15 @@ impl Session {
         Box::pin(MemberClient::connect(&endpoint, self)).await
     }
 
+    /// Connects to a member whose calls have to end [soon](Self::soon), so that one that hangs leaves time for others.
+    ///
+    /// # Errors
+    ///
+    /// Those of [`Self::connect`].
+    pub async fn connect_briefly(&self, endpoint: &str) -> Result<MemberClient, Failure> {
+        Ok(self.connect(endpoint).await?.with_deadline(self.soon()))
+    }
+
     /// Connects to the first endpoint that answers.
     ///
     /// # Errors

@@ -146,6 +146,12 @@ impl Session {
         &self.endpoints
     }
 
+    /// The endpoint that is tried first. On the host of a member, that is its own.
+    #[must_use]
+    pub fn first_endpoint(&self) -> &str {
+        self.endpoints.first().map_or("", String::as_str)
+    }
+
     /// The deadline of the whole operation.
     #[must_use]
     pub fn deadline(&self) -> Instant {

@@ -62,7 +62,7 @@ impl Size {
 ///
 /// Fails if the member does not answer.
 pub fn metrics(session: &Session) -> Result<String, Failure> {
-    block_on(async { own(session).await?.with_deadline(session.soon()).metrics().await })
+    block_on(async { session.connect_briefly(session.first_endpoint()).await?.metrics().await })
 }
 
 /// Writes to the cluster. Returns `None` if the first endpoint's member does not lead it: only one host has to write, and that is the
@@ -75,12 +75,8 @@ pub fn write(session: &Session, size: Size, seconds: u64, free: u64) -> Option<L
     written.unwrap_or_else(|failure| Some(Load { stopped: Some(failure.msg), ..Load::default() }))
 }
 
-async fn own(session: &Session) -> Result<MemberClient, Failure> {
-    session.connect(session.endpoints().first().map_or("", String::as_str)).await
-}
-
 async fn write_for(session: &Session, size: Size, seconds: u64, free: u64) -> Result<Option<Load>, Failure> {
-    let client = own(session).await?;
+    let client = session.connect(session.first_endpoint()).await?;
     let (id, status) = view::status(&client).await?;
     if status.leader != id && status.leader != 0 {
         return Ok(None);

@@ -104,7 +104,7 @@ pub struct Roster {
 
 impl From<&ClusterView> for Roster {
     fn from(view: &ClusterView) -> Self {
-        let versions = view.members.iter().filter_map(|member| member.status.as_ref()?.version.parse().ok());
+        let versions = view.members.iter().filter_map(MemberView::version);
         Self { peers: view.members.iter().map(Peer::from).collect(), leader: view.leader, version: versions.min() }
     }
 }
@@ -201,7 +201,7 @@ impl Peer {
         let urls = || self.peer_urls.iter().chain(&self.client_urls);
         self.name == identity
             || parse_id(identity) == Some(self.id)
-            || self.peer_urls.iter().any(|url| address::same_url(url, identity))
+            || self.is_at(identity)
             || urls().filter_map(|url| address::host(url)).any(|host| address::same_host(&host, identity))
     }
 }

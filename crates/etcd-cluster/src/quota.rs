@@ -22,8 +22,8 @@ impl Quotas {
         let mut quotas = Self { configured, ..Self::default() };
         for member in &view.members {
             for url in member.reached_at() {
-                let Ok(client) = session.connect(url).await else { continue };
-                if let Ok(quota) = client.with_deadline(session.soon()).quota().await {
+                let Ok(client) = session.connect_briefly(url).await else { continue };
+                if let Ok(quota) = client.quota().await {
                     quotas.running.insert(member.id, quota);
                     break;
                 }

@@ -12,6 +12,7 @@ use crate::membership::Peer;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
 use etcd_client::{Member, MemberListResponse, ResponseHeader};
+use etcd_config::version::Version;
 pub use etcd_facts::Status;
 use etcd_facts::{AlarmKind, Live, LiveMember, Trouble};
 use std::collections::BTreeMap;
@@ -73,6 +74,12 @@ impl MemberView {
     #[must_use]
     pub fn reached_at(&self) -> &[String] {
         self.status.as_ref().map_or(&self.client_urls, |status| std::slice::from_ref(&status.endpoint))
+    }
+
+    /// The version that the member reports.
+    #[must_use]
+    pub fn version(&self) -> Option<Version> {
+        self.status.as_ref()?.version.parse().ok()
     }
 
     /// Whether the member is a voter.

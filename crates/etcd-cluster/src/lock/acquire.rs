@@ -4,7 +4,7 @@ use super::holder::{Holder, KEY, LASTS, Purpose};
 use crate::claim;
 use crate::client::MemberClient;
 use crate::connection::Session;
-use ansible_protocol::{Failure, Fault};
+use ansible_protocol::Failure;
 use etcd_wait::Wait;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -94,18 +94,14 @@ async fn repeat<T>(
 async fn request(session: &Session, purpose: Purpose<'_>, reservation: Option<Reservation>) -> Result<Answer, Failure> {
     let mut failures = Vec::new();
     for endpoint in session.endpoints() {
-        let answer = async {
-            let client = session.connect(endpoint).await?;
-            request_from(&client.with_deadline(session.soon()), purpose, reservation).await
-        };
+        let answer = async { request_from(&session.connect_briefly(endpoint).await?, purpose, reservation).await };
         match answer.await {
             Err(failure) if !has_alarm(&failure) => failures.push(failure),
             answer => return answer,
         }
     }
 
-    let joined = failures.into_iter().reduce(|first, second| Failure::joined(vec![first, second], |_| false));
-    Err(joined.unwrap_or_else(|| Failure::new(Fault::Unreachable, "there is no member to query")))
+    Err(Failure::joined(failures, |_| false))
 }
 
 async fn request_from(

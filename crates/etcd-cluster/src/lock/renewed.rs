@@ -103,10 +103,7 @@ pub(super) async fn anywhere(
 ) -> bool {
     let session = session.with_deadline(Instant::now() + time);
     for endpoint in session.endpoints() {
-        let done = async {
-            let client = session.connect(endpoint).await?;
-            ask(client.with_deadline(session.soon())).await
-        };
+        let done = async { ask(session.connect_briefly(endpoint).await?).await };
         match done.await {
             Ok(()) => return true,
             // The lease has expired, which is the same on all members.

@@ -35,8 +35,8 @@ fn is_missing(member: &MemberView) -> bool {
 
 /// The member that answers at this endpoint, if it is one of the missing ones.
 async fn observe_at(session: Session, endpoint: String, missing: Vec<MemberView>) -> Option<MemberView> {
-    let client = session.connect(&endpoint).await.ok()?;
-    let (id, _) = status(&client.with_deadline(session.soon())).await.ok()?;
+    let client = session.connect_briefly(&endpoint).await.ok()?;
+    let (id, _) = status(&client).await.ok()?;
     let member = missing.into_iter().find(|member| member.id == id)?;
     Some(observe_member(&session, MemberView { client_urls: vec![endpoint], ..member }).await)
 }

@@ -8,23 +8,19 @@ use crate::member::calls;
 use ansible_protocol::Failure;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, MemberView};
-use etcd_config::version::Version;
 use etcd_facts::Status;
 
 const WHAT: &str = "commit the database";
 
 /// The member's status after a commit that changes no data. A hash forces one.
 pub(super) async fn status(session: &Session, member: &MemberView) -> Result<Status, Failure> {
-    if member.status.as_ref().is_some_and(skips_empty_commits) {
+    let skips_empty_commits = member.version().is_some_and(|version| version.series() == (3, 4));
+    if skips_empty_commits {
         store_leader_again(session).await?;
     }
     let client = session.connect(member.reached_at().first().map_or("", String::as_str)).await?;
     client.call(WHAT, async |mut etcd| etcd.hash().await).await?;
     Ok(view::status(&client).await?.1)
-}
-
-fn skips_empty_commits(status: &Status) -> bool {
-    status.version.parse().is_ok_and(|version: Version| version.series() == (3, 4))
 }
 
 /// Gives the leader the peer URLs that it has. All members store that, also with `NOSPACE`, and nothing is left to undo.

@@ -62,8 +62,7 @@ pub(crate) fn run(
 
 async fn until_only_member(member: &mut Transient, params: &Params, identity: &Identity) -> Result<(), Failure> {
     let session = Session::new(&member.connection(params))?;
-    let url = member.url.clone();
-    let checked = member.until_ok(&session, async || match attempt(&url, &session, identity).await {
+    let checked = member.until_ok(&session, async || match attempt(&session, identity).await {
         Ok(true) => Ok(Ok(())),
         Ok(false) => Err(Failure::new(Fault::Timeout, "it still has other members")),
         // Waiting does not help against a wrong password.
@@ -81,8 +80,8 @@ async fn until_only_member(member: &mut Transient, params: &Params, identity: &I
 /// Whether the member is the leader, is the only one in the member list, and commits writes. A request for alarms proves
 /// the latter, because etcd handles it like a write. Older versions keep lost members in the list, which are
 /// removed here.
-async fn attempt(url: &str, session: &Session, identity: &Identity) -> Result<bool, Failure> {
-    let client = session.connect(url).await?;
+async fn attempt(session: &Session, identity: &Identity) -> Result<bool, Failure> {
+    let client = session.connect(session.first_endpoint()).await?;
     let (id, status) = view::status(&client).await?;
     if id != identity.member_id || status.leader != id {
         return Ok(false);

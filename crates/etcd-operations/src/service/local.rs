@@ -57,7 +57,7 @@ impl LocalMember {
     /// The ID that it reports or, if it is down, the one in its data.
     pub(super) async fn id(&self, session: &Session) -> Option<u64> {
         let reported = async {
-            let client = session.connect(session.endpoints().first()?).await.ok()?;
+            let client = session.connect(session.first_endpoint()).await.ok()?;
             view::status(&client).await.ok().map(|(id, _)| id)
         };
         reported.await.or_else(|| self.stored_id())

@@ -129,7 +129,7 @@ async fn endpoint_with_previous_ca(member: &LocalMember) -> Result<Option<String
 async fn has_leader(session: &Session, urls: &[String]) -> Option<bool> {
     let mut found = None;
     for url in urls {
-        let answer = async { session.connect(url).await?.with_deadline(session.soon()).has_leader().await };
+        let answer = async { session.connect_briefly(url).await?.has_leader().await };
         match answer.await {
             Ok(true) => return Some(true),
             Ok(false) => found = Some(false),

@@ -23,7 +23,7 @@ pub(crate) struct Transient {
     directory: PathBuf,
     etcd: Beside,
     /// Its client URL.
-    pub(crate) url: String,
+    url: String,
 }
 
 impl Transient {

@@ -13,12 +13,9 @@ mod back;
 mod files;
 /// The preparation of a cluster for an older version.
 mod older;
-/// The release that a member reports.
-mod reported;
 /// Content of the v2 store.
 mod v2store;
 
-use self::reported::{own_version, reported};
 use super::guard::{self, Clearance};
 use super::params::Params;
 use super::plan::outcome_of;
@@ -164,6 +161,12 @@ pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, context: &
     Ok(outcome.with("member", view.member_facts(id)).with("cluster_id", hex(view.id)))
 }
 
+/// The version of the host's own member. `None` if it does not serve.
+async fn own_version(session: &Session) -> Option<Version> {
+    let client = session.connect_briefly(session.first_endpoint()).await.ok()?;
+    client.version().await.ok()?.parse().ok()
+}
+
 /// Waits for another run on this host, which continues if its controller was killed. `None` if there are no releases yet.
 async fn lock(params: &Params, session: &Session) -> Result<Option<Flock<File>>, Failure> {
     match Wait::deadline(session.deadline())
@@ -193,7 +196,7 @@ async fn finish_downgrade(session: &Session, outcome: Outcome, to: Version) -> R
 /// little harm, because a cluster does not get a release back that it has outgrown.
 pub(crate) fn finish(params: &Params, served: Option<&MemberView>) {
     let releases = params.releases();
-    if releases.previous().is_some() && releases.current() == served.and_then(reported) {
+    if releases.previous().is_some() && releases.current() == served.and_then(MemberView::version) {
         let _ = releases.record(None);
     }
 }
@@ -321,7 +324,7 @@ impl<'a> Upgrade<'a> {
 
     async fn await_release(&self, run: Run<'_>, version: Version) -> Result<(ClusterView, u64), Trouble> {
         let (view, id) = wait::until_serving(self.params, self.supervisor, &self.params.session()?, run).await?;
-        let found = view.member(id).and_then(reported);
+        let found = view.member(id).and_then(MemberView::version);
         if found == Some(version) {
             return Ok((view, id));
         }

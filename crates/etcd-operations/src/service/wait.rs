@@ -80,7 +80,7 @@ pub async fn until_serving(
 
 /// The cluster and the ID of the member, if that serves.
 pub(super) async fn serving(local: &LocalMember, session: &Session) -> Result<(ClusterView, u64), Failure> {
-    let endpoint = session.endpoints().first().map(String::as_str).unwrap_or_default();
+    let endpoint = session.first_endpoint();
     let view = ClusterView::observe(session).await?;
     let id = match local.stored_id() {
         Some(id) => id,

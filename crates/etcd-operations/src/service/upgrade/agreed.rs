@@ -1,7 +1,6 @@
 //! Waits until a cluster uses the version that all of its members have. Before that, etcd supports no further step.
 
 use super::older;
-use super::reported::reported;
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::Command;
 use etcd_cluster::connection::Session;
@@ -25,7 +24,7 @@ pub(super) async fn until_agreed(
     led: Option<u64>,
 ) -> Result<(), Failure> {
     let has = |found: Version| found.series() == version.series();
-    if !view.members.iter().all(|member| reported(member).is_some_and(has)) {
+    if !view.members.iter().all(|member| member.version().is_some_and(has)) {
         return Ok(());
     }
     if let Some(id) = led {
@@ -53,7 +52,7 @@ async fn disagreement(
     url: &str,
     version: Version,
 ) -> Result<Option<String>, Failure> {
-    let client = session.connect(url).await?.with_deadline(session.soon());
+    let client = session.connect_briefly(url).await?;
     if let Some(to) = status(&client).await?.1.downgrade_to {
         if to.parse::<Version>().is_ok_and(|to| to.series() < version.series()) {
             downgrade::cancel(&older::voter(session, view).await?).await?;

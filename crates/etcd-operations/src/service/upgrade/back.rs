@@ -1,13 +1,13 @@
 //! Puts the old release back if the member does not serve with the new one.
 
 use super::Upgrade;
-use super::reported::reported;
 use crate::service::wait::{Run, Trouble};
 use ansible_protocol::Failure;
 use etcd_advice::Playbook;
 use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
 use etcd_supervisor::Exit;
+use itertools::Itertools;
 use std::fs::File;
 
 impl Upgrade<'_> {
@@ -81,8 +81,7 @@ impl Upgrade<'_> {
         let mut used: Vec<Version> = own.into_iter().collect();
         if let Ok(session) = self.params.session() {
             for url in session.endpoints() {
-                let answer =
-                    async { session.connect(url).await?.with_deadline(session.soon()).cluster_version().await };
+                let answer = async { session.connect_briefly(url).await?.cluster_version().await };
                 used.extend(answer.await.ok());
             }
         }
@@ -103,7 +102,6 @@ impl Upgrade<'_> {
 
 /// The members with their versions, for messages.
 fn versions(view: &ClusterView) -> String {
-    let version = |member| reported(member).map_or_else(|| "an unknown version".to_owned(), |found| found.to_string());
-    let members = view.members.iter().map(|member| format!("{} ({})", version(member), member.name));
-    members.collect::<Vec<_>>().join(", ")
+    let shown = |version: Option<Version>| version.map_or("an unknown version".to_owned(), |found| found.to_string());
+    view.members.iter().map(|member| format!("{} ({})", shown(member.version()), member.name)).join(", ")
 }

@@ -1,7 +1,6 @@
 //! Prepares a cluster for an older version. Before an older release starts anywhere, all members have to convert their data. etcd
 //! ends the downgrade by itself once all members have the older release.
 
-use super::reported::reported;
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::client::MemberClient;
@@ -34,9 +33,9 @@ pub(super) async fn prepare(session: &Session, view: &ClusterView, to: Version) 
 
 /// A member that is not ready. Begins the downgrade if it has not begun.
 async fn unprepared(session: &Session, view: &ClusterView, to: Version) -> Result<Option<String>, Failure> {
-    for member in view.members.iter().filter(|member| reported(member).is_some_and(|has| has.series() > to.series())) {
+    for member in view.members.iter().filter(|member| member.version().is_some_and(|has| has.series() > to.series())) {
         let Some(url) = member.reached_at().first() else { continue };
-        let client = session.connect(url).await?.with_deadline(session.soon());
+        let client = session.connect_briefly(url).await?;
         // Before 3.6, the data has no version of its own.
         let data = match client.storage_version().await? {
             Some(version) => version,
@@ -49,7 +48,7 @@ async fn unprepared(session: &Session, view: &ClusterView, to: Version) -> Resul
         let voter = voter(session, view).await?;
         if status(&voter).await?.1.downgrade_to.is_none() {
             // etcd waits for the versions of all members.
-            if let Some(down) = view.members.iter().find(|member| reported(member).is_none()) {
+            if let Some(down) = view.members.iter().find(|member| member.version().is_none()) {
                 let remove = Playbook::Remove.run().limit("HOST");
                 return Err(refused!(UpgradeUnhealthy, upgrade = Playbook::Upgrade, remove = remove;
                     "{} is down, and etcd prepares a downgrade only while all members serve: bring it back with the \
@@ -71,7 +70,7 @@ async fn unprepared(session: &Session, view: &ClusterView, to: Version) -> Resul
 pub(super) async fn voter(session: &Session, view: &ClusterView) -> Result<MemberClient, Failure> {
     let mut voters = view.voters().filter(|member| member.health.is_healthy());
     match voters.find_map(|member| member.reached_at().first()) {
-        Some(url) => Ok(session.connect(url).await?.with_deadline(session.soon())),
+        Some(url) => session.connect_briefly(url).await,
         None => session.connect_any().await,
     }
 }

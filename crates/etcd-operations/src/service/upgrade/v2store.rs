@@ -1,7 +1,6 @@
 //! Content of the v2 store, with which etcd 3.6 does not start. Only `etcdutl` of the release before finds it, and only
 //! while the member is stopped.
 
-use super::reported::reported;
 use crate::service::params::Params;
 use crate::service::transient::Transient;
 use ansible_protocol::{Failure, Fault, clock};
@@ -87,7 +86,7 @@ impl Obstacle {
             Some(Self::Stopped)
         } else if members.iter().any(|member| Some(member.id) == own && member.is_learner) {
             Some(Self::Learner)
-        } else if members.iter().any(|member| reported(member).is_some_and(|version| version >= Version::new(3, 6, 0)))
+        } else if members.iter().any(|member| member.version().is_some_and(|version| version >= Version::new(3, 6, 0)))
         {
             Some(Self::Newer)
         } else {
