@@ -124,18 +124,13 @@ pub(crate) fn transport_failure(endpoint: &str, tls: Option<&Tls>, error: &dyn s
     if has("UnknownIssuer") && tls.is_some_and(|tls| !tls.has_ca) {
         return Failure::new(Fault::Tls, format!("cannot verify the certificate of {endpoint}: set ca_cert"));
     }
+    let renew = Playbook::Etcd.run().tag("etcd_cert");
     let (kind, cause) = if has("UnknownIssuer") || has("BadSignature") {
         (Fault::Tls, "its certificate was issued by an authority that ca_cert lacks".to_owned())
     } else if has("certificate expired") || has("Expired") {
-        (Fault::Tls, format!("a certificate has expired: renew it with {}", Playbook::Etcd.run().tag("etcd_cert")))
+        (Fault::Tls, format!("a certificate has expired: renew it with {renew}"))
     } else if has("NotValidForName") || has("not valid for name") {
-        (
-            Fault::Tls,
-            format!(
-                "its certificate does not name this address: renew it with {}",
-                Playbook::Etcd.run().tag("etcd_cert")
-            ),
-        )
+        (Fault::Tls, format!("its certificate does not name this address: renew it with {renew}"))
     } else if has("HandshakeFailure") {
         let cause = "its key, its cipher-suites or its TLS versions allow no handshake: this client needs ECDHE with AES-GCM or ChaCha20";
         (Fault::Tls, cause.to_owned())

@@ -24,8 +24,8 @@ pub fn other_voters_down(view: &ClusterView, id: u64) -> Vec<&MemberView> {
 ///
 /// Fails with kind `quorum_risk`. The message names the alarm, or each member that is down and why.
 pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Refusal> {
+    let who = view.label(id);
     if let Some(alarm) = view.corruption() {
-        let who = view.label(id);
         return Err(refusal!(RestartUnsafe, "", recover = Playbook::Recover;
             "member {who} is not restarted: {alarm}; run {recover} first, which finds out whose data is right, then \
              run the same command again"));
@@ -34,7 +34,6 @@ pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Refusal> {
     if down.is_empty() {
         return Ok(());
     }
-    let who = view.label(id);
     let reasons = down.iter().map(|member| member.trouble()).join("; ");
     let voters = view.voters().count();
     let them = if down.len() == 1 { "it" } else { "them" };

@@ -241,11 +241,7 @@ impl ClusterView {
             endpoint: self.endpoint.clone(),
             members: self.members.iter().map(|member| member.facts(self.is_corrupt(member.id))).collect(),
             alarms: self.alarms().into_iter().map(alarm).collect(),
-            local_member: None,
-            hashes: None,
-            contents: None,
-            usage: None,
-            v2_keys: false,
+            ..Live::default()
         }
     }
 }
@@ -328,12 +324,11 @@ async fn check_at(session: &Session, member: &MemberView, url: &str) -> Result<(
         async { if member.is_learner { client.read_serializable().await } else { client.read_linearizable().await } };
     // Without a leader, the read fails at once, but a status call that needs a login would wait for one.
     let (read, status) = tokio::join!(read, async { status(&client.with_deadline(session.soon())).await });
-    let (status, read) = match (status, read) {
+    let ((id, status), read) = match (status, read) {
         (Ok(status), read) => (status, read),
         (Err(_), Err(failure)) if failure.kind == ErrorKind::NoLeader => return Ok((unhealthy(failure), None)),
         (Err(failure), _) => return Err(failure),
     };
-    let (id, status) = status;
     if id != member.id {
         return Err(refused!(MemberNotReady; "{url} belongs to another member ({})", hex(id)));
     }

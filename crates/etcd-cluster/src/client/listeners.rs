@@ -6,13 +6,13 @@
 use super::{MemberClient, transport};
 use crate::connection::Session;
 use crate::membership::address::{join, parts, same_url};
-use crate::tls::Tls;
 use ansible_protocol::{Failure, Object};
 use etcd_client::Channel;
 use etcd_config::file;
 use etcd_config::version::Version;
 use http::{Method, Request, Response};
 use http_body_util::{BodyExt, Full};
+use itertools::Itertools;
 use prost::bytes::Bytes;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -40,8 +40,7 @@ pub(super) fn with_listeners(
     let listeners = Arc::new(Listeners {
         endpoint: endpoint.to_owned(),
         address,
-        config_files: session.config_files.clone(),
-        tls: session.tls.clone(),
+        session: session.clone(),
         dial_timeout: session.dial_timeout(),
     });
     Channel::Custom(BoxCloneSyncService::new(service_fn(move |request| {
@@ -84,8 +83,8 @@ struct Listeners {
     /// Its client URL.
     endpoint: String,
     address: Option<SocketAddr>,
-    config_files: Vec<PathBuf>,
-    tls: Option<Tls>,
+    session: Session,
+    /// As it was at the connection. That of the session shrinks towards its deadline.
     dial_timeout: Duration,
 }
 
@@ -117,10 +116,8 @@ impl Listeners {
     /// The body of a page. `None` if no listener answers.
     async fn page(&self, path: &str) -> Option<Bytes> {
         let read = |path: &PathBuf| file::parse(&std::fs::read_to_string(path).ok()?).ok();
-        let mut urls: Vec<String> =
-            self.config_files.iter().filter_map(read).flat_map(|config| urls_for(&self.endpoint, &config)).collect();
-        urls.dedup();
-        for url in urls {
+        let configs = self.session.config_files.iter().filter_map(read);
+        for url in configs.flat_map(|config| urls_for(&self.endpoint, &config)).dedup().collect_vec() {
             if let Ok(body) = self.get(&url, path).await {
                 return Some(body);
             }
@@ -129,7 +126,7 @@ impl Listeners {
     }
 
     async fn get(&self, url: &str, path: &str) -> Result<Bytes, BoxError> {
-        let Some(tls) = self.tls.as_ref().filter(|_| url.starts_with("https://")) else {
+        let Some(tls) = self.session.tls.as_ref().filter(|_| url.starts_with("https://")) else {
             return plain(&etcd_http::Client::new(self.dial_timeout / SHARE, self.dial_timeout), url, path).await;
         };
         let connected = transport::open(url, None, Some(tls.config.clone()?));

@@ -157,13 +157,12 @@ impl Roster {
     fn refusal(&self, why: &str, beside: Option<&Peer>) -> Refusal {
         let beside = beside.into_iter().filter(|peer| !peer.serves());
         let down: Vec<&Peer> = self.voters().filter(|peer| !peer.serves()).chain(beside).collect();
-        let troubles: Vec<String> = down.iter().map(|peer| peer.trouble()).collect();
+        let troubles: String = down.iter().map(|peer| format!("; {}", peer.trouble())).collect();
         let way = match down.as_slice() {
             [] => "run the same command again once it has one".to_owned(),
             [one] => format!("{} first, then run the same command again", way_back(one)),
             [..] => "bring them back first, then run the same command again".to_owned(),
         };
-        let troubles = troubles.iter().fold(String::new(), |text, trouble| format!("{text}; {trouble}"));
         refusal!(QuorumLoss, ""; "{why}{troubles}; {way}")
     }
 

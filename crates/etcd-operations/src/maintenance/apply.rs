@@ -192,9 +192,7 @@ impl<'a> Work<'a> {
         // Another run may have taken one down while this one waited.
         self.view = self.until_all_serve(id).await?;
         let Some(member) = self.view.member(id) else { return Ok(()) };
-        if self.view.leader == Some(id) {
-            leader::hand_over(self.session, &self.view, id).await?;
-        }
+        leader::hand_over(self.session, &self.view, id).await?;
         let urls = member.reached_at();
         let url = urls.first().map_or("", String::as_str);
         let client = self.session.connect(url).await?;

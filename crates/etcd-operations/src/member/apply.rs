@@ -33,7 +33,6 @@ pub(crate) struct Work<'a> {
     waiting: Session,
     desired: &'a Desired,
     started: Instant,
-    patience: Instant,
     /// The completed changes.
     pub(crate) actions: Vec<&'static str>,
 }
@@ -53,7 +52,7 @@ impl<'a> Work<'a> {
         let started = Instant::now();
         let time = session.deadline().saturating_duration_since(started);
         let patience = session.deadline() - RESERVE.min(time / 4);
-        Self { session, waiting: session.with_deadline(patience), desired, started, patience, actions: Vec::new() }
+        Self { session, waiting: session.with_deadline(patience), desired, started, actions: Vec::new() }
     }
 
     /// Applies steps until the desired state is reached, and returns the cluster.
@@ -90,7 +89,7 @@ impl<'a> Work<'a> {
                     {
                         return Err(rejection.explain(&what(&led.view, step, self.desired), endpoint));
                     }
-                    if Instant::now() >= self.patience {
+                    if Instant::now() >= self.waiting.deadline() {
                         return Err(Box::pin(self.give_up(&led.view, step, trouble)).await);
                     }
                     last = Some((step, trouble));
@@ -99,7 +98,7 @@ impl<'a> Work<'a> {
             }
             let found = Box::pin(leader::find(&self.waiting)).await;
             // If the deadline interrupted this check, the last problem is a better explanation.
-            if Instant::now() >= self.patience
+            if Instant::now() >= self.waiting.deadline()
                 && !found.as_ref().is_ok_and(|led| led.client.is_some())
                 && let Some((step, trouble)) = last.take()
             {
@@ -112,7 +111,7 @@ impl<'a> Work<'a> {
     async fn apply_step(&self, led: &Led, client: &MemberClient, step: Step) -> Result<Result<(), Trouble>, Failure> {
         let what = what(&led.view, step, self.desired);
         let urls = &self.desired.peer_urls;
-        let client = &client.with_deadline(self.patience.min(Instant::now() + ANSWER));
+        let client = &client.with_deadline(self.waiting.deadline().min(Instant::now() + ANSWER));
         let answer: Answer = match step {
             Step::Done | Step::AwaitStart(_) => return Ok(Err(Trouble::Awaited)),
             Step::AwaitServing(id) => {

@@ -99,7 +99,7 @@ fn check(etcd: Option<&Path>, version: Option<Version>, params: &Params) -> Resu
 
 /// Refuses a release of another series than the cluster has. `subject` is the start of the message.
 fn refuse_series(subject: &str, version: Option<Version>, params: &Params) -> Result<(), Failure> {
-    let Some((version, series)) = version.and_then(|version| Some((version, params.other_series(version)?))) else {
+    let Some((version, series)) = params.other_series(version) else {
         return Ok(());
     };
     Err(refused!(ReleaseMissing;

@@ -78,9 +78,9 @@ impl TryFrom<String> for Asked {
 }
 
 impl Params {
-    /// The newest series of the cluster, if this version belongs to none of them.
-    pub(crate) fn other_series(&self, found: Version) -> Option<Asked> {
-        self.series.last().copied().filter(|_| !self.series.iter().any(|series| series.fits(found)))
+    /// This version and the newest series of the cluster, if it is known and belongs to none of them.
+    pub(crate) fn other_series(&self, found: Option<Version>) -> Option<(Version, Asked)> {
+        found.filter(|found| !self.series.iter().any(|series| series.fits(*found))).zip(self.series.last().copied())
     }
 
     pub(crate) fn releases(&self) -> Releases {

@@ -126,7 +126,7 @@ fn expected(version: Option<Version>) -> Executables {
 
 /// Refuses a release of another series than the cluster has.
 fn check_series(params: &Params, version: Option<Version>) -> Result<(), Failure> {
-    let Some((version, series)) = version.and_then(|version| Some((version, params.other_series(version)?))) else {
+    let Some((version, series)) = params.other_series(version) else {
         return Ok(());
     };
     Err(refused!(InvalidArchive;
