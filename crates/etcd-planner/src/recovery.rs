@@ -65,7 +65,7 @@ pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -
     }
     // A plan that compares data is not carried out.
     let repairs = steps.summary(|_| recovery.compare.is_empty());
-    recovery.done = [asked.done.as_slice(), &repairs].concat();
+    recovery.done = asked.recovery.iter().flat_map(|last| last.done.clone()).chain(repairs).collect();
     if context.check_mode {
         let joining = steps.iter().filter(|(action, _)| action.joins());
         let joining: Vec<String> = joining.map(|(_, host)| host.to_owned()).collect();
@@ -95,16 +95,19 @@ struct Host<'a> {
 
 /// Plans the repair of all clusters in the run.
 fn plan(request: &Request, findings: &mut Findings) -> Recovery {
-    let recovery = diagnose(request, findings);
-    let recovery = if request.passes >= PASSES && !recovery.steps.is_empty() { recovery.given_up() } else { recovery };
-    Recovery { passes: request.passes, tried: request.tried.clone(), ..recovery }
+    let mut recovery = diagnose(request, findings);
+    if request.passes() >= PASSES && !recovery.steps.is_empty() {
+        recovery = recovery.given_up();
+    }
+    let tried = request.tried().into_iter().map(|(host, tried)| (host.clone(), tried.clone())).collect();
+    Recovery { passes: request.passes(), tried, ..recovery }
 }
 
 fn diagnose(request: &Request, findings: &mut Findings) -> Recovery {
     let Request { clusters, observed, .. } = request;
     let mut recovery = Recovery {
         complete: clusters.values().flat_map(|cluster| &cluster.hosts).all(|host| observed.found.contains_key(host)),
-        logins_tried: request.logins_tried.clone(),
+        logins_tried: request.recovery.iter().flat_map(|last| last.logins_tried.clone()).collect(),
         ..Recovery::default()
     };
     findings.problems.extend(invalid(request));
@@ -120,7 +123,7 @@ fn diagnose(request: &Request, findings: &mut Findings) -> Recovery {
     }
 
     // After the first change, problems no longer stop the run, and problems of one cluster never prevent the repair of another one.
-    let goes_on = request.passes > 0 || !recovery.steps.is_empty() || !recovery.compare.is_empty();
+    let goes_on = request.has_repaired() || !recovery.steps.is_empty() || !recovery.compare.is_empty();
     for (name, problem) in blocked {
         if !goes_on {
             findings.problems.push(problem);
@@ -177,7 +180,7 @@ fn repair(
     }
 
     // These options are checked against the state of the cluster first.
-    let replaces_data = request.passes == 0 && !(request.from.is_empty() && request.snapshot.is_empty());
+    let replaces_data = request.passes() == 0 && !(request.from.is_empty() && request.snapshot.is_empty());
     let restoring = under_way(cluster, &planner.seen);
     if !replaces_data
         && restoring.is_none()
@@ -189,7 +192,7 @@ fn repair(
     let problems = match (&planner.live, restoring) {
         (None, Some(_)) if !request.snapshot.is_empty() => planner.finish_restore(recovery),
         (_, Some(problem)) => vec![problem],
-        (Some(live), None) => planner.running(live, recovery),
+        (Some(live), None) => Vec::from_iter(planner.running(live, recovery).err()),
         (None, None) => planner.lost(recovery),
     };
     if problems.is_empty() {

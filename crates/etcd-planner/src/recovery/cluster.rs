@@ -68,7 +68,7 @@ impl<'a> ClusterRecovery<'a> {
     }
 
     pub(super) fn tried(&self, member: &Member) -> Option<&Tried> {
-        self.request.tried.get(&member.host)
+        self.request.tried().get(&member.host).copied()
     }
 
     pub(super) fn wants_data_of(&self) -> Option<&'a Member> {
@@ -89,6 +89,19 @@ impl<'a> ClusterRecovery<'a> {
             cluster_id: data.cluster_id.clone(),
             unreadable: data.member_id.is_none(),
         })
+    }
+
+    /// Whether an inspected host has the data of the member with this ID.
+    pub(super) fn has_data_of(&self, id: &str) -> bool {
+        self.seen.values().any(|seen| seen.data.member_id.as_deref() == Some(id))
+    }
+
+    /// The members of the inventory that are at the addresses of a listed one.
+    pub(super) fn members_at(&self, live: &Live, listed: &LiveMember) -> impl Iterator<Item = &'a Member> {
+        self.cluster
+            .members
+            .iter()
+            .filter(|member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id))
     }
 
     /// The message about a missing mount, if the member's data may be on it.

@@ -50,24 +50,24 @@ impl ClusterRecovery<'_> {
                 "no host with a serving member of cluster {name} can be reached over SSH, so the members' data cannot be compared: bring one of these hosts back, then run {recover} again"));
             return Compared::Wait;
         };
-        let hashes = match self.request.hashes.get(name) {
+        let hashes = match self.request.hashes(name) {
             None => {
                 recovery.compare.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
                 return Compared::Ask;
             }
-            Some(None) => {
+            Some(Err(_)) => {
                 recovery.left.push(refusal!(NotCompared, name, recover = Playbook::Recover;
                     "the data of the members of cluster {name} could not be compared, and until then no member is recreated: run {recover} again"));
                 return Compared::Wait;
             }
-            Some(Some(hashes)) => hashes,
+            Some(Ok(hashes)) => hashes,
         };
         let held: BTreeMap<&str, Held> = live
             .members
             .iter()
-            .filter_map(|listed| Some((listed.id.as_str(), held_by(hashes, live, listed)?)))
+            .filter_map(|listed| Some((listed.id.as_str(), held_by(&hashes, live, listed)?)))
             .collect();
-        let each = describe(hashes, live);
+        let each = describe(&hashes, live);
         let counts = voters().filter_map(|listed| held.get(listed.id.as_str()).copied()).counts();
         let right = counts.iter().find(|(_, count)| **count > voters().count() / 2).map(|(held, _)| *held);
         if right.is_none() && counts.len() > 1 {
@@ -84,8 +84,7 @@ impl ClusterRecovery<'_> {
         let mut sameness = Sameness { hashes: each, ..Sameness::default() };
         let mut away = false;
         for (listed, of_it) in live.members.iter().filter_map(|listed| Some((listed, held.get(listed.id.as_str())?))) {
-            let host = |member: &&Member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id);
-            let owner = self.cluster.members.iter().find(host);
+            let owner = self.members_at(live, listed).next();
             match owner.filter(|member| self.seen(member).is_some()) {
                 _ if *of_it == right => sameness.right.push(&listed.id),
                 Some(member) => sameness.odd.push((member, listed)),

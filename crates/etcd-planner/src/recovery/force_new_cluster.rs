@@ -10,7 +10,7 @@ use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
     /// The reasons why the cluster cannot continue with this host's data.
-    pub(super) fn force_problems(&self, from: &Member, remains: &Remains<'_>, unreachable: &[&str]) -> Vec<Refusal> {
+    pub(super) fn force_problems(&self, from: &Member, remains: &Remains<'_>) -> Vec<Refusal> {
         let name = &self.cluster.name;
         let Some((_, own)) = remains.whole.iter().find(|(member, _)| member.host == from.host) else {
             return vec![self.unusable(from, remains)];
@@ -62,6 +62,7 @@ impl ClusterRecovery<'_> {
                 self.why_unseen(host))
         });
         problems.extend(failed);
+        let unreachable = self.unreachable();
         if !unreachable.is_empty() && !self.cluster.is_forced(Force::Unreachable) {
             problems.push(refusal!(HostUnreachable, unreachable.join(","), force = Force::Unreachable;
                 "{} cannot be reached over SSH, may have newer data, and may come back and form a second cluster: bring them back first; if they are gone for good, or stay off the network until their data is deleted: {force}",
@@ -96,13 +97,7 @@ impl ClusterRecovery<'_> {
     }
 
     /// Stops all members, starts one with force-new-cluster, and lets the others join it once it serves.
-    pub(super) fn force_new_cluster(
-        &self,
-        from: &Member,
-        remains: &Remains<'_>,
-        unreachable: &[&str],
-        recovery: &mut Recovery,
-    ) {
+    pub(super) fn force_new_cluster(&self, from: &Member, remains: &Remains<'_>, recovery: &mut Recovery) {
         let is_foreign = |member: &Member| remains.foreign.iter().any(|(other, _)| other.host == member.host);
         let log = remains.whole.iter().find(|(member, _)| member.host == from.host).map(|(_, seen)| seen.log());
         let mut others = Vec::new();
@@ -140,7 +135,7 @@ impl ClusterRecovery<'_> {
                 member.host, seen.data.cluster_id.as_deref().unwrap_or("unknown"), seen.log(),
                 seen.moving(&member.data_dir))
         }));
-        let away = self.cluster.members.iter().filter(|member| unreachable.contains(&member.host.as_str()));
+        let away = self.cluster.members.iter().filter(|member| self.unreachable().contains(&member.host.as_str()));
         recovery.left.extend(away.map(|member| {
             refusal!(HostUnreachable, member.host, recover = Playbook::Recover;
                 "{} cannot be reached, and holds data of the cluster as it was: before it is connected again, {}, then run {recover} again",

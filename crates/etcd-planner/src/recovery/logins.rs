@@ -12,7 +12,7 @@ impl ClusterRecovery<'_> {
     /// Returns the problems that prevent any action, or `None` if the other repairs can be planned in this pass.
     pub(super) fn logins(&self, recovery: &mut Recovery, findings: &mut Findings) -> Option<Vec<Refusal>> {
         let name = &self.cluster.name;
-        let tried = self.request.logins_tried.contains(name);
+        let tried = recovery.logins_tried.contains(name);
         let mut repairs = Vec::new();
         for problem in problems(self.cluster, &self.seen) {
             match &problem {

@@ -62,7 +62,6 @@ impl ClusterRecovery<'_> {
         if !first.is_empty() {
             return first;
         }
-        let unreachable = self.unreachable();
         if remains.whole.is_empty() {
             return self.no_data(&remains, recovery);
         }
@@ -88,11 +87,11 @@ impl ClusterRecovery<'_> {
         let Some(from) = self.wants_data_of() else {
             return vec![self.options(&found, &remains)];
         };
-        let problems = self.force_problems(from, &remains, &unreachable);
+        let problems = self.force_problems(from, &remains);
         if problems.is_empty() {
             recovery.found.push(found);
             self.mention_recording(recovery);
-            self.force_new_cluster(from, &remains, &unreachable, recovery);
+            self.force_new_cluster(from, &remains, recovery);
         }
         problems
     }

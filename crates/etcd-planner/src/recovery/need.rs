@@ -50,6 +50,7 @@ impl ClusterRecovery<'_> {
                 _ => Need::Nothing,
             };
         };
+        let label = listed.label();
         if let Some(sentence) = self.unmounted(member).filter(|_| !listed.healthy) {
             return Need::Left(sentence);
         }
@@ -65,41 +66,31 @@ impl ClusterRecovery<'_> {
             return if unfinished {
                 Need::Join(format!("{host} is still a learner of cluster {name}"))
             } else if seen.may_be_own_cluster() {
-                Need::Start(format!(
-                    "force-new-cluster was interrupted for {} on {host}, which serves now",
-                    listed.label()
-                ))
+                Need::Start(format!("force-new-cluster was interrupted for {label} on {host}, which serves now"))
             } else if seen.supervised().is_some_and(|own| own.stopped) {
-                Need::Start(format!("a run was interrupted while it stopped {} on {host}", listed.label()))
+                Need::Start(format!("a run was interrupted while it stopped {label} on {host}"))
             } else {
                 Need::Nothing
             };
         }
         match (seen.data.state, &seen.data.member_id, &seen.data.cluster_id) {
-            (DataState::Absent, ..) => {
-                Need::Replace(listed, format!("the data of {} on {host} is gone", listed.label()))
-            }
+            (DataState::Absent, ..) => Need::Replace(listed, format!("the data of {label} on {host} is gone")),
             (DataState::Member, Some(id), Some(cluster)) if *id == listed.id && *cluster == live.id => {
                 self.silent(live, member, seen, listed)
             }
             (DataState::Member, _, Some(cluster)) if *cluster == live.id => Need::Replace(
                 listed,
-                format!(
-                    "{} of {host} holds the data of a removed member, and not that of {}",
-                    member.data_dir,
-                    listed.label()
-                ),
+                format!("{} of {host} holds the data of a removed member, and not that of {label}", member.data_dir),
             ),
             (DataState::Member, _, Some(cluster)) => {
                 Need::Left(refusal!(ForeignData, host, recover = Playbook::Recover;
-                    "{} of {host} holds the data of another cluster ({cluster}), and not that of {} of cluster {name}: {}; then run {recover} again",
-                    member.data_dir, listed.label(), seen.moving(&member.data_dir)))
+                    "{} of {host} holds the data of another cluster ({cluster}), and not that of {label} of cluster {name}: {}; then run {recover} again",
+                    member.data_dir, seen.moving(&member.data_dir)))
             }
             _ => Need::Replace(
                 listed,
                 format!(
-                    "the data of {} on {host} cannot be read ({})",
-                    listed.label(),
+                    "the data of {label} on {host} cannot be read ({})",
                     seen.data.reason.as_deref().unwrap_or_default()
                 ),
             ),
@@ -139,12 +130,12 @@ impl ClusterRecovery<'_> {
     /// The repair of a member that has its data and does not serve.
     fn silent<'b>(&self, live: &Live, member: &Member, seen: &Observed, listed: &'b LiveMember) -> Need<'b> {
         let host = &member.host;
+        let label = listed.label();
         if seen.may_be_own_cluster() {
             return Need::Replace(
                 listed,
                 format!(
-                    "force-new-cluster was interrupted or failed for {} on {host}, so its data may belong to a cluster of its own",
-                    listed.label()
+                    "force-new-cluster was interrupted or failed for {label} on {host}, so its data may belong to a cluster of its own"
                 ),
             );
         }
@@ -154,29 +145,26 @@ impl ClusterRecovery<'_> {
             return Need::Replace(
                 listed,
                 format!(
-                    "{} on {host} is stopped and disabled, and cluster {} has the alarm CORRUPT because of its data",
-                    listed.label(),
+                    "{label} on {host} is stopped and disabled, and cluster {} has the alarm CORRUPT because of its data",
                     self.cluster.name
                 ),
             );
         }
         let Some(tried) = self.tried(member) else {
             let state = seen.activity();
-            return Need::Start(format!("{} on {host} does not serve ({trouble}; {state})", listed.label()));
+            return Need::Start(format!("{label} on {host} does not serve ({trouble}; {state})"));
         };
         let msg = tried.msg.trim_end_matches('.');
         if tried.damaged {
-            return Need::Replace(listed, format!("the data of {} on {host} is damaged: {msg}", listed.label()));
+            return Need::Replace(listed, format!("the data of {label} on {host} is damaged: {msg}"));
         }
         if let Some(first) = self.before_replacing(member, seen) {
             return Need::Left(first);
         }
-        let cause = format!(
-            "{} on {host} does not start, and its log does not report damaged data: {msg}; correct that",
-            listed.label()
-        );
+        let cause =
+            format!("{label} on {host} does not start, and its log does not report damaged data: {msg}; correct that");
         match self.forced_to_replace(live, member) {
-            Ok(true) => Need::Replace(listed, format!("{} on {host} does not start: {msg}", listed.label())),
+            Ok(true) => Need::Replace(listed, format!("{label} on {host} does not start: {msg}")),
             Ok(false) => {
                 Need::Left(refusal!(MemberDoesNotStart, host; "{cause}").or("to replace it anyway:", Force::Replace))
             }

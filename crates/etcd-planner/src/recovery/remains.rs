@@ -95,8 +95,7 @@ impl ClusterRecovery<'_> {
         let known = |listed: &Listed| {
             let at = |member: &Member| listed.peer_urls.iter().any(|url| same_url(url, &member.peer_url));
             // After a move, it has another URL.
-            let held = |seen: &Observed| seen.data.member_id.as_ref() == Some(&listed.id);
-            self.cluster.members.iter().any(at) || self.seen.values().any(held)
+            self.cluster.members.iter().any(at) || self.has_data_of(&listed.id)
         };
         let lists = remains.whole.iter().map(|(_, seen)| seen.listed());
         let elsewhere = lists.map(|list| list.iter().filter(|listed| !known(listed)).count()).max().unwrap_or_default();
@@ -124,9 +123,7 @@ impl ClusterRecovery<'_> {
         let mut alive: BTreeMap<&str, String> = BTreeMap::new();
         for live in self.seen.values().filter_map(|seen| seen.cluster.as_ref()) {
             let here = |listed: &LiveMember| {
-                let holds = |seen: &Observed| seen.data.member_id.as_ref() == Some(&listed.id);
-                let at = |member: &Member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id);
-                self.seen.values().any(holds) || self.members_seen().any(|(member, _)| at(member))
+                self.has_data_of(&listed.id) || self.members_at(live, listed).any(|member| self.seen(member).is_some())
             };
             for listed in live.members.iter().filter(|listed| !here(listed)) {
                 if let Some(status) = &listed.status {

@@ -3,29 +3,28 @@
 use super::cluster::ClusterRecovery;
 use super::tasks::{Action, Recovery};
 use crate::leaving::Leaving;
+use crate::live::Listing;
 use crate::observed::{Live, LiveMember};
 use etcd_advice::{Code, Refusal, refusal};
 use etcd_cluster::membership::{Roster, Standing};
 use etcd_facts::{Force, Member};
 
 impl ClusterRecovery<'_> {
-    /// Plans to recreate these members. Returns why that is not safe.
+    /// Plans to recreate these members. Fails if that is not safe.
     pub(super) fn replace(
         &self,
         live: &Live,
         replaced: &[(&Member, &LiveMember)],
         recovery: &mut Recovery,
-    ) -> Option<Refusal> {
-        let mut roster = match Roster::from_facts(self.view?) {
-            Ok(roster) => roster,
-            Err(failure) => return Some(Refusal::new(Code::UnexpectedFacts, &self.cluster.name, failure.msg)),
-        };
+    ) -> Result<(), Refusal> {
+        let Some(view) = self.view.filter(|_| !replaced.is_empty()) else { return Ok(()) };
+        let name = &self.cluster.name;
+        let mut roster =
+            Roster::from_facts(view).map_err(|failure| Refusal::new(Code::UnexpectedFacts, name, failure.msg))?;
         let goes = |id: &str| replaced.iter().any(|(_, listed)| listed.id == id);
         // The replaced members are stopped by then. Others are healthy if any host can reach them.
-        for (peer, listed) in roster.peers.iter_mut().filter_map(|peer| {
-            let listed = live.members.iter().find(|listed| listed.id == etcd_cluster::hex(peer.id))?;
-            Some((peer, listed))
-        }) {
+        for peer in &mut roster.peers {
+            let Some(listed) = live.by_id(Some(&etcd_cluster::hex(peer.id))) else { continue };
             match (goes(&listed.id), listed.healthy) {
                 (true, _) => peer.standing = Standing::Down("it is replaced".into()),
                 (false, true) => peer.standing = Standing::Serving,
@@ -35,14 +34,10 @@ impl ClusterRecovery<'_> {
         let ids: Vec<u64> =
             roster.peers.iter().map(|peer| peer.id).filter(|id| goes(&etcd_cluster::hex(*id))).collect();
         let forced = self.cluster.is_forced(Force::Remove);
-        let order = match crate::leaving::order(&self.cluster.name, &roster, &ids, forced) {
-            Ok(order) => order,
-            Err(refusal) => return Some(refusal),
-        };
+        let order = crate::leaving::order(name, &roster, &ids, forced)?;
         let Some(delegate) = self.delegate(live, &|listed| !goes(&listed.id)) else {
-            return Some(refusal!(NoDelegate, self.cluster.name;
-                "no host with a serving member of cluster {} can be reached over SSH: bring one of these hosts back first",
-                self.cluster.name));
+            return Err(refusal!(NoDelegate, name;
+                "no host with a serving member of cluster {name} can be reached over SSH: bring one of these hosts back first"));
         };
         for (turn, id) in order.iter().enumerate() {
             let Some((member, listed)) = replaced.iter().find(|(_, listed)| listed.id == etcd_cluster::hex(*id)) else {
@@ -56,13 +51,9 @@ impl ClusterRecovery<'_> {
                 self.clear(member, recovery);
                 "and join again with the same name and address"
             };
-            recovery.intends.push(format!(
-                "{host}: remove {} from cluster {},{renames} {then}",
-                listed.label(),
-                self.cluster.name
-            ));
+            recovery.intends.push(format!("{host}: remove {} from cluster {name},{renames} {then}", listed.label()));
             recovery.leaving.push(Leaving {
-                cluster: self.cluster.name.clone(),
+                cluster: name.clone(),
                 cluster_id: live.id.clone(),
                 delegate: delegate.to_owned(),
                 id: listed.id.clone(),
@@ -71,7 +62,7 @@ impl ClusterRecovery<'_> {
                 forced: forced || turn + 1 < order.len(),
             });
         }
-        None
+        Ok(())
     }
 
     /// Plans to stop the member, and to rename its data directory.

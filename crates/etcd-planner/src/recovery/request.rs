@@ -10,7 +10,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The options of the run, the facts, and the results of earlier steps.
 #[derive(Debug, Deserialize)]
-#[serde(from = "Options")]
 pub struct Request {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     pub(super) observed: Answers,
@@ -20,17 +19,14 @@ pub struct Request {
     pub(super) snapshot: String,
     /// The variable that has named it: a time or a revision stands for a snapshot too.
     pub(super) source_variable: String,
-    /// Members that could not be started, by host.
-    pub(super) tried: BTreeMap<String, Tried>,
-    /// The clusters whose logins an earlier pass has tried to repair.
-    pub(super) logins_tried: BTreeSet<String>,
-    /// The hashes of the members' data, for each cluster that was queried.
-    pub(super) hashes: BTreeMap<String, Option<Hashes>>,
     /// The hosts of the run.
     pub(super) hosts: Vec<String>,
-    /// The number of passes that this run has made, and their summary.
-    pub(super) passes: u32,
-    pub(super) done: Vec<String>,
+    /// The results of `etcd_service` for members that were started.
+    started: BTreeMap<String, Tried>,
+    /// The results of `etcd_info` for clusters whose hashes were queried. They are the same on each host.
+    compared: Loops<OfCluster>,
+    /// The previous plan. `None` in the first pass.
+    pub(super) recovery: Option<Last>,
 }
 
 /// Values of `etcd_force` that may apply to only one cluster or member.
@@ -72,25 +68,31 @@ impl Request {
 
     /// Whether the run is past its first pass.
     pub(crate) fn has_repaired(&self) -> bool {
-        self.passes > 0
+        self.passes() > 0
     }
-}
 
-/// The request in the format of the role.
-#[derive(Debug, Deserialize)]
-pub(super) struct Options {
-    clusters: BTreeMap<String, Cluster>,
-    observed: Answers,
-    hosts: Vec<String>,
-    from: String,
-    snapshot: String,
-    source_variable: String,
-    /// The results of `etcd_service` for members that were started.
-    started: BTreeMap<String, Tried>,
-    /// The results of `etcd_info` for clusters whose hashes were queried. They are the same on each host.
-    compared: Loops<OfCluster>,
-    /// The previous plan. `None` in the first pass.
-    recovery: Option<Last>,
+    /// The number of passes that this run has made.
+    pub(super) fn passes(&self) -> u32 {
+        self.recovery.as_ref().map_or(0, |last| if last.compare.is_empty() { last.passes + 1 } else { last.passes })
+    }
+
+    /// Members that could not be started, by host. Errors of members that have joined since belong to their old data.
+    pub(super) fn tried(&self) -> BTreeMap<&String, &Tried> {
+        // In the first pass, registered results come from an earlier play.
+        let Some(last) = &self.recovery else { return BTreeMap::new() };
+        let mut tried = BTreeMap::from_iter(&last.tried);
+        if last.compare.is_empty() {
+            tried.extend(self.started.iter().filter(|(host, tried)| tried.failed && last.start.contains(*host)));
+            tried.retain(|host, _| !last.join.contains(*host));
+        }
+        tried
+    }
+
+    /// The hashes of the members' data, if the cluster was queried.
+    pub(super) fn hashes(&self, cluster: &str) -> Option<serde_json::Result<Hashes>> {
+        let result = self.compared.all().filter(|of| of.item.cluster == cluster).last()?;
+        Some(Hashes::deserialize(&result.etcd["cluster"]["hashes"]))
+    }
 }
 
 #[derive(Debug, Deserialize)]
@@ -101,7 +103,7 @@ struct OfCluster {
 
 /// The relevant part of the previous plan.
 #[derive(Debug, Deserialize)]
-struct Last {
+pub(super) struct Last {
     passes: u32,
     tried: BTreeMap<String, Tried>,
     /// If this is not empty, the previous pass changed nothing.
@@ -110,37 +112,10 @@ struct Last {
     /// Results for other hosts are still registered from an earlier pass.
     #[serde(default)]
     start: BTreeSet<String>,
+    /// The clusters whose logins an earlier pass has tried to repair.
     #[serde(default)]
-    logins_tried: BTreeSet<String>,
+    pub(super) logins_tried: BTreeSet<String>,
+    /// The summary of the earlier passes.
     #[serde(default)]
-    done: Vec<String>,
-}
-
-impl Last {
-    /// The number of passes so far, and the members that could not be started. Errors of members that have joined since
-    /// belong to their old data.
-    fn so_far(mut self, started: BTreeMap<String, Tried>) -> (u32, BTreeMap<String, Tried>) {
-        if !self.compare.is_empty() {
-            return (self.passes, self.tried);
-        }
-        self.tried.extend(started.into_iter().filter(|(host, tried)| tried.failed && self.start.contains(host)));
-        self.tried.retain(|host, _| !self.join.contains(host));
-        (self.passes + 1, self.tried)
-    }
-}
-
-impl From<Options> for Request {
-    fn from(options: Options) -> Self {
-        let Options { clusters, observed, hosts, from, snapshot, source_variable, started, compared, recovery } =
-            options;
-        let (logins_tried, done) =
-            recovery.as_ref().map(|last| (last.logins_tried.clone(), last.done.clone())).unwrap_or_default();
-        // In the first pass, registered results come from an earlier play.
-        let (passes, tried) = recovery.map(|last| last.so_far(started)).unwrap_or_default();
-        let hashes = compared
-            .all()
-            .map(|of| (of.item.cluster.clone(), Hashes::deserialize(&of.etcd["cluster"]["hashes"]).ok()))
-            .collect();
-        Self { clusters, observed, from, snapshot, source_variable, tried, logins_tried, hashes, hosts, passes, done }
-    }
+    pub(super) done: Vec<String>,
 }

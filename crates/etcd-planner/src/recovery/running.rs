@@ -23,51 +23,46 @@ struct Needs<'a> {
 }
 
 impl ClusterRecovery<'_> {
-    /// Returns the problems that prevent any action.
-    pub(super) fn running(&self, live: &Live, recovery: &mut Recovery) -> Vec<Refusal> {
+    /// Fails with the problem that prevents any action.
+    pub(super) fn running(&self, live: &Live, recovery: &mut Recovery) -> Result<(), Refusal> {
         let mut left = Vec::new();
-        let needs = self.needs(live, &mut left);
+        let mut needs = self.needs(live, &mut left);
         if let Some(problem) = self.has_a_quorum(live, !needs.joins.is_empty()) {
-            return vec![problem];
+            return Err(problem);
         }
         let mut waits = !left.is_empty();
         recovery.left.extend(left);
         recovery.left.extend(self.unknown_members(live));
-        let mut acts = true;
-        let problems = if needs.start.is_empty() {
+
+        let (mut acts, mut planned) = (true, Ok(()));
+        if needs.start.is_empty() {
             match self.compared(live, recovery) {
-                Compared::Ask => return vec![],
-                Compared::Wait => {
-                    (acts, waits) = (false, true);
-                    vec![]
-                }
-                Compared::Unclear(problem) => return vec![problem],
+                Compared::Ask => return Ok(()),
+                Compared::Wait => (acts, waits) = (false, true),
+                Compared::Unclear(problem) => return Err(problem),
                 Compared::Known(sameness) => {
                     // Replace one differing member at a time. The others continue to serve, and members may be
                     // recreated from them until then.
-                    let mut replaced = needs.replaced.clone();
-                    replaced.extend(sameness.odd.first());
-                    acts = !(replaced.is_empty() && needs.joins.is_empty());
+                    needs.replaced.extend(sameness.odd.first());
+                    acts = !(needs.replaced.is_empty() && needs.joins.is_empty());
                     recovery.found.extend(needs.why_replaced);
                     Self::report_differing(&sameness, recovery);
-                    let problem = (!replaced.is_empty()).then(|| self.replace(live, &replaced, recovery)).flatten();
-                    if problem.is_none() {
+                    planned = self.replace(live, &needs.replaced, recovery);
+                    if planned.is_ok() {
                         if sameness.odd.len() < 2 {
-                            replaced.iter().for_each(|(member, _)| self.rejoin(member, recovery));
+                            needs.replaced.iter().for_each(|(member, _)| self.rejoin(member, recovery));
                             self.join(&needs.joins, recovery);
                         }
-                        self.disarm(live, &sameness, &replaced, recovery);
+                        self.disarm(live, &sameness, &needs.replaced, recovery);
                     }
-                    problem.into_iter().collect()
                 }
             }
         } else {
             // Starting members may be enough. The next pass checks the others again.
             self.start(&needs.start, recovery);
-            vec![]
-        };
+        }
         self.out_of_space(live, acts, waits, recovery);
-        problems
+        planned
     }
 
     fn needs<'b>(&'b self, live: &'b Live, left: &mut Vec<Refusal>) -> Needs<'b> {
@@ -143,7 +138,7 @@ impl ClusterRecovery<'_> {
     /// Refuses options that would discard the data of the quorum.
     fn has_a_quorum(&self, live: &Live, joins: bool) -> Option<Refusal> {
         // After the first pass, this run has created the quorum.
-        if self.request.passes > 0 {
+        if self.request.has_repaired() {
             return None;
         }
         let leader = live.by_id(live.leader.as_deref()).map_or_else(String::new, LiveMember::label);
@@ -165,11 +160,8 @@ impl ClusterRecovery<'_> {
 
     /// Reports members that are down and not in the inventory.
     fn unknown_members(&self, live: &Live) -> Vec<Refusal> {
-        let known = |listed: &LiveMember| {
-            let of = |member: &Member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id);
-            let holds = |seen: &Observed| seen.data.member_id.as_ref() == Some(&listed.id);
-            self.cluster.members.iter().any(of) || self.seen.values().any(holds)
-        };
+        let known =
+            |listed: &LiveMember| self.members_at(live, listed).next().is_some() || self.has_data_of(&listed.id);
         let strange = live.members.iter().filter(|listed| !listed.healthy && !known(listed));
         let problems = strange.map(|listed| {
             refusal!(NotAMember, self.cluster.name,
