@@ -51,15 +51,12 @@ impl ClusterRestore<'_> {
             Continuation::Continue(note) | Continuation::Replace(note) => Some(note),
         };
         let now = self.request.time.clone().unwrap_or_else(|| clock::compact(clock::now()));
-        let token = match continuation {
-            Continuation::Continue(note) => note.token.clone(),
+        let (token, bump, revision) = match continuation {
+            Continuation::Continue(note) => (note.token.clone(), note.bump, note.revision),
             Continuation::New | Continuation::Replace(_) => {
-                format!("{}-restored-{now}-{}", self.name(), snapshot.sha256.get(..8).unwrap_or(&snapshot.sha256))
+                let digest = snapshot.sha256.get(..8).unwrap_or(&snapshot.sha256);
+                (format!("{}-restored-{now}-{digest}", self.name()), self.bump(snapshot), None)
             }
-        };
-        let (bump, revision) = match continuation {
-            Continuation::Continue(note) => (note.bump, note.revision),
-            Continuation::New | Continuation::Replace(_) => (self.bump(snapshot), None),
         };
         let revision = revision.unwrap_or_else(|| snapshot.revision.saturating_add_unsigned(bump));
         let cluster_id = own::founding_id(self.cluster, &token);
@@ -166,14 +163,12 @@ impl ClusterRestore<'_> {
     /// Creates the record of a new restore, with the current data of the host.
     fn note(&self, host: &str, snapshot: &Snapshot, time: &str) -> Note {
         let seen = self.seen.get(host);
-        let data = seen.map(|seen| seen.data.clone()).unwrap_or_default();
+        let mut data = seen.map(|seen| seen.data.clone()).unwrap_or_default();
         // A rollback must not start the empty cluster of a pod that has lost its data.
         let is_lost = kubernetes::bootstrapped(self.cluster, &self.seen).iter().any(|member| member.host == host);
-        let data = if is_lost && self.cluster.members.len() > 1 {
-            Data { state: DataState::Absent, ..Data::default() }
-        } else {
-            data
-        };
+        if is_lost && self.cluster.members.len() > 1 {
+            data = Data { state: DataState::Absent, ..Data::default() };
+        }
         Note {
             cluster: self.name().to_owned(),
             phase: Phase::Restoring,

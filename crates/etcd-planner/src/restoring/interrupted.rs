@@ -37,16 +37,12 @@ impl ClusterRestore<'_> {
     pub(super) fn continuation(&self, snapshot: &Snapshot, findings: &mut Findings) -> Continuation<'_> {
         let forced = self.cluster.is_forced(Force::Restore);
         if let Some(note) = self.interrupted() {
-            let problem =
-                self.several().or_else(|| self.other_than(note, Some(snapshot))).or_else(|| self.part_lost(note));
-            return match problem {
-                None => Continuation::Continue(note),
-                Some(_) if forced => Continuation::Replace(note),
-                Some(problem) => {
-                    findings.problems.push(problem);
-                    Continuation::Continue(note)
-                }
-            };
+            let problem = self.several().or_else(|| self.other_than(note, snapshot)).or_else(|| self.part_lost(note));
+            if forced && problem.is_some() {
+                return Continuation::Replace(note);
+            }
+            findings.problems.extend(problem);
+            return Continuation::Continue(note);
         }
         let Some(note) = self.starting().filter(|note| self.is_same(note, snapshot)) else { return Continuation::New };
         // If none of its data is left, the restored cluster may have been started and lost since.
@@ -72,7 +68,7 @@ impl ClusterRestore<'_> {
     }
 
     /// Refuses to continue an interrupted restore with another snapshot or other members.
-    pub(super) fn other_than(&self, note: &Note, snapshot: Option<&Snapshot>) -> Option<Refusal> {
+    fn other_than(&self, note: &Note, snapshot: &Snapshot) -> Option<Refusal> {
         let name = self.name();
         let replace = "or replace it with this one, which keeps the data from before:";
         if note.phase == Phase::Returning {
@@ -80,21 +76,19 @@ impl ClusterRestore<'_> {
                 force = Force::Restore;
                 "a rollback of cluster {name} was interrupted: finish it first: {rollback}, {replace} {force}"));
         }
-        let cause = match snapshot {
-            Some(snapshot) if note.sha256 != snapshot.sha256 => {
-                // An age such as 2m means another revision of the same recording in each run.
-                let [old, new] = [&note.rebuilt, &self.request.rebuilt].map(|rebuilt| {
-                    rebuilt.as_ref().map(|recipe| format!(" at revision {}", recipe.revision)).unwrap_or_default()
-                });
-                format!(
-                    "another snapshot, {}{old} (SHA-256 {}), instead of {}{new}",
-                    note.snapshot, note.sha256, snapshot.path
-                )
-            }
-            _ if note.initial_cluster != self.cluster.initial_cluster => {
-                format!("other members, {}, instead of {}", note.initial_cluster, self.cluster.initial_cluster)
-            }
-            _ => return None,
+        let cause = if note.sha256 != snapshot.sha256 {
+            // An age such as 2m means another revision of the same recording in each run.
+            let [old, new] = [&note.rebuilt, &self.request.rebuilt].map(|rebuilt| {
+                rebuilt.as_ref().map(|recipe| format!(" at revision {}", recipe.revision)).unwrap_or_default()
+            });
+            format!(
+                "another snapshot, {}{old} (SHA-256 {}), instead of {}{new}",
+                note.snapshot, note.sha256, snapshot.path
+            )
+        } else if note.initial_cluster != self.cluster.initial_cluster {
+            format!("other members, {}, instead of {}", note.initial_cluster, self.cluster.initial_cluster)
+        } else {
+            return None;
         };
         let rollback = self.rollback(note);
         let refusal = refusal!(OtherRestore, name, finish = self.same_again(note), force = Force::Restore;

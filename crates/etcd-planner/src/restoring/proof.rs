@@ -9,7 +9,7 @@ use etcd_advice::{Findings, Playbook, refusal};
 use etcd_facts::{AuthState, Cluster, Force, Job, Member};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The result of the check.
 #[derive(Debug, Default, Serialize)]
@@ -100,9 +100,9 @@ impl Plan {
     }
 }
 
-impl RestoredCluster<'_> {
+impl<'a> RestoredCluster<'a> {
     /// The members that must serve.
-    fn members(&self) -> impl Iterator<Item = &Member> {
+    fn members(&self) -> impl Iterator<Item = &'a Member> + use<'a> {
         self.cluster.members.iter().filter(|member| !self.plan.empty.contains(&member.host))
     }
 
@@ -114,22 +114,20 @@ impl RestoredCluster<'_> {
 
     /// Checks the facts of each host.
     fn hosts(&mut self) {
-        let mut problems = Vec::new();
         for member in self.members() {
             let Some(seen) = self.seen.get(member.host.as_str()) else {
-                problems.push(format!("{} returned no facts", member.host));
+                self.problems.push(format!("{} returned no facts", member.host));
                 continue;
             };
             let plan = self.plan;
             if !plan.rollback && seen.data.cluster_id.as_deref() != Some(&plan.cluster_id) {
                 let id = seen.data.cluster_id.as_deref().unwrap_or("none");
-                problems.push(format!("{} holds data of cluster {id}, not {}", member.host, plan.cluster_id));
+                self.problems.push(format!("{} holds data of cluster {id}, not {}", member.host, plan.cluster_id));
             }
             if !seen.is_active() {
-                problems.push(format!("etcd is {} on {}", seen.unit.active_state, member.host));
+                self.problems.push(format!("etcd is {} on {}", seen.unit.active_state, member.host));
             }
         }
-        self.problems.append(&mut problems);
     }
 
     /// Checks the view of the cluster. Returns whether it accepts the root password.
@@ -163,10 +161,9 @@ impl RestoredCluster<'_> {
         self.alarms(&live);
         match &hashes {
             Some(hashes) => {
-                let different: BTreeSet<&u32> = hashes.members.values().collect();
                 let learners = live.members.iter().filter(|listed| listed.is_learner).count();
                 let count = self.members().count().saturating_sub(learners);
-                if different.len() > 1 || hashes.members.len() != count {
+                if !hashes.members.values().all_equal() || hashes.members.len() != count {
                     self.problems.push(format!(
                         "its members differ at revision {}: their hashes are {:?}",
                         hashes.revision, hashes.members

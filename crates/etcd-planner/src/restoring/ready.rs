@@ -6,7 +6,7 @@ use etcd_advice::{Command, Refusal, refusal};
 use etcd_facts::Restored;
 use itertools::Itertools;
 use serde::Deserialize;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The results of a task on each host that is still in the run.
 pub(crate) type Replies = BTreeMap<String, Reply>;
@@ -64,10 +64,8 @@ impl Plan {
     /// would serve different data at the same revision.
     fn agreed(&self, predicted: &Replies) -> Result<Self, Refusal> {
         let of = |host: &String| predicted.get(host).and_then(|reply| reply.restored.as_ref());
-        let revisions: BTreeSet<Option<i64>> =
-            self.notes.keys().map(|host| of(host).and_then(|restored| restored.revision)).collect();
-        let (Some(Some(revision)), 1) = (revisions.first().copied(), revisions.len()) else {
-            let each = self.notes.keys().map(|host| describe(host, of(host))).join(", ");
+        let each = self.notes.keys().map(|host| describe(host, of(host))).join(", ");
+        let Ok(Some(revision)) = self.notes.keys().map(|host| of(host)?.revision).all_equal_value() else {
             return Err(refusal!(RevisionsDiffer, "";
                 "{}: the members would start with different revisions, and so serve different data ({each}): install the \
                  same etcdutl on all hosts, 3.5.10 or newer",
@@ -77,7 +75,6 @@ impl Plan {
         let saved = plan.snapshot.as_ref().map_or(revision, |snapshot| snapshot.revision);
         let bump = u64::try_from(revision.saturating_sub(saved)).unwrap_or_default();
         if bump == 0 && self.bump > 0 && !self.kubernetes.pods.is_empty() {
-            let each = self.notes.keys().map(|host| describe(host, of(host))).join(", ");
             return Err(refusal!(RevisionGoesBack, "", archive = Command::again().set("etcd_archive", "FILE"),
                 anyway = Command::again().set("etcd_restore_bump", 0);
                 "{}: the tools of the pods cannot raise revisions ({each}), so kube-proxy and controllers would miss changes: \
