@@ -54,9 +54,9 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
         let timelines = Recorded::all(cluster, request);
         let catalogue = Catalogue::of(cluster, request, &timelines);
         let planned = match (&request.inquiry, &request.file) {
-            (Some(inquiry), _) => catalogue.scans(request, inquiry, findings),
+            (Some(inquiry), _) => catalogue.scans(inquiry, findings),
             (None, None) => Ok(catalogue.list(findings)),
-            (None, Some(file)) => catalogue.source(request, file, findings),
+            (None, Some(file)) => catalogue.source(file, findings),
         };
         match planned {
             Ok((lines, values)) => {
@@ -78,13 +78,13 @@ impl Catalogue<'_> {
     }
 
     /// Chooses what `file` stands for, unless it is a file.
-    fn source(&self, request: &Request, file: &Location, findings: &mut Findings) -> Result<Planned, Refusal> {
-        let restores = request.purpose == Purpose::Restore;
+    fn source(&self, file: &Location, findings: &mut Findings) -> Result<Planned, Refusal> {
+        let restores = self.request.purpose == Purpose::Restore;
         if restores && matches!(file.form, Form::Time | Form::Recorded) {
-            self.check_sources(request)?;
+            self.check_sources()?;
         }
         if file.form == Form::Time {
-            match self.check_descendants(request, &file.path) {
+            match self.check_descendants(&file.path) {
                 Err(refusal) if !restores => findings.warnings.push(refusal.message),
                 checked => checked?,
             }
@@ -93,15 +93,15 @@ impl Catalogue<'_> {
         let reach = match file.form {
             Form::Plain | Form::Packed => return Ok((Vec::new(), Outcome::new(false))),
             Form::Time if !file.path.is_empty() => None,
-            Form::Time => self.latest(request)?,
-            Form::Recorded => Some(self.reach(request, &file.path)?),
+            Form::Time => self.latest()?,
+            Form::Recorded => Some(self.reach(&file.path)?),
         };
         let (lines, location, history, snapshot) = if let Some(reach) = &reach {
-            findings.warnings.extend(self.other_histories(request, &reach.lineage));
-            let snapshot = self.choose(request, "").ok().filter(|_| file.form == Form::Time);
+            findings.warnings.extend(self.other_histories(&reach.lineage));
+            let snapshot = self.choose("").ok().filter(|_| file.form == Form::Time);
             (self.account(reach), reach.location(), self.histories.lineage(reach.recorded.id()), snapshot)
         } else {
-            let chosen = self.choose(request, &file.path)?;
+            let chosen = self.choose(&file.path)?;
             findings.warnings.extend(self.doubts(&chosen));
             let lines = chosen.lines().into_iter().chain(self.copies(&chosen)).chain(self.later(&chosen)).collect();
             (lines, location(chosen.snapshot), self.histories.lineage(chosen.snapshot.id()), Some(chosen))
@@ -111,16 +111,15 @@ impl Catalogue<'_> {
         }
 
         let mut outcome = Outcome::new(false).with("chosen", location).with("history", history.ids());
-        if request.purpose == Purpose::Drill {
-            let mut drills =
-                snapshot.map(|chosen| self.drills(&chosen, request.decrypts, findings)).unwrap_or_default();
+        if self.request.purpose == Purpose::Drill {
+            let mut drills = snapshot.map(|chosen| self.drills(&chosen, findings)).unwrap_or_default();
             // A cluster that only records may have old snapshots, and would never copy another one.
-            let only_records = !self.timelines.is_empty() && request.clusters[self.name].turns_off(Job::Backup);
+            let only_records = !self.timelines.is_empty() && self.request.clusters[self.name].turns_off(Job::Backup);
             if only_records && file.path.is_empty() {
                 drills.unproved.clear();
             }
             if reach.is_some() || file.path.is_empty() {
-                self.add_recordings(&mut drills, reach.as_ref(), &history, request, findings);
+                self.add_recordings(&mut drills, reach.as_ref(), &history, findings);
             }
             drills.put_in_order();
             outcome = outcome.with("refusals", &drills.unproved).with_fields(drills);

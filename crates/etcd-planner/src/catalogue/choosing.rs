@@ -1,7 +1,7 @@
 //! Chooses the snapshot that `latest` or a time stands for, and words why there is none.
 
 use super::listing::{Catalogue, Found, address, is_remote};
-use super::request::{Purpose, Request};
+use super::request::Purpose;
 use ansible_protocol::clock;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_facts::backup::Indexed;
@@ -64,24 +64,23 @@ impl<'a> Catalogue<'a> {
     /// Puts the request to histories as a query, and words why they have no answer.
     pub(super) fn ask<T>(
         &'a self,
-        request: &Request,
         until: &str,
         decide: impl FnOnce(Query<'_>) -> Result<T, Undecided<'a, (&'a str, &'a Indexed)>>,
     ) -> Result<T, Refusal> {
-        let (own, given) = (self.own(), request.cluster_id.trim());
+        let (own, given) = (self.own(), self.request.cluster_id.trim());
         let named = Lineage::named(given);
         // What is no ID has no snapshots, and the refusal lists the IDs that have.
         let named = named.id().or(Some(given).filter(|given| !given.is_empty()));
-        let replaces = request.purpose == Purpose::Restore;
+        let replaces = self.request.purpose == Purpose::Restore;
         let query = Query { own: own.as_deref(), named, until: clock::read(until), replaces };
-        decide(query).map_err(|undecided| self.refusal(undecided, query, self.list_command()))
+        decide(query).map_err(|undecided| self.refusal(undecided, query))
     }
 
     /// The newest one up to this time, or without one of all.
-    pub(super) fn choose(&'a self, request: &Request, until: &'a str) -> Result<Chosen<'a>, Refusal> {
+    pub(super) fn choose(&'a self, until: &'a str) -> Result<Chosen<'a>, Refusal> {
         let name = self.name;
         self.check_listed()?;
-        let choice = self.ask(request, until, |query| self.histories.choose(query)).map_err(|refusal| {
+        let choice = self.ask(until, |query| self.histories.choose(query)).map_err(|refusal| {
             if refusal.code != Code::NoBackup || self.timelines.is_empty() {
                 return refusal;
             }
@@ -91,7 +90,7 @@ impl<'a> Catalogue<'a> {
         })?;
         let snapshot = choice.snapshot;
         self.check_reached(snapshot)?;
-        if is_remote(snapshot.item.1) && request.purpose != Purpose::Drill {
+        if is_remote(snapshot.item.1) && self.request.purpose != Purpose::Drill {
             return Err(refusal!(NoBackup, name;
                 "the snapshot of cluster {name} is only at {}: copy it to this machine, and set etcd_snapshot to that file",
                 address(snapshot)));
@@ -99,13 +98,13 @@ impl<'a> Catalogue<'a> {
         Ok(Chosen { snapshot, lineage: choice.lineage, until })
     }
 
-    fn refusal(&self, undecided: Undecided<'_, (&'a str, &'a Indexed)>, query: Query<'_>, list: Command) -> Refusal {
+    fn refusal(&self, undecided: Undecided<'_, (&'a str, &'a Indexed)>, query: Query<'_>) -> Refusal {
         let name = self.name;
         let renamed: String = self.other_names().iter().flat_map(|sentence| ["; ", sentence]).collect();
         match undecided {
             Undecided::Nothing => refusal!(NoBackup, name;
                 "no snapshot of cluster {name} was found in etcd_backup_dir on its hosts, or in etcd_backup_copy_to: check these and etcd_cluster, or set etcd_snapshot to a file{renamed}"),
-            Undecided::TooEarly(oldest) => refusal!(NoBackup, name, list = list;
+            Undecided::TooEarly(oldest) => refusal!(NoBackup, name, list = self.list_command();
                 "the oldest snapshot that was found in the history of cluster {name} was taken at {}: choose a later time, or set etcd_snapshot to a file; this shows all with that name: {list}{renamed}",
                 oldest.entry.taken),
             Undecided::Foreign(newest) => {

@@ -1,8 +1,7 @@
 //! The copies that a drill restores. A member's own snapshot proves nothing about a destination, or about the private key.
 
 use super::choosing::Chosen;
-use super::listing::{Catalogue, address};
-use super::request::Request;
+use super::listing::{Catalogue, Found, address};
 use super::targets::Reach;
 use super::timelines::{Recorded, best};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
@@ -38,11 +37,15 @@ impl Catalogue<'_> {
             .collect()
     }
 
-    pub(super) fn drills(&self, chosen: &Chosen<'_>, decrypts: bool, findings: &mut Findings) -> Drills {
+    /// The snapshots that a destination has in the history of a cluster ID.
+    fn copies_in(&self, destination: &str, id: &str) -> impl Iterator<Item = &Found<'_>> + Clone {
+        self.histories.line(id).filter(move |copy| copy.item.1.destination.as_deref() == Some(destination))
+    }
+
+    pub(super) fn drills(&self, chosen: &Chosen<'_>, findings: &mut Findings) -> Drills {
         let mut plan = Drills { drills: vec![super::listing::location(chosen.snapshot)], unproved: Vec::new() };
         for destination in self.written_destinations() {
-            let mut copies =
-                self.histories.line(chosen.id()).filter(|copy| copy.item.1.destination.as_ref() == Some(destination));
+            let mut copies = self.copies_in(destination, chosen.id());
             let has_any = copies.clone().next().is_some();
             let newest = copies.find(|copy| chosen.admits(copy));
             if let Some(older) = newest.filter(|copy| copy.entry.taken < chosen.snapshot.entry.taken) {
@@ -55,7 +58,7 @@ impl Catalogue<'_> {
             }
             match newest {
                 Some(copy) if plan.drills.contains(&super::listing::location(copy)) => {}
-                Some(copy) if copy.item.1.place.ends_with(".age") && !decrypts => findings.warnings.push(format!(
+                Some(copy) if copy.item.1.place.ends_with(".age") && !self.request.decrypts => findings.warnings.push(format!(
                     "the drill does not prove {destination}, because {} is encrypted: set etcd_backup_identity to the file with the private key",
                     address(copy)
                 )),
@@ -76,12 +79,11 @@ impl Catalogue<'_> {
         plan: &mut Drills,
         reach: Option<&Reach<'_>>,
         history: &Lineage,
-        request: &Request,
         findings: &mut Findings,
     ) {
         plan.drills.extend(reach.map(Reach::location));
         let recorded = self.timelines_of(history.id().unwrap_or_default());
-        if recorded.is_empty() || !request.timeline.is_empty() {
+        if recorded.is_empty() || !self.request.timeline.is_empty() {
             return;
         }
         let target = reach.map_or(Target::Latest, |reach| reach.target);
@@ -91,12 +93,9 @@ impl Catalogue<'_> {
                 recorded.iter().copied().filter(|one| one.summary.place == *destination).collect();
             let missing: Vec<String> =
                 there.iter().filter(|one| !one.is_covered_by(&there)).flat_map(|one| one.missing()).collect();
-            let has_snapshot = self
-                .histories
-                .line(history.id().unwrap_or_default())
-                .any(|copy| copy.item.1.destination.as_ref() == Some(destination));
-            match best(&there, target).first() {
-                Some(copy) if copy.summary.encrypted && !request.decrypts => findings.warnings.push(format!(
+            let has_snapshot = self.copies_in(destination, history.id().unwrap_or_default()).next().is_some();
+            match best(&there, target) {
+                Some(copy) if copy.is_locked => findings.warnings.push(format!(
                     "the drill does not prove the recording in {destination}, because it is encrypted: set \
                      etcd_backup_identity to the file with the private key"
                 )),

@@ -2,7 +2,7 @@
 
 use super::eras::eras;
 use super::listing::{Catalogue, Planned};
-use super::request::{Inquiry, Request, SINCE, UNTIL};
+use super::request::{Inquiry, SINCE, UNTIL};
 use super::targets::TIMELINE;
 use super::timelines::{Recorded, described_gaps};
 use ansible_protocol::Outcome;
@@ -49,14 +49,9 @@ fn cover<'a>(spans: &[(&'a Recorded<'a>, Span)]) -> Vec<Part<'a>> {
 }
 
 impl<'a> Catalogue<'a> {
-    pub(super) fn scans(
-        &'a self,
-        request: &Request,
-        inquiry: &Inquiry,
-        findings: &mut Findings,
-    ) -> Result<Planned, Refusal> {
+    pub(super) fn scans(&'a self, inquiry: &Inquiry, findings: &mut Findings) -> Result<Planned, Refusal> {
         let query = inquiry.query()?;
-        let (lineage, timelines) = self.eligible(request)?;
+        let (lineage, timelines) = self.eligible()?;
         let all = timelines.iter().flat_map(|one| &one.spans);
         if !all.clone().any(|span| overlaps(span, &query)) {
             let ends = all.flat_map(|span| [span.from, span.to]).minmax_by_key(|point| point.time).into_option();
@@ -65,7 +60,7 @@ impl<'a> Catalogue<'a> {
                 "the recording of cluster {} has nothing of that period{}: change {SINCE} or {UNTIL}; this shows all \
                  recordings: {list}", self.name, ends.unwrap_or_default()));
         }
-        findings.warnings.extend(self.other_histories(request, &lineage));
+        findings.warnings.extend(self.other_histories(&lineage));
         let other_names = self.other_recordings();
         let is_renamed = !other_names.is_empty();
         findings.warnings.extend(other_names);
@@ -74,8 +69,7 @@ impl<'a> Catalogue<'a> {
             let own = timelines.iter().copied().filter(|one| one.id() == id).collect_vec();
             parts.extend(parts_of(&own, &query, &mut findings.warnings));
         }
-        let (locked, parts): (Vec<_>, Vec<_>) =
-            parts.into_iter().partition(|part| part.recorded.summary.encrypted && !request.decrypts);
+        let (locked, parts): (Vec<_>, Vec<_>) = parts.into_iter().partition(|part| part.recorded.is_locked);
         let locked = locked.iter().map(|part| {
             refusal!(NotRecorded, self.name;
                 "{} are encrypted, and not shown: set etcd_backup_identity to the file with the private key",

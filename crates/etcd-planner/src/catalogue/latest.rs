@@ -1,7 +1,7 @@
 //! Chooses between the newest snapshot and the end of a recording, or refuses to.
 
 use super::listing::{Catalogue, address};
-use super::request::{Purpose, Request};
+use super::request::Purpose;
 use super::targets::{Reach, TIMELINE, instead};
 use super::timelines::{Recorded, best};
 use ansible_protocol::clock;
@@ -22,38 +22,38 @@ fn is_further(recorded: &Recorded<'_>, snapshot: &Entry) -> bool {
 
 impl<'a> Catalogue<'a> {
     /// Chooses for `latest`. None if that is a snapshot.
-    pub(super) fn latest(&'a self, request: &Request) -> Result<Option<Reach<'a>>, Refusal> {
+    pub(super) fn latest(&'a self) -> Result<Option<Reach<'a>>, Refusal> {
         let target = Target::Latest;
-        if let Some(reach) = self.resumed(request, "", target) {
+        if let Some(reach) = self.resumed("", target) {
             return Ok(Some(reach));
         }
-        if !request.timeline.is_empty() {
-            let reach = self.having(request, target)?;
+        if !self.request.timeline.is_empty() {
+            let reach = self.having(target)?;
             return self.check_complete(&[reach.recorded], reach.recorded).map(|()| Some(reach));
         }
-        if self.timelines.is_empty() || self.unfinished(request).is_some_and(|restore| restore.rebuilt.is_none()) {
+        if self.timelines.is_empty() || self.unfinished().is_some_and(|restore| restore.rebuilt.is_none()) {
             return Ok(None);
         }
-        self.check_listed().map_err(|refusal| self.or_reachable(request, refusal))?;
-        let chosen = self.ask(request, "", |query| self.combined.choose(query))?;
+        self.check_listed().map_err(|refusal| self.or_reachable(refusal))?;
+        let chosen = self.ask("", |query| self.combined.choose(query))?;
         let id = chosen.snapshot.id();
         // The recording of a running cluster ends with what that has now.
-        if request.purpose == Purpose::Compare && self.own().as_deref() == Some(id) {
+        if self.request.purpose == Purpose::Compare && self.own().as_deref() == Some(id) {
             return Ok(None);
         }
         let mut further = self.timelines_of(id);
         further.retain(|one| self.histories.of(id).first().is_none_or(|newest| is_further(one, &newest.entry)));
-        let Some(&recorded) = best(&further, target).first() else { return Ok(None) };
+        let Some(recorded) = best(&further, target) else { return Ok(None) };
         self.check_complete(&further, recorded)?;
-        if request.purpose == Purpose::Restore {
+        if self.request.purpose == Purpose::Restore {
             self.check_highest(recorded)?;
         }
         Ok(Some(Reach { recorded, target, lineage: chosen.lineage, resumed: None }))
     }
 
     /// Adds the option for the end of the recordings that could be listed.
-    fn or_reachable(&'a self, request: &Request, refusal: Refusal) -> Refusal {
-        let Some(last) = self.having(request, Target::Latest).ok().and_then(|reach| reach.recorded.last()) else {
+    fn or_reachable(&'a self, refusal: Refusal) -> Refusal {
+        let Some(last) = self.having(Target::Latest).ok().and_then(|reach| reach.recorded.last()) else {
             return refusal;
         };
         refusal

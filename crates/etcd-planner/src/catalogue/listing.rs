@@ -44,6 +44,7 @@ pub(super) fn found<'a>((host, indexed): (&'a str, &'a Indexed)) -> Option<Found
 
 pub(super) struct Catalogue<'a> {
     pub(super) name: &'a str,
+    pub(super) request: &'a Request,
     /// Of the copies of a snapshot, the first is the easiest to get.
     pub(super) histories: Histories<(&'a str, &'a Indexed)>,
     /// The easiest to read comes first.
@@ -97,7 +98,8 @@ impl<'a> Catalogue<'a> {
         let begun = timelines.iter().filter_map(|one| Some((one.id().to_owned(), one.first()?.time))).collect();
         let histories =
             Histories::new(snapshots.into_iter().filter_map(found), known, clock::now()).with_recordings(begun);
-        Self { name: &cluster.name, histories, timelines, combined, indexes, others, unlisted, unlisted_buckets }
+        let name = &cluster.name;
+        Self { name, request, histories, timelines, combined, indexes, others, unlisted, unlisted_buckets }
     }
 
     /// The cluster ID on the hosts: that of their data, or without any that of their last backup. During a restore, or if a host has

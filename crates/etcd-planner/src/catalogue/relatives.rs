@@ -1,7 +1,6 @@
 //! The clusters that a restore has made of the one on the hosts, and the one that it is about to be made from.
 
 use super::listing::{Catalogue, Found};
-use super::request::Request;
 use ansible_protocol::clock;
 use etcd_advice::{Refusal, refusal};
 use etcd_lineage::Query;
@@ -16,14 +15,14 @@ const ALIVE: SignedDuration = SignedDuration::from_hours(25);
 
 impl<'a> Catalogue<'a> {
     /// The ID on the hosts, if the user leaves the choice of the history to the run.
-    fn presumed(&'a self, request: &Request) -> Option<String> {
-        let is_open = request.cluster_id.is_empty() && request.timeline.is_empty();
-        self.own().filter(|_| is_open && self.unfinished(request).is_none())
+    fn presumed(&'a self) -> Option<String> {
+        let is_open = self.request.cluster_id.is_empty() && self.request.timeline.is_empty();
+        self.own().filter(|_| is_open && self.unfinished().is_none())
     }
 
     /// Refuses to choose between a copy's own backups and its source. The same command would repair it, or fill it again.
-    pub(super) fn check_sources(&'a self, request: &Request) -> Result<(), Refusal> {
-        let Some(own) = self.presumed(request).and_then(|id| self.combined.of(&id).first()) else { return Ok(()) };
+    pub(super) fn check_sources(&'a self) -> Result<(), Refusal> {
+        let Some(own) = self.presumed().and_then(|id| self.combined.of(&id).first()) else { return Ok(()) };
 
         let is_source = |place: &String| self.indexes.iter().any(|index| index.read_only.contains(place));
         let is_in_source = |id: &str| {
@@ -40,8 +39,8 @@ impl<'a> Catalogue<'a> {
     }
 
     /// Refuses to pass over the data of a descendant. kubeadm gives a new cluster the first ID again, which looks like a rollback.
-    pub(super) fn check_descendants(&'a self, request: &Request, until: &str) -> Result<(), Refusal> {
-        let Some(own) = self.presumed(request) else { return Ok(()) };
+    pub(super) fn check_descendants(&'a self, until: &str) -> Result<(), Refusal> {
+        let Some(own) = self.presumed() else { return Ok(()) };
 
         let query = Query { until: clock::read(until), ..Query::default() };
         let mut offered = self.combined.newest();

@@ -1,7 +1,7 @@
 //! The backups and recordings that a cluster may have under an earlier name. They are named, and never chosen: two clusters can have one ID.
 
 use super::listing::{Catalogue, address, found};
-use etcd_advice::{Code, Command, Playbook, Refusal};
+use etcd_advice::{Code, Command, Refusal};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 
@@ -45,7 +45,7 @@ impl Catalogue<'_> {
         let newest = BTreeMap::from_iter(others);
         let sentences = newest.iter().take(MOST).map(|(name, one)| {
             let whose = if is_related { "its history also has backups" } else { "there are backups" };
-            let list = Playbook::Backup.run().limit(self.name).tag("etcd_list").set("etcd_cluster", name);
+            let list = self.list_command().set("etcd_cluster", name);
             format!(
                 "{whose} under the name {name}, which etcd_snapshot can name: the newest is {}, and this shows all: {list}",
                 address(one)

@@ -2,7 +2,7 @@
 
 use super::choosing::{Chosen, choice};
 use super::listing::{Catalogue, address};
-use super::request::{Purpose, Request};
+use super::request::Purpose;
 use super::timelines::{Recorded, best};
 use ansible_protocol::clock;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
@@ -57,8 +57,8 @@ pub(super) fn instead(target: Target, revision: i64) -> Command {
 
 impl<'a> Catalogue<'a> {
     /// The history that the request means, and its timelines; or the one timeline that it names.
-    pub(super) fn eligible(&'a self, request: &Request) -> Result<(Lineage, Vec<&'a Recorded<'a>>), Refusal> {
-        let (name, named) = (self.name, request.timeline.trim());
+    pub(super) fn eligible(&'a self) -> Result<(Lineage, Vec<&'a Recorded<'a>>), Refusal> {
+        let (name, named) = (self.name, self.request.timeline.trim());
         if !named.is_empty() {
             let timelines: Vec<_> = self.timelines.iter().filter(|one| one.summary.timeline == named).collect();
             let first = timelines.first().ok_or_else(|| {
@@ -69,17 +69,17 @@ impl<'a> Catalogue<'a> {
             return Ok((self.histories.lineage(first.id()), timelines));
         }
         if self.timelines.iter().all(|one| one.spans.is_empty()) {
-            return Err(self.no_recording(request));
+            return Err(self.no_recording());
         }
-        let lineage = self.ask(request, "", |query| self.combined.history(query))?.lineage;
+        let lineage = self.ask("", |query| self.combined.history(query))?.lineage;
         let timelines = self.timelines_in(&lineage);
         Ok((lineage, timelines))
     }
 
     /// Names the cluster IDs that were left out, unless the user has chosen the timeline.
-    pub(super) fn other_histories(&self, request: &Request, chosen: &Lineage) -> Vec<String> {
+    pub(super) fn other_histories(&self, chosen: &Lineage) -> Vec<String> {
         let mut others = self.combined.newest();
-        others.retain(|newest| request.timeline.is_empty() && !chosen.has(newest.id()));
+        others.retain(|newest| self.request.timeline.is_empty() && !chosen.has(newest.id()));
         let sentences = others.into_iter().map(|newest| {
             format!(
                 "the cluster ID {} was left out, which was saved up to revision {} at {}; to use that: {}",
@@ -92,18 +92,18 @@ impl<'a> Catalogue<'a> {
         sentences.collect()
     }
 
-    fn no_recording(&self, request: &Request) -> Refusal {
+    fn no_recording(&self) -> Refusal {
         let (name, unknown) = (self.name, self.unknown());
-        if !request.unavailable.is_empty() {
-            return refusal!(KeysNotFound, name; "{}; no recording was found{unknown}", request.unavailable);
+        if !self.request.unavailable.is_empty() {
+            return refusal!(KeysNotFound, name; "{}; no recording was found{unknown}", self.request.unavailable);
         }
         let missing = self.timelines.iter().flat_map(Recorded::missing).map(|missing| missing + "; ").join("");
         let refusal = refusal!(NotRecorded, name, list = self.list_command(), converge = Playbook::Etcd;
             "no recording of cluster {name} was found in etcd_backup_dir on its hosts, or in \
              etcd_backup_copy_to{unknown}; {missing}this shows the snapshots that etcd_snapshot can name: {list}; to \
              record from now on, set etcd_recording: true, and run {converge}");
-        let is_revision = request.file.as_ref().is_some_and(|file| file.path.parse::<i64>().is_ok());
-        if is_revision && request.purpose == Purpose::Restore {
+        let is_revision = self.request.file.as_ref().is_some_and(|file| file.path.parse::<i64>().is_ok());
+        if is_revision && self.request.purpose == Purpose::Restore {
             let keys = Command::again().tag("etcd_keys");
             return refusal.or("to put only some keys back, from a revision that the cluster still has, add", keys);
         }
@@ -117,19 +117,19 @@ impl<'a> Catalogue<'a> {
     }
 
     /// Chooses for `etcd_restore_time` or `etcd_restore_revision`, as `etcd_inventory` has returned it.
-    pub(super) fn reach(&'a self, request: &Request, asked: &str) -> Result<Reach<'a>, Refusal> {
+    pub(super) fn reach(&'a self, asked: &str) -> Result<Reach<'a>, Refusal> {
         let target = asked.parse().ok().map(Target::Revision).or_else(|| clock::read(asked).map(Target::Time));
         let target = target.ok_or_else(|| {
             refusal!(InvalidRestore, self.name; "{asked} is neither a time nor a revision: set {TIME} or {REVISION}")
         })?;
-        self.resumed(request, asked, target).map_or_else(|| self.having(request, target), Ok)
+        self.resumed(asked, target).map_or_else(|| self.having(target), Ok)
     }
 
-    pub(super) fn having(&'a self, request: &Request, target: Target) -> Result<Reach<'a>, Refusal> {
-        let (lineage, timelines) = self.eligible(request)?;
-        let recorded = pick(&lineage, &timelines, target)
-            .ok_or_else(|| self.out_of_reach(request, &lineage, &timelines, target))?;
-        if request.timeline.is_empty() && recorded.has_missed(target) {
+    pub(super) fn having(&'a self, target: Target) -> Result<Reach<'a>, Refusal> {
+        let (lineage, timelines) = self.eligible()?;
+        let recorded =
+            pick(&lineage, &timelines, target).ok_or_else(|| self.out_of_reach(&lineage, &timelines, target))?;
+        if self.request.timeline.is_empty() && recorded.has_missed(target) {
             self.check_served(recorded, target)?;
             self.check_outage(recorded, target)?;
         }
@@ -164,38 +164,32 @@ impl<'a> Catalogue<'a> {
 
     /// The restore that this run would continue. Once members may start, that needs its data on all hosts, and no
     /// backup since.
-    pub(super) fn unfinished(&self, request: &Request) -> Option<&'a LastRestore> {
-        let mut hosts = self.indexes.iter().filter(|_| request.purpose == Purpose::Restore);
+    pub(super) fn unfinished(&self) -> Option<&'a LastRestore> {
+        let mut hosts = self.indexes.iter().filter(|_| self.request.purpose == Purpose::Restore);
         hosts.find_map(|index| {
             let (restore, id) = (index.last_restore.as_ref()?, index.restored.first()?);
-            let is_intact = request.indexed.found.values().all(|host| Lineage::of(&host.cluster_id).has(id));
+            let is_intact = self.request.indexed.found.values().all(|host| Lineage::of(&host.cluster_id).has(id));
             let is_starting = restore.phase == Phase::Starting && is_intact && self.histories.of(id).is_empty();
             (restore.phase == Phase::Restoring || is_starting).then_some(restore)
         })
     }
 
     /// The recording went on until the members stopped, so choosing again could give another snapshot.
-    pub(super) fn resumed(&'a self, request: &Request, asked: &str, target: Target) -> Option<Reach<'a>> {
-        let restore = self.unfinished(request)?;
+    pub(super) fn resumed(&'a self, asked: &str, target: Target) -> Option<Reach<'a>> {
+        let restore = self.unfinished()?;
         let recipe = restore.rebuilt.as_ref()?;
         let reached = Target::Revision(recipe.revision);
         let recorded = self.timelines.iter().find(|one| one.summary.timeline == recipe.timeline && one.has(reached))?;
-        let named = Lineage::named(request.cluster_id.trim());
+        let named = Lineage::named(self.request.cluster_id.trim());
         let is_same = (restore.target == asked || target == reached)
-            && ["", &recipe.timeline].contains(&request.timeline.trim())
+            && ["", &recipe.timeline].contains(&self.request.timeline.trim())
             && named.id().is_none_or(|id| self.histories.lineage(id).has(recorded.id()));
         let lineage = self.histories.lineage(recorded.id());
         is_same.then_some(Reach { recorded, target: reached, lineage, resumed: Some(recipe) })
     }
 
     /// Refuses a target with the nearest ones on both sides, and with other cluster IDs that have it.
-    fn out_of_reach(
-        &self,
-        request: &Request,
-        lineage: &Lineage,
-        timelines: &[&Recorded<'_>],
-        target: Target,
-    ) -> Refusal {
+    fn out_of_reach(&self, lineage: &Lineage, timelines: &[&Recorded<'_>], target: Target) -> Refusal {
         let spans = timelines.iter().flat_map(|one| one.spans.iter().map(move |span| (*one, span)));
         let ends = spans.clone().map(|(one, span)| (one, span.to)).filter(|(_, end)| target.admits(*end));
         let starts = spans.map(|(one, span)| (one, span.from)).filter(|(_, start)| !target.admits(*start));
@@ -207,7 +201,7 @@ impl<'a> Catalogue<'a> {
             (None, Some(_)) => "before the start of",
             (None, None) => "not in",
         };
-        let whole = match request.timeline.trim() {
+        let whole = match self.request.timeline.trim() {
             "" => format!("the recording of cluster {}", self.name),
             named => format!("timeline {named}"),
         };
@@ -224,7 +218,7 @@ impl<'a> Catalogue<'a> {
             refusal = refusal.or(&format!("the nearest {side} state is {point}:"), option);
         }
         let others = self.timelines.iter().filter(|one| !lineage.has(one.id()) && one.has(target));
-        for id in others.map(Recorded::id).unique().filter(|_| request.timeline.is_empty()) {
+        for id in others.map(Recorded::id).unique().filter(|_| self.request.timeline.is_empty()) {
             refusal = refusal.or(&format!("the cluster ID {} has it:", self.described(id)), choice(id));
         }
         refusal.or("this shows all recordings and snapshots:", self.list_command())
@@ -289,7 +283,7 @@ impl<'a> Catalogue<'a> {
 fn pick<'a>(lineage: &Lineage, timelines: &[&'a Recorded<'a>], target: Target) -> Option<&'a Recorded<'a>> {
     lineage.ids().iter().find_map(|id| {
         let own: Vec<_> = timelines.iter().copied().filter(|one| one.id() == id).collect();
-        best(&own, target).first().copied()
+        best(&own, target)
     })
 }
 

@@ -17,7 +17,7 @@ pub(super) struct Recorded<'a> {
     /// The first and the last state that can be restored, as if they were snapshots.
     ends: Vec<Indexed>,
     /// Whether it is encrypted, and the run has no key.
-    is_locked: bool,
+    pub(super) is_locked: bool,
 }
 
 fn span(&[from, to]: &[Point; 2]) -> Span {
@@ -78,11 +78,6 @@ impl<'a> Recorded<'a> {
         self.spans.last().map(|span| span.to)
     }
 
-    /// Where its last file ends, even if that cannot be restored.
-    pub(super) fn end(&self) -> Point {
-        self.summary.end
-    }
-
     pub(super) fn has(&self, target: Target) -> bool {
         self.spans.iter().any(|span| span.has(target))
     }
@@ -121,7 +116,7 @@ impl<'a> Recorded<'a> {
     }
 
     pub(super) fn supersedes(&self, other: &Self) -> bool {
-        self.abandons(other.end())
+        self.abandons(other.summary.end)
     }
 
     fn directory(&self) -> String {
@@ -182,19 +177,16 @@ impl<'a> Recorded<'a> {
     }
 }
 
-/// Of these timelines of one cluster ID, those that have the target with the same data. The first is the one to read.
-pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: Target) -> Vec<&'a Recorded<'a>> {
+/// The one to read, of those timelines of one cluster ID that have the target with the same data.
+pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: Target) -> Option<&'a Recorded<'a>> {
     let having = timelines.iter().copied().filter(|one| one.has(target));
-    let mut best: Vec<_> = having
-        .clone()
-        .filter(|one| !having.clone().any(|later| later.supersedes(one) && !later.has_missed(target)))
-        .collect();
+    let current =
+        having.clone().filter(|one| !having.clone().any(|later| later.supersedes(one) && !later.has_missed(target)));
     if target == Target::Latest {
-        best.sort_by_key(|one| Reverse(one.last().map(|last| last.revision)));
+        current.min_by_key(|one| Reverse(one.last().map(|last| last.revision)))
     } else {
-        best.sort_by_key(|one| one.has_missed(target));
+        current.min_by_key(|one| one.has_missed(target))
     }
-    best
 }
 
 /// A sentence for each period that none of these spans has.
