@@ -1,7 +1,7 @@
 //! Checks changes of who is let in: authentication that is turned on or off, what new members allow, and the name that members
 //! require of each other.
 
-use super::cluster::{ClusterStart, Scope};
+use super::cluster::ClusterStart;
 use crate::observed::client_watchers;
 use crate::openings;
 use ansible_protocol::listed;
@@ -10,16 +10,16 @@ use etcd_facts::{Client, DataState, Fact, Force, Member};
 
 impl ClusterStart<'_> {
     /// Whether the run enables authentication on a cluster that serves.
-    pub(super) fn enables_authentication(&self, scope: Scope<'_>) -> bool {
+    pub(super) fn enables_authentication(&self) -> bool {
         let enables = self.seen.values().any(|seen| seen.authentication_effects.enables);
-        scope.steps.auth && self.cluster.authenticates() && enables
+        self.scope.steps.auth && self.cluster.authenticates() && enables
     }
 
     /// Refuses that while the cluster has clients for which the inventory has no user.
-    pub(super) fn locks_out(&self, scope: Scope<'_>) -> Option<Refusal> {
+    pub(super) fn locks_out(&self) -> Option<Refusal> {
         let cluster = self.cluster;
         let usage = self.seen.values().find_map(|seen| seen.cluster.as_ref()?.usage.as_ref());
-        let usage = usage.filter(|_| self.enables_authentication(scope) && !cluster.is_forced(Force::InUse))?;
+        let usage = usage.filter(|_| self.enables_authentication() && !cluster.is_forced(Force::InUse))?;
         let has_user =
             |client: &Client| cluster.consumer_prefixes.iter().any(|prefix| client.prefix().starts_with(prefix));
         let mut clients: Vec<String> =

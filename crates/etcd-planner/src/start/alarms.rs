@@ -1,6 +1,6 @@
 //! Alarms of a running cluster. They stay after their cause is gone, and the cluster rejects writes meanwhile.
 
-use super::cluster::{ClusterStart, Scope};
+use super::cluster::ClusterStart;
 use crate::live::Listing;
 use crate::status::FULL;
 use etcd_advice::Playbook;
@@ -8,12 +8,13 @@ use etcd_facts::{AlarmKind, Member};
 
 impl ClusterStart<'_> {
     /// The host that disarms `NOSPACE`, once all members run with a quota that leaves room.
-    pub(super) fn disarms(&self, scope: Scope<'_>) -> Option<&Member> {
+    pub(super) fn disarms(&self) -> Option<&Member> {
         let live = self
             .live
             .as_ref()
             .filter(|live| live.has_alarm(AlarmKind::NoSpace) && !live.has_alarm(AlarmKind::Corrupt))?;
-        let applies = scope.starts && scope.steps.conf && scope.steps.launch && self.outside().next().is_none();
+        let applies =
+            self.scope.starts && self.scope.steps.conf && self.scope.steps.launch && self.outside().next().is_none();
         let quota = self.cluster.members.iter().map(|member| member.quota).filter(|quota| *quota >= 0).min();
         // etcd takes 0 for its default, and a negative quota for none.
         let quota = quota.map_or(i64::MAX, |quota| if quota == 0 { 2 << 30 } else { quota });
@@ -24,8 +25,8 @@ impl ClusterStart<'_> {
     }
 
     /// The warning about an alarm that the run leaves.
-    pub(super) fn alarm(&self, scope: Scope<'_>) -> Option<String> {
-        let alarm = self.live.as_ref()?.alarms.first().filter(|_| self.disarms(scope).is_none())?;
+    pub(super) fn alarm(&self) -> Option<String> {
+        let alarm = self.live.as_ref()?.alarms.first().filter(|_| self.disarms().is_none())?;
         let name = &self.cluster.name;
         Some(format!(
             "cluster {name} has the alarm {}, and accepts no writes, also after this run: {recover} repairs it",

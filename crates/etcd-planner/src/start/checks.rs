@@ -1,6 +1,6 @@
 //! The checks of a cluster, in the order in which their problems are reported.
 
-use super::cluster::{ClusterStart, Scope};
+use super::cluster::ClusterStart;
 use crate::hosts::{self, Purpose};
 use crate::observed::Observed;
 use crate::restoring::under_way;
@@ -33,11 +33,11 @@ pub(super) fn blocking(
 impl ClusterStart<'_> {
     /// Makes all checks that the facts allow. `None` if they describe another directory than the members' own, so that these would seem
     /// to have lost their data, or to have moved.
-    pub(super) fn check(&self, scope: Scope<'_>, findings: &mut Findings) -> Option<Stage> {
+    pub(super) fn check(&self, findings: &mut Findings) -> Option<Stage> {
         let of_hosts = hosts::problems(
             self.cluster,
             &self.seen,
-            if scope.starts { Purpose::Converge } else { Purpose::Configure },
+            if self.scope.starts { Purpose::Converge } else { Purpose::Configure },
         );
         findings.problems.extend(of_hosts.clone());
         if of_hosts.iter().any(|problem| matches!(problem.code, Code::DirectoryChanged | Code::ForeignData)) {
@@ -46,31 +46,31 @@ impl ClusterStart<'_> {
 
         // The files of another instance or installer are part of the refusal about that.
         if !of_hosts.iter().any(is_instance) {
-            findings.problems.extend(self.unwritable(scope));
+            findings.problems.extend(self.unwritable());
         }
         authorities::check_rotation(self.cluster, &self.seen, findings);
-        self.check_firewalls(scope, findings);
-        if scope.starts {
-            findings.problems.extend(self.unprotected(scope));
-            findings.problems.extend(self.incomplete(scope));
+        self.check_firewalls(findings);
+        if self.scope.starts {
+            findings.problems.extend(self.unprotected());
+            findings.problems.extend(self.incomplete());
         }
 
-        let stage = self.stage(scope);
+        let stage = self.stage();
         match stage {
-            Stage::Replaced => self.check_replacement(scope, findings),
+            Stage::Replaced => self.check_replacement(findings),
             Stage::Known => {
-                findings.problems.extend(self.problems(scope));
-                self.warn(scope, &mut findings.warnings);
+                findings.problems.extend(self.problems());
+                self.warn(&mut findings.warnings);
             }
             Stage::Unqueried | Stage::Regrouped => {}
         }
         Some(stage)
     }
 
-    fn stage(&self, scope: Scope<'_>) -> Stage {
-        match scope.starts {
+    fn stage(&self) -> Stage {
+        match self.scope.starts {
             true if self.cleans() => Stage::Replaced,
-            true if !self.is_known(scope) => Stage::Unqueried,
+            true if !self.is_known() => Stage::Unqueried,
             true if self.other_round().is_some() => Stage::Regrouped,
             _ => Stage::Known,
         }
@@ -78,62 +78,62 @@ impl ClusterStart<'_> {
 
     /// Whether the facts are sufficient: all hosts serve as configured, or all have queried their cluster. After an
     /// interrupted join, a host serves although the configuration files of members outside of the run may not list it.
-    fn is_known(&self, scope: Scope<'_>) -> bool {
+    fn is_known(&self) -> bool {
         let all_in_run = self.outside().next().is_none();
         let settled = |member: &Member, seen: &Observed| {
             seen.is_settled(member) && (all_in_run || !member.joins) && hosts::replaced(member, seen).is_empty()
         };
         self.members_seen().all(|(member, seen)| settled(member, seen) && !self.may_have_moved(member, seen))
-            && !self.needs_other_certificates(scope)
-            && !self.enables_authentication(scope)
+            && !self.needs_other_certificates()
+            && !self.enables_authentication()
             && !self.may_migrate()
             || self.seen.values().all(Observed::looked)
     }
 
     /// Hosts outside of the run that query the cluster for joining hosts, which have no certificate yet, and report their scheduled jobs
     /// and their own certificates.
-    pub(super) fn ask(&self, scope: Scope<'_>) -> impl Iterator<Item = String> {
+    pub(super) fn ask(&self) -> impl Iterator<Item = String> {
         let joins = self.members_seen().any(|(member, seen)| member.joins && (!seen.serving || seen.learner));
-        let asks = joins || self.needs_other_certificates(scope);
+        let asks = joins || self.needs_other_certificates();
         self.outside().filter(move |_| asks).map(str::to_owned)
     }
 
-    fn check_replacement(&self, scope: Scope<'_>, findings: &mut Findings) {
+    fn check_replacement(&self, findings: &mut Findings) {
         findings.problems.extend(self.partly_cleaned());
-        findings.problems.extend(self.not_recreated(scope));
+        findings.problems.extend(self.not_recreated());
         findings.warnings.extend(self.lost_jobs());
     }
 
-    fn problems(&self, scope: Scope<'_>) -> Vec<Refusal> {
+    fn problems(&self) -> Vec<Refusal> {
         // A wrong name or address in the files takes effect at the next boot.
-        let mut of_members = Vec::from_iter(blocking(&[Start, Configure], self.misidentified(scope)));
+        let mut of_members = Vec::from_iter(blocking(&[Start, Configure], self.misidentified()));
         of_members.extend(blocking(&[Start], self.without_systemd().chain(self.unreadable()).chain(self.too_old())));
-        of_members.extend(self.wrong_releases(scope));
-        of_members.extend(blocking(&[Start], self.unready(scope)));
-        let of_new_members = self.unfit_without_data(scope, of_members.is_empty());
+        of_members.extend(self.wrong_releases());
+        of_members.extend(blocking(&[Start], self.unready()));
+        let of_new_members = self.unfit_without_data(of_members.is_empty());
 
-        let mut problems = Vec::from_iter(self.wrong_access(scope));
+        let mut problems = Vec::from_iter(self.wrong_access());
         problems.extend(of_members);
         problems.extend(blocking(&[Start], of_new_members));
-        problems.extend(self.passwords_while_mixed().filter(|_| scope.steps.auth));
-        if scope.steps.certify {
+        problems.extend(self.passwords_while_mixed().filter(|_| self.scope.steps.auth));
+        if self.scope.steps.certify {
             problems.extend(blocking(&[Certify], self.certificates()));
         }
         problems
     }
 
     /// A change of who is let in.
-    fn wrong_access(&self, scope: Scope<'_>) -> Option<Refusal> {
-        self.locks_out(scope).or_else(|| self.keeps_authentication()).or_else(|| self.joins_more_open())
+    fn wrong_access(&self) -> Option<Refusal> {
+        self.locks_out().or_else(|| self.keeps_authentication()).or_else(|| self.joins_more_open())
     }
 
     /// Members with a wrong name or address in the inventory, or with wrong data.
-    fn misidentified(&self, scope: Scope<'_>) -> impl Iterator<Item = Refusal> {
+    fn misidentified(&self) -> impl Iterator<Item = Refusal> {
         self.contradicted()
             .chain(self.foreign_data())
             .chain(self.renamed())
             .chain(self.renames_cluster())
-            .chain(self.moved(scope.starts))
+            .chain(self.moved())
             .chain(self.copies())
     }
 
@@ -146,20 +146,20 @@ impl ClusterStart<'_> {
     }
 
     /// Installing another release under a member is as bad as starting it, and so is writing a unit that starts one.
-    fn wrong_releases(&self, scope: Scope<'_>) -> impl Iterator<Item = Refusal> {
+    fn wrong_releases(&self) -> impl Iterator<Item = Refusal> {
         blocking(&[Start, Install], self.other_versions())
             .chain(blocking(&[Start, Install, Configure], self.other_releases()))
-            .chain(self.not_installed().filter(move |_| scope.steps.install))
+            .chain(self.not_installed().filter(move |_| self.scope.steps.install))
     }
 
     /// Work of other runs that is unfinished, and members that cannot start together.
-    fn unready(&self, scope: Scope<'_>) -> Vec<Refusal> {
+    fn unready(&self) -> Vec<Refusal> {
         let mut problems = Vec::from_iter(under_way(self.cluster, &self.seen));
         problems.extend(force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some()));
         problems.extend(self.several_learners());
         problems.extend(self.joins_other_installer());
-        problems.extend(self.kept(scope.starts));
-        problems.extend(self.batches(scope));
+        problems.extend(self.kept());
+        problems.extend(self.batches());
         problems
     }
 
@@ -170,7 +170,7 @@ impl ClusterStart<'_> {
     }
 
     /// Hosts without data. Without a running cluster, their plan depends on the others being in order.
-    fn unfit_without_data(&self, scope: Scope<'_>, others_are_in_order: bool) -> Vec<Refusal> {
+    fn unfit_without_data(&self, others_are_in_order: bool) -> Vec<Refusal> {
         let mut problems = Vec::new();
         match &self.live {
             Some(live) => {
@@ -179,19 +179,19 @@ impl ClusterStart<'_> {
                 let joining = self.members_seen().filter(|(member, _)| self.starts_late(member));
                 problems.extend(joining.filter_map(|(member, seen)| room::for_joining(member, seen, live)));
             }
-            None if !scope.starts => problems.extend(self.former_members()),
+            None if !self.scope.starts => problems.extend(self.former_members()),
             None if others_are_in_order => problems.extend(self.fresh_without_live()),
             None => {}
         }
         problems
     }
 
-    fn warn(&self, scope: Scope<'_>, warnings: &mut Vec<String>) {
-        warnings.extend(self.alarm(scope));
-        warnings.extend(self.kept_passwords(scope));
+    fn warn(&self, warnings: &mut Vec<String>) {
+        warnings.extend(self.alarm());
+        warnings.extend(self.kept_passwords());
         warnings.extend(self.version_warnings());
         warnings.extend(self.not_in_the_inventory());
-        warnings.extend(self.unrestricted(scope));
+        warnings.extend(self.unrestricted());
         warnings.extend(jobs::findings(self.cluster, &self.seen, jobs::remains));
 
         // Hosts that join get the cluster's scheduled backups.

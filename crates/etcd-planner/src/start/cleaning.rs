@@ -1,6 +1,6 @@
 //! Checks `etcd_clean`, which replaces a whole cluster in one run.
 
-use super::cluster::{ClusterStart, Scope};
+use super::cluster::ClusterStart;
 use crate::observed::Observed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member};
@@ -29,8 +29,8 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses to remove a cluster in a run that does not create the new one.
-    pub(super) fn not_recreated(&self, scope: Scope<'_>) -> Option<Refusal> {
-        (!scope.steps.creates).then(|| {
+    pub(super) fn not_recreated(&self) -> Option<Refusal> {
+        (!self.scope.steps.creates).then(|| {
             refusal!(PartialClean, self.cluster.name;
                 "etcd_clean is true, which removes cluster {} and creates a new one, but the run's tags skip some of the steps: run it without tags, or leave etcd_clean unset",
                 self.cluster.name)
@@ -38,10 +38,10 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses `etcd_clean: false`, and `etcd_clean: true` on protected hosts.
-    pub(super) fn kept(&self, starts: bool) -> Option<Refusal> {
+    pub(super) fn kept(&self) -> Option<Refusal> {
         let hosts: Vec<&str> =
             self.instances().filter(|member| member.clean.is_some()).map(|member| member.host.as_str()).collect();
-        (starts && !hosts.is_empty()).then(|| {
+        (self.scope.starts && !hosts.is_empty()).then(|| {
             let clean = self.instances().all(|member| member.clean == Some(true));
             let (cause, remedy) = if clean {
                 ("etcd_clean is true and so is etcd_safeguard", Command::again().set("etcd_safeguard", false))

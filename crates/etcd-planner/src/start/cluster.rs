@@ -45,6 +45,7 @@ impl Scope<'_> {
 /// A cluster of the inventory with the facts of its hosts.
 pub(super) struct ClusterStart<'a> {
     pub(super) cluster: &'a Cluster,
+    pub(super) scope: Scope<'a>,
     pub(super) seen: BTreeMap<&'a str, Observed>,
     /// The facts of members outside of the run.
     pub(super) others: BTreeMap<&'a str, Observed>,
@@ -63,7 +64,7 @@ impl<'a> ClusterStart<'a> {
         cluster: &'a Cluster,
         observed: &Answers,
         outside: &Answers,
-        unique: &str,
+        scope: Scope<'a>,
         findings: &mut Findings,
     ) -> Self {
         let seen = read(cluster, observed, findings);
@@ -82,10 +83,10 @@ impl<'a> ClusterStart<'a> {
             let in_use = live.is_some() || seen.values().any(|seen| seen.data.state != DataState::Absent);
             let joined = cluster.members.iter().all(|member| member.joins);
             // Earlier releases used the cluster's name as its token.
-            if in_use || joined { cluster.name.clone() } else { format!("{}-{unique}", cluster.name) }
+            if in_use || joined { cluster.name.clone() } else { format!("{}-{}", cluster.name, scope.unique) }
         });
         let founding = own::founding_id(cluster, &token);
-        Self { cluster, seen, others, live, listed, joining, token, founding }
+        Self { cluster, scope, seen, others, live, listed, joining, token, founding }
     }
 
     /// Its hosts that are not in the run, or do not answer.

@@ -62,10 +62,12 @@ impl Change {
 impl ClusterStart<'_> {
     /// Refuses to give a closed host a member that others have to reach. For one that exists, has no peers, or does not start yet, it is
     /// a warning.
-    pub(super) fn check_firewalls(&self, scope: Scope<'_>, findings: &mut Findings) {
-        for (member, seen) in self.members_seen().filter(|(member, _)| needs_ports(scope) && !member.opens_firewall) {
+    pub(super) fn check_firewalls(&self, findings: &mut Findings) {
+        for (member, seen) in
+            self.members_seen().filter(|(member, _)| needs_ports(self.scope) && !member.opens_firewall)
+        {
             let closed = seen.host.firewall.as_ref().and_then(|firewall| self.closed_ports(member, firewall));
-            let is_new = scope.starts && seen.data.state == DataState::Absent;
+            let is_new = self.scope.starts && seen.data.state == DataState::Absent;
             findings.refuse_if(is_new && self.cluster.members.len() > 1, closed);
         }
     }
@@ -95,9 +97,9 @@ impl ClusterStart<'_> {
         })
     }
 
-    pub(super) fn firewall_changes(&self, scope: Scope<'_>) -> Vec<Change> {
-        let members = self.cluster.members.iter().filter(|member| needs_ports(scope) && member.opens_firewall);
-        members.flat_map(|member| [self.addition(member), self.pruning(member, scope)]).flatten().collect()
+    pub(super) fn firewall_changes(&self) -> Vec<Change> {
+        let members = self.cluster.members.iter().filter(|member| needs_ports(self.scope) && member.opens_firewall);
+        members.flat_map(|member| [self.addition(member), self.pruning(member)]).flatten().collect()
     }
 
     /// For a host of the run that lacks a rule, and for a member outside of it that a joining host has to reach.
@@ -110,11 +112,11 @@ impl ClusterStart<'_> {
     }
 
     /// Only if the run leaves the member with its desired ports, and the inventory has all members of the running cluster.
-    fn pruning(&self, member: &Member, scope: Scope<'_>) -> Option<Change> {
+    fn pruning(&self, member: &Member) -> Option<Change> {
         let ports = self.ports(member)?;
         let rules = &self.firewall(member)?.marked - &ports.rules();
         let knows_members = self.running().is_some() && self.not_in_the_inventory().is_none();
-        let is_due = scope.steps.conf && scope.steps.launch && knows_members && !rules.is_empty();
+        let is_due = self.scope.steps.conf && self.scope.steps.launch && knows_members && !rules.is_empty();
         is_due.then(|| Change { host: member.host.clone(), state: State::Pruned, ports, rules })
     }
 
@@ -123,10 +125,10 @@ impl ClusterStart<'_> {
     }
 
     /// One host of the run adds the rules of all. In a recovery, only those that join run this role.
-    pub(super) fn change_firewalls(&self, scope: Scope<'_>, steps: &mut StepList<Action>) {
+    pub(super) fn change_firewalls(&self, steps: &mut StepList<Action>) {
         let mut hosts = self.joining.entries.keys().map(String::as_str).chain(self.seen.keys().copied());
         let Some(first) = hosts.next() else { return };
-        for change in self.firewall_changes(scope) {
+        for change in self.firewall_changes() {
             let step = match change.state {
                 State::Present => steps.add(Action::OpenFirewall, first),
                 State::Pruned => steps.add(Action::PruneFirewall, &change.host),

@@ -1,6 +1,6 @@
 //! Checks hosts without data. They create a cluster together, or join the running one. A second cluster is never created.
 
-use super::cluster::{ClusterStart, Scope};
+use super::cluster::ClusterStart;
 use crate::live::Listing;
 use crate::observed::{Live, Observed};
 use crate::own;
@@ -67,15 +67,14 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses to create a cluster whose authentication would stay off.
-    pub(super) fn unprotected(&self, scope: Scope<'_>) -> Option<Refusal> {
+    pub(super) fn unprotected(&self) -> Option<Refusal> {
         let founds = self.live.is_none() && self.fresh().any(|member| !member.joins);
         let problems = &self.cluster.bootstrap_problems;
-        (scope.steps.auth && self.cluster.authenticates() && (founds || self.cleans()) && !problems.is_empty()).then(
-            || {
+        (self.scope.steps.auth && self.cluster.authenticates() && (founds || self.cleans()) && !problems.is_empty())
+            .then(|| {
                 refusal!(IncompleteAccounts, self.cluster.name;
                 "authentication could not be enabled in a new cluster {}: {}", self.cluster.name, problems.join("; "))
-            },
-        )
+            })
     }
 
     /// Refuses hosts that were members and have no data, because it may be on a missing disk or in a backup.
@@ -179,13 +178,14 @@ impl ClusterStart<'_> {
     }
 
     /// A cluster that does not run needs a quorum to start, and all its members to be created.
-    pub(super) fn batches(&self, scope: Scope<'_>) -> Option<Refusal> {
+    pub(super) fn batches(&self) -> Option<Refusal> {
         let later: Vec<&str> =
-            self.outside().filter(|host| scope.batched.iter().any(|batched| batched == host)).collect();
+            self.outside().filter(|host| self.scope.batched.iter().any(|batched| batched == host)).collect();
         let runs = self.live.is_some() || self.seen.values().any(|seen| seen.serving);
         let enough = self.quorum_has_data();
         let batch: Vec<&str> = self.seen.keys().copied().collect();
-        (scope.starts && !runs && !enough && !later.is_empty()).then(|| batches(&self.cluster.name, &batch, &later))
+        (self.scope.starts && !runs && !enough && !later.is_empty())
+            .then(|| batches(&self.cluster.name, &batch, &later))
     }
 
     /// Refuses more new learners than etcd allows.

@@ -1,7 +1,7 @@
 //! The jobs of members, and of hosts that join.
 
 use super::action::Action;
-use super::cluster::{ClusterStart, Scope};
+use super::cluster::ClusterStart;
 use crate::jobs;
 use crate::observed::{Observed, job_files};
 use crate::report::Row;
@@ -14,17 +14,12 @@ use std::path::PathBuf;
 
 impl ClusterStart<'_> {
     /// A host that joins gets its jobs in that step.
-    pub(super) fn schedule(
-        &self,
-        member: &Member,
-        observed: &Observed,
-        scope: Scope<'_>,
-        steps: &mut StepList<Action>,
-    ) {
+    pub(super) fn schedule(&self, member: &Member, observed: &Observed, steps: &mut StepList<Action>) {
         let is_member = observed.data.state == DataState::Member || steps.has(Action::Start, &member.host);
         // The hosts have compared their jobs with those that `etcd_clean` removes.
         let changes = if self.cleans() { Vec::new() } else { jobs::changes(&member.host, observed) };
-        if scope.steps.jobs && is_member && !self.joining.entries.contains_key(&member.host) && !changes.is_empty() {
+        if self.scope.steps.jobs && is_member && !self.joining.entries.contains_key(&member.host) && !changes.is_empty()
+        {
             steps.add(Action::ApplyJobs, &member.host).rows(changes);
         }
     }

@@ -8,7 +8,7 @@
 //! no quorum.
 
 use super::action::Action;
-use super::cluster::{ClusterStart, Scope};
+use super::cluster::ClusterStart;
 use crate::hosts::is_http;
 use crate::live::Listing;
 use crate::observed::Observed;
@@ -106,7 +106,7 @@ impl ClusterStart<'_> {
     }
 
     /// Removes the steps that have to wait for a later round.
-    pub(super) fn restrict_to_round(&self, scope: Scope<'_>, steps: &mut StepList<Action>) {
+    pub(super) fn restrict_to_round(&self, steps: &mut StepList<Action>) {
         use Action::{CopyCertificatesFirst, CreateCa, InstallCertificate, RenewCa, RequestCertificate};
         let certifies = |action| {
             matches!(action, CopyCertificatesFirst | RequestCertificate | CreateCa | RenewCa | InstallCertificate)
@@ -128,13 +128,13 @@ impl ClusterStart<'_> {
             action <= Action::PlanAgain || certifies(action) || restarts(action) && !only_certifies
         });
         // Check mode ends after this round.
-        for host in self.kept_plain().iter().filter(|_| scope.check_mode) {
+        for host in self.kept_plain().iter().filter(|_| self.scope.check_mode) {
             steps.add(Action::Predict, host).changes("move to TLS", "in further rounds, with up to three restarts");
         }
     }
 
     /// Refuses to move only a part of the cluster.
-    pub(super) fn incomplete(&self, scope: Scope<'_>) -> Option<Refusal> {
+    pub(super) fn incomplete(&self) -> Option<Refusal> {
         let name = &self.cluster.name;
         let converge = Playbook::Etcd.run().limit(name);
         let outside: Vec<&str> = self.outside().collect();
@@ -149,11 +149,13 @@ impl ClusterStart<'_> {
             format!("{} is unreachable or left out by -l: run it for all hosts", listed(&outside))
         } else if !bare.is_empty() {
             format!("{} has no member: take it out of the inventory for now, and run", listed(&bare))
-        } else if !(scope.steps.conf && scope.steps.certify && scope.steps.launch) || scope.steps.rotate {
+        } else if !(self.scope.steps.conf && self.scope.steps.certify && self.scope.steps.launch)
+            || self.scope.steps.rotate
+        {
             "the run's tags select other steps: run it without tags".to_owned()
         } else if let Some(unknown) = self.not_in_the_inventory() {
             format!("{unknown}; then run")
-        } else if scope.round > 4 * (self.cluster.hosts.len() + 2) {
+        } else if self.scope.round > 4 * (self.cluster.hosts.len() + 2) {
             "its members do not keep their changes: look at their journals, and run".to_owned()
         } else {
             return None;

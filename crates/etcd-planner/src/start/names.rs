@@ -45,7 +45,7 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses members whose address in the inventory differs from the one in the cluster.
-    pub(super) fn moved(&self, starts: bool) -> Vec<Refusal> {
+    pub(super) fn moved(&self) -> Vec<Refusal> {
         // The checks of the hosts report another scheme.
         let scheme = |url: &str| url.starts_with("https://");
         let differs = |(member, seen): (&Member, &Observed)| {
@@ -65,11 +65,15 @@ impl ClusterStart<'_> {
             let all = self.outside().next().is_none() || self.seen.values().any(Observed::looked);
             // A restore needs the new addresses in the files.
             let moved = Moved::of(self.cluster, &self.seen);
-            return moved.while_down().filter(|_| all && (starts || !moved.is_final())).into_iter().collect();
+            return moved
+                .while_down()
+                .filter(|_| all && (self.scope.starts || !moved.is_final()))
+                .into_iter()
+                .collect();
         };
         let moved = self.with_data().filter_map(|(member, seen)| {
             let known = live.by_id(seen.data.member_id.as_deref()).filter(|known| !known.peer_urls.is_empty())?;
-            if is_at(known, &member.peer_url) || !starts && self.may_have_moved(member, seen) {
+            if is_at(known, &member.peer_url) || !self.scope.starts && self.may_have_moved(member, seen) {
                 return None;
             }
             Some(refusal!(AddressChanged, member.host;

@@ -15,9 +15,9 @@ pub(super) fn is_kept(seen: &Observed, scope: Scope<'_>) -> bool {
 
 impl ClusterStart<'_> {
     /// Names the hosts that keep their password file.
-    pub(super) fn kept_passwords(&self, scope: Scope<'_>) -> Option<String> {
+    pub(super) fn kept_passwords(&self) -> Option<String> {
         let hosts: Vec<&str> =
-            self.seen.iter().filter(|(_, seen)| is_kept(seen, scope)).map(|(host, _)| *host).collect();
+            self.seen.iter().filter(|(_, seen)| is_kept(seen, self.scope)).map(|(host, _)| *host).collect();
         let name = &self.cluster.name;
         (!hosts.is_empty()).then(|| {
             format!(

@@ -1,6 +1,6 @@
 //! The files that role `etcd` writes on each host, and whether it may.
 
-use super::cluster::{ClusterStart, Scope};
+use super::cluster::ClusterStart;
 use crate::hosts::paths;
 use crate::observed::Observed;
 use etcd_advice::Refusal;
@@ -8,13 +8,13 @@ use etcd_facts::{Force, InstallMethod, Member, Part, Policy};
 
 impl ClusterStart<'_> {
     /// Refuses the hosts on which a step would replace something of others.
-    pub(super) fn unwritable(&self, scope: Scope<'_>) -> Vec<Refusal> {
+    pub(super) fn unwritable(&self) -> Vec<Refusal> {
         let members = self.members_seen();
-        members.flat_map(|(member, seen)| paths::unwritable(member, seen, &self.parts(member, seen, scope))).collect()
+        members.flat_map(|(member, seen)| paths::unwritable(member, seen, &self.parts(member, seen))).collect()
     }
 
-    fn parts(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Vec<Part> {
-        let steps = scope.steps;
+    fn parts(&self, member: &Member, seen: &Observed) -> Vec<Part> {
+        let steps = self.scope.steps;
         let unpacks = steps.install && member.install_method == InstallMethod::Archive && self.installs(member, seen);
         // That override permits it for the files of another instance.
         let protects = !member.is_forced(Force::Foreign);
@@ -32,8 +32,12 @@ impl ClusterStart<'_> {
     }
 
     /// The option `foreign_files` for the member's own files. A package that the run installs may bring a configuration file.
-    pub(super) fn foreign_files(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Policy {
+    pub(super) fn foreign_files(&self, member: &Member, seen: &Observed) -> Policy {
         let is_asked = member.is_forced(Force::Overwrite) || member.is_forced(Force::Foreign);
-        if is_asked || scope.steps.install && self.installs(member, seen) { Policy::Backup } else { Policy::Refuse }
+        if is_asked || self.scope.steps.install && self.installs(member, seen) {
+            Policy::Backup
+        } else {
+            Policy::Refuse
+        }
     }
 }

@@ -55,21 +55,20 @@ impl ClusterStart<'_> {
     }
 
     /// The members of the run that have the name or get it, and do not require it yet.
-    fn open<'b>(&'b self, name: &'b str, scope: Scope<'b>) -> impl Iterator<Item = (&'b Member, &'b Observed)> {
+    fn open<'b>(&'b self, name: &'b str) -> impl Iterator<Item = (&'b Member, &'b Observed)> {
         let named =
-            move |seen: &Observed| seen.is_named(name) || seen.installed().is_some() && seen.is_certified(scope);
-        self.with_data().filter(move |(_, seen)| scope.steps.conf && named(seen) && !seen.requires(name))
+            move |seen: &Observed| seen.is_named(name) || seen.installed().is_some() && seen.is_certified(self.scope);
+        self.with_data().filter(move |(_, seen)| self.scope.steps.conf && named(seen) && !seen.requires(name))
     }
 
     /// Whether only the certificates of members outside of the run can show that such members may require it.
-    pub(super) fn needs_other_certificates(&self, scope: Scope<'_>) -> bool {
-        let open =
-            |name| self.open(name, scope).next().is_some() && !self.seen.values().any(|seen| seen.requires(name));
+    pub(super) fn needs_other_certificates(&self) -> bool {
+        let open = |name| self.open(name).next().is_some() && !self.seen.values().any(|seen| seen.requires(name));
         self.outside().next().is_some() && self.peer_name().is_some_and(open)
     }
 
     /// The hosts whose certificates get the name in this run, or else the members that may remain without it.
-    fn awaited(&self, name: &str, scope: Scope<'_>) -> Result<Vec<String>, Vec<String>> {
+    fn awaited(&self, name: &str) -> Result<Vec<String>, Vec<String>> {
         let proved = self.seen.values().chain(self.others.values()).any(|seen| seen.requires(name));
         let is_listed = |member: &Member| {
             self.listed.as_ref().is_none_or(|list| list.members.iter().any(|known| is_at(known, &member.peer_url)))
@@ -81,7 +80,7 @@ impl ClusterStart<'_> {
                 lacking.extend((!proved && is_listed(member)).then(|| member.host.clone()));
                 continue;
             };
-            let (has, issued) = (seen.is_named(name), own.is_some() && seen.is_certified(scope));
+            let (has, issued) = (seen.is_named(name), own.is_some() && seen.is_certified(self.scope));
             // Without a certificate, no member starts. So its first one is in time.
             let first = seen.certificate.is_none() && !seen.serving && (issued || own.is_none());
             if seen.presents_another() || !(has || first || issued) {
@@ -99,9 +98,9 @@ impl ClusterStart<'_> {
         if lacking.is_empty() { Ok(awaited) } else { Err(lacking) }
     }
 
-    pub(super) fn restriction(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Restriction {
+    pub(super) fn restriction(&self, member: &Member, seen: &Observed) -> Restriction {
         let name = self.peer_name().filter(|_| supports(seen));
-        let awaits = |name| if seen.requires(name) { Some(Vec::new()) } else { self.awaited(name, scope).ok() };
+        let awaits = |name| if seen.requires(name) { Some(Vec::new()) } else { self.awaited(name).ok() };
         let Some((name, awaits)) = name.and_then(|name| Some((name, awaits(name)?))) else {
             let has_one = seen.configured().is_some_and(|settings| settings.peer_name.is_some());
             return Restriction { ends: has_one && member.peer_name.is_some(), ..Restriction::default() };
@@ -111,29 +110,29 @@ impl ClusterStart<'_> {
         Restriction {
             name: name.to_owned(),
             config,
-            begins: scope.steps.conf && !seen.requires(name),
+            begins: self.scope.steps.conf && !seen.requires(name),
             ends: false,
             awaits,
         }
     }
 
     /// Whether members get the requirement in a further round, because they first restart with other certificates for their peers.
-    pub(super) fn restricts_next(&self, scope: Scope<'_>) -> bool {
-        let restarts_all = scope.round == 0 && scope.steps.launch && self.outside().next().is_none();
-        let is_open = |name| self.open(name, scope).any(|(_, seen)| supports(seen));
+    pub(super) fn restricts_next(&self) -> bool {
+        let restarts_all = self.scope.round == 0 && self.scope.steps.launch && self.outside().next().is_none();
+        let is_open = |name| self.open(name).any(|(_, seen)| supports(seen));
         restarts_all && self.peer_name().is_some_and(is_open) && self.seen.values().any(Observed::presents_another)
     }
 
     /// The warning about members that go on accepting any certificate of the CA.
-    pub(super) fn unrestricted(&self, scope: Scope<'_>) -> Option<String> {
+    pub(super) fn unrestricted(&self) -> Option<String> {
         // The last round of a move to TLS restricts them.
-        let name = self.peer_name().filter(|_| !self.migrates() && !self.restricts_next(scope))?;
-        let open: Vec<_> = self.open(name, scope).collect();
+        let name = self.peer_name().filter(|_| !self.migrates() && !self.restricts_next())?;
+        let open: Vec<_> = self.open(name).collect();
         let hosts: Vec<&str> = open.iter().map(|(member, _)| member.host.as_str()).collect();
         let cause = if open.iter().all(|(_, seen)| supports(seen)) {
             format!(
                 "the certificate of {} may lack the name {name}: run {converge} for all members of cluster {}",
-                self.awaited(name, scope).err()?.join(", "),
+                self.awaited(name).err()?.join(", "),
                 self.cluster.name,
                 converge = Playbook::Etcd
             )

@@ -58,9 +58,9 @@ pub(crate) fn plan(
 
     let (mut plan, mut planners) = (Plan::default(), Vec::new());
     for cluster in clusters.values() {
-        let planner = ClusterStart::new(cluster, observed, outside, scope.unique, findings);
-        if let Some(stage) = planner.check(scope, findings) {
-            plan.add_cluster(&planner, stage, scope);
+        let planner = ClusterStart::new(cluster, observed, outside, scope, findings);
+        if let Some(stage) = planner.check(findings) {
+            plan.add_cluster(&planner, stage);
             planners.push(planner);
         }
     }
@@ -80,21 +80,21 @@ pub(crate) fn plan(
 
 impl Plan {
     /// Adds the values for the steps of a cluster.
-    fn add_cluster(&mut self, planner: &ClusterStart<'_>, stage: Stage, scope: Scope<'_>) {
+    fn add_cluster(&mut self, planner: &ClusterStart<'_>, stage: Stage) {
         self.cleans |= stage == Stage::Replaced;
         self.inspect_clusters |= matches!(stage, Stage::Replaced | Stage::Unqueried);
         if stage == Stage::Unqueried {
-            self.ask.extend(planner.ask(scope));
+            self.ask.extend(planner.ask());
         }
 
-        self.firewalls.extend(planner.firewall_changes(scope));
+        self.firewalls.extend(planner.firewall_changes());
         for (member, seen) in planner.members_seen() {
-            self.hosts.insert(member.host.clone(), planner.settings(member, seen, scope));
+            self.hosts.insert(member.host.clone(), planner.settings(member, seen));
         }
 
         let (name, others) = (&planner.cluster.name, planner.joining.other_members.iter());
         self.other_members.extend(others.map(|host| Delegation { host: host.clone(), cluster: name.clone() }));
-        self.delegates.extend(planner.delegate(scope.starts).map(|host| (name.clone(), host.to_owned())));
+        self.delegates.extend(planner.delegate(planner.scope.starts).map(|host| (name.clone(), host.to_owned())));
         self.serving_hosts.extend(planner.serving_host().map(|host| (name.clone(), host.to_owned())));
     }
 }
@@ -102,9 +102,9 @@ impl Plan {
 fn add_steps(planners: &[ClusterStart<'_>], scope: Scope<'_>, plan: &mut Plan) {
     let (starts, queries) = (scope.starts, plan.inspect_clusters && !scope.inspected);
     for planner in planners {
-        planner.steps(scope, queries, &mut plan.steps);
+        planner.steps(queries, &mut plan.steps);
         if starts && planner.migrates() {
-            planner.restrict_to_round(scope, &mut plan.steps);
+            planner.restrict_to_round(&mut plan.steps);
         }
     }
 
@@ -137,7 +137,7 @@ fn add_steps(planners: &[ClusterStart<'_>], scope: Scope<'_>, plan: &mut Plan) {
         if starts && !regroups && planner.migrates() && planner.kept_plain().is_empty() {
             plan.summary.push(migration::DONE.to_owned());
         }
-        plan.closing.extend(planner.closing(scope, &plan.steps));
+        plan.closing.extend(planner.closing(&plan.steps));
     }
 }
 
@@ -150,7 +150,7 @@ fn next_round(planners: &[ClusterStart<'_>], scope: Scope<'_>, regroups: bool) -
     let plain = |planner: &ClusterStart<'_>| {
         if regroups { planner.other_round().unwrap_or_else(|| planner.kept_plain()) } else { planner.next_round() }
     };
-    let restricts = planners.iter().any(|planner| planner.restricts_next(scope));
+    let restricts = planners.iter().any(ClusterStart::restricts_next);
     (regroups || (rotates || migrates || restricts) && !scope.check_mode)
         .then(|| Round { number: scope.round + 1, plain_peers: planners.iter().flat_map(plain).collect() })
 }

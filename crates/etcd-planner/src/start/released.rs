@@ -32,16 +32,16 @@ pub(super) fn of_plan(plan: &Plan, scope: Scope<'_>) -> Value {
 
 impl ClusterStart<'_> {
     /// Those of a host.
-    pub(super) fn released(&self, member: &Member, observed: &Observed, scope: Scope<'_>) -> Value {
+    pub(super) fn released(&self, member: &Member, observed: &Observed) -> Value {
         json!({
             "starts_first": self.starts_first() == Some(member),
             "starts_late": self.starts_late(member),
             "has_place": self.has_place(member, observed),
-            "forgets": self.forgets(member, observed, scope),
+            "forgets": self.forgets(member, observed),
             "installs": self.installs(member, observed),
             "certifies": self.certifies(observed),
             "decrypts": self.certifies(observed) && member.ca_vaulted,
-            "settled": self.is_settled(member, observed, scope),
+            "settled": self.is_settled(member, observed),
             "serves": observed.serving,
             "peers_serve": self.seen.values().all(|other| other.serving),
         })

@@ -1,6 +1,6 @@
 //! The values that the steps on a host pass to modules.
 
-use super::cluster::{ClusterStart, Scope};
+use super::cluster::ClusterStart;
 use super::{passwords, peers};
 use crate::hosts;
 use crate::joining::Entry;
@@ -91,34 +91,35 @@ impl ClusterStart<'_> {
     }
 
     /// Whether it is configured for a new cluster. Without a query, the data of others may belong to a running one.
-    fn is_new(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> bool {
-        self.bootstraps(member, seen) && !self.has_lost_data(member, seen) && (scope.starts || !self.was_in_use())
+    fn is_new(&self, member: &Member, seen: &Observed) -> bool {
+        self.bootstraps(member, seen) && !self.has_lost_data(member, seen) && (self.scope.starts || !self.was_in_use())
     }
 
     /// Whether its record is deleted, because it becomes another member.
-    pub(super) fn forgets(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> bool {
-        seen.note.is_some() && (self.is_new(member, seen, scope) || self.starts_late(member))
+    pub(super) fn forgets(&self, member: &Member, seen: &Observed) -> bool {
+        seen.note.is_some() && (self.is_new(member, seen) || self.starts_late(member))
     }
 
-    pub(super) fn settings(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Settings {
+    pub(super) fn settings(&self, member: &Member, seen: &Observed) -> Settings {
         let has_place = self.has_place(member, seen);
         let directories = std::iter::once(&member.data_dir).chain(&member.wal_dir).filter(|_| !has_place).cloned();
-        let installed = seen.version.clone().filter(|_| !(self.installs(member, seen) && scope.steps.install));
+        let installed = seen.version.clone().filter(|_| !(self.installs(member, seen) && self.scope.steps.install));
         // Check mode has not started the members that would serve by then.
-        let predicts_start = scope.check_mode && !self.seen.values().all(|seen| seen.serving);
+        let predicts_start = self.scope.check_mode && !self.seen.values().all(|seen| seen.serving);
         Settings {
-            initial_cluster_state: if self.is_new(member, seen, scope) { "new" } else { "existing" },
+            initial_cluster_state: if self.is_new(member, seen) { "new" } else { "existing" },
             initial_cluster: self.initial_cluster(member),
             token: self.token.clone(),
-            version: installed.or_else(|| member.version.clone().filter(|_| scope.check_mode || !scope.steps.install)),
+            version: installed
+                .or_else(|| member.version.clone().filter(|_| self.scope.check_mode || !self.scope.steps.install)),
             series: self.series_to_install(member, seen),
-            keeps: directories.chain(passwords::is_kept(seen, scope).then(|| PASSWORD_FILE.to_owned())).collect(),
-            foreign_files: self.foreign_files(member, seen, scope),
-            deletes: Vec::from_iter(self.forgets(member, seen, scope).then(|| File::absent(MEMBER_RECORD))),
-            restriction: self.restriction(member, seen, scope),
+            keeps: directories.chain(passwords::is_kept(seen, self.scope).then(|| PASSWORD_FILE.to_owned())).collect(),
+            foreign_files: self.foreign_files(member, seen),
+            deletes: Vec::from_iter(self.forgets(member, seen).then(|| File::absent(MEMBER_RECORD))),
+            restriction: self.restriction(member, seen),
             replaces: hosts::replaced(member, seen),
             bootstraps: self.bootstraps(member, seen),
-            starts_early: self.early_start(member, seen, scope).is_some(),
+            starts_early: self.early_start(member, seen).is_some(),
             // The only member may still run at an address that its host has lost.
             forces_start: self.moves(member) || member.is_forced(Force::Restart),
             forces_restart: predicts_start,
@@ -128,7 +129,7 @@ impl ClusterStart<'_> {
             replacements: self.replacements(seen),
             ending_urls: self.ending_urls(),
             writes: Writes::default(),
-            released: self.released(member, seen, scope),
+            released: self.released(member, seen),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The steps that bring the members of a cluster to their desired state.
 
 use super::action::Action;
-use super::cluster::{ClusterStart, Scope};
+use super::cluster::ClusterStart;
 use crate::joining::Entry;
 use crate::live::Listing;
 use crate::observed::{Observed, runs};
@@ -13,26 +13,26 @@ type StepList = crate::steps::StepList<Action>;
 
 impl ClusterStart<'_> {
     /// Adds the steps of all its hosts. `queries` is whether the run has to query the clusters first.
-    pub(super) fn steps(&self, scope: Scope<'_>, queries: bool, steps: &mut StepList) {
+    pub(super) fn steps(&self, queries: bool, steps: &mut StepList) {
         for (member, seen) in self.members_seen() {
-            if !scope.inspected {
-                self.prepare(member, seen, scope, queries, steps);
+            if !self.scope.inspected {
+                self.prepare(member, seen, queries, steps);
             }
-            self.install(member, seen, scope, steps);
-            self.certify(member, seen, scope, steps);
-            self.configure(member, seen, scope, steps);
-            self.authenticate(member, seen, scope, steps);
-            if scope.steps.launch && !self.starts_late(member) {
-                self.launch(member, seen, scope, steps);
+            self.install(member, seen, steps);
+            self.certify(member, seen, steps);
+            self.configure(member, seen, steps);
+            self.authenticate(member, seen, steps);
+            if self.scope.steps.launch && !self.starts_late(member) {
+                self.launch(member, seen, steps);
             }
-            if let Some(entry) = self.joining.entries.get(&member.host).filter(|_| scope.steps.member) {
+            if let Some(entry) = self.joining.entries.get(&member.host).filter(|_| self.scope.steps.member) {
                 self.join(member, seen, entry, steps);
             }
-            self.schedule(member, seen, scope, steps);
-            self.serve_clients(member, scope, steps);
+            self.schedule(member, seen, steps);
+            self.serve_clients(member, steps);
         }
-        self.change_firewalls(scope, steps);
-        for host in self.joining.other_members.iter().filter(|_| scope.steps.member) {
+        self.change_firewalls(steps);
+        for host in self.joining.other_members.iter().filter(|_| self.scope.steps.member) {
             let step = steps.add(Action::UpdateOthers, host);
             // Otherwise, only an interrupted run would have left something to do.
             if !self.joining.entries.is_empty() {
@@ -42,13 +42,13 @@ impl ClusterStart<'_> {
     }
 
     /// What precedes the final plan.
-    fn prepare(&self, member: &Member, seen: &Observed, scope: Scope<'_>, queries: bool, steps: &mut StepList) {
+    fn prepare(&self, member: &Member, seen: &Observed, queries: bool, steps: &mut StepList) {
         let host = &member.host;
         if member.preflight && seen.data.state == DataState::Absent {
             steps.add(Action::Preflight, host);
         }
         // A host without a certificate gets one only after the installation, which is too late to find a wrong key.
-        if scope.steps.certify && member.ca_vaulted && self.certifies(seen) {
+        if self.scope.steps.certify && member.ca_vaulted && self.certifies(seen) {
             steps.add(Action::DecryptCaKey, host);
         }
         if !queries {
@@ -65,8 +65,8 @@ impl ClusterStart<'_> {
         steps.add(Action::Inspect, host);
     }
 
-    fn install(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
-        if !(scope.steps.install && self.installs(member, seen)) {
+    fn install(&self, member: &Member, seen: &Observed, steps: &mut StepList) {
+        if !(self.scope.steps.install && self.installs(member, seen)) {
             return;
         }
         let (action, source) = match member.install_method {
@@ -87,8 +87,8 @@ impl ClusterStart<'_> {
             && (seen.certificate_request.as_ref().is_none_or(|request| request.needed) || self.cleans())
     }
 
-    fn certify(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
-        if !(scope.steps.certify && self.certifies(seen)) {
+    fn certify(&self, member: &Member, seen: &Observed, steps: &mut StepList) {
+        if !(self.scope.steps.certify && self.certifies(seen)) {
             return;
         }
         let host = &member.host;
@@ -116,22 +116,22 @@ impl ClusterStart<'_> {
         steps.add(Action::InstallCertificate, host).changes("issue its certificate", why);
     }
 
-    fn configure(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
+    fn configure(&self, member: &Member, seen: &Observed, steps: &mut StepList) {
         let host = &member.host;
-        if scope.steps.partial {
+        if self.scope.steps.partial {
             steps.add(Action::WriteDirectories, host);
         }
         // The host has compared its files, except for what only the plan knows.
         let changes = seen.configuration_changes.as_ref();
         let token = seen.configured.as_ref().and_then(Fact::known).and_then(|file| file.initial_cluster_token.as_ref());
-        let restriction = self.restriction(member, seen, scope);
+        let restriction = self.restriction(member, seen);
         let is_current = changes.is_some_and(Vec::is_empty)
             && token == Some(&self.token)
-            && !(restriction.begins || restriction.ends || self.forgets(member, seen, scope))
+            && !(restriction.begins || restriction.ends || self.forgets(member, seen))
             && !(self.bootstraps(member, seen)
                 || self.starts_late(member)
-                || scope.steps.install && self.installs(member, seen));
-        if !scope.steps.conf || is_current {
+                || self.scope.steps.install && self.installs(member, seen));
+        if !self.scope.steps.conf || is_current {
             return;
         }
         let step = steps.add(Action::Configure, host);
@@ -144,22 +144,22 @@ impl ClusterStart<'_> {
                 step.changes("restrict its peer port to members", "it accepts every certificate of the CA");
             }
         }
-        if !restriction.awaits.is_empty() && !scope.check_mode {
+        if !restriction.awaits.is_empty() && !self.scope.check_mode {
             steps.add(Action::RestrictPeers, host);
         }
     }
 
-    fn authenticate(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
+    fn authenticate(&self, member: &Member, seen: &Observed, steps: &mut StepList) {
         // One host has compared users, roles and permissions.
         let is_current = self.seen.values().any(|seen| seen.authentication_changes.as_ref().is_some_and(Vec::is_empty));
-        let leaves_files = self.cluster.changes_password && (!scope.steps.conf || self.outside().next().is_some());
-        if !scope.steps.auth || !self.cluster.authenticates() || is_current && !leaves_files {
+        let leaves_files = self.cluster.changes_password && (!self.scope.steps.conf || self.outside().next().is_some());
+        if !self.scope.steps.auth || !self.cluster.authenticates() || is_current && !leaves_files {
             return;
         }
-        let (authenticate, write) = match self.delegate(scope.starts) {
+        let (authenticate, write) = match self.delegate(self.scope.starts) {
             Some(delegate) if delegate == member.host => (Action::Authenticate, Action::WritePassword),
             // Check mode starts no member that it could ask. Any host may fail before the step, so all have it.
-            None if scope.steps.launch && (!scope.check_mode || self.bootstraps(member, seen)) => {
+            None if self.scope.steps.launch && (!self.scope.check_mode || self.bootstraps(member, seen)) => {
                 (Action::AuthenticateStarted, Action::WritePasswordStarted)
             }
             _ => return,
@@ -167,7 +167,7 @@ impl ClusterStart<'_> {
         let step = steps.add(authenticate, &member.host);
         let mut changes = self.seen.values().filter_map(|seen| seen.authentication_changes.as_ref());
         if let Some(changes) = changes.find(|changes| !changes.is_empty()) {
-            let what = if self.enables_authentication(scope) {
+            let what = if self.enables_authentication() {
                 "enable authentication"
             } else {
                 "change users, roles or permissions"
@@ -180,25 +180,25 @@ impl ClusterStart<'_> {
     }
 
     /// Whether its member serves as configured, and the run has nothing else to do with it.
-    pub(super) fn is_settled(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> bool {
-        seen.is_settled(member) && !self.switches(member, seen) && !self.moves(member) && self.disarms(scope).is_none()
+    pub(super) fn is_settled(&self, member: &Member, seen: &Observed) -> bool {
+        seen.is_settled(member) && !self.switches(member, seen) && !self.moves(member) && self.disarms().is_none()
     }
 
     /// The step that starts its member without waiting. A member may serve only once others run.
-    pub(super) fn early_start(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Option<Action> {
+    pub(super) fn early_start(&self, member: &Member, seen: &Observed) -> Option<Action> {
         let first = (self.starts_first() == Some(member)).then_some(Action::StartFirst);
-        first.or((scope.in_turns && !seen.serving).then_some(Action::StartAll)).filter(|_| !scope.check_mode)
+        first.or((self.scope.in_turns && !seen.serving).then_some(Action::StartAll)).filter(|_| !self.scope.check_mode)
     }
 
-    fn launch(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
+    fn launch(&self, member: &Member, seen: &Observed, steps: &mut StepList) {
         let (name, host) = (&self.cluster.name, &member.host);
         let news =
             [Action::Configure, Action::InstallCertificate, Action::CopyCertificatesFirst, Action::CopyCertificates];
         let has_news = news.into_iter().any(|action| steps.has(action, host));
-        if self.is_settled(member, seen, scope) && !has_news {
+        if self.is_settled(member, seen) && !has_news {
             return;
         }
-        if let Some(action) = self.early_start(member, seen, scope) {
+        if let Some(action) = self.early_start(member, seen) {
             steps.add(action, host);
         }
         let bootstraps = self.bootstraps(member, seen);
@@ -218,13 +218,13 @@ impl ClusterStart<'_> {
         if runs(seen) {
             steps.add(Action::PlanRestarts, host);
         }
-        let or_predicted = |action| if scope.check_mode { Action::Predict } else { action };
+        let or_predicted = |action| if self.scope.check_mode { Action::Predict } else { action };
         if self.moves(member) || self.switches(member, seen) {
             steps
                 .add(or_predicted(Action::MoveMember), host)
                 .changes("move its member", format!("to {}", member.peer_url));
         }
-        if self.disarms(scope) == Some(member) {
+        if self.disarms() == Some(member) {
             steps.add(or_predicted(Action::Disarm), host).changes("disarm NOSPACE", "the quota leaves room for writes");
         }
     }
@@ -259,17 +259,17 @@ impl ClusterStart<'_> {
     }
 
     /// Applications and monitoring hosts, whose files only their own steps compare.
-    fn serve_clients(&self, member: &Member, scope: Scope<'_>, steps: &mut StepList) {
-        let refreshes = self.cluster.has_consumers && scope.steps.consumers;
+    fn serve_clients(&self, member: &Member, steps: &mut StepList) {
+        let refreshes = self.cluster.has_consumers && self.scope.steps.consumers;
         let due = [
-            (Action::KeepConsumers, self.cluster.has_consumers && scope.starts && !self.ending_urls().is_empty()),
-            (Action::PrepareConsumers, refreshes && self.enables_authentication(scope) && !scope.check_mode),
-            (Action::Register, scope.steps.register),
+            (Action::KeepConsumers, self.cluster.has_consumers && self.scope.starts && !self.ending_urls().is_empty()),
+            (Action::PrepareConsumers, refreshes && self.enables_authentication() && !self.scope.check_mode),
+            (Action::Register, self.scope.steps.register),
             (Action::RefreshConsumers, refreshes),
         ];
         steps.add_due(due, &member.host);
         if let Some(rotation) =
-            member.authority.as_ref().map(|authority| authority.rotation).filter(|_| scope.steps.rotate)
+            member.authority.as_ref().map(|authority| authority.rotation).filter(|_| self.scope.steps.rotate)
         {
             let what = match rotation {
                 None | Some(Rotation::Created) => "create a new CA, which all have to trust first",
@@ -282,13 +282,13 @@ impl ClusterStart<'_> {
     }
 
     /// The end of a run, after its changes: how to use the cluster. Empty without changes.
-    pub(super) fn closing(&self, scope: Scope<'_>, steps: &StepList) -> Vec<String> {
+    pub(super) fn closing(&self, steps: &StepList) -> Vec<String> {
         let mut lines = Vec::new();
-        let has_changed = scope.round > 0 || !steps.summary(|host| self.cluster.hosts.contains(host)).is_empty();
+        let has_changed = self.scope.round > 0 || !steps.summary(|host| self.cluster.hosts.contains(host)).is_empty();
         // The plan of the restarts has their line.
         let restarts =
             self.seen.iter().any(|(host, seen)| !seen.pending.is_empty() && steps.has(Action::PlanRestarts, host));
-        if scope.steps.launch
+        if self.scope.steps.launch
             && self.ending_urls().iter().any(|url| url.starts_with("http://"))
             && self.cluster.endpoints.iter().all(|url| url.starts_with("https://"))
         {
@@ -296,12 +296,12 @@ impl ClusterStart<'_> {
         }
         lines.extend(self.first_backup(steps));
         // After a run that only writes files, the cluster may not exist, or listen elsewhere.
-        if lines.is_empty() && !has_changed && !restarts || !scope.steps.launch {
+        if lines.is_empty() && !has_changed && !restarts || !self.scope.steps.launch {
             return lines;
         }
         let is_member = |member: &&Member| {
             let is_listed = self.listed.as_ref().is_some_and(|list| list.by_url(&member.peer_url).is_some());
-            is_listed || steps.has(Action::Start, &member.host) || scope.steps.member && self.starts_late(member)
+            is_listed || steps.has(Action::Start, &member.host) || self.scope.steps.member && self.starts_late(member)
         };
         let names = Vec::from_iter(self.cluster.members.iter().filter(is_member).map(|member| member.name.as_str()));
         // A learner refuses most requests.
