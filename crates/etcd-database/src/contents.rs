@@ -92,27 +92,23 @@ impl Contents {
         let compaction = compaction(&mut walk, meta)?;
         let mut count = Count { counts, compaction, last: 1, live: 0, unsettled: HashSet::new() };
         walk.entries(keys, &mut |name, value| count.add(name, value))?;
-        let (mut cluster_version, mut members) = (None, Vec::new());
-        let (mut auth, mut users, mut roles, mut alarms) = (false, Vec::new(), Vec::new(), BTreeSet::new());
+        let mut found = Self { revision: count.last.max(compaction.revision()), ..Self::default() };
         let name = |key: &[u8]| String::from_utf8_lossy(key).into_owned();
         for bucket in buckets.iter().filter(|bucket| !matches!(bucket.name.as_slice(), b"meta" | b"key")) {
             walk.entries(bucket, &mut |key, value| {
                 match (bucket.name.as_slice(), key) {
-                    (b"cluster", b"clusterVersion") => {
-                        cluster_version = Some(String::from_utf8_lossy(value).into_owned());
-                    }
-                    (b"auth", b"authEnabled") => auth = value == [1],
-                    (b"authUsers", user) => users.push(name(user)),
-                    (b"authRoles", role) => roles.push(name(role)),
-                    (b"alarm", alarm) => alarms.extend(alarm_of(alarm)),
-                    (b"members", id) => members.extend(SavedMember::read(id, value)),
+                    (b"cluster", b"clusterVersion") => found.cluster_version = Some(name(value)),
+                    (b"auth", b"authEnabled") => found.auth = value == [1],
+                    (b"authUsers", user) => found.users.push(name(user)),
+                    (b"authRoles", role) => found.roles.push(name(role)),
+                    (b"alarm", alarm) => found.alarms.extend(alarm_of(alarm)),
+                    (b"members", id) => found.members.extend(SavedMember::read(id, value)),
                     _ => {}
                 }
                 Ok(())
             })?;
         }
-        let revision = count.last.max(compaction.revision());
-        Ok(Self { revision, total_keys: count.total()?, cluster_version, members, auth, users, roles, alarms })
+        Ok(Self { total_keys: count.total()?, ..found })
     }
 }
 

@@ -22,11 +22,12 @@ pub use leases::FALLBACK_TTL;
 pub use proof::{Checked, Verdict};
 pub use write::Written;
 
+use crate::census::Granted;
 use crate::contents::{Compaction, key_value, records};
 use crate::damage::Damage;
 use crate::verify::open;
 pub use history::History;
-use leases::Grants;
+use leases::MAX_TTL;
 use prost::Message;
 use spooled::Put;
 use spooled::{Spool, name_of, tombstone};
@@ -63,7 +64,7 @@ impl Draft {
             Ok(successors.add(key_value(value)?.key, record.revision)?)
         })?;
         Ok(Self {
-            history: History { base, added: Spool::new(dir)?, grants: Grants::new(dir)?, successors },
+            history: History { base, added: Spool::new(dir)?, grants: Spool::new(dir)?, successors },
             base_revision: revision,
             base_compacted,
             revision,
@@ -82,7 +83,7 @@ impl Draft {
     /// The bytes in its temporary files.
     #[must_use]
     pub fn spooled(&self) -> u64 {
-        self.history.added.size + self.history.grants.size() + self.history.successors.size()
+        self.history.added.size + self.history.grants.size + self.history.successors.size()
     }
 
     /// Adds an encoded `mvccpb.KeyValue` to the next revision.
@@ -116,9 +117,12 @@ impl Draft {
         Ok(())
     }
 
-    /// Notes the TTL that a lease was granted with.
+    /// Notes the TTL that a lease was granted with. Ignores what etcd reports for a lease that has ended.
     pub fn lease(&mut self, id: i64, ttl: i64) -> Result<(), Damage> {
-        Ok(self.history.grants.add(self.deletion, id, ttl)?)
+        if !(1..=MAX_TTL).contains(&ttl) {
+            return Ok(());
+        }
+        Ok(self.history.grants.add(&name_of(self.deletion, 0), &Granted { id, ttl }.encode_to_vec())?)
     }
 
     /// Whether it has all records that count in this hash. A later compaction may have removed some from the base.

@@ -7,7 +7,6 @@ use ansible_protocol::Failure;
 use etcd_database::{Census, Records};
 use etcd_facts::usage::{Breakdown, Key, Lease, Leases};
 use etcd_keyspace::shown;
-use groups::Grouped;
 use itertools::Itertools;
 use std::cmp::Reverse;
 use std::path::Path;
@@ -19,10 +18,7 @@ pub(crate) fn of(census: &Census, top: usize) -> Breakdown {
     let (size, in_use) = (census.size.cast_signed(), census.in_use.cast_signed());
     // The history takes its share of the unfilled parts of pages with it.
     let released = i128::from(census.of_keys) * i128::from(history) / i128::from((live + history).max(1));
-    let Grouped { prefixes, resources, namespaces } = Grouped::of(census, top);
     Breakdown {
-        source: String::new(),
-        quota: None,
         revision: census.revision,
         compacted: census.compacted,
         nospace: census.nospace,
@@ -33,12 +29,10 @@ pub(crate) fn of(census: &Census, top: usize) -> Breakdown {
         free: size - in_use,
         compacted_size: in_use - i64::try_from(released).unwrap_or(0),
         total_keys: census.records().map(|records| i64::from(records.live > 0)).sum(),
-        prefixes,
-        resources,
-        namespaces,
         largest_keys: highest(census, top, |records| records.live),
         most_revisions: highest(census, top, |records| records.count - 1),
         leases: leases(census, top),
+        ..groups::of(census, top)
     }
 }
 

@@ -1,6 +1,5 @@
 //! The rows of a finished draft.
 
-use super::leases::Grants;
 use super::spooled::Spool;
 use super::successors::Successors;
 use crate::contents::{Record, key_value, records};
@@ -13,7 +12,8 @@ use std::io;
 pub struct History {
     pub(super) base: File,
     pub(super) added: Spool,
-    pub(super) grants: Grants,
+    /// All recorded TTLs, each with the last revision before it that deletes a key. No lease with keys has ended since that.
+    pub(super) grants: Spool,
     pub(super) successors: Successors,
 }
 

@@ -2,41 +2,18 @@
 //!
 //! A watch shows neither grants nor revocations, so a lease without keys is left out: it may have ended long ago.
 
-use super::spooled::{Spool, name_of};
+use super::spooled::Spool;
 use crate::census::Granted;
 use crate::contents::Record;
 use crate::damage::Damage;
 use crate::load::Loader;
 use prost::Message;
 use std::collections::BTreeMap;
-use std::io;
-use std::path::Path;
 
 /// The TTL in seconds of a lease whose own is unknown. Such a lease has usually ended before the recorder could ask.
 pub const FALLBACK_TTL: i64 = 60;
 /// The longest TTL that etcd grants.
-const MAX_TTL: i64 = 9_000_000_000;
-
-/// All recorded TTLs, each with the last revision before it that deletes a key. No lease with keys has ended since that.
-pub(super) struct Grants(Spool);
-
-impl Grants {
-    pub(super) fn new(dir: &Path) -> io::Result<Self> {
-        Spool::new(dir).map(Self)
-    }
-
-    pub(super) fn size(&self) -> u64 {
-        self.0.size
-    }
-
-    /// Ignores what etcd reports for a lease that has ended.
-    pub(super) fn add(&mut self, revision: i64, id: i64, ttl: i64) -> io::Result<()> {
-        if !(1..=MAX_TTL).contains(&ttl) {
-            return Ok(());
-        }
-        self.0.add(&name_of(revision, 0), &Granted { id, ttl }.encode_to_vec())
-    }
-}
+pub(super) const MAX_TTL: i64 = 9_000_000_000;
 
 /// The leases in use by their names in the bucket, with the TTL if it is known.
 #[derive(Default)]
@@ -62,12 +39,12 @@ impl Leases {
     /// Writes the entries of the bucket, and returns the IDs that got the fallback.
     pub(super) fn write(
         mut self,
-        grants: &mut Grants,
+        grants: &mut Spool,
         revision: i64,
         loader: &mut Loader<'_>,
     ) -> Result<Vec<i64>, Damage> {
         // A client may grant an ID again with another TTL, so what was recorded after a later delete only fills gaps.
-        grants.0.read(|name, message| self.learn(message, Record::of(name)?.revision <= revision))?;
+        grants.read(|name, message| self.learn(message, Record::of(name)?.revision <= revision))?;
         let mut unknown = Vec::new();
         for (name, ttl) in self.0 {
             let id = i64::from_be_bytes(name);

@@ -2,7 +2,7 @@
 
 use etcd_database::kubernetes::Root;
 use etcd_database::{Census, Records};
-use etcd_facts::usage::{Group, Groups};
+use etcd_facts::usage::{Breakdown, Group, Groups};
 use etcd_keyspace::shown;
 use std::collections::BTreeMap;
 
@@ -11,37 +11,29 @@ const KEPT: usize = 1000;
 /// How many prefixes of a key count.
 const DEPTH: usize = 8;
 
-/// The largest groups of each kind.
-#[derive(Default)]
-pub(super) struct Grouped {
-    pub(super) prefixes: Groups,
-    pub(super) resources: Groups,
-    pub(super) namespaces: Groups,
-}
-
-impl Grouped {
-    pub(super) fn of(census: &Census, top: usize) -> Self {
-        let roots = Root::find(census.keys.iter().map(|(key, _)| &**key));
-        let kept = top.max(KEPT);
-        let mut prefixes = Prefixes { kept, ..Prefixes::default() };
-        let (mut resources, mut namespaces) = (BTreeMap::new(), BTreeMap::new());
-        for (key, records) in &census.keys {
-            let parsed = roots.iter().enumerate().find_map(|(index, root)| Some((index, root.parse(key)?)));
-            let Some((root, object)) = parsed else {
-                prefixes.add(key, records);
-                continue;
-            };
-            let resource = resources.entry((root, object.directory));
-            add(resource.or_insert_with(|| named(&object.resource(), &roots[root])), records);
-            if let Some(namespace) = object.namespace {
-                add(namespaces.entry((root, namespace)).or_insert_with(|| named(namespace, &roots[root])), records);
-            }
+/// A breakdown that has only the largest groups of each kind.
+pub(super) fn of(census: &Census, top: usize) -> Breakdown {
+    let roots = Root::find(census.keys.iter().map(|(key, _)| &**key));
+    let kept = top.max(KEPT);
+    let mut prefixes = Prefixes { kept, ..Prefixes::default() };
+    let (mut resources, mut namespaces) = (BTreeMap::new(), BTreeMap::new());
+    for (key, records) in &census.keys {
+        let parsed = roots.iter().enumerate().find_map(|(index, root)| Some((index, root.parse(key)?)));
+        let Some((root, object)) = parsed else {
+            prefixes.add(key, records);
+            continue;
+        };
+        let resource = resources.entry((root, object.directory));
+        add(resource.or_insert_with(|| named(&object.resource(), &roots[root])), records);
+        if let Some(namespace) = object.namespace {
+            add(namespaces.entry((root, namespace)).or_insert_with(|| named(namespace, &roots[root])), records);
         }
-        Self {
-            prefixes: prefixes.finish(),
-            resources: largest(resources.into_values(), kept),
-            namespaces: largest(namespaces.into_values(), kept),
-        }
+    }
+    Breakdown {
+        prefixes: prefixes.finish(),
+        resources: largest(resources.into_values(), kept),
+        namespaces: largest(namespaces.into_values(), kept),
+        ..Breakdown::default()
     }
 }
 

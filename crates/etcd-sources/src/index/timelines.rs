@@ -15,11 +15,9 @@ pub(super) fn add(
     place: &Place,
     database_size: u64,
 ) -> Result<Vec<Timeline>, Failure> {
-    let is_copy = index.destinations.contains(&place.to_string());
     let timelines = files.timelines()?;
     for timeline in &timelines {
-        let lacks_room = index.room.is_some_and(|room| room < database_size + part_size(timeline));
-        index.timelines.push(Summary { lacks_room, ..summary(timeline, place, is_copy) });
+        index.timelines.push(summary(index, timeline, place, database_size));
     }
 
     for (name, base) in files.other_bases() {
@@ -33,12 +31,12 @@ fn part_size(timeline: &Timeline) -> u64 {
     timeline.pieces().iter().map(|piece| piece.size).sum::<u64>() / timeline.bases().count().max(1) as u64
 }
 
-fn summary(timeline: &Timeline, place: &Place, is_copy: bool) -> Summary {
+fn summary(index: &Index, timeline: &Timeline, place: &Place, database_size: u64) -> Summary {
     Summary {
         timeline: timeline.id.clone(),
         place: place.to_string(),
-        is_copy,
-        lacks_room: false,
+        is_copy: index.destinations.contains(&place.to_string()),
+        lacks_room: index.room.is_some_and(|room| room < database_size + part_size(timeline)),
         encrypted: timeline.pieces().iter().any(Piece::is_encrypted),
         lineage: timeline.lineage.ids().to_vec(),
         spans: ends(&timeline.spans()),
