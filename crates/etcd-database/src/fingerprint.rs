@@ -98,7 +98,7 @@ impl Fingerprint {
         let contents = Contents::read(&bolt, true)?;
         let hash = hash(&bolt, &contents, at_once)?.map(|reported| reported.hash);
         let Contents { revision, total_keys, .. } = contents;
-        Ok(Self { revision, total_keys, hash, access: Access::read(&bolt)? })
+        Ok(Self { revision, total_keys, hash, access: Access::read(&bolt, contents.auth)? })
     }
 }
 
@@ -115,9 +115,8 @@ impl Reported {
 }
 
 impl Access {
-    fn read(bolt: &Bolt<'_>) -> Result<Self, Damage> {
-        let enabled = entries(bolt, b"auth", |key, value| (key == b"authEnabled").then_some(value == [1]))?;
-        let mut found = Self { enabled: enabled == [true], ..Self::default() };
+    fn read(bolt: &Bolt<'_>, enabled: bool) -> Result<Self, Damage> {
+        let mut found = Self { enabled, ..Self::default() };
         for (name, user) in messages::<User>(bolt, b"authUsers")? {
             found.add_user(&name, user.roles);
         }

@@ -11,12 +11,7 @@ use std::fs::File;
 ///
 /// Fails if the file is not a valid etcd database.
 pub fn read_keys(file: &File, prefix: &[u8]) -> Result<Keys, Damage> {
-    read_matching(file, &|key| key.starts_with(prefix))
-}
-
-/// The same for the keys that match.
-pub fn read_matching(file: &File, matches: &dyn Fn(&[u8]) -> bool) -> Result<Keys, Damage> {
-    read_parts(file, |key, value| matches(key).then_some(value))
+    read_parts(file, |key, value| key.starts_with(prefix).then_some(value))
 }
 
 /// The keys of whose last value `select` returns a part, each with that part.

@@ -30,7 +30,7 @@ pub use contents::{Contents, KeyValue, SavedMember, key_value};
 pub use damage::{Damage, read_file};
 pub use etcd_keyspace::{Keys, Stored};
 pub use fingerprint::{Access, Fingerprint, Permission};
-pub use keys::{read_compacted, read_keys, read_matching, read_parts, walk_changes};
+pub use keys::{read_compacted, read_keys, read_parts, walk_changes};
 pub use verify::{
     Snapshot, Trouble, count_members_ever, is_other_file, read_applied, read_cluster_version, read_contents,
     read_members, read_revision, verify, verify_as, verify_with,

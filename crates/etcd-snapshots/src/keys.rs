@@ -1,7 +1,7 @@
 //! The states `listed` and `compared`: the keys of snapshot files, without a server.
 
 use ansible_protocol::{Failure, Outcome};
-use etcd_database::{Keys, Stored};
+use etcd_database::{Keys, Stored, read_file, read_parts};
 use etcd_keyspace::{Difference, differences, shown};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -27,7 +27,8 @@ impl Params {
 /// Verifies a file, and reads the keys that match. Returns its revision too.
 pub fn read(path: &Path, matches: &dyn Fn(&[u8]) -> bool, without_hash: bool) -> Result<(i64, Keys), Failure> {
     let revision = etcd_database::verify(path, without_hash)?.contents.revision;
-    Ok((revision, etcd_database::read_file(path, |file| etcd_database::read_matching(file, matches))?))
+    let keys = read_file(path, |file| read_parts(file, |key, value| matches(key).then_some(value)))?;
+    Ok((revision, keys))
 }
 
 fn described(stored: &Stored, values: bool) -> Value {

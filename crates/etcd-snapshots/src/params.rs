@@ -68,12 +68,10 @@ impl Save {
             let name = if is_file { "path" } else { "dir" };
             problems.push(format!("{name} must be absolute and without .., got {}", given.display()));
         }
-        if !Series::is_word(&self.prefix) {
-            problems.push("prefix must be letters, digits, . _ and -, and begin with a letter or digit".to_owned());
-        }
-        if self.cluster_name.as_ref().is_some_and(|name| !Series::is_word(name)) {
-            problems
-                .push("cluster_name must be letters, digits, . _ and -, and begin with a letter or digit".to_owned());
+        for (name, word) in [("prefix", Some(&self.prefix)), ("cluster_name", self.cluster_name.as_ref())] {
+            if word.is_some_and(|word| !Series::is_word(word)) {
+                problems.push(format!("{name} must be letters, digits, . _ and -, and begin with a letter or digit"));
+            }
         }
         let mut at_least_one = |name: &str, number: Option<i64>| {
             let count = number.map(|number| u32::try_from(number).unwrap_or(0));

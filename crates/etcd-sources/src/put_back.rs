@@ -22,7 +22,7 @@ use serde::Deserialize;
 use std::path::{Path, PathBuf};
 
 /// The collection's own keys describe the runs of their time.
-const OWN: &[u8] = b"/quorum.etcd/";
+const OWN: &[u8] = etcd_cluster::claim::PREFIX.as_bytes();
 
 /// The parameters.
 #[derive(Debug, Deserialize)]

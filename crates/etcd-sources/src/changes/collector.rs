@@ -4,7 +4,7 @@ use etcd_database::KeyValue;
 use etcd_facts::changes::{Changes, Interval};
 
 /// The collection's own keys.
-pub(super) const OWN: &[u8] = b"/quorum.etcd/";
+pub(super) const OWN: &[u8] = etcd_cluster::claim::PREFIX.as_bytes();
 
 #[derive(Clone, Copy, Default)]
 pub(super) struct Revision {

@@ -7,7 +7,7 @@ use super::text::settable;
 use etcd_database::KeyValue;
 use etcd_database::kubernetes::{Key, Metadata, Root};
 use std::collections::{HashMap, HashSet};
-use std::hash::{DefaultHasher, Hasher};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 /// The limit of each set; about 9 MB.
 const SET: usize = 900_000;
@@ -143,9 +143,7 @@ fn directories(key: &[u8]) -> impl Iterator<Item = &[u8]> {
 }
 
 fn hash(key: &[u8]) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    hasher.write(key);
-    hasher.finish()
+    BuildHasherDefault::<DefaultHasher>::new().hash_one(key)
 }
 
 fn set(members: &mut HashSet<u64>, id: u64, is_member: bool) {

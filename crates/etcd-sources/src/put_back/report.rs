@@ -1,6 +1,6 @@
 //! What becomes of each key, and the lines that say so.
 
-use ansible_protocol::{Failure, Outcome};
+use ansible_protocol::{Failure, Outcome, grouped};
 use etcd_database::Stored;
 use etcd_keyspace::{Difference, shown, too_large};
 use serde::{Deserialize, Serialize};
@@ -71,9 +71,7 @@ pub(super) struct Fates<'a>(BTreeMap<Fate, Vec<&'a Difference<'a>>>);
 impl<'a> Fates<'a> {
     pub(super) fn new(differences: &'a [Difference<'a>], fate_of: impl Fn(&Difference<'a>) -> Fate) -> Self {
         let mut fates: BTreeMap<_, _> = Fate::iter().map(|fate| (fate, Vec::new())).collect();
-        for one in differences {
-            fates.entry(fate_of(one)).or_default().push(one);
-        }
+        fates.extend(grouped(differences.iter().map(|one| (fate_of(one), one))));
         Self(fates)
     }
 
