@@ -1,8 +1,8 @@
 //! Compares the certificate authorities of a cluster's members.
 
-use crate::observed::{Observed, members_seen};
+use crate::observed::{Observed, hosts_unseen, members_seen};
 use ansible_protocol::{grouped, listed};
-use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Fact, Force, Installed, Issuer, Member};
 use std::collections::BTreeMap;
 
@@ -14,8 +14,7 @@ pub(crate) struct ForeignCertificates<'a>(pub(crate) Vec<(&'a Member, &'a Instal
 
 impl<'a> ForeignCertificates<'a> {
     pub(crate) fn of(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> Self {
-        let stray = |member: &'a Member| {
-            let seen = seen.get(member.host.as_str()).filter(|_| member.security.issues())?;
+        let stray = |(member, seen): (&'a Member, &'a Observed)| {
             let installed = seen.installed().filter(|certificate| certificate.valid)?;
             let is_stray = match &installed.issued_by {
                 Some(issuer) => !is_trusted(member, issuer)? && !is_renewed(member, seen, issuer),
@@ -24,7 +23,7 @@ impl<'a> ForeignCertificates<'a> {
             };
             is_stray.then_some((member, installed))
         };
-        Self(cluster.members.iter().filter_map(stray).collect())
+        Self(members_seen(cluster, seen).filter(|(member, _)| member.security.issues()).filter_map(stray).collect())
     }
 
     pub(crate) fn hosts(&self) -> Vec<&'a str> {
@@ -48,7 +47,7 @@ impl<'a> ForeignCertificates<'a> {
     /// issues new ones, so they reject these.
     pub(crate) fn rejected(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
         let hosts = self.hosts();
-        if !cluster.hosts.iter().all(|host| seen.contains_key(host.as_str())) {
+        if hosts_unseen(cluster, seen).next().is_some() {
             return None;
         }
         let mut serving = members_seen(cluster, seen).filter(|(_, seen)| seen.serving).peekable();
@@ -75,7 +74,7 @@ pub(crate) fn not_of_the_members(
     clients: &str,
 ) -> Option<Refusal> {
     let forces = [Force::ForeignCa, Force::NewCa, Force::RenewCa];
-    if cluster.rotates || cluster.members.iter().any(|member| forces.iter().any(|force| member.is_forced(*force))) {
+    if cluster.rotates || forces.into_iter().any(|force| cluster.is_forced(force)) {
         return None;
     }
     let foreign = ForeignCertificates::of(cluster, observed).trusted_there();
@@ -98,7 +97,7 @@ pub(crate) fn check_rotation(cluster: &Cluster, observed: &BTreeMap<&str, Observ
     let Some(authority) = imported.filter(|_| cluster.rotates && !cluster.is_forced(Force::InUse)) else { return };
     let (name, description) = (&cluster.name, &authority.description);
     if observed.values().any(|seen| seen.host.taken_over) {
-        findings.problems.push(refusal!(RotationUnsafe, name, converge = Playbook::Etcd, force = Command::from(Force::InUse);
+        findings.problems.push(refusal!(RotationUnsafe, name, converge = Playbook::Etcd, force = Force::InUse;
             "cluster {name} has the CA of its former installer, {description}, and clients with certificates from that installer would be locked out, such as Kubespray's kube-apiserver: name them in etcd_consumers, and run {converge} first; once all are there: {force}"));
     } else {
         findings.warnings.push(format!(

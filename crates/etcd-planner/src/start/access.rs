@@ -6,7 +6,7 @@ use crate::observed::client_watchers;
 use crate::openings;
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Client, DataState, Fact, Force, Member};
+use etcd_facts::{Client, DataState, Force, Member};
 
 impl ClusterStart<'_> {
     /// Whether the run enables authentication on a cluster that serves.
@@ -40,10 +40,7 @@ impl ClusterStart<'_> {
 
     /// Refuses an inventory without authentication for a cluster that has it.
     pub(super) fn keeps_authentication(&self) -> Option<Refusal> {
-        let has_it = self
-            .seen
-            .values()
-            .any(|seen| seen.logins.as_ref().and_then(Fact::known).is_some_and(|logins| logins.enabled));
+        let has_it = self.seen.values().filter_map(|seen| seen.logins.as_ref()?.known()).any(|logins| logins.enabled);
         let name = &self.cluster.name;
         (has_it && !self.cluster.authenticates()).then(|| {
             refusal!(Weakens, name; "etcd_authentication is false, but cluster {name} has authentication, and no run takes that away: remove etcd_authentication from the inventory; to open the cluster, run sudo -i etcdctl auth disable on one of its hosts first")

@@ -44,10 +44,8 @@ impl ClusterStart<'_> {
                 "etcd_force=new_ca changes what every member of cluster {} trusts, and {} are unreachable or left out by -l: run it for all hosts",
                 self.cluster.name, listed(&absent)));
         }
-        let issuer = |seen: &'_ Observed| Some(seen.installed()?.issued_by.as_ref()?.description.clone());
-        let issued: Vec<_> =
-            certified().filter_map(|(member, seen)| Some((member.host.as_str(), issuer(seen)?))).collect();
-        let issuers = issuers(issued.iter().map(|(host, issuer)| (*host, issuer.as_str())));
+        let issued = certified().filter_map(|(member, seen)| Some((member, seen.installed()?.issued_by.as_ref()?)));
+        let issuers = issuers(issued.map(|(member, issuer)| (member.host.as_str(), issuer.description.as_str())));
         let owner = if issuers.is_empty() { "that its members trust".to_owned() } else { issuers };
         Some(refusal!(CaMissing, self.cluster.name, converge = Playbook::Etcd.run().force(Force::NewCa);
             "the CA of cluster {}, {owner}, is not in {dir}, and members would reject the certificates of a new one: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them; if its key is lost for good, run {converge} twice for all hosts: the first run creates a CA that members trust beside the old one, and restarts them one by one; the second one replaces their certificates",

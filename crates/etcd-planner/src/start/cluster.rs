@@ -71,8 +71,8 @@ impl<'a> ClusterStart<'a> {
         let others = read(cluster, outside, findings);
 
         // Only a view with a leader counts. An isolated member may have an old member list.
-        let views = seen.values().chain(others.values()).filter_map(|seen| seen.cluster.clone());
-        let live = views.into_iter().find(|live| live.leader.is_some());
+        let mut views = seen.values().chain(others.values()).filter_map(|seen| seen.cluster.as_ref());
+        let live = views.find(|live| live.leader.is_some()).cloned();
         let by_data = || seen.values().filter(|seen| !seen.listed().is_empty()).max_by_key(|seen| seen.serving);
         let listed = live.clone().or_else(|| by_data()?.cluster_by_data());
         let joining = live.as_ref().map(|live| Joining::of(cluster, &seen, live)).unwrap_or_default();
@@ -114,6 +114,11 @@ impl<'a> ClusterStart<'a> {
 
     pub(super) fn with_data(&self) -> impl Iterator<Item = (&Member, &Observed)> {
         self.members_seen().filter(|(_, seen)| seen.data.state == DataState::Member)
+    }
+
+    /// Whether the cluster has a leader, or a member of the run serves.
+    pub(super) fn serves(&self) -> bool {
+        self.live.is_some() || self.seen.values().any(|seen| seen.serving)
     }
 
     /// Whether a host has data of a cluster that has been in use.

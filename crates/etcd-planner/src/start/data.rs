@@ -22,7 +22,7 @@ impl ClusterStart<'_> {
 
     /// Refuses data of another member than the one in the host's record, as after disks were swapped.
     pub(super) fn contradicted(&self) -> impl Iterator<Item = Refusal> {
-        self.swapped().map(|(member, seen)| {
+        self.with_data().filter(|(member, seen)| self.is_swapped(member, seen)).map(|(member, seen)| {
             let recorded = seen.note().map(|note| note.record.whose()).unwrap_or_default();
             refusal!(RecordMismatch, member.host;
                 "{} of {host} holds the data of member {} of cluster {}, but {host} is {recorded}: mount its own disk there; if the data was replaced on purpose, delete the host's record: rm /etc/etcd/member.json on {host}",
@@ -31,22 +31,16 @@ impl ClusterStart<'_> {
         })
     }
 
-    /// The hosts with such data. Members that serve get a new record, and removed members are about to join.
-    fn swapped(&self) -> impl Iterator<Item = (&Member, &Observed)> {
-        self.with_data().filter(|(member, seen)| {
-            seen.contradicts(Mismatch::Other) && !seen.serving && !self.joining.entries.contains_key(&member.host)
-        })
-    }
-
-    fn is_swapped(&self, member: &Member) -> bool {
-        self.swapped().any(|(other, _)| other.host == member.host)
+    /// Whether the host has such data. Members that serve get a new record, and removed members are about to join.
+    fn is_swapped(&self, member: &Member, seen: &Observed) -> bool {
+        seen.contradicts(Mismatch::Other) && !seen.serving && !self.joining.entries.contains_key(&member.host)
     }
 
     /// Refuses data of another cluster, or of a member that was removed from the running one.
     pub(super) fn foreign_data(&self) -> Vec<Refusal> {
         let mut problems = Vec::new();
         let wanted = self.reference();
-        for (member, seen) in self.with_data().filter(|(member, _)| !self.is_swapped(member)) {
+        for (member, seen) in self.with_data().filter(|(member, seen)| !self.is_swapped(member, seen)) {
             let Member { host, data_dir, .. } = member;
             let cluster = seen.data.cluster_id.as_deref().unwrap_or_default();
             let id = seen.data.member_id.as_deref().unwrap_or_default();
@@ -58,7 +52,7 @@ impl ClusterStart<'_> {
             }
             if let Some(live) = &self.live
                 && !member.joins
-                && !live.members.iter().any(|known| known.id == id)
+                && live.by_id(Some(id)).is_none()
             {
                 problems.push(refusal!(RemovedMember, host,
                     join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing"),
@@ -92,6 +86,6 @@ impl ClusterStart<'_> {
                 "{data_dir} of {host} holds the data of member {id}, which is that of {}, and two hosts cannot run the same member: correct etcd_address if it is wrong; otherwise this data is a copy: {}",
                 other.host, seen.moving(&member.data_dir), data_dir = member.data_dir, host = member.host))
         };
-        self.with_data().filter(|(member, _)| !self.is_swapped(member)).filter_map(copy).collect()
+        self.with_data().filter(|(member, seen)| !self.is_swapped(member, seen)).filter_map(copy).collect()
     }
 }

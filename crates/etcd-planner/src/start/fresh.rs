@@ -46,7 +46,7 @@ impl ClusterStart<'_> {
         if let Some(rejection) = crate::logins::rejection(&self.cluster.name, members) {
             return vec![rejection];
         }
-        let names = fresh.iter().map(|member| member.host.as_str()).collect::<Vec<_>>().join(", ");
+        let names = fresh.iter().map(|member| member.host.as_str()).join(", ");
         if fresh.iter().any(|member| member.joins) {
             let reason = |(host, seen): (&&str, &Observed)| Some(format!("{host}: {}", seen.cluster_trouble()?));
             let reasons = self.others.iter().filter_map(reason).join("; ");
@@ -108,23 +108,13 @@ impl ClusterStart<'_> {
         if absent.is_empty() {
             return None;
         }
-        let answering = self.answering();
-        let seen = if answering.is_empty() {
-            String::new()
-        } else {
-            format!(" (something already answers on {})", answering.join(", "))
-        };
+        let answering = self.seen.values().flat_map(|seen| &seen.answering).sorted().dedup().join(", ");
+        let seen =
+            if answering.is_empty() { answering } else { format!(" (something already answers on {answering})") };
         Some(refusal!(PartialBootstrap, self.cluster.name, converge = Playbook::Etcd,
             option = Command::again().set("etcd_init", "existing");
             "cluster {} cannot be created on {fresh} without {}, which are unreachable or left out by -l{seen}: run {converge} for all its hosts; to join {fresh} to a running cluster: {option}",
             self.cluster.name, absent.join(", ")))
-    }
-
-    fn answering(&self) -> Vec<String> {
-        let mut urls: Vec<String> = self.seen.values().flat_map(|seen| seen.answering.clone()).collect();
-        urls.sort();
-        urls.dedup();
-        urls
     }
 
     /// Refuses if something listens on a new member's port.
@@ -147,15 +137,12 @@ impl ClusterStart<'_> {
     /// Refuses to create members while others have data and the cluster is down.
     fn half_founded(&self, fresh: &str) -> Option<Refusal> {
         let holders: Vec<(&Member, &Observed)> = self.with_data().collect();
-        if holders.is_empty()
-            || holders
-                .iter()
-                .all(|(_, seen)| !seen.data.had_leader && seen.data.cluster_id.as_deref() == Some(&self.founding))
-        {
+        let is_new = |seen: &Observed| !seen.data.had_leader && seen.data.cluster_id.as_deref() == Some(&self.founding);
+        if holders.iter().all(|(_, seen)| is_new(seen)) {
             return None;
         }
 
-        let hosts = holders.iter().map(|(member, _)| member.host.as_str()).collect::<Vec<_>>().join(",");
+        let hosts = holders.iter().map(|(member, _)| member.host.as_str()).join(",");
         let id = holders.first().and_then(|(_, seen)| seen.data.cluster_id.clone()).unwrap_or_default();
         let cause = format!(
             "{fresh} has no data, while {hosts} holds that of cluster {id}, which has been in use and is down: recreating members could lose it"
@@ -181,21 +168,15 @@ impl ClusterStart<'_> {
     pub(super) fn batches(&self) -> Option<Refusal> {
         let later: Vec<&str> =
             self.outside().filter(|host| self.scope.batched.iter().any(|batched| batched == host)).collect();
-        let runs = self.live.is_some() || self.seen.values().any(|seen| seen.serving);
-        let enough = self.quorum_has_data();
+        let is_stuck = self.scope.starts && !self.serves() && !self.quorum_has_data() && !later.is_empty();
         let batch: Vec<&str> = self.seen.keys().copied().collect();
-        (self.scope.starts && !runs && !enough && !later.is_empty())
-            .then(|| batches(&self.cluster.name, &batch, &later))
+        is_stuck.then(|| batches(&self.cluster.name, &batch, &later))
     }
 
     /// Refuses more new learners than etcd allows.
     pub(super) fn several_learners(&self) -> Option<Refusal> {
-        let learning = self
-            .joining
-            .entries
-            .keys()
-            .filter(|host| self.cluster.members.iter().any(|member| member.host == **host && member.learns));
-        let hosts: Vec<&str> = learning.map(String::as_str).collect();
+        let joining = self.cluster.members.iter().filter(|member| self.joining.entries.contains_key(&member.host));
+        let hosts: Vec<&str> = joining.filter(|member| member.learns).map(|member| &*member.host).sorted().collect();
         (hosts.len() > self.cluster.max_learners()).then(|| {
             refusal!(SeveralLearners, self.cluster.name;
                 "etcd_learner is true for {} of cluster {}, and etcd allows {} at a time: set it for fewer, or from etcd 3.6 raise max-learners in etcd_config_extra first",

@@ -7,12 +7,12 @@ use crate::observed::{Live, LiveMember, Observed};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_facts::Member;
+use itertools::Itertools;
 
 impl ClusterStart<'_> {
     /// The member list of the running cluster, from the cluster itself or from the data of a member that serves.
     pub(super) fn running(&self) -> Option<&Live> {
-        let serves = self.live.is_some() || self.seen.values().any(|seen| seen.serving);
-        self.listed.as_ref().filter(|_| serves)
+        self.listed.as_ref().filter(|_| self.serves())
     }
 
     /// The current name of a host's member, in the cluster or in its configuration file.
@@ -65,11 +65,7 @@ impl ClusterStart<'_> {
             let all = self.outside().next().is_none() || self.seen.values().any(Observed::looked);
             // A restore needs the new addresses in the files.
             let moved = Moved::of(self.cluster, &self.seen);
-            return moved
-                .while_down()
-                .filter(|_| all && (self.scope.starts || !moved.is_final()))
-                .into_iter()
-                .collect();
+            return Vec::from_iter(moved.while_down().filter(|_| all && (self.scope.starts || !moved.is_final())));
         };
         let moved = self.with_data().filter_map(|(member, seen)| {
             let known = live.by_id(seen.data.member_id.as_deref()).filter(|known| !known.peer_urls.is_empty())?;
@@ -109,16 +105,13 @@ impl ClusterStart<'_> {
             self.cluster.members.iter().any(of) || self.seen.values().any(holds)
         };
         let strange: Vec<&LiveMember> = live.members.iter().filter(|listed| !known(listed)).collect();
-        let mut names: Vec<String> = strange
-            .iter()
-            .map(|listed| format!("{} ({}) at {}", listed.name, listed.id, listed.peer_urls.join(",")))
-            .collect();
-        names.sort();
+        let names =
+            strange.iter().map(|listed| format!("{} ({}) at {}", listed.name, listed.id, listed.peer_urls.join(",")));
         let ids: Vec<&str> = strange.iter().map(|listed| listed.id.as_str()).collect();
         (!strange.is_empty()).then(|| {
             format!(
                 "cluster {} has {} members, and the inventory lacks {}: add them to the inventory, or remove them from the cluster: {remove}",
-                self.cluster.name, live.members.len(), names.join(", "),
+                self.cluster.name, live.members.len(), names.sorted().join(", "),
                 remove = Playbook::Remove.run().set("etcd_rm_members", &ids)
             )
         })

@@ -15,7 +15,7 @@ impl ClusterStart<'_> {
 
     fn parts(&self, member: &Member, seen: &Observed) -> Vec<Part> {
         let steps = self.scope.steps;
-        let unpacks = steps.install && member.install_method == InstallMethod::Archive && self.installs(member, seen);
+        let unpacks = member.install_method == InstallMethod::Archive && self.installs_now(member, seen);
         // That override permits it for the files of another instance.
         let protects = !member.is_forced(Force::Foreign);
         let parts = [
@@ -34,10 +34,6 @@ impl ClusterStart<'_> {
     /// The option `foreign_files` for the member's own files. A package that the run installs may bring a configuration file.
     pub(super) fn foreign_files(&self, member: &Member, seen: &Observed) -> Policy {
         let is_asked = member.is_forced(Force::Overwrite) || member.is_forced(Force::Foreign);
-        if is_asked || self.scope.steps.install && self.installs(member, seen) {
-            Policy::Backup
-        } else {
-            Policy::Refuse
-        }
+        if is_asked || self.installs_now(member, seen) { Policy::Backup } else { Policy::Refuse }
     }
 }

@@ -5,7 +5,7 @@
 //! from then on, whatever a run knows about other hosts.
 
 use super::cluster::{ClusterStart, Scope};
-use crate::live::is_at;
+use crate::live::{Listing, is_at};
 use crate::observed::Observed;
 use ansible_protocol::{Object, listed};
 use etcd_advice::Playbook;
@@ -70,9 +70,8 @@ impl ClusterStart<'_> {
     /// The hosts whose certificates get the name in this run, or else the members that may remain without it.
     fn awaited(&self, name: &str) -> Result<Vec<String>, Vec<String>> {
         let proved = self.seen.values().chain(self.others.values()).any(|seen| seen.requires(name));
-        let is_listed = |member: &Member| {
-            self.listed.as_ref().is_none_or(|list| list.members.iter().any(|known| is_at(known, &member.peer_url)))
-        };
+        let is_listed =
+            |member: &Member| self.listed.as_ref().is_none_or(|list| list.by_url(&member.peer_url).is_some());
         let (mut awaited, mut lacking) = (Vec::new(), Vec::new());
         for member in &self.cluster.members {
             let own = self.seen.get(member.host.as_str());

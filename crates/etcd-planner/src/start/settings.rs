@@ -103,7 +103,7 @@ impl ClusterStart<'_> {
     pub(super) fn settings(&self, member: &Member, seen: &Observed) -> Settings {
         let has_place = self.has_place(member, seen);
         let directories = std::iter::once(&member.data_dir).chain(&member.wal_dir).filter(|_| !has_place).cloned();
-        let installed = seen.version.clone().filter(|_| !(self.installs(member, seen) && self.scope.steps.install));
+        let installed = seen.version.clone().filter(|_| !self.installs_now(member, seen));
         // Check mode has not started the members that would serve by then.
         let predicts_start = self.scope.check_mode && !self.seen.values().all(|seen| seen.serving);
         Settings {

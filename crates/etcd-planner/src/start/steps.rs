@@ -66,7 +66,7 @@ impl ClusterStart<'_> {
     }
 
     fn install(&self, member: &Member, seen: &Observed, steps: &mut StepList) {
-        if !(self.scope.steps.install && self.installs(member, seen)) {
+        if !self.installs_now(member, seen) {
             return;
         }
         let (action, source) = match member.install_method {
@@ -128,9 +128,7 @@ impl ClusterStart<'_> {
         let is_current = changes.is_some_and(Vec::is_empty)
             && token == Some(&self.token)
             && !(restriction.begins || restriction.ends || self.forgets(member, seen))
-            && !(self.bootstraps(member, seen)
-                || self.starts_late(member)
-                || self.scope.steps.install && self.installs(member, seen));
+            && !(self.bootstraps(member, seen) || self.starts_late(member) || self.installs_now(member, seen));
         if !self.scope.steps.conf || is_current {
             return;
         }
@@ -151,7 +149,8 @@ impl ClusterStart<'_> {
 
     fn authenticate(&self, member: &Member, seen: &Observed, steps: &mut StepList) {
         // One host has compared users, roles and permissions.
-        let is_current = self.seen.values().any(|seen| seen.authentication_changes.as_ref().is_some_and(Vec::is_empty));
+        let compared = || self.seen.values().filter_map(|seen| seen.authentication_changes.as_ref());
+        let is_current = compared().any(Vec::is_empty);
         let leaves_files = self.cluster.changes_password && (!self.scope.steps.conf || self.outside().next().is_some());
         if !self.scope.steps.auth || !self.cluster.authenticates() || is_current && !leaves_files {
             return;
@@ -165,8 +164,7 @@ impl ClusterStart<'_> {
             _ => return,
         };
         let step = steps.add(authenticate, &member.host);
-        let mut changes = self.seen.values().filter_map(|seen| seen.authentication_changes.as_ref());
-        if let Some(changes) = changes.find(|changes| !changes.is_empty()) {
+        if let Some(changes) = compared().find(|changes| !changes.is_empty()) {
             let what = if self.enables_authentication() {
                 "enable authentication"
             } else {
@@ -268,10 +266,8 @@ impl ClusterStart<'_> {
             (Action::RefreshConsumers, refreshes),
         ];
         steps.add_due(due, &member.host);
-        if let Some(rotation) =
-            member.authority.as_ref().map(|authority| authority.rotation).filter(|_| self.scope.steps.rotate)
-        {
-            let what = match rotation {
+        if let Some(authority) = member.authority.as_ref().filter(|_| self.scope.steps.rotate) {
+            let what = match authority.rotation {
                 None | Some(Rotation::Created) => "create a new CA, which all have to trust first",
                 Some(Rotation::Trusted) => "sign with the new CA",
                 Some(Rotation::Signing) => "stop trusting the old CA",
@@ -289,7 +285,7 @@ impl ClusterStart<'_> {
         let restarts =
             self.seen.iter().any(|(host, seen)| !seen.pending.is_empty() && steps.has(Action::PlanRestarts, host));
         if self.scope.steps.launch
-            && self.ending_urls().iter().any(|url| url.starts_with("http://"))
+            && self.ending_urls().iter().any(|url| hosts::is_http(url))
             && self.cluster.endpoints.iter().all(|url| url.starts_with("https://"))
         {
             lines.push("done - restart the members without http; clients that still use it fail".to_owned());

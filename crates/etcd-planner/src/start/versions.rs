@@ -27,6 +27,11 @@ impl ClusterStart<'_> {
             || !self.stays(member, seen) && (replaces || seen.other_version(member.version.as_deref()))
     }
 
+    /// The same if the run's tags select that step.
+    pub(super) fn installs_now(&self, member: &Member, seen: &Observed) -> bool {
+        self.scope.steps.install && self.installs(member, seen)
+    }
+
     /// Whether the host keeps its data.
     fn stays(&self, member: &Member, seen: &Observed) -> bool {
         let stale = self.joining.entries.get(&member.host).is_some_and(|entry| entry.stale);
