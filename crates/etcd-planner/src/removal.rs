@@ -22,8 +22,7 @@ use crate::steps::{Delegation, StepList, Task};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Code, Command, Findings, Refusal, refusal};
 use etcd_cluster::membership::{Peer, Roster};
-use etcd_facts::{Cluster, File, Member};
-use etcd_facts::{DataState, Force, Steps};
+use etcd_facts::{Cluster, DataState, File, Force, Member, Steps};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -232,12 +231,9 @@ impl<'a> ClusterRemoval<'a> {
         let views =
             cluster.hosts.iter().filter_map(|host| observed.found.get(host).or_else(|| outside.found.get(host)));
         let view = views.filter_map(|seen| seen.cluster.as_ref()).find(|view| view.leader.is_some());
-        let roster = view.and_then(|view| {
-            let read = Roster::from_facts(view);
-            read.map_err(|failure| {
-                findings.problems.push(Refusal::new(Code::UnexpectedFacts, &cluster.name, failure.msg));
-            })
-            .ok()
+        let roster = view.map(Roster::from_facts).transpose().unwrap_or_else(|failure| {
+            findings.problems.push(Refusal::new(Code::UnexpectedFacts, &cluster.name, failure.msg));
+            None
         });
         let seen = read(cluster, observed, findings);
         let outside = read(cluster, outside, findings);

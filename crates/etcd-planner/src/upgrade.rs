@@ -261,7 +261,7 @@ impl<'a> ClusterUpgrade<'a> {
         let at_target = |route: &Route| route.steps.is_empty() && !route.ends_downgrade(live);
         let done = route.as_ref().is_ok_and(at_target) && candidates.iter().all(|candidate| candidate.listed.healthy);
         // After an upgrade, the cluster has to be in order too.
-        if !done || self.request.previous.is_some() {
+        if !done || self.request.has_begun() {
             findings.problems.extend(self.on_hosts());
             if stopped.is_none() {
                 findings.problems.extend(self.health(live, &candidates));

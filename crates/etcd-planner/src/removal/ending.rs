@@ -47,10 +47,7 @@ impl ClusterRemoval<'_> {
     /// Refuses while hosts cannot be reached whose members may still serve.
     fn out_of_reach(&self) -> Option<Refusal> {
         let unseen = self.going().filter(|member| !self.seen.contains_key(member.host.as_str()));
-        let alive = unseen.filter(|member| match &self.roster {
-            Some(_) => self.peer(member).is_some_and(Peer::serves),
-            None => true,
-        });
+        let alive = unseen.filter(|member| self.roster.is_none() || self.peer(member).is_some_and(Peer::serves));
         let hosts: Vec<&str> = alive.map(|member| member.host.as_str()).collect();
         (!hosts.is_empty() && !self.cluster.is_forced(Force::Unreachable)).then(|| {
             refusal!(MembersLeftBehind, hosts.join(","), force = Force::Unreachable;
@@ -66,10 +63,8 @@ impl ClusterRemoval<'_> {
         if !wants || !holds {
             return Ok(None);
         }
-        let leads = |member: &Member| {
-            let leader = self.roster.as_ref().and_then(|roster| roster.leader);
-            leader.is_some() && self.peer(member).map(|peer| peer.id) == leader
-        };
+        let leader = self.roster.as_ref().and_then(|roster| roster.leader);
+        let leads = |member: &Member| self.peer(member).is_some_and(|peer| Some(peer.id) == leader);
         let serves = |member: &&Member| self.seen.get(member.host.as_str()).is_some_and(|seen| seen.serving);
         let host = self.going().filter(serves).max_by_key(|member| leads(member));
         host.map(|member| Some(member.host.clone())).ok_or_else(|| {

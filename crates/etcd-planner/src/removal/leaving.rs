@@ -6,6 +6,7 @@ use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::membership::{Peer, Roster};
 use etcd_facts::{Force, Member};
 use etcd_host::datadir;
+use itertools::Itertools;
 
 impl<'a> ClusterRemoval<'a> {
     /// Plans to remove members that are no longer in the inventory. Returns the names of which the cluster has no member.
@@ -161,16 +162,13 @@ impl<'a> ClusterRemoval<'a> {
     }
 
     fn unseen(&self) -> Refusal {
-        if let Some(rejection) =
-            crate::logins::rejection(&self.cluster.name, self.outside.values().chain(self.seen.values()))
-        {
+        let hosts = || self.outside.iter().chain(&self.seen);
+        if let Some(rejection) = crate::logins::rejection(&self.cluster.name, hosts().map(|(_, seen)| seen)) {
             return rejection;
         }
-        let mut reasons: Vec<String> = Vec::new();
-        for (host, seen) in self.outside.iter().chain(&self.seen) {
-            reasons.extend(seen.cluster_trouble().map(|reason| format!("{host}: {reason}")));
-        }
-        let reasons = if reasons.is_empty() { "no host answers".to_owned() } else { reasons.join("; ") };
+        let reasons =
+            hosts().filter_map(|(host, seen)| Some(format!("{host}: {}", seen.cluster_trouble()?))).join("; ");
+        let reasons = if reasons.is_empty() { "no host answers" } else { &reasons };
         refusal!(NoLeader, self.cluster.name, remove = Playbook::Remove;
             "cannot find out who leads cluster {} ({reasons}), and without a quorum no member can be removed: bring the other members back first; to remove the whole cluster: {remove}",
             self.cluster.name)

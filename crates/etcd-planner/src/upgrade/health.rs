@@ -24,13 +24,10 @@ impl ClusterUpgrade<'_> {
         let name = &self.cluster.name;
         let observed = &self.request.observed;
         // Unexpected facts are reported already.
-        let absent = || {
-            candidates
-                .iter()
-                .filter(|candidate| candidate.seen.is_none())
-                .map(|candidate| candidate.member.host.as_str())
-        };
-        let silent = absent().filter(|host| observed.asked(host) && !observed.found.contains_key(*host));
+        let absent = candidates.iter().filter(|candidate| candidate.seen.is_none());
+        let (asked, left_out): (Vec<&str>, Vec<&str>) =
+            absent.map(|candidate| candidate.member.host.as_str()).partition(|host| observed.asked(host));
+        let silent = asked.into_iter().filter(|host| !observed.found.contains_key(*host));
         let mut problems: Vec<Refusal> = silent
             .map(|host| {
                 refusal!(PartialUpgrade, host, remove = Playbook::Remove.run().limit(host);
@@ -38,7 +35,6 @@ impl ClusterUpgrade<'_> {
                     observed.why_unknown(host))
             })
             .collect();
-        let left_out: Vec<&str> = absent().filter(|host| !observed.asked(host)).collect();
         if !left_out.is_empty() {
             problems.push(refusal!(PartialUpgrade, left_out.join(","), option = Command::again().limit(name);
                 "{} of cluster {name} {} not in this run, and all its members are upgraded together: run the same command again with {option}",
@@ -62,10 +58,9 @@ impl ClusterUpgrade<'_> {
 
     fn alarms(&self, live: &Live) -> Option<Refusal> {
         let kinds: BTreeSet<AlarmKind> = live.alarms.iter().map(|alarm| alarm.kind).collect();
-        let kinds: Vec<String> = kinds.iter().map(AlarmKind::to_string).collect();
         (!kinds.is_empty()).then(|| {
             refusal!(Alarm, self.cluster.name, recover = Playbook::Recover;
-                "cluster {} has the alarm {}: repair it first: {recover}", self.cluster.name, kinds.join(" and "))
+                "cluster {} has the alarm {}: repair it first: {recover}", self.cluster.name, kinds.iter().join(" and "))
         })
     }
 
@@ -121,8 +116,7 @@ impl ClusterUpgrade<'_> {
             return Some(refusal!(NotCompared, name;
                 "the data of the members of cluster {name} could not be compared: run the same command again"));
         };
-        let distinct: BTreeSet<u32> = hashes.members.values().copied().collect();
-        (distinct.len() > 1).then(|| {
+        (!hashes.members.values().all_equal()).then(|| {
             refusal!(DataDiffers, name, recover = Playbook::Recover;
                 "the members of cluster {name} hold different data at revision {}: find out which is right, and repair the others: {recover}",
                 hashes.revision)

@@ -32,12 +32,11 @@ impl ClusterUpgrade<'_> {
             let (host, version) = ((*host).to_owned(), seen.version.clone());
             let known = version.clone().unwrap_or_else(|| "unknown".to_owned());
             versions.entry(known).or_default().push(host.clone());
-            let plan = HostPlan { from: version.clone(), to: version, ..HostPlan::default() };
+            let unguarded = host == member.host;
+            let plan = HostPlan { unguarded, from: version.clone(), to: version, ..HostPlan::default() };
             upgrade.hosts.insert(host, plan);
         }
         let next = Some(version.to_owned());
-        let plan = HostPlan { unguarded: true, from: next.clone(), to: next.clone(), ..HostPlan::default() };
-        upgrade.hosts.insert(host.clone(), plan);
         let wave = upgrade.first_wave(self.cluster.members.len());
         let why = format!("its upgrade was interrupted, and cluster {name} has no leader without it");
         upgrade

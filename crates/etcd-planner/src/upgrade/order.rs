@@ -101,16 +101,13 @@ impl ClusterUpgrade<'_> {
                     .add(Action::Install, host)
                     .announce(format!("installing etcd {to} from a release archive"));
             }
-            if outage {
-                upgrade.steps.add(Action::StopAll, host);
-                if saves.is_none() && !self.check_mode {
-                    upgrade.steps.add(Action::SaveDatabase, host);
-                }
-                if plan.checks_v2_store {
-                    upgrade.steps.add(Action::CheckData, host);
-                }
-            }
-            upgrade.steps.add_due([(Action::AwaitConsumers, !outage && awaits_consumers(self.cluster))], host);
+            let preparations = [
+                (Action::StopAll, outage),
+                (Action::SaveDatabase, outage && saves.is_none() && !self.check_mode),
+                (Action::CheckData, outage && plan.checks_v2_store),
+                (Action::AwaitConsumers, !outage && awaits_consumers(self.cluster)),
+            ];
+            upgrade.steps.add_due(preparations, host);
             let action = if outage { Action::StartAll } else { Action::Upgrade { wave: first + wave } };
             let step = upgrade.steps.add(action, host);
             step.rows([plan.row(host, *turn, action, route.verb())]);
@@ -121,19 +118,15 @@ impl ClusterUpgrade<'_> {
         }
         let waiting: Vec<String> = waiting.iter().map(|(_, candidate)| candidate.member.host.clone()).collect();
         let pause = format!("etcd_upgrade_pause_after is {}", self.request.pause_after);
-        upgrade.later.extend(
-            waiting
-                .iter()
-                .map(|host| Row::new(host, format!("{} etcd to {next} in the next run", route.verb()), pause.as_str())),
-        );
+        let postponed = format!("{} etcd to {next} in the next run", route.verb());
+        upgrade.later.extend(waiting.iter().map(|host| Row::new(host, &postponed, &pause)));
         let remaining: Vec<String> = route.steps.iter().skip(1).map(|step| step.to.to_string()).collect();
         if !remaining.is_empty() {
             let steps = format!("{} etcd to {}", route.verb(), remaining.join(", then to "));
             upgrade.later.push(Row::new(&self.cluster.name, steps, "the next steps of the whole cluster"));
         }
-        let acts = !due.is_empty() || !waiting.is_empty();
-        let plan =
-            ClusterPlan { versions: versions(candidates), next: acts.then(|| next.to_string()), remaining, waiting };
+        let next = (!due.is_empty()).then(|| next.to_string());
+        let plan = ClusterPlan { versions: versions(candidates), next, remaining, waiting };
         upgrade.clusters.insert(self.cluster.name.clone(), plan);
     }
 }

@@ -103,7 +103,7 @@ impl ClusterUpgrade<'_> {
     fn target(&self, releases: &Releases) -> Result<Version, Refusal> {
         let name = &self.cluster.name;
         let wanted = self.cluster.members.iter().map(|member| member.version.as_deref().unwrap_or_default());
-        let wanted: Vec<&str> = wanted.collect::<BTreeSet<_>>().into_iter().collect();
+        let wanted: Vec<&str> = wanted.sorted().dedup().collect();
         let text = match wanted.as_slice() {
             [text] if !text.is_empty() => text,
             [] | [_] => {
