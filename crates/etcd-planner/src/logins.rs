@@ -133,22 +133,18 @@ impl Problem {
     /// What is wrong, and the next step.
     pub(crate) fn refusal(&self, cluster: &str) -> Refusal {
         let cause = self.cause(cluster);
+        let recover = Playbook::Recover.run().limit(cluster);
         match self {
             Self::NotSetUp => refusal!(LoginsBroken, cluster,
                 converge = Playbook::Etcd.run().limit(cluster).tag("etcd_auth");
                 "{cause}: enable it with {converge}"),
-            Self::Disabled => refusal!(LoginsBroken, cluster, recover = Playbook::Recover.run().limit(cluster);
-                "{cause}: enable it with {recover}"),
-            Self::PartlyDisabled(_) => {
-                refusal!(LoginsBroken, cluster, recover = Playbook::Recover.run().limit(cluster);
-                    "{cause}: on one of these hosts at a time, stop etcd and move its data directory; {recover} then recreates the member")
-            }
-            Self::Empty { .. } | Self::PartlyRejected(_) => {
-                refusal!(LoginsBroken, cluster, recover = Playbook::Recover.run().limit(cluster);
-                    "{cause}: set the passwords again with {recover}")
-            }
+            Self::Disabled => refusal!(LoginsBroken, cluster, recover = recover; "{cause}: enable it with {recover}"),
+            Self::PartlyDisabled(_) => refusal!(LoginsBroken, cluster, recover = recover;
+                "{cause}: on one of these hosts at a time, stop etcd and move its data directory; {recover} then recreates the member"),
+            Self::Empty { .. } | Self::PartlyRejected(_) => refusal!(LoginsBroken, cluster, recover = recover;
+                "{cause}: set the passwords again with {recover}"),
             Self::Rejected => refusal!(AccessDenied, cluster, converge = Playbook::Etcd.run().limit(cluster),
-                recover = Playbook::Recover.run().limit(cluster).force(Force::RootPassword);
+                recover = recover.force(Force::RootPassword);
                 "{cause}: correct it, or run {converge} with the current password as etcd_root_password_previous; if that is lost: {recover}"),
             Self::Unchecked { host, .. } => refusal!(LoginsBroken, host;
                 "{cause}: run it again; with many users, raise etcd_timeout"),

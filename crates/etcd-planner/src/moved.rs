@@ -71,16 +71,15 @@ impl<'a> Moved<'a> {
 pub(crate) fn unconfigured(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<Refusal> {
     let (settings, host, name) = (seen.configured()?, &member.host, &cluster.name);
     let urls = &settings.advertise_peer_urls;
+    let converge = Playbook::Etcd.run().limit(name).tag("etcd_config");
     if !seen.is_at(&member.peer_url) {
-        return Some(
-            refusal!(AddressNotConfigured, host, converge = Playbook::Etcd.run().limit(name).tag("etcd_config");
-                "etcd on {host} is configured for {}, and the inventory puts it at {}: correct the inventory, or write the new address first: {converge}",
-                urls.join(","), member.peer_url),
-        );
+        return Some(refusal!(AddressNotConfigured, host, converge = converge;
+            "etcd on {host} is configured for {}, and the inventory puts it at {}: correct the inventory, or write the new address first: {converge}",
+            urls.join(","), member.peer_url));
     }
     let mut listens = settings.listen_peer_urls.iter().chain(&settings.listen_client_urls);
     let url = listens.find(|url| seen.lacks_address_of(url))?;
-    Some(refusal!(AddressNotConfigured, host, converge = Playbook::Etcd.run().limit(name).tag("etcd_config");
+    Some(refusal!(AddressNotConfigured, host, converge = converge;
         "etcd on {host} cannot listen on {url}, because no interface has that address: bring it back, or correct etcd_address and run {converge}"))
 }
 
