@@ -81,7 +81,7 @@ pub(crate) fn apart(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> O
 /// Refuses pods whose certificates have expired.
 pub(crate) fn expired(observed: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     let pods = observed.iter().filter(|(_, facts)| facts.pod().is_some());
-    let expired = pods.filter(|(_, facts)| facts.installed().is_some_and(|own| own.certificate.remaining_days < 0));
+    let expired = pods.filter(|(_, facts)| facts.certificate_days().is_some_and(|days| days < 0));
     let hosts: Vec<&str> = expired.map(|(host, _)| *host).collect();
     (!hosts.is_empty()).then(
         || refusal!(CertificateExpired, hosts.join(","); "the certificate of {} has expired: {RENEW}", listed(&hosts)),

@@ -48,6 +48,11 @@ impl Observed {
         self.certificate.is_some() || self.configured().is_some_and(|settings| settings.plain_urls().next().is_some())
     }
 
+    /// Days until its certificate expires. Negative once it has expired.
+    pub(crate) fn certificate_days(&self) -> Option<i64> {
+        Some(self.certificate.as_ref()?.known()?.certificate.remaining_days)
+    }
+
     /// The process that runs with the member's data, if another installer has set it up.
     pub(crate) fn unmanaged(&self) -> Option<&EtcdProcess> {
         self.host.unmanaged()

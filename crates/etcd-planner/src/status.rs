@@ -20,14 +20,14 @@ mod recording;
 mod units;
 
 use crate::answers::Answers;
+use crate::consumers::Inspections;
 use crate::hosts;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read, runs};
 use ansible_protocol::ErrorKind;
-use applications::Inspections;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
-use etcd_facts::{Backups, ClientFiles, Cluster, DataState, Fact, Member, Place};
+use etcd_facts::{Backups, ClientFiles, Cluster, DataState, Member, Place};
 use etcd_report::status::{Role, Status};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -153,7 +153,6 @@ impl<'a> ClusterStatus<'a> {
         };
         let newest = self.live.iter().flat_map(|live| &live.members).filter_map(|member| member.status.as_ref());
         let newest = newest.map(|status| status.raft_index).max();
-        let certificate = seen.and_then(|seen| seen.certificate.as_ref()).and_then(Fact::known);
         MemberStatus {
             name: member
                 .map(|member| member.name.clone())
@@ -167,7 +166,7 @@ impl<'a> ClusterStatus<'a> {
             db_size_in_use: status.map(|status| status.db_size_in_use),
             quota: member.map(|member| member.quota),
             fragmented: status.is_some_and(|status| self.is_fragmented(member, status.db_size, status.db_size_in_use)),
-            certificate_days: certificate.map(|installed| installed.certificate.remaining_days),
+            certificate_days: seen.and_then(Observed::certificate_days),
             disk_free: seen.and_then(|seen| seen.space).map(|space| space.data),
         }
     }

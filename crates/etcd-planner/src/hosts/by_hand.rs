@@ -71,8 +71,7 @@ fn etcdctl_options(member: &Member) -> String {
 type Running<'a> = [(&'a Member, &'a Observed)];
 
 fn expired(running: &Running<'_>) -> Option<(String, String)> {
-    let expired =
-        running.iter().filter(|(_, seen)| seen.installed().is_some_and(|own| own.certificate.remaining_days < 0));
+    let expired = running.iter().filter(|(_, seen)| seen.certificate_days().is_some_and(|days| days < 0));
     let hosts = Vec::from_iter(expired.map(|(member, _)| member.host.as_str()));
     let steps = "have the same CA issue new ones with the same names, which openssl x509 -text -in FILE shows, and put \
                  them in the places of cert-file and peer-cert-file; etcd reads them without a restart";

@@ -25,9 +25,8 @@ impl HostCheck<'_> {
                 return vec![refusal!(AddressMissing, host; "the addresses of {host} cannot be read: {reason}")];
             }
         };
-        let has = |address: &IpAddr| address.is_unspecified() || address.is_loopback() || there.contains(address);
-        let wanted = self.member.listens.iter().filter_map(|url| address::host(url)?.parse::<IpAddr>().ok());
-        let missing: Vec<IpAddr> = wanted.filter(|address| !has(address)).dedup().collect();
+        let urls = self.member.listens.iter().filter(|url| self.seen.lacks_address_of(url));
+        let missing = urls.filter_map(|url| address::host(url)?.parse::<IpAddr>().ok()).dedup();
         let usable = there.iter().filter(|address| !address.is_loopback() && !is_link_local(address));
         let usable: Vec<String> = usable.map(ToString::to_string).collect();
         let problem = |address: IpAddr| {
@@ -35,7 +34,7 @@ impl HostCheck<'_> {
                 "no interface of {host} has the address {address}, so etcd cannot listen on it; it has {}: correct etcd_address; behind address translation (NAT), keep it, and set etcd_listen_address",
                 if usable.is_empty() { "only loopback addresses".to_owned() } else { usable.join(", ") })
         };
-        missing.into_iter().map(problem).collect()
+        missing.map(problem).collect()
     }
 
     /// Refuses a new WAL directory that is a mount point. etcd creates the WAL in a temporary directory and renames it,

@@ -1,8 +1,7 @@
 //! The applications of `etcd_consumers`: their certificates and their files.
 
 use super::SOON;
-use crate::consumers::Inspected;
-pub(crate) use crate::consumers::Inspections;
+use crate::consumers::{Inspected, Inspections};
 use crate::report::{Finding, Urgency};
 use etcd_advice::Playbook;
 use etcd_facts::Cluster;

@@ -24,7 +24,7 @@ impl ClusterStatus<'_> {
     /// Certificates of members that expire soon, although the inventory does not renew them yet.
     pub(super) fn expiring(&self) -> Vec<String> {
         let expiring = |(host, seen): (&&str, &Observed)| {
-            let days = seen.installed()?.certificate.remaining_days;
+            let days = seen.certificate_days()?;
             let is_due = seen.certificate_request.as_ref().is_none_or(|request| request.needed);
             ((0..SOON).contains(&days) && !is_due).then(|| {
                 format!(
@@ -50,8 +50,7 @@ impl ClusterStatus<'_> {
                 "the CA in {} has expired, so members accept no new connections: renew it and all certificates with {converge}",
                 member.ca_dir));
         }
-        let days = |seen: &Observed| Some(seen.certificate.as_ref()?.known()?.certificate.remaining_days);
-        let expired = self.seen.iter().filter(|(_, seen)| days(seen).is_some_and(|days| days < 0));
+        let expired = self.seen.iter().filter(|(_, seen)| seen.certificate_days().is_some_and(|days| days < 0));
         let hosts: Vec<&str> = expired.map(|(host, _)| *host).collect();
         (!hosts.is_empty()).then(|| {
             refusal!(CertificateExpired, hosts.join(","), converge = Playbook::Etcd.run().tag("etcd_cert");

@@ -1,7 +1,7 @@
 //! Disks that are full, or soon will be.
 
 use super::ClusterStatus;
-use crate::observed::Observed;
+use crate::observed::{Observed, members_seen};
 use crate::report::{Finding, Urgency};
 use crate::room::{self, at_least, free};
 use etcd_advice::{Playbook, Refusal};
@@ -11,8 +11,7 @@ use etcd_host::space::{self, WAL_FILE, WAL_RESERVE};
 impl ClusterStatus<'_> {
     /// The findings about the disks of all members.
     pub(super) fn disks(&self) -> Vec<Finding> {
-        let members = self.cluster.members.iter();
-        let seen = members.filter_map(|member| Some((member, self.seen.get(member.host.as_str())?)));
+        let seen = members_seen(self.cluster, &self.seen);
         let mut findings = Vec::new();
         for (member, seen) in seen.filter(|(_, seen)| seen.data.state == DataState::Member) {
             let full = nearly_full(member, seen);

@@ -34,10 +34,7 @@ impl ClusterStatus<'_> {
         let is_restoring = under_way(self.cluster, &self.seen).is_some();
         for (host, facts) in &self.seen {
             let Some(pod) = facts.pod() else { continue };
-            let days = facts
-                .installed()
-                .map(|own| own.certificate.remaining_days)
-                .filter(|days| (0..NOTICE_DAYS).contains(days));
+            let days = facts.certificate_days().filter(|days| (0..NOTICE_DAYS).contains(days));
             messages.extend(days.map(|days| format!("the certificate of {host} expires in {days} days: {RENEW}")));
             if pod.control_plane_stopped && !is_restoring {
                 messages.push(format!(
