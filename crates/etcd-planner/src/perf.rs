@@ -1,6 +1,6 @@
 //! How fast clusters are: a table of their members, and what is slow or has become slow, with the cause and the next step.
 
-use crate::report::{Finding, Urgency, columns, milliseconds};
+use crate::report::{Finding, Urgency, milliseconds, with_heading};
 use ansible_protocol::{Context, Object};
 use etcd_advice::Playbook;
 use etcd_facts::perf::{Load, Operation, Perf, Timing};
@@ -47,8 +47,8 @@ struct Limit {
 pub(crate) struct Measurements<'a> {
     /// How fast each member is, or why that is not known.
     pub(crate) perfs: Vec<(&'a Member, Result<Perf, String>)>,
-    /// Whether the run writes to the cluster.
-    pub(crate) writes: bool,
+    /// Whether timings are compared with earlier ones.
+    pub(crate) compares: bool,
 }
 
 /// Compares all clusters.
@@ -57,7 +57,9 @@ pub(crate) fn of(asked: &Input, context: &Context) -> Speeds {
     for (name, cluster) in &asked.clusters {
         let written = || cluster.hosts.iter().filter_map(|host| asked.written.get(host));
         let perfs = cluster.members.iter().map(|member| (member, perf(asked.measured.get(&member.host))));
-        let check = Measurements { perfs: perfs.collect(), writes: written().any(|result| result["skipped"] != true) };
+        let writes = written().any(|result| result["skipped"] != true);
+        // A load of our own explains why a member is slower.
+        let check = Measurements { perfs: perfs.collect(), compares: !writes };
         let load = written().map(|result| &result["load"]).find(|load| !load.is_null());
         let typed = load.and_then(|load| serde_json::from_value::<Load>(load.clone()).ok());
         speeds.report.push(format!("cluster {name}, p99 of its members"));
@@ -78,7 +80,7 @@ pub(crate) fn of(asked: &Input, context: &Context) -> Speeds {
                     |reason| format!("the load on cluster {name} was stopped after {} writes: {reason}", load.writes);
                 load.stopped.as_ref().map(early)
             }
-            None if check.writes && !context.check_mode => Some(format!(
+            None if writes && !context.check_mode => Some(format!(
                 "the load on cluster {name} has no result: {}",
                 written().find_map(|result| result["msg"].as_str()).map_or_else(
                     || format!(
@@ -90,8 +92,7 @@ pub(crate) fn of(asked: &Input, context: &Context) -> Speeds {
             )),
             None => None,
         };
-        // A load of our own explains why a member is slower.
-        let findings = check.findings(!check.writes);
+        let findings = check.findings();
         speeds.report.extend(findings.iter().map(ToString::to_string));
         speeds.report.extend(stopped.iter().map(|reason| format!("WARNING: {reason}")));
         speeds.stopped.extend(stopped);
@@ -137,11 +138,11 @@ impl Measurements<'_> {
             }
             row
         });
-        columns(&std::iter::once(heading.map(str::to_owned).to_vec()).chain(rows).collect::<Vec<_>>())
+        with_heading(&heading, rows)
     }
 
     /// What is too slow, and with `compares` also what has become slow.
-    pub(crate) fn findings(&self, compares: bool) -> Vec<Finding> {
+    pub(crate) fn findings(&self) -> Vec<Finding> {
         let mut findings = Vec::new();
         for (member, perf) in &self.perfs {
             let label = format!("{} on {}", member.name, member.host);
@@ -154,8 +155,7 @@ impl Measurements<'_> {
                     ),
                 }),
                 Ok(perf) => {
-                    let slow =
-                        |operation| self.finding(&label, member, perf, Self::slowest(perf, operation)?, compares);
+                    let slow = |operation| self.finding(&label, member, perf, Self::slowest(perf, operation)?);
                     let disk: Vec<Finding> =
                         [Operation::Fsync, Operation::Commit].into_iter().filter_map(slow).collect();
                     // Requests wait for the disk too.
@@ -168,14 +168,14 @@ impl Measurements<'_> {
     }
 
     /// What is wrong with a timing that is above its limit, or at least twice as long as before.
-    fn finding(&self, label: &str, member: &Member, perf: &Perf, timing: &Timing, compares: bool) -> Option<Finding> {
+    fn finding(&self, label: &str, member: &Member, perf: &Perf, timing: &Timing) -> Option<Finding> {
         let Limit { microseconds: [note, warning], what, next } = self.limit(member, perf, timing);
         let now = timing.current().p99;
         if timing.current().count < ENOUGH {
             return None;
         }
         // Far below the limit, the buckets of the histogram are too wide for a comparison.
-        let before = timing.before.as_ref().filter(|before| now >= before.p99 * 2 && now >= note / 5 && compares);
+        let before = timing.before.as_ref().filter(|before| now >= before.p99 * 2 && now >= note / 5 && self.compares);
         if now <= note && before.is_none() {
             return None;
         }

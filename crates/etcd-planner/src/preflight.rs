@@ -4,7 +4,7 @@
 mod checks;
 
 use crate::answers::Answers;
-use crate::report::columns;
+use crate::report::with_heading;
 use ansible_protocol::Failure;
 use checks::Measured;
 use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
@@ -108,8 +108,7 @@ impl Report {
 
     /// The table, and below it a sentence for each problem and each warning.
     pub(crate) fn lines(&self) -> Vec<String> {
-        let heading = ["HOST", "CHECK", "VALUE", "LIMIT", "VERDICT"].map(str::to_owned).to_vec();
-        let mut lines = columns(&std::iter::once(&heading).chain(&self.rows).cloned().collect::<Vec<_>>());
+        let mut lines = with_heading(&["HOST", "CHECK", "VALUE", "LIMIT", "VERDICT"], self.rows.iter().cloned());
         lines.extend(self.problems.iter().map(|message| format!("PROBLEM: {message}")));
         lines.extend(self.advice.iter().map(|message| format!("WARNING: {message}")));
         lines

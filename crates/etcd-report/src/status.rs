@@ -1,6 +1,6 @@
 //! The status of clusters, and how it reads as text.
 
-use crate::text::{Finding, Urgency, columns, size};
+use crate::text::{Finding, Urgency, size, with_heading};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -78,9 +78,7 @@ pub fn report(clusters: &BTreeMap<String, Status>) -> Vec<String> {
     let mut lines = Vec::new();
     for (name, status) in clusters {
         lines.push(status.summary(name));
-        let heading = HEADING.map(str::to_owned).to_vec();
-        let rows = status.members.iter().map(|row| row.cells().to_vec());
-        lines.extend(columns(&std::iter::once(heading).chain(rows).collect::<Vec<_>>()));
+        lines.extend(with_heading(&HEADING, status.members.iter().map(|row| row.cells().to_vec())));
         lines.push(status.safety());
         lines.extend(status.findings.iter().map(ToString::to_string));
     }

@@ -27,10 +27,14 @@ pub fn table(rows: &[Row]) -> Vec<String> {
     if rows.is_empty() {
         return Vec::new();
     }
-    let heading = Row::new("HOST", "STEP", "WHY");
-    let all = std::iter::once(&heading).chain(rows);
-    let cells = all.map(|Row { host, step, why }| vec![host.clone(), step.clone(), why.clone()]);
-    columns(&cells.collect::<Vec<_>>())
+    let cells = rows.iter().map(|Row { host, step, why }| vec![host.clone(), step.clone(), why.clone()]);
+    with_heading(&["HOST", "STEP", "WHY"], cells)
+}
+
+/// Aligns a heading and the rows below it.
+pub fn with_heading(heading: &[impl ToString], rows: impl Iterator<Item = Vec<String>>) -> Vec<String> {
+    let heading = heading.iter().map(ToString::to_string).collect();
+    columns(&Vec::from_iter(std::iter::once(heading).chain(rows)))
 }
 
 /// Aligns the cells of all rows, except for the last ones.

@@ -1,6 +1,6 @@
 //! What fills a database, as tables for the terminal and for the page.
 
-use crate::text::{Finding, columns, size};
+use crate::text::{Finding, columns, size, with_heading};
 use etcd_facts::usage::{Breakdown, Group, Key};
 use serde::Serialize;
 
@@ -88,7 +88,7 @@ impl Usage {
         let mut lines = [vec![self.summary()], columns(&parts), self.remarks()].concat();
         for Table { headings, rows, .. } in self.tables() {
             lines.push(String::new());
-            lines.extend(columns(&Vec::from_iter([headings].into_iter().chain(rows.into_iter().map(|row| row.cells)))));
+            lines.extend(with_heading(&headings, rows.into_iter().map(|row| row.cells)));
         }
         lines.push(String::new());
         lines.extend(self.findings.iter().map(ToString::to_string));

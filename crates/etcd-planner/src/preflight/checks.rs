@@ -222,11 +222,9 @@ impl Measured<'_> {
             let host = self.cluster.members.iter().find(at).map(|member| member.host.as_str());
             host.is_some_and(|host| self.observed.unreachable.contains_key(host))
         };
-        let blocked =
-            self.own.connections.iter().filter(|connection| connection.blocked.is_some() && !down(&connection.url));
-        let (urls, reasons): (Vec<&str>, Vec<&str>) = blocked
-            .map(|connection| (connection.url.as_str(), connection.blocked.as_deref().unwrap_or_default()))
-            .unzip();
+        let connections = self.own.connections.iter().filter(|connection| !down(&connection.url));
+        let blocked = connections.filter_map(|connection| Some((&*connection.url, connection.blocked.as_deref()?)));
+        let (urls, reasons): (Vec<&str>, Vec<&str>) = blocked.unzip();
         Check {
             name: "blocked ports",
             value: urls.len().to_string(),

@@ -19,7 +19,7 @@ use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
 use etcd_facts::{AlarmKind, DataState, Force, Job, Member};
 use itertools::Itertools;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 impl ClusterStatus<'_> {
     /// All needs, in no particular order.
@@ -205,7 +205,7 @@ impl ClusterStatus<'_> {
     fn slow(&self) -> Vec<Finding> {
         let measured = |member: &Member| self.seen.get(member.host.as_str())?.perf.as_ref()?.known().cloned();
         let perfs = self.cluster.members.iter().filter_map(|member| Some((member, Ok(measured(member)?))));
-        perf::Measurements { perfs: perfs.collect(), writes: false }.findings(false)
+        perf::Measurements { perfs: perfs.collect(), compares: false }.findings()
     }
 
     /// Hosts whose clock differs from that of most others.
@@ -239,31 +239,22 @@ impl ClusterStatus<'_> {
                 format!("the last {what} on {host} failed ({error}): more is in its journal: journalctl -u {unit}; systemctl start {unit} there repeats it")
             }));
         }
-        let mut arrived: BTreeMap<&str, Option<i64>> = BTreeMap::new();
-        for (_, seen, backups) in known() {
-            for copied in &backups.destinations {
-                let days = copied
-                    .taken_at
-                    .as_deref()
-                    .and_then(clock::read)
-                    .map(|taken| (seen.clock - taken.as_second()) / 86_400);
-                let least = arrived.entry(&copied.destination).or_default();
-                *least = least.iter().copied().chain(days).min();
-            }
-        }
-        messages.extend(arrived.into_iter().filter(|(_, days)| days.is_none_or(|days| days >= OLD)).map(
-            |(destination, days)| {
-                let since = days.map_or_else(|| "yet".to_owned(), |days| format!("for {days} days"));
-                format!(
-                    "no backup of cluster {name} has arrived in {destination} {since}: try it with {}",
-                    Playbook::Backup.run().limit(name)
-                )
-            },
-        ));
-        let newest = known().filter_map(|(_, seen, backups)| {
-            let taken = clock::read(backups.taken_at.as_ref()?)?;
-            Some((seen.clock - taken.as_second()) / 86_400)
+        let age = |seen: &Observed, time: Option<&str>| Some((seen.clock - clock::read(time?)?.as_second()) / 86_400);
+        let copies = known().flat_map(|(_, seen, backups)| {
+            backups.destinations.iter().map(move |copied| (&copied.destination, age(seen, copied.taken_at.as_deref())))
         });
+        for (destination, ages) in grouped(copies) {
+            let since = match ages.into_iter().flatten().min() {
+                Some(..OLD) => continue,
+                Some(days) => format!("for {days} days"),
+                None => "yet".to_owned(),
+            };
+            messages.push(format!(
+                "no backup of cluster {name} has arrived in {destination} {since}: try it with {}",
+                Playbook::Backup.run().limit(name)
+            ));
+        }
+        let newest = known().filter_map(|(_, seen, backups)| age(seen, backups.taken_at.as_deref()));
         messages.extend(newest.min().filter(|days| *days >= OLD).map(|days| {
             format!(
                 "the last backup of cluster {name} is {days} days old: systemctl list-timers on its hosts shows when the next one is due; take one now with {backup}",
@@ -294,38 +285,24 @@ impl ClusterStatus<'_> {
         // Without a leader, the member list is unknown.
         let live = self.live.as_ref()?;
         let Some(listed) = listed else {
-            if !are_configurable(self.cluster, &self.seen) {
-                return Some(format!(
-                    "{host} is not a member of cluster {name}: {} repairs that, or says how",
-                    Playbook::Recover
-                ));
-            }
-            if self.seen.values().any(|seen| seen.unmanaged().is_some()) {
-                return Some(format!(
-                    "{host} is not a member of cluster {name}, which another installer has set up: {}",
-                    hosts::JOIN
-                ));
-            }
-            return Some(format!(
-                "{host} is not a member of cluster {name}: let it join with {join}",
-                join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing")
-            ));
+            let rest = if !are_configurable(self.cluster, &self.seen) {
+                format!(": {} repairs that, or says how", Playbook::Recover)
+            } else if self.seen.values().any(|seen| seen.unmanaged().is_some()) {
+                format!(", which another installer has set up: {}", hosts::JOIN)
+            } else {
+                format!(": let it join with {}", Playbook::Etcd.run().limit(host).set("etcd_init", "existing"))
+            };
+            return Some(format!("{host} is not a member of cluster {name}{rest}"));
         };
         let label = listed.label();
         if !listed.peer_urls.is_empty() && !is_at(listed, &member.peer_url) {
-            if seen.pod().is_some() {
-                return Some(format!(
-                    "{label} of cluster {name} is at {}, where no node can join it: in its pod, run etcdctl member update {} --peer-urls={}",
-                    listed.peer_urls.join(","),
-                    listed.id,
-                    member.peer_url
-                ));
-            }
-            return Some(format!(
-                "{label} of cluster {name} is at {}, and the inventory puts it at {}: correct etcd_address or etcd_peer_port of {host}",
-                listed.peer_urls.join(","),
-                member.peer_url
-            ));
+            let (id, url) = (&listed.id, &member.peer_url);
+            let rest = if seen.pod().is_some() {
+                format!("where no node can join it: in its pod, run etcdctl member update {id} --peer-urls={url}")
+            } else {
+                format!("and the inventory puts it at {url}: correct etcd_address or etcd_peer_port of {host}")
+            };
+            return Some(format!("{label} of cluster {name} is at {}, {rest}", listed.peer_urls.join(",")));
         }
         let own = seen.data.member_id.as_ref() == Some(&listed.id);
         match (healthy, own) {
@@ -424,16 +401,14 @@ impl ClusterStatus<'_> {
             1 => "a known security problem".to_owned(),
             count => format!("{count} known security problems"),
         };
-        let next = seen.security_floor.as_ref().map_or_else(
-            || "upgrade it to a newer series".to_owned(),
-            |floor| releases::upgrade(self.cluster, [seen], floor).to_string(),
-        );
         let next = if let Some(own) = seen.supervised() {
             format!("upgrade it with {}", own.tool)
         } else if seen.host.has_other_installer() {
             "upgrade it with its installer, or take it over first".to_owned()
+        } else if let Some(floor) = &seen.security_floor {
+            releases::upgrade(self.cluster, [seen], floor).to_string()
         } else {
-            next
+            "upgrade it to a newer series".to_owned()
         };
         Some(format!("etcd {} of cluster {name} has {problems}: {next}", seen.version.as_deref().unwrap_or_default()))
     }
