@@ -151,18 +151,16 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     for (name, cluster) in &request.clusters {
         let seen = read(cluster, &request.observed, findings);
         // An isolated member may have an old member list.
-        let view = seen.values().filter_map(|seen| seen.cluster.as_ref()).max_by_key(|live| live.leader.is_some());
-        let views = seen.values().filter_map(|seen| seen.cluster.as_ref());
-        let views = views.filter(|live| live.leader.is_some() || view.is_some_and(|best| best.leader.is_none()));
+        let views = seen.values().filter_map(|seen| seen.cluster.as_ref()).max_set_by_key(|live| live.leader.is_some());
         let voters: Vec<&LiveMember> =
-            views.flat_map(|live| &live.members).filter(|member| !member.is_learner).collect();
+            views.iter().flat_map(|live| &live.members).filter(|member| !member.is_learner).collect();
         let applications = request.applications.get(name);
         let desired = applications.map(|desired| desired.endpoints.clone()).unwrap_or_default();
         let mut endpoints = desired.clone();
         endpoints.retain(|url| voters.iter().any(|voter| voter.client_urls.contains(url)));
         let serving: BTreeSet<&String> =
             voters.iter().filter(|voter| voter.healthy).flat_map(|voter| &voter.client_urls).collect();
-        let auth = view.and_then(|live| live.auth);
+        let auth = views.last().and_then(|live| live.auth);
         let newest = seen.values().filter_map(Observed::release).max();
         let results = request.consumers.on(&cluster.hosts);
         let hosts = |has: fn(&Inspected) -> bool| -> BTreeSet<&str> {

@@ -6,6 +6,7 @@ use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::alarms;
 use etcd_cluster::membership::address;
 use etcd_facts::{AlarmKind, Cluster, Live, LiveMember, Member};
+use itertools::Itertools;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -79,19 +80,15 @@ pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>)
     let views = seen.iter().filter_map(|(host, seen)| Some((*host, seen.cluster.as_ref()?)));
     let led = views.filter(|(_, live)| live.leader.is_some());
     let clusters = grouped(led.map(|(host, live)| (live.id.as_str(), (host, live))));
-    let most = clusters.values().map(Vec::len).max().unwrap_or(0);
-    let mut largest = clusters.values().filter(|views| views.len() == most);
+    let mut largest = clusters.values().max_set_by_key(|views| views.len()).into_iter();
     let Some(views) = largest.next() else { return Ok(None) };
-    let best = views.iter().min_by_key(|(_, live)| Reverse(live.healthy()));
+    let Some((host, live)) = views.iter().min_by_key(|(_, live)| Reverse(live.healthy())) else { return Ok(None) };
     // force-new-cluster on one member while the others have a quorum creates a second cluster with the same ID.
-    let two = best.and_then(|(host, live)| {
-        let apart = |other: &Live| {
-            live.by_id(other.leader.as_deref()).is_none() || other.by_id(live.leader.as_deref()).is_none()
-        };
-        let other = largest.next().and_then(|views| views.first());
-        other.or_else(|| views.iter().find(|(_, other)| apart(other))).map(|other| ((host, live), other))
-    });
-    let Some(((host, live), (other_host, other))) = two else { return Ok(best.map(|(host, _)| *host)) };
+    let apart =
+        |other: &Live| live.by_id(other.leader.as_deref()).is_none() || other.by_id(live.leader.as_deref()).is_none();
+    let other = largest.next().and_then(|views| views.first());
+    let other = other.or_else(|| views.iter().find(|(_, other)| apart(other)));
+    let Some((other_host, other)) = other else { return Ok(Some(host)) };
     Err(refusal!(SplitCluster, cluster.name, recover = Playbook::Recover;
         "the hosts of cluster {} belong to two running clusters: {host} to one (ID {}, leader {}), {other_host} to the other (ID {}, leader {}): decide which one to keep; on the hosts of the other one, stop etcd and move its data directory; then run {recover} again",
         cluster.name, live.id, live.leader.as_deref().unwrap_or_default(), other.id,

@@ -1,6 +1,7 @@
 //! Known problems in the log of etcd 3.4 to 3.7. Up to 3.4, the log may be plain text, with other words.
 
 use crate::text::Urgency::{self, Critical, Note, Warning};
+use ansible_protocol::grouped;
 use etcd_advice::Playbook;
 use serde::Serialize;
 
@@ -112,23 +113,16 @@ impl Pattern {
 
 /// Counts the lines that fit a pattern.
 pub fn count<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<Finding> {
-    // The number of lines, the first and the last one.
-    let mut found = [(0, "", ""); PATTERNS.len()];
-    for line in lines {
-        if let Some(index) = PATTERNS.iter().position(|pattern| pattern.fits(line)) {
-            let (count, first, last) = &mut found[index];
-            *first = if *count == 0 { line } else { first };
-            (*count, *last) = (*count + 1, line);
-        }
-    }
+    let found = lines.filter_map(|line| Some((PATTERNS.iter().position(|pattern| pattern.fits(line))?, line)));
     let time = |line: &str| line.split(' ').next().unwrap_or_default().to_owned();
-    let found = PATTERNS.iter().zip(found).filter(|(_, (count, ..))| *count > 0);
-    let finding = |(pattern, (count, first, last)): (&Pattern, (u64, &str, &str))| Finding {
-        pattern: pattern.name.to_owned(),
-        count,
-        first: time(first),
-        last: time(last),
-        example: last.chars().take(600).collect(),
+    let finding = |(index, lines): (usize, Vec<&str>)| {
+        Some(Finding {
+            pattern: PATTERNS[index].name.to_owned(),
+            count: lines.len() as u64,
+            first: time(lines.first()?),
+            last: time(lines.last()?),
+            example: lines.last()?.chars().take(600).collect(),
+        })
     };
-    found.map(finding).collect()
+    grouped(found).into_iter().filter_map(finding).collect()
 }
