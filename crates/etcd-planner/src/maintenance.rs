@@ -9,7 +9,7 @@ mod released;
 
 use crate::answers::Answers;
 use crate::live::Listing;
-use crate::observed::LiveMember;
+use crate::observed::{Live, LiveMember};
 use crate::report::Row;
 use crate::room::{self, Spaces};
 use crate::status::{ClusterStatus, MemberStatus, WORTH, size};
@@ -175,7 +175,7 @@ impl ClusterStatus<'_> {
     /// Plans what one host does to a cluster that serves.
     fn maintain(&self, operations: &[Tag], maintenance: &mut Maintenance, findings: &mut Findings) {
         let outage = self.outage();
-        let Some(host) = self.host.filter(|_| outage.is_empty()) else {
+        let Some((host, live)) = self.host.zip(self.live.as_ref()).filter(|_| outage.is_empty()) else {
             // A cluster that is stopped, or does not exist yet, does not keep the others waiting.
             findings.refuse_if(!self.rests(), outage);
             return;
@@ -186,7 +186,7 @@ impl ClusterStatus<'_> {
         let mut rows = Vec::new();
         for operation in operations {
             match operation {
-                Tag::EtcdCompact => match self.compacted_by() {
+                Tag::EtcdCompact => match self.compacted_by(live) {
                     Some(problem) => findings.problems.push(problem),
                     None => {
                         turn.compact = true;
@@ -199,14 +199,15 @@ impl ClusterStatus<'_> {
                     if !turn.compact && !member_rows.iter().any(|status| status.fragmented) {
                         continue;
                     }
-                    findings.problems.extend(self.obstacles());
+                    findings.problems.extend(self.obstacles(live));
                     turn.defragment = true;
+                    turn.space = room::spaces(self.cluster, &self.seen, live);
                     turn.unused_above =
                         self.cluster.members.first().map_or(WORTH, |member| member.unused.0.min(WORTH)) - 1;
-                    self.defragment(&member_rows, &mut turn, &mut rows, findings);
+                    self.defragment(&member_rows, &turn, &mut rows, findings);
                 }
-                Tag::EtcdDisarm => self.disarm(&mut turn, &mut rows, findings),
-                Tag::EtcdMoveLeader => match self.next_leader() {
+                Tag::EtcdDisarm => self.disarm(live, &mut turn, &mut rows, findings),
+                Tag::EtcdMoveLeader => match self.next_leader(live) {
                     Err(problem) => findings.problems.push(problem),
                     Ok(None) => {}
                     Ok(Some(next)) => {
@@ -228,9 +229,7 @@ impl ClusterStatus<'_> {
     }
 
     /// Plans the defragmentation of the members whose disks have room for it.
-    fn defragment(&self, member_rows: &[MemberStatus], turn: &mut Turn, rows: &mut Vec<Row>, findings: &mut Findings) {
-        let Some(live) = &self.live else { return };
-        turn.space = room::spaces(self.cluster, &self.seen, live);
+    fn defragment(&self, member_rows: &[MemberStatus], turn: &Turn, rows: &mut Vec<Row>, findings: &mut Findings) {
         for status in member_rows {
             let Some(row) = defragmentation(status, turn.unused_above) else { continue };
             let member = self.cluster.members.iter().find(|member| status.host.as_ref() == Some(&member.host));
@@ -248,8 +247,8 @@ impl ClusterStatus<'_> {
     }
 
     /// Why a cluster is not compacted.
-    fn compacted_by(&self) -> Option<Refusal> {
-        let clients = &self.live.as_ref()?.usage.as_ref()?.clients;
+    fn compacted_by(&self, live: &Live) -> Option<Refusal> {
+        let clients = &live.usage.as_ref()?.clients;
         (clients.contains(&Client::Kubernetes) && !self.cluster.is_forced(Force::Compact)).then(|| {
             refusal!(KubernetesCompacts, self.cluster.name, force = Force::Compact;
                 "cluster {} belongs to Kubernetes, whose API server compacts it every five minutes if its user has the role root, as with the preset kube_apiserver of etcd_consumers; to compact it now: {force}",
@@ -257,8 +256,7 @@ impl ClusterStatus<'_> {
         })
     }
 
-    fn disarm(&self, turn: &mut Turn, rows: &mut Vec<Row>, findings: &mut Findings) {
-        let Some(live) = &self.live else { return };
+    fn disarm(&self, live: &Live, turn: &mut Turn, rows: &mut Vec<Row>, findings: &mut Findings) {
         let name = &self.cluster.name;
         if live.has_alarm(AlarmKind::Corrupt) {
             findings.problems.push(refusal!(CorruptAlarm, name, recover = Playbook::Recover;
@@ -275,8 +273,7 @@ impl ClusterStatus<'_> {
     }
 
     /// The member that should lead, if it does not yet. Without a wish, the most current one.
-    fn next_leader(&self) -> Result<Option<&LiveMember>, Refusal> {
-        let Some(live) = &self.live else { return Ok(None) };
+    fn next_leader<'a>(&'a self, live: &'a Live) -> Result<Option<&'a LiveMember>, Refusal> {
         let fits = |listed: &&LiveMember| listed.healthy && !listed.is_learner && !live.accuses(listed);
         let leads = |listed: &LiveMember| live.leader.as_ref() == Some(&listed.id);
         let prefers = self.cluster.members.first().map(|member| member.prefers.as_str()).unwrap_or_default();
@@ -302,9 +299,8 @@ impl ClusterStatus<'_> {
     }
 
     /// Why no member of a cluster that serves may be taken down.
-    fn obstacles(&self) -> Vec<Refusal> {
+    fn obstacles(&self, live: &Live) -> Vec<Refusal> {
         let name = &self.cluster.name;
-        let Some(live) = &self.live else { return Vec::new() };
         let mut obstacles: Vec<Refusal> = self.mixed().into_iter().chain(self.alarms()).collect();
         let down = live.members.iter().filter(|listed| !listed.healthy);
         obstacles.extend(down.map(|listed| {

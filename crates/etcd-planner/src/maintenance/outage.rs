@@ -36,19 +36,15 @@ impl ClusterStatus<'_> {
         findings.problems.extend(self.unclear());
         findings.problems.extend(under_way(self.cluster, &self.seen));
         // Without a leader, there is nobody whom it serves.
-        if self.live.is_some() {
+        if let Some(host) = self.host {
             findings.problems.extend(in_use(Code::StopInUse, self.cluster, &self.seen, "stop it"));
-        }
-        let saves = self.host.filter(|_| self.live.is_some());
-        if saves.is_none() {
-            findings
-                .warnings
-                .push(format!("no snapshot of cluster {name} is saved before it stops, because it has no leader"));
-        }
-        if let Some(host) = saves {
             let step = maintenance.steps.add(Action::Snapshot, host);
             step.changes("save a snapshot", format!("cluster {name} will be stopped"))
                 .announce(room::saving(self.live.as_ref()));
+        } else {
+            findings
+                .warnings
+                .push(format!("no snapshot of cluster {name} is saved before it stops, because it has no leader"));
         }
         for (host, _) in self.seen.iter().filter(|(_, seen)| runs(seen)) {
             let why = format!("until {}, or the next boot", Playbook::Maintain.run().tag("etcd_start"));
