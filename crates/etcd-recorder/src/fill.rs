@@ -14,9 +14,7 @@ use std::io;
 pub(crate) fn fill(shared: &Shared, current: &Current, base: &File, end: Point) -> Result<(), Failure> {
     let mut store = shared.store();
     let previous = store.timelines()?.into_iter().rfind(|timeline| {
-        timeline.id != current.timeline
-            && timeline.lineage.id() == current.lineage.id()
-            && timeline.bases().next().is_some()
+        timeline.id != current.timeline && timeline.lineage.id() == current.lineage.id() && timeline.has_base()
     });
     let tail = previous.and_then(|previous| Tail::read(&mut store, &previous));
     let Some(tail) = tail.filter(|tail| tail.of.cluster_id == current.cluster_id && tail.revision < end.revision)

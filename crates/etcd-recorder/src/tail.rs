@@ -23,10 +23,7 @@ pub(crate) struct Tail {
 impl Tail {
     /// Reads the last segment. None if that is damaged, so that the timeline cannot go on.
     pub(crate) fn read(store: &mut RecordingFiles, timeline: &Timeline) -> Option<Self> {
-        let last = timeline
-            .segments()
-            .max_by_key(|segment| segment.end())
-            .filter(|last| last.last == timeline.end.revision)?;
+        let last = timeline.segment_with(timeline.end.revision)?;
         let (mut reader, mut quiet) = (read_segment(store, last).ok()?, last.time);
         while let Some(record) = reader.record().ok()? {
             if let Record::Quiet(time) | Record::Begin { earliest: time, .. } = record {

@@ -50,14 +50,14 @@ fn attempt(config: &Config, timelines: &[Timeline]) -> Result<Option<(String, Dr
         etcd_host::disk::evict(&config.dir.join(DIRECTORY).join(&piece.name));
     }
     // The recorder writes the segments of a new timeline while it still takes the base.
-    let Some(chosen) = timelines.iter().rfind(|timeline| timeline.bases().next().is_some()) else {
+    let Some(chosen) = timelines.iter().rfind(|timeline| timeline.has_base()) else {
         if is_young(config, newest) {
             return Ok(None);
         }
         return Err(damaged(config, newest, &[refused!(InvalidSnapshot; "timeline {} has no base", newest.id)]));
     };
     let (restored, mut faults) = (restore_latest(config, chosen), Vec::new());
-    for timeline in timelines.iter().filter(|timeline| timeline.bases().next().is_some()) {
+    for timeline in timelines.iter().filter(|timeline| timeline.has_base()) {
         let mut recording = Recording::open(store(config), &timeline.id, None)?;
         faults.extend(recording.damaged_segments()?.into_iter().map(|(_, failure)| failure));
         faults.extend(timeline.missing().iter().filter_map(|lost| recording.missing(lost.start() - 1)));

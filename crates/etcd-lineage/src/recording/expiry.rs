@@ -18,7 +18,7 @@ pub fn expired<'a>(timelines: &'a [Timeline], own: &Lineage, keep: Duration, now
     let mut expired = Vec::new();
     for timeline in timelines.iter().filter(|timeline| timeline.lineage.meets(own)) {
         let id = timeline.lineage.id();
-        let newest = timelines.iter().rfind(|other| other.lineage.id() == id && other.bases().next().is_some());
+        let newest = timelines.iter().rfind(|other| other.lineage.id() == id && other.has_base());
         if id != own.id() && newest.is_some_and(|newest| newest.end.time >= start) {
             continue;
         }

@@ -36,6 +36,12 @@ impl Target {
 }
 
 impl Span {
+    /// Whether a revision number is in both.
+    #[must_use]
+    pub fn overlaps(&self, other: Self) -> bool {
+        self.to.revision >= other.from.revision && self.from.revision <= other.to.revision
+    }
+
     /// Whether the target is in it. Each span has a last revision.
     #[must_use]
     pub fn has(&self, target: Target) -> bool {

@@ -2,8 +2,8 @@
 
 use super::{Piece, Point, Span, Target};
 use crate::Lineage;
+use ansible_protocol::grouped;
 use itertools::Itertools;
-use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 /// An unbroken sequence of revisions of one cluster ID, unless files of it are lost.
@@ -22,10 +22,8 @@ pub struct Timeline {
 impl Timeline {
     /// The timelines of these files. The one that has ended last is the last.
     pub fn group(pieces: impl IntoIterator<Item = Piece>) -> Vec<Self> {
-        let mut groups = BTreeMap::<_, Vec<Piece>>::new();
-        for piece in pieces {
-            groups.entry((piece.timeline.clone(), piece.lineage.id().map(str::to_owned))).or_default().push(piece);
-        }
+        let key = |piece: &Piece| (piece.timeline.clone(), piece.lineage.id().map(str::to_owned));
+        let groups = grouped(pieces.into_iter().map(|piece| (key(&piece), piece)));
         let mut all: Vec<Self> = groups.into_values().filter_map(Self::of).collect();
         all.sort_by_key(|timeline| (timeline.end.time, timeline.end.revision));
         all
@@ -52,6 +50,20 @@ impl Timeline {
     /// Its segments, which may overlap.
     pub fn segments(&self) -> impl DoubleEndedIterator<Item = &Piece> {
         self.pieces.iter().filter(|piece| !piece.is_base())
+    }
+
+    /// Whether any of it can be restored.
+    #[must_use]
+    pub fn has_base(&self) -> bool {
+        self.bases().next().is_some()
+    }
+
+    /// The segment that reaches furthest from this revision.
+    #[must_use]
+    pub fn segment_with(&self, revision: i64) -> Option<&Piece> {
+        self.segments()
+            .filter(|segment| (segment.after..=segment.last).contains(&revision))
+            .max_by_key(|segment| segment.end())
     }
 
     /// What can be restored, oldest first. There are several if segments are missing, and none without a base.

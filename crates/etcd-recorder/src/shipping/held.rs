@@ -38,11 +38,7 @@ pub(super) enum Step<'a> {
 /// `is_latest`, the cluster had no revision after the span when the destination was listed.
 pub(super) fn held(remote: &Timeline, own: Span, is_latest: bool, tag: &mut impl FnMut(i64) -> u32) -> Vec<Held> {
     let mut all = Vec::new();
-    for span in remote
-        .spans()
-        .into_iter()
-        .filter(|span| span.to.revision >= own.from.revision && span.from.revision <= own.to.revision)
-    {
+    for span in remote.spans().into_iter().filter(|span| span.overlaps(own)) {
         let mut ends: Vec<(i64, u32)> = remote.pieces().iter().map(|piece| (piece.last, piece.tag)).collect();
         ends.retain(|(last, tag)| *tag != 0 && [span, own].iter().all(|span| span.has(Target::Revision(*last))));
         ends.sort_unstable();

@@ -251,7 +251,7 @@ impl<'a> Shipper<'a> {
     /// Gives a base to a timeline in the destination that has lost its own. Its segments may have what no member has any more.
     fn replace_base(&mut self, remote: &mut Remote<'_>, own: &Timeline, wanted: Span) -> Result<(), Failure> {
         let Some(base) = own.base_for(Target::Revision(wanted.from.revision)) else { return Ok(()) };
-        for timeline in remote.timelines(&own.lineage).iter().filter(|timeline| timeline.bases().next().is_none()) {
+        for timeline in remote.timelines(&own.lineage).iter().filter(|timeline| !timeline.has_base()) {
             let first = timeline
                 .chain(base.last)
                 .into_iter()
@@ -286,7 +286,7 @@ impl<'a> Shipper<'a> {
 
     /// Uploads the rest of the segment that continues what is held: more revisions, or else the last hash and leases.
     fn append(&mut self, remote: &mut Remote<'_>, own: &Timeline, held: &Held) -> Result<Held, Failure> {
-        let segment = segment_with(own, held.to).ok_or_else(|| self.shared.unwritable("a segment is missing"))?;
+        let segment = own.segment_with(held.to).ok_or_else(|| self.shared.unwritable("a segment is missing"))?;
         let stored = remote.put_segment(&mut self.local, segment, held.to, &held.timeline)?;
         self.tags.insert((own.id.clone(), stored.last), stored.tag);
         let key = (own.id.clone(), segment.after, held.timeline.clone());
@@ -334,28 +334,17 @@ impl<'a> Shipper<'a> {
             return piece.tag;
         }
         *self.tags.entry((own.id.clone(), revision)).or_insert_with(|| {
-            segment_with(own, revision)
+            own.segment_with(revision)
                 .and_then(|segment| slice::tag(&mut self.local, segment, revision).ok())
                 .unwrap_or(0)
         })
     }
 }
 
-/// The segment that reaches furthest from this revision.
-fn segment_with(own: &Timeline, revision: i64) -> Option<&Piece> {
-    own.segments()
-        .filter(|segment| (segment.after..=segment.last).contains(&revision))
-        .max_by_key(|segment| segment.end())
-}
-
 /// Whether the destination can restore a part of the span.
 fn has_begun(remote: &Remote<'_>, own: &Timeline, span: Span) -> bool {
     let mut there = remote.timelines(&own.lineage).into_iter().flat_map(|timeline| timeline.spans());
-    there.any(|other| {
-        other.to.revision >= span.from.revision
-            && other.from.revision <= span.to.revision
-            && other.to.time >= span.from.time
-    })
+    there.any(|other| other.overlaps(span) && other.to.time >= span.from.time)
 }
 
 fn bases_of<'a>(remote: &'a Remote<'_>, held: &'a Held) -> impl DoubleEndedIterator<Item = &'a Piece> {
