@@ -57,6 +57,7 @@ pub(crate) async fn turn(
     let base = Session::new(&config.connection()?)?;
     let start = Instant::now();
     let mut memory = Memory {
+        begun,
         start,
         heard: start,
         claim: None,
@@ -74,7 +75,7 @@ pub(crate) async fn turn(
     let mut poll = etcd_cluster::polling(POLL);
     loop {
         poll.tick().await;
-        match Box::pin(round(&base, config, begun, &mut memory)).await {
+        match Box::pin(round(&base, config, &mut memory)).await {
             Ok(Some(turn)) => return Ok(turn),
             Err(failure) if !memory.is_passing(&failure, config) => return Err(failure),
             Ok(None) | Err(_) => {}
@@ -83,21 +84,18 @@ pub(crate) async fn turn(
 }
 
 /// Queries the members, and reads the keys until there is a result, or the members have to be queried again.
-async fn round(
-    base: &Session,
-    config: &Config,
-    begun: Timestamp,
-    memory: &mut Memory,
-) -> Result<Option<Turn>, Failure> {
+async fn round(base: &Session, config: &Config, memory: &mut Memory) -> Result<Option<Turn>, Failure> {
     let until = Instant::now() + LOOK;
     let (me, client) = Box::pin(look(&base.with_deadline(until), config, memory)).await?;
 
-    let read = async || next(config, &client.with_deadline(Instant::now() + LOOK), me, begun, memory).await;
+    let read = async || next(config, &client.with_deadline(Instant::now() + LOOK), me, memory).await;
     Wait::deadline(until).every(POLL).until(read, |turn| !matches!(turn, Ok(None))).await
 }
 
 /// What the run remembers while it waits.
 struct Memory {
+    /// When it began, by the clock that records use.
+    begun: Timestamp,
     start: Instant,
     /// When the cluster last answered.
     heard: Instant,
@@ -192,26 +190,20 @@ fn troubles(view: &ClusterView) -> String {
 }
 
 /// Whether the backup of this record makes one of this member unnecessary, if it is recent.
-fn suffices(config: &Config, record: &Value, me: Me, begun: Timestamp, memory: &Memory) -> bool {
+fn suffices(config: &Config, record: &Value, me: Me, memory: &Memory) -> bool {
     let recorded: Vec<String> = serde_json::from_value(record["fingerprints"].clone()).unwrap_or_default();
-    let since = me.leads.then(|| begun.as_second().saturating_sub_unsigned(config.window.as_secs()));
+    let since = me.leads.then(|| memory.begun.as_second().saturating_sub_unsigned(config.window.as_secs()));
     let is_outdated = memory.precedes_downgrade(record) || memory.precedes_rollback(record);
     !me.able || !is_outdated && arrivals::are_served(config, &memory.copied, &recorded, since)
 }
 
 /// Reads the keys once, and returns the result if there is one already.
-async fn next(
-    config: &Config,
-    client: &MemberClient,
-    me: Me,
-    begun: Timestamp,
-    memory: &mut Memory,
-) -> Result<Option<Turn>, Failure> {
+async fn next(config: &Config, client: &MemberClient, me: Me, memory: &mut Memory) -> Result<Option<Turn>, Failure> {
     let keys = keys::read(client).await?;
     memory.note(keys.claim.as_ref().map(|(revision, _)| *revision));
     // After a restore, the record may belong to another cluster.
     let own = |last: &Value| last["cluster_id"] == hex(memory.cluster_id);
-    let counts = |last: &Value| own(last) && suffices(config, last, me, begun, memory);
+    let counts = |last: &Value| own(last) && suffices(config, last, me, memory);
     let seen = Seen {
         last: keys.last.as_ref().filter(|(_, last)| counts(last)).and_then(|(_, last)| time(last, "finished_at")),
         failed: keys.failed.as_ref().and_then(|failed| time(failed, "failed_at")),
@@ -219,7 +211,7 @@ async fn next(
         no_space: memory.no_space,
     };
     let waited = Waited {
-        begun: begun.as_second(),
+        begun: memory.begun.as_second(),
         now: clock::now().as_second(),
         since_begin: memory.start.elapsed(),
         unclaimed: if keys.claim.is_none() { memory.unclaimed.elapsed() } else { Duration::ZERO },
@@ -227,6 +219,8 @@ async fn next(
         released: memory.released,
     };
     let patience = Patience { window: config.window, grace: config.grace, timeout: config.timeout };
+    let claimant = keys.claim.as_ref().and_then(|(_, claim)| claim["member"].as_str()).unwrap_or("another member");
+    let seconds = waited.claimed.as_secs();
     match decide(me, seen, waited, patience) {
         Step::Wait => Ok(None),
         Step::Done => Ok(keys.last.map(|(_, last)| Turn::Done(last))),
@@ -236,14 +230,10 @@ async fn next(
             Ok(Some(Turn::Mine(Mine { cluster_id: memory.cluster_id, claim: None, warnings: vec![warning] })))
         }
         Step::Take => {
-            let instead = |(_, claim): &(i64, Value)| {
-                format!(
-                    "the claim of {} was {} s old and did not end, so this member took over: check the journal there",
-                    claim["member"].as_str().unwrap_or("another member"),
-                    waited.claimed.as_secs()
-                )
-            };
-            let warnings = keys.claim.iter().map(instead).collect();
+            let takeover = format!(
+                "the claim of {claimant} was {seconds} s old and did not end, so this member took over: check the journal there"
+            );
+            let warnings = Vec::from_iter(seen.claimed.then_some(takeover));
             match keys::claim(config, client, &keys).await {
                 Ok(None) => Ok(None),
                 Ok(claim) => Ok(Some(Turn::Mine(Mine { cluster_id: memory.cluster_id, claim, warnings }))),
@@ -255,15 +245,13 @@ async fn next(
             }
         }
         Step::Slow => {
-            let who = keys.claim.as_ref().and_then(|(_, claim)| claim["member"].as_str()).unwrap_or("another member");
-            let seconds = waited.claimed.as_secs();
             // A kind that is not retried.
             Err(refused!(BackupNotTaken;
-                "{who} has been taking the snapshot for {seconds} s without an end, and no other member takes over: \
+                "{claimant} has been taking the snapshot for {seconds} s without an end, and no other member takes over: \
                  check its journal, and the timers of the other members"))
         }
         Step::Nobody => {
-            let failed = keys.failed.as_ref().filter(|_| seen.failed.is_some_and(|at| at >= begun.as_second()));
+            let failed = keys.failed.as_ref().filter(|_| seen.failed.is_some_and(|at| at >= memory.begun.as_second()));
             let failed = failed.map(|failed| format!("{}: {}", text(failed, "member"), text(failed, "error")));
             let msg = nobody(&config.member, &memory.trouble, memory.is_corrupt, failed.as_deref());
             Err(refused!(BackupNotTaken; "{msg}"))

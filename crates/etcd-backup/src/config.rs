@@ -149,7 +149,7 @@ impl Config {
         let items = given.get("copy_to").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
         let (copy_to, unusable) = etcd_stores::read_destinations("copy_to", items);
         for name in ["cluster", "member"] {
-            if !text(&given, name).is_some_and(|word| Series::is_word(&word)) {
+            if !given.get(name).and_then(Value::as_str).is_some_and(Series::is_word) {
                 problems.push(format!(
                     "{name} must consist of letters, digits, . _ and -, and start with a letter or digit"
                 ));
@@ -212,10 +212,6 @@ impl Config {
 
 fn seconds<'de, D: Deserializer<'de>>(number: D) -> Result<Duration, D::Error> {
     u64::deserialize(number).map(Duration::from_secs)
-}
-
-fn text(given: &Object, name: &str) -> Option<String> {
-    given.get(name).and_then(Value::as_str).map(ToOwned::to_owned)
 }
 
 fn count(given: &Object, name: &str) -> Option<u32> {

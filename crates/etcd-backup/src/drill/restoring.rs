@@ -29,19 +29,18 @@ pub(super) fn restore_in(
     begin: Instant,
 ) -> Result<Drill, Failure> {
     let name = path.display();
-    let owner = owner(config)?;
     let expected = etcd_database::read_file(path, Fingerprint::read)?;
     let compare = |found: &Fingerprint, what: &str| match &differences(&expected, found)[..] {
         [] => Ok(()),
         differences => Err(refused!(VerificationFailed;
             "{what} differs from {name}: {}; do not rely on that snapshot", differences.join("; "))),
     };
-    restore(config, path, scratch.path(), owner)?;
+    restore(config, path, &scratch)?;
     let restored_seconds = seconds(begin);
     // Without a valid login, this is the only comparison.
     let restored = etcd_database::read_file(&scratch.path().join(DATA).join("member/snap/db"), Fingerprint::read)?;
     compare(&restored, "the restored database")?;
-    let answer = server::serve(config, scratch.path(), owner, expected.revision)?;
+    let answer = server::serve(config, &scratch, expected.revision)?;
     let served_seconds = seconds(begin);
     if let Answer::All(answered) = &answer {
         compare(answered, "the data that etcd serves after the restore")?;
@@ -80,21 +79,21 @@ pub(super) fn owner(config: &Config) -> Result<Option<(u32, u32)>, Failure> {
     })
 }
 
-pub(super) fn restore(config: &Config, path: &Path, scratch: &Path, owner: Option<(u32, u32)>) -> Result<(), Failure> {
+pub(super) fn restore(config: &Config, path: &Path, scratch: &Scratch) -> Result<(), Failure> {
     // The real port is chosen later. A restored member does not read this one again.
     let url = "http://127.0.0.1:2380";
     // The scratch server must not use the ID of another cluster.
     let token = format!("drill-{}-{}", clock::compact(clock::now()), std::process::id());
     let params = Restore {
         path: path.to_owned(),
-        data_dir: scratch.join(DATA),
+        data_dir: scratch.path().join(DATA),
         name: MEMBER.to_owned(),
         initial_cluster: format!("{MEMBER}={url}"),
         initial_cluster_token: token,
         // Unchanged, because revisions are compared.
         bump_revision: 0,
-        owner: owner.map(|(user, _)| user.to_string()),
-        group: owner.map(|(_, group)| group.to_string()),
+        owner: scratch.owner.map(|(user, _)| user.to_string()),
+        group: scratch.owner.map(|(_, group)| group.to_string()),
         tool: config.tool.clone(),
         binary: config.etcd.clone(),
         ..Restore::default()

@@ -22,6 +22,8 @@ pub(super) struct Scratch {
     path: PathBuf,
     /// Locked while open.
     lock: File,
+    /// The user and group that own it, unless it belongs to this process.
+    pub(super) owner: Option<(u32, u32)>,
 }
 
 impl Scratch {
@@ -55,14 +57,14 @@ impl Scratch {
             }
             let locked = lock.metadata().map_err(failed)?;
             if path.symlink_metadata().is_ok_and(|there| there.ino() == locked.ino()) {
-                let scratch = Self { path: path.clone(), lock };
-                scratch.prepare(owner).map_err(failed)?;
+                let scratch = Self { path: path.clone(), lock, owner };
+                scratch.prepare().map_err(failed)?;
                 return Ok(scratch);
             }
         }
     }
 
-    fn prepare(&self, owner: Option<(u32, u32)>) -> io::Result<()> {
+    fn prepare(&self) -> io::Result<()> {
         for entry in std::fs::read_dir(&self.path)? {
             let entry = entry?;
             if entry.file_type()?.is_dir() {
@@ -72,7 +74,7 @@ impl Scratch {
             }
         }
         self.lock.set_permissions(Permissions::from_mode(0o700))?;
-        owner.map_or(Ok(()), |(user, group)| fchown(&self.lock, Some(user), Some(group)))
+        self.owner.map_or(Ok(()), |(user, group)| fchown(&self.lock, Some(user), Some(group)))
     }
 
     /// Its path.

@@ -3,7 +3,7 @@
 //! Snapshots contain secrets, so clients need a certificate that only this drill has, and a password if authentication is on. The
 //! server ends with this process, even if that is killed.
 
-use super::scratch::{DATA, MEMBER};
+use super::scratch::{DATA, MEMBER, Scratch};
 use crate::config::Config;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_cluster::block_on;
@@ -14,7 +14,7 @@ use etcd_host::beside::{self, Beside};
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
 use etcd_wait::Wait;
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -36,19 +36,15 @@ pub(super) enum Answer {
 /// # Errors
 ///
 /// When it does not start, or does not answer in time.
-pub(super) fn serve(
-    config: &Config,
-    scratch: &Path,
-    owner: Option<(u32, u32)>,
-    revision: i64,
-) -> Result<Answer, Failure> {
-    throwaway::write(scratch, MEMBER, owner).map_err(|error| Failure::io("create a temporary certificate", error))?;
+pub(super) fn serve(config: &Config, scratch: &Scratch, revision: i64) -> Result<Answer, Failure> {
+    let dir = scratch.path();
+    throwaway::write(dir, MEMBER, scratch.owner)
+        .map_err(|error| Failure::io("create a temporary certificate", error))?;
     let mut attempt = 0;
     loop {
         attempt += 1;
-        let mut server = Server::start(config, scratch, owner)?;
-        let connection =
-            config.connection()?.for_scratch_server(&server.url, scratch.join(CERTIFICATE), scratch.join(KEY));
+        let mut server = Server::start(config, scratch)?;
+        let connection = config.connection()?.for_scratch_server(&server.url, dir.join(CERTIFICATE), dir.join(KEY));
         match block_on(Box::pin(answer(&connection, &mut server, revision)))? {
             Some(answer) => return Ok(answer),
             None if attempt < ATTEMPTS && server.was_too_late() => {}
@@ -65,7 +61,7 @@ struct Server {
 }
 
 impl Server {
-    fn start(config: &Config, scratch: &Path, owner: Option<(u32, u32)>) -> Result<Self, Failure> {
+    fn start(config: &Config, scratch: &Scratch) -> Result<Self, Failure> {
         let program = &config.etcd;
         let program = etcd_supervisor::of_host().etcd(program)?.ok_or_else(|| {
             let msg =
@@ -90,7 +86,7 @@ impl Server {
             // With a trusted CA, it requires certificates of clients and peers.
             arguments.extend(["", "peer-"].map(|port| format!("--{port}{name}=/proc/self/cwd/{file}")));
         }
-        let etcd = Beside::start(&program, arguments, scratch, owner)?;
+        let etcd = Beside::start(&program, arguments, scratch.path(), scratch.owner)?;
         Ok(Self { etcd, url: url(clients), program })
     }
 
