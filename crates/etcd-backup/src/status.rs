@@ -119,7 +119,6 @@ pub(crate) fn put(path: Option<&Path>, text: &str) -> Result<(), Failure> {
 /// The status in the format of node_exporter's textfile collector.
 fn metrics(status: &Status<Backup>) -> String {
     let last = status.last.as_ref();
-    let yes = |yes: bool| u8::from(yes).to_string();
     let taken_at = last.map_or(0, |last| seconds(&last.taken_at));
     let verified = last.is_some_and(|last| last.verified) && !status.damaged;
     let values = [
@@ -127,34 +126,34 @@ fn metrics(status: &Status<Backup>) -> String {
         ("last_attempt_timestamp_seconds", "When this member last ran.", seconds(&status.last_attempt).to_string()),
         ("size_bytes", "The size of the last backup.", last.map_or(0, |last| last.size).to_string()),
         ("revision", "The revision of the last backup.", last.map_or(0, |last| last.revision).to_string()),
-        ("verified", "Whether the last backup was verified on its disk.", yes(verified)),
-        ("last_run_success", "Whether the last run succeeded.", yes(status.last_run_success)),
+        ("verified", "Whether the last backup was verified on its disk.", flag(verified)),
+        ("last_run_success", "Whether the last run succeeded.", flag(status.last_run_success)),
     ];
     let info = [
         ("taken_by", last.map_or("", |last| &last.member)),
         ("path", last.map_or("", |last| &last.path)),
         ("error", status.error.as_deref().unwrap_or_default()),
     ];
-    let each = |name, help, value: &dyn Fn(&Copied) -> String| {
-        family(
-            name,
-            help,
-            &labels(status),
-            status.destinations.iter().map(|copied| (("destination", copied.destination.as_str()), value(copied))),
-        )
-    };
+    let labels = labels(status);
+    let copies = status.destinations.iter().map(|copy| (("destination", copy.destination.as_str()), copy));
+    let times = copies.clone().map(|(label, copy)| (label, copy.taken_at.as_deref().map_or(0, seconds).to_string()));
+    let results = copies.map(|(label, copy)| (label, flag(copy.error.is_none())));
     [
-        exposition("etcd_backup", &labels(status), &values, ("The last backup and the last error.", &info)),
-        each(
+        exposition("etcd_backup", &labels, &values, ("The last backup and the last error.", &info)),
+        family(
             "etcd_backup_copy_last_success_timestamp_seconds",
             "When the last snapshot was taken that arrived there.",
-            &|copied| copied.taken_at.as_deref().map_or(0, seconds).to_string(),
+            &labels,
+            times,
         ),
-        each("etcd_backup_copy_last_run_success", "Whether the last run has had no error there.", &|copied| {
-            yes(copied.error.is_none())
-        }),
+        family("etcd_backup_copy_last_run_success", "Whether the last run has had no error there.", &labels, results),
     ]
     .concat()
+}
+
+/// A boolean as the value of a metric.
+pub(crate) fn flag(value: bool) -> String {
+    u8::from(value).to_string()
 }
 
 /// The labels of all metrics.

@@ -2,7 +2,7 @@
 
 use crate::config::Config;
 use crate::reports::{Files, Reports};
-use crate::status::{self, json, labels, put, seconds};
+use crate::status::{self, flag, json, labels, put, seconds};
 use ansible_protocol::Failure;
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
 use etcd_host::exposition::exposition;
@@ -57,15 +57,11 @@ fn metrics(status: &Status<Drill>) -> String {
             "When this member last ran a drill.",
             seconds(&status.last_attempt).to_string(),
         ),
-        (
-            "last_run_success",
-            "Whether the last drill found no problems.",
-            u8::from(status.last_run_success).to_string(),
-        ),
+        ("last_run_success", "Whether the last drill found no problems.", flag(status.last_run_success)),
         (
             "root_password_fits",
             "Whether root could log in to the scratch server, which is necessary to compare what etcd serves.",
-            u8::from(last.is_none_or(|last| last.root_password_fits)).to_string(),
+            flag(last.is_none_or(|last| last.root_password_fits)),
         ),
         ("duration_seconds", "How long the last successful drill took.", duration(|last| last.seconds)),
         ("restore_duration_seconds", "How long the restore of the data took.", duration(|last| last.restored_seconds)),

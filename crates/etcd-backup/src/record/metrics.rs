@@ -1,6 +1,6 @@
 //! The status of the recorder, in the format of node_exporter's textfile collector.
 
-use crate::status::seconds;
+use crate::status::{flag, seconds};
 use etcd_facts::recorder::RecorderStatus;
 use etcd_host::exposition::{exposition, family};
 
@@ -27,10 +27,6 @@ pub(super) fn metrics(status: &RecorderStatus) -> String {
         family("etcd_recorder_copy_success", "Whether the last attempt there succeeded.", &labels, results),
     ]
     .concat()
-}
-
-fn flag(value: bool) -> String {
-    u8::from(value).to_string()
 }
 
 #[cfg(test)]
