@@ -42,18 +42,18 @@ impl<T, E: std::fmt::Display> From<Result<T, E>> for Fact<T> {
     }
 }
 
+/// For fields that are left out while they have their default.
+pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
 /// Serializes the facts of a file that may not exist: `null` if it is missing, an object with only `error` if it cannot
 /// be read, and its facts otherwise.
 pub(crate) mod of_file {
     use super::Fact;
     use serde::de::{DeserializeOwned, Error};
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
-    use serde_json::Value;
-
-    #[derive(Serialize, Deserialize)]
-    struct Unreadable {
-        error: String,
-    }
+    use serde_json::{Value, json};
 
     pub(crate) fn serialize<T: Serialize, S: Serializer>(
         fact: &Option<Fact<T>>,
@@ -62,21 +62,18 @@ pub(crate) mod of_file {
         match fact {
             None => serializer.serialize_none(),
             Some(Fact::Known(value)) => serializer.serialize_some(value),
-            Some(Fact::Unknown(error)) => serializer.serialize_some(&Unreadable { error: error.clone() }),
+            Some(Fact::Unknown(error)) => serializer.serialize_some(&json!({ "error": error })),
         }
     }
 
     pub(crate) fn deserialize<'de, T: DeserializeOwned, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Option<Fact<T>>, D::Error> {
-        let value = Value::deserialize(deserializer)?;
-        let fact = if value.is_null() {
-            Ok(None)
-        } else if value.get("error").is_some() {
-            Unreadable::deserialize(value).map(|unreadable| Some(Fact::Unknown(unreadable.error)))
-        } else {
-            T::deserialize(value).map(|known| Some(Fact::Known(known)))
+        let Some(value) = Option::<Value>::deserialize(deserializer)? else { return Ok(None) };
+        let fact = match value.get("error") {
+            Some(error) => String::deserialize(error).map(Fact::Unknown),
+            None => T::deserialize(value).map(Fact::Known),
         };
-        fact.map_err(D::Error::custom)
+        fact.map(Some).map_err(D::Error::custom)
     }
 }

@@ -1,5 +1,6 @@
 //! Desired files and directories. As JSON, they are items of the options `files` and `directories` of `etcd_conf`.
 
+use crate::fact::is_default;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::ops::Not;
@@ -26,12 +27,6 @@ pub enum State {
     Absent,
 }
 
-impl State {
-    fn is_present(&self) -> bool {
-        *self == Self::Present
-    }
-}
-
 /// What happens to a file without the collection's mark: the option `foreign_files`.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
@@ -54,7 +49,7 @@ pub enum Policy {
 #[expect(missing_docs, reason = "the options of etcd_conf document the fields")]
 pub struct File {
     pub path: PathBuf,
-    #[serde(skip_serializing_if = "State::is_present")]
+    #[serde(skip_serializing_if = "is_default")]
     pub state: State,
     pub content: Option<String>,
     #[serde(skip_serializing)]
@@ -114,7 +109,7 @@ impl File {
 #[expect(missing_docs, reason = "the options of etcd_conf document the fields")]
 pub struct Directory {
     pub path: PathBuf,
-    #[serde(default, skip_serializing_if = "State::is_present")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub state: State,
     pub owner: String,
     pub group: String,

@@ -144,17 +144,9 @@ impl Machine {
     /// Whether both are the same machine. `None` if that is unknown. The machine ID is ignored if one of them has none.
     #[must_use]
     pub fn is(&self, other: &Self) -> Option<bool> {
-        let ids = self.id.known().zip(other.id.known());
-        if ids.is_some_and(|(one, another)| one != another) {
-            return Some(false);
-        }
-        let boot = self.boot.known().zip(other.boot.known()).map(|(one, another)| one == another);
-        let network = self.network.known().zip(other.network.known()).map(|(one, another)| one == another);
-        match (boot, network) {
-            (Some(false), _) | (_, Some(false)) => Some(false),
-            (Some(true), Some(true)) => Some(true),
-            (None, _) | (_, None) => None,
-        }
+        let pairs = [(&self.id, &other.id), (&self.boot, &other.boot), (&self.network, &other.network)];
+        let [id, boot, network] = pairs.map(|(one, another)| Some(one.known()? == another.known()?));
+        if [id, boot, network].contains(&Some(false)) { Some(false) } else { boot.and(network) }
     }
 }
 

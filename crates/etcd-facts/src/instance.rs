@@ -1,6 +1,7 @@
 //! A running etcd, however it was installed. `etcd_adopt` returns it, and `etcd_plan` reads it.
 
 use crate::Listed;
+use crate::fact::is_default;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::path::PathBuf;
@@ -50,7 +51,7 @@ pub struct Instance {
     /// Whether authentication is enabled, or why the member does not say.
     pub authentication: crate::Fact<bool>,
     /// What its host needs to query it.
-    #[serde(default, skip_serializing_if = "Access::is_usual")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub access: Access,
 }
 
@@ -63,12 +64,6 @@ pub struct Access {
     pub passwordless_root: bool,
     /// Whether the common name of that certificate is a user with the role root.
     pub root_by_certificate: bool,
-}
-
-impl Access {
-    fn is_usual(&self) -> bool {
-        *self == Self::default()
-    }
 }
 
 impl Instance {

@@ -1,7 +1,7 @@
 //! Other programs that run as services of systemd, such as Prometheus, and how they were started.
 
 use crate::facts::settings;
-use crate::process::Process;
+use crate::process::{Process, services};
 use crate::systemd;
 use nix::unistd::geteuid;
 use std::path::{Path, PathBuf};
@@ -67,13 +67,7 @@ fn read(process: Process, programs: &[&str]) -> Option<Daemon> {
 
 /// The system service of a process, from its control groups.
 fn service(cgroups: &str) -> Option<String> {
-    let groups = cgroups
-        .lines()
-        .filter_map(|line| line.strip_prefix("0::").or_else(|| Some(line.split_once(":name=systemd:")?.1)));
-    let unit = groups
-        .filter(|group| !group.contains("/user.slice/"))
-        .find_map(|group| group.rsplit('/').next().filter(|name| name.ends_with(".service")));
-    unit.map(ToOwned::to_owned)
+    services(cgroups).find(|(line, _)| !line.contains("/user.slice/")).map(|(_, name)| name.to_owned())
 }
 
 impl Daemon {

@@ -30,6 +30,12 @@ fn labels(is_selected: impl Fn(&Process) -> bool) -> Vec<String> {
     Process::all().into_iter().flatten().filter(is_selected).filter_map(Process::label).collect()
 }
 
+/// The services in the text of `/proc/PID/cgroup`: the line and the name of each.
+pub(crate) fn services(cgroups: &str) -> impl Iterator<Item = (&str, &str)> {
+    let groups = cgroups.lines().filter(|line| line.starts_with("0::") || line.contains(":name=systemd:"));
+    groups.filter(|line| line.ends_with(".service")).filter_map(|line| Some((line, line.rsplit('/').next()?)))
+}
+
 /// A process, which may exit at any time.
 #[derive(Clone, Copy)]
 pub(crate) struct Process {

@@ -11,7 +11,7 @@ use ansible_protocol::{Default, Fragment, Kind, Opt};
 use etcd_config::file;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 /// The options with the paths of a member's files.
 pub static MEMBER: Fragment = Fragment {
@@ -149,18 +149,17 @@ fn config_keys(path: &Path, started: &str) -> Vec<String> {
 
 /// Whether the file was modified after the process started. Used for units that keep no copies.
 fn newer(path: &Path, unit: &Unit) -> bool {
-    let modified = std::fs::metadata(path).and_then(|metadata| metadata.modified());
-    let modified = modified.ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
-    modified.is_some_and(|age| unit.started_at != 0 && age.as_micros() > u128::from(unit.started_at))
+    path.metadata().is_ok_and(|file| is_after_start(unit, file.mtime(), file.mtime_nsec()))
 }
 
 /// Whether the file was created or replaced after the process started, even with an old modification time.
 fn changed_since(path: &Path, unit: &Unit) -> bool {
-    let changed = std::fs::metadata(path).map(|metadata| (metadata.ctime(), metadata.ctime_nsec()));
-    changed.is_ok_and(|(seconds, rest)| {
-        let age = i128::from(seconds) * 1_000_000 + i128::from(rest) / 1000;
-        unit.started_at != 0 && age > i128::from(unit.started_at)
-    })
+    path.metadata().is_ok_and(|file| is_after_start(unit, file.ctime(), file.ctime_nsec()))
+}
+
+fn is_after_start(unit: &Unit, seconds: i64, nanoseconds: i64) -> bool {
+    let time = i128::from(seconds) * 1_000_000 + i128::from(nanoseconds) / 1000;
+    unit.started_at != 0 && time > i128::from(unit.started_at)
 }
 
 #[cfg(test)]

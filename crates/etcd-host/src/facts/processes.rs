@@ -2,7 +2,7 @@
 
 use super::{Running, Wanted, holds, settings};
 use crate::beside;
-use crate::process::{Process, file_id};
+use crate::process::{Process, file_id, services};
 use crate::systemd::{self, Unit};
 use etcd_facts::{EtcdProcess, Fact, Place, Settings};
 use std::io;
@@ -140,8 +140,7 @@ impl Process {
     /// not its main process.
     fn unit(self) -> Option<String> {
         let groups = self.text("cgroup")?;
-        let paths = groups.lines().filter(|line| line.starts_with("0::") || line.contains(":name=systemd:"));
-        let name = paths.filter_map(|line| line.rsplit('/').next()).find(|name| name.ends_with(".service"))?;
+        let (_, name) = services(&groups).next()?;
         let unit = systemd::show(name).ok()?;
         (unit.main_pid == self.pid).then(|| name.to_owned())
     }
