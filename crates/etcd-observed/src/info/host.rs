@@ -140,7 +140,7 @@ impl Host {
             security_floor: version.and_then(|version| security_floor(version.series())).map(|floor| floor.to_string()),
             data: self.data(),
             note: self.own.note(params, &self.data),
-            configured: self.own.founding(),
+            configured: self.own.founding,
             unit_etcd: executable::of_unit(params, &self.unit, self.binary.as_deref(), said.running.as_deref())
                 .filter(|_| matches!(self.data, DataDir::Member(_))),
             architecture: release::ARCHITECTURE.to_owned(),

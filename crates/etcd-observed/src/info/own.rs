@@ -1,7 +1,6 @@
 //! Reads the record of the host's member and its configuration, which are stored outside of the data directory.
 
 use crate::info::Params;
-use ansible_protocol::Object;
 use etcd_config::file;
 use etcd_facts::{Fact, Founding, MemberRecord, Mismatch, Note};
 use etcd_host::datadir::DataDir;
@@ -13,14 +12,14 @@ use std::path::PathBuf;
 /// The record and the configuration. An unreadable file is an error, not a missing one.
 pub(crate) struct Own {
     note: Result<Option<MemberRecord>, String>,
-    config: Result<Option<Object>, String>,
+    pub(crate) founding: Option<Fact<Founding>>,
 }
 
 impl Own {
     pub(crate) fn observe(params: &Params) -> Self {
         let file = &params.files.config_file;
-        let config = read_parsed(file, file::parse);
-        Self { note: own::read(&own::path(file)), config }
+        let founding = read_parsed(file, founding).transpose().map(Fact::from);
+        Self { note: own::read(&own::path(file)), founding }
     }
 
     fn contradiction(&self, params: &Params, data: &DataDir) -> Option<Contradiction> {
@@ -54,18 +53,14 @@ impl Own {
             contradiction,
         }))
     }
+}
 
-    /// The bootstrap settings in the configuration file.
-    pub(crate) fn founding(&self) -> Option<Fact<Founding>> {
-        let config = match &self.config {
-            Ok(None) => return None,
-            Err(problem) => return Some(Fact::Unknown(problem.clone())),
-            Ok(Some(config)) => config,
-        };
-        let text = |key: &str| config.get(key).and_then(Value::as_str).map(str::to_owned);
-        Some(Fact::Known(Founding {
-            initial_cluster_state: text("initial-cluster-state"),
-            initial_cluster_token: text("initial-cluster-token"),
-        }))
-    }
+/// The bootstrap settings in the configuration file.
+fn founding(content: &str) -> Result<Founding, file::ConfigError> {
+    let config = file::parse(content)?;
+    let text = |key: &str| config.get(key).and_then(Value::as_str).map(str::to_owned);
+    Ok(Founding {
+        initial_cluster_state: text("initial-cluster-state"),
+        initial_cluster_token: text("initial-cluster-token"),
+    })
 }
