@@ -96,7 +96,7 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
         outcome.diff.push(Diff::of(path.display().to_string(), "", text.clone()));
         if !context.check_mode {
             files::create_atomic(&path, text.as_bytes(), None, 0o644)
-                .map_err(|error| Failure::io(format!("write {}", path.display()), error))?;
+                .map_err(|error| files::unwritten(&path, error))?;
         }
     }
     let with = |playbook: Playbook| playbook.run().inventory(path.display());

@@ -91,7 +91,12 @@ pub struct Obstruction {
 }
 
 /// A file that a configuration names, and that etcd's user cannot use.
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq, derive_more::Display)]
+#[display(
+    "user etcd cannot {} {}, so etcd would not start: allow it on the host: {remedy}",
+    if *writes { "write" } else { "read" },
+    path.display()
+)]
 pub struct Denied {
     /// Its path.
     pub path: PathBuf,
@@ -99,15 +104,4 @@ pub struct Denied {
     pub writes: bool,
     /// The command that allows it.
     pub remedy: String,
-}
-
-impl Display for Denied {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        let (verb, path) = (if self.writes { "write" } else { "read" }, self.path.display());
-        write!(
-            formatter,
-            "user etcd cannot {verb} {path}, so etcd would not start: allow it on the host: {}",
-            self.remedy
-        )
-    }
 }

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
+use serde_with::{As, DefaultOnNull};
 use std::fmt::{self, Display, Formatter};
 
 /// The keys that meet all conditions that are set.
@@ -12,7 +13,7 @@ pub struct KeySelection {
     #[serde(rename = "key", deserialize_with = "one_or_more")]
     pub keys: Vec<String>,
     /// The start of the keys. With a namespace or an object, the `--etcd-prefix` of the API server.
-    #[serde(alias = "key_prefix", deserialize_with = "or_empty")]
+    #[serde(alias = "key_prefix", deserialize_with = "As::<DefaultOnNull>::deserialize")]
     pub prefix: String,
     /// A namespace of Kubernetes.
     pub namespace: Option<String>,
@@ -20,10 +21,6 @@ pub struct KeySelection {
     pub object: Option<String>,
     /// Only what has changed between the source and this revision, as in one row of the history.
     pub until_revision: Option<i64>,
-}
-
-fn or_empty<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
-    Ok(Option::deserialize(deserializer)?.unwrap_or_default())
 }
 
 /// A string is one key, because a key may have commas.

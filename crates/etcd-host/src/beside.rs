@@ -84,10 +84,8 @@ impl Beside {
     /// Sends SIGTERM, and waits until it exits. If it does not, it is killed when the value is dropped.
     pub fn stop(&mut self) {
         // After the exit, the process ID may belong to another process.
-        if self.ended().is_none()
-            && let Ok(pid) = i32::try_from(self.child.id())
-        {
-            let _ = kill(Pid::from_raw(pid), Signal::SIGTERM);
+        if self.ended().is_none() {
+            let _ = kill(Pid::from_raw(self.child.id().cast_signed()), Signal::SIGTERM);
         }
         Wait::timeout(ENDING).every(Duration::from_millis(20)).block_until(|| self.ended(), Option::is_some);
     }

@@ -9,7 +9,6 @@ use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};
 use firewalld::Firewalld;
 use itertools::Itertools;
 use std::collections::BTreeSet;
-use std::fmt::{self, Display, Formatter};
 use std::net::IpAddr;
 use ufw::Ufw;
 
@@ -24,7 +23,8 @@ type Rules = BTreeSet<FirewallRule>;
 const ALL: Range = (1, u16::MAX);
 
 /// A call of the program that manages a firewall.
-#[derive(Debug)]
+#[derive(Debug, derive_more::Display)]
+#[display("{program} {}", arguments.iter().map(|word| quoted(word)).join(" "))]
 pub struct Call {
     program: &'static str,
     arguments: Vec<String>,
@@ -45,13 +45,6 @@ impl Call {
         programs::run(programs::command(self.program).args(&self.arguments))
             .map_err(|error| Failure::io(&what, error))?
             .map_err(|said| Failure::io(what, said.replace('\n', " ")))
-    }
-}
-
-impl Display for Call {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        formatter.write_str(self.program)?;
-        self.arguments.iter().try_for_each(|word| write!(formatter, " {}", quoted(word)))
     }
 }
 

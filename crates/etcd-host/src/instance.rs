@@ -75,11 +75,9 @@ async fn connect_with(instance: &Instance, section: &str) -> Result<(Session, Me
         ca_cert: ca.or_else(|| path(instance, for_clients, "cert-file")),
         client_cert: path(instance, section, "cert-file"),
         client_key: path(instance, section, "key-file"),
-        login_user: None,
-        login_password: None,
         timeout: 20,
         dial_timeout: 3,
-        fallback_files: None,
+        ..Connection::default()
     })?;
     let client = session.connect_any().await?;
     Ok((session, client))

@@ -200,10 +200,8 @@ fn last_run(unit: &str, lines: Vec<String>) -> Vec<String> {
 
 fn journalctl(arguments: &[&str]) -> Vec<String> {
     let output = command("journalctl").args(["--output", "cat", "--no-pager", "--quiet"]).args(arguments).output();
-    output.map_or_else(
-        |_| Vec::new(),
-        |output| String::from_utf8_lossy(&output.stdout).lines().map(ToOwned::to_owned).collect(),
-    )
+    let stdout = output.map(|output| output.stdout).unwrap_or_default();
+    String::from_utf8_lossy(&stdout).lines().map(ToOwned::to_owned).collect()
 }
 
 #[cfg(test)]

@@ -20,6 +20,5 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("state_file", Kind::Path, &["The file with the counters."]).default(Default::Str("/var/lib/etcd-status/perf.prom")),
     ],
     fragments: &[&CONNECTION],
-    rules: &[],
     ..ModuleSpec::EMPTY
 };

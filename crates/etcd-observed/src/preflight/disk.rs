@@ -4,6 +4,7 @@
 
 use etcd_facts::{Disk, Fact};
 use etcd_host::{mounts, temporary};
+use itertools::Itertools;
 use nix::fcntl::posix_fallocate;
 use nix::sys::statvfs::statvfs;
 use std::io::{self, Write};
@@ -19,17 +20,12 @@ const ENTRY: [u8; 2300] = [0x65; 2300];
 
 /// Measures each file system once.
 pub(crate) fn measure(paths: &[PathBuf]) -> Vec<Fact<Disk>> {
-    let mut devices = Vec::new();
-    let mut disks = Vec::new();
-    for path in paths {
-        let there = path.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new("/"));
-        let device = there.metadata().map(|metadata| metadata.dev()).ok();
-        if !devices.contains(&device) {
-            devices.push(device);
-            disks.push(of(path, there).map_err(|error| format!("{}: {error}", path.display())).into());
-        }
-    }
-    disks
+    paths
+        .iter()
+        .map(|path| (path, path.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new("/"))))
+        .unique_by(|(_, there)| there.metadata().map(|metadata| metadata.dev()).ok())
+        .map(|(path, there)| of(path, there).map_err(|error| format!("{}: {error}", path.display())).into())
+        .collect()
 }
 
 /// Measures the file system of a directory. `there` is the part of its path that exists.

@@ -59,14 +59,12 @@ fn attempt(url: &str, end: Instant) -> Connection {
 }
 
 /// By how many milliseconds the clock at the other end is ahead.
-fn ahead(mut stream: TcpStream) -> Option<i64> {
+fn ahead(stream: TcpStream) -> Option<i64> {
     stream.set_read_timeout(Some(GREETS)).ok()?;
-    let mut greeting = [0; 32];
-    let mut length = 0;
-    while let Ok(read @ 1..) = stream.read(&mut greeting[length..]) {
-        length += read;
-    }
-    let clock = std::str::from_utf8(&greeting[..length]).ok()?.strip_prefix(GREETING)?;
+    let mut greeting = Vec::new();
+    // What has arrived before a timeout counts.
+    let _ = stream.take(32).read_to_end(&mut greeting);
+    let clock = std::str::from_utf8(&greeting).ok()?.strip_prefix(GREETING)?;
     Some(clock.parse::<i64>().ok()? - Timestamp::now().as_millisecond())
 }
 
