@@ -22,9 +22,10 @@ pub enum Reaction {
     Restart,
 }
 
-/// An application whose needs are known.
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+/// An application whose needs are known. It converts into the name of its unit.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, strum::IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "kebab-case")]
 pub(crate) enum Preset {
     /// Reads its certificate at each connection.
     Patroni,
@@ -37,13 +38,7 @@ pub(crate) enum Preset {
 
 impl Preset {
     fn unit(self) -> &'static str {
-        match self {
-            Self::Patroni => "patroni",
-            Self::VipManager => "vip-manager",
-            Self::Haproxy => "haproxy",
-            Self::Confd => "confd",
-            Self::KubeApiserver => "kube-apiserver",
-        }
+        self.into()
     }
 
     /// The reactions to a change of the endpoints, the user or the password, and to a change of the certificate.
