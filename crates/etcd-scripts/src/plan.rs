@@ -86,12 +86,9 @@ pub(crate) fn plan(request: &Request, inventory: &Inventory) -> Result<Plan, Vec
         None => inventory.only_cluster(),
     };
     let (chosen, unknown) = target::choose(request, inventory, &mut problems);
-    let mut changes = if request.targets.is_empty() {
-        whole_cluster(request, inventory, cluster, &mut problems)
-    } else {
-        changes(request, chosen, &mut problems)
-    };
-    changes.sort_by(|one, other| one.cluster.cmp(&other.cluster));
+    let chosen =
+        if request.targets.is_empty() { whole_cluster(request, inventory, cluster, &mut problems) } else { chosen };
+    let changes = changes(request, chosen, &mut problems);
     let gone =
         if unknown.is_empty() { None } else { gone(request, inventory, cluster, unknown, &changes, &mut problems) };
     let concerned = changes.iter().map(|change| &change.cluster).chain(gone.iter().map(|gone| &gone.cluster));
@@ -130,12 +127,12 @@ fn changes(request: &Request, chosen: Chosen<'_>, problems: &mut Vec<String>) ->
 }
 
 /// Without addresses: the cluster of `--cluster`, or the only one; with `--yes` it must be named.
-fn whole_cluster(
+fn whole_cluster<'a>(
     request: &Request,
     inventory: &Inventory,
-    cluster: Option<&Cluster>,
+    cluster: Option<&'a Cluster>,
     problems: &mut Vec<String>,
-) -> Vec<Change> {
+) -> Chosen<'a> {
     if cluster.is_none() && request.cluster.is_none() && !inventory.clusters.is_empty() {
         problems.push(format!(
             "the inventory has several clusters, {}: choose one with --cluster NAME",
@@ -149,11 +146,7 @@ fn whole_cluster(
             cluster.name
         ));
     }
-    let whole = |cluster: &Cluster| Change {
-        cluster: cluster.name.clone(),
-        chosen: cluster.members.clone(),
-        others: Vec::new(),
-    };
+    let whole = |cluster: &'a Cluster| (cluster.name.as_str(), (cluster, cluster.members.iter().collect()));
     cluster.map(whole).into_iter().collect()
 }
 
