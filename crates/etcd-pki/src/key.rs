@@ -2,6 +2,7 @@
 
 use crate::pem;
 use rcgen::{KeyPair, PublicKeyData};
+use rustls::pki_types::alg_id::{AlgorithmIdentifier, ECDSA_P256, ECDSA_P384, RSA_ENCRYPTION};
 
 /// The supported keys, for messages about other ones.
 const ADVICE: &str =
@@ -28,7 +29,7 @@ impl Key {
         let block = blocks.first().ok_or("no private key in PEM format found")?;
         let pkcs8 = match block.label.as_str() {
             "PRIVATE KEY" => block.contents.clone(),
-            "RSA PRIVATE KEY" => wrap(RSA, &block.contents),
+            "RSA PRIVATE KEY" => wrap(RSA_ENCRYPTION, &block.contents),
             "EC PRIVATE KEY" => return Self::from_sec1(&block.contents),
             other => return Err(format!("the private key has the unsupported format \"{other}\"; {ADVICE}")),
         };
@@ -48,7 +49,7 @@ impl Key {
 
     /// The curve is inside the SEC 1 structure; trying both is simpler than parsing it.
     fn from_sec1(sec1: &[u8]) -> Result<Self, String> {
-        Self::from_pkcs8(wrap(P256, sec1)).or_else(|_| Self::from_pkcs8(wrap(P384, sec1)))
+        Self::from_pkcs8(wrap(ECDSA_P256, sec1)).or_else(|_| Self::from_pkcs8(wrap(ECDSA_P384, sec1)))
     }
 
     /// The public key, as in certificates (DER SubjectPublicKeyInfo).
@@ -80,20 +81,9 @@ impl std::fmt::Debug for Key {
     }
 }
 
-/// AlgorithmIdentifier of an RSA key.
-const RSA: &[u8] = &[0x30, 0x0d, 0x06, 0x09, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01, 0x05, 0x00];
-/// AlgorithmIdentifier of a key on the curve P-256.
-const P256: &[u8] = &[
-    0x30, 0x13, 0x06, 0x07, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01, 0x06, 0x08, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x03,
-    0x01, 0x07,
-];
-/// AlgorithmIdentifier of a key on the curve P-384.
-const P384: &[u8] =
-    &[0x30, 0x10, 0x06, 0x07, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01, 0x06, 0x05, 0x2b, 0x81, 0x04, 0x00, 0x22];
-
 /// Converts a PKCS#1 or SEC 1 key to PKCS#8: `SEQUENCE { INTEGER 0, algorithm, OCTET STRING key }`.
-fn wrap(algorithm: &[u8], key: &[u8]) -> Vec<u8> {
-    let body = [&[0x02, 0x01, 0x00], algorithm, &tagged(0x04, key)].concat();
+fn wrap(algorithm: AlgorithmIdentifier, key: &[u8]) -> Vec<u8> {
+    let body = [vec![0x02, 0x01, 0x00], tagged(0x30, &algorithm), tagged(0x04, key)].concat();
     tagged(0x30, &body)
 }
 
