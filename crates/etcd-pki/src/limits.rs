@@ -2,7 +2,7 @@
 //!
 //! The rules are those of Go's `crypto/x509`, with which etcd verifies its peers and clients.
 
-use crate::certificate::{Purpose, missing_extended_usages};
+use crate::certificate::{self, Purpose, missing_extended_usages};
 use crate::names::Name;
 use itertools::Itertools;
 use std::fmt;
@@ -40,15 +40,11 @@ enum Subtree {
 
 impl fmt::Display for Subtree {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let address = |bytes: &[u8]| {
-            let v4 = <[u8; 4]>::try_from(bytes).map(IpAddr::from);
-            v4.or_else(|_| <[u8; 16]>::try_from(bytes).map(IpAddr::from)).map(|address| address.to_string())
-        };
         match self {
             Self::Dns(domain) => write!(formatter, "DNS:{domain}"),
             Self::Ip(base, mask) => {
                 let ones: u32 = mask.iter().map(|byte| byte.leading_ones()).sum();
-                write!(formatter, "IP:{}/{ones}", address(base).unwrap_or_else(|_| format!("{base:02x?}")))
+                write!(formatter, "IP:{}/{ones}", certificate::name(&GeneralName::IPAddress(base)))
             }
             Self::Other(text) => formatter.write_str(text),
         }

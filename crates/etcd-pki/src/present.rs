@@ -74,13 +74,10 @@ pub(crate) fn run(params: &Params, host: &Files, now: Timestamp, context: &Conte
     let moves_key = writes.iter().any(|write| write.path == host.key);
     if !context.check_mode {
         replace(&writes, host)?;
-        if moves_key {
-            let pending = host.pending_key();
-            files::remove(&pending).map_err(|error| Failure::io(format!("remove {}", pending.display()), error))?;
-        }
     }
-    if leaf.is_some() && !moves_key {
-        outcome.diff.extend(remove_pending_key(host, context)?);
+    if leaf.is_some() {
+        // A key that has moved into place has its diff already.
+        outcome.diff.extend(remove_pending_key(host, context)?.filter(|_| !moves_key));
     }
     outcome.diff.extend(host.repair(context.check_mode)?);
     outcome.changed = !outcome.diff.is_empty();
