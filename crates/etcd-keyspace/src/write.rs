@@ -27,7 +27,12 @@ const WRITE: &str = "write the keys";
 pub type Left<'a> = BTreeMap<&'a [u8], Unwritten>;
 
 /// What has become of a request.
-type Answer = Result<(), Unwritten>;
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Answer {
+    Written,
+    Conflicting,
+    TooLarge,
+}
 
 /// Why a key was not written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,12 +89,13 @@ impl<'a> Writer<'a> {
         pending.reverse();
         while let Some(batch) = pending.pop() {
             match Box::pin(self.attempt(batch)).await.map_err(|failure| interrupted(failure, written, all.len()))? {
-                Ok(()) => written += batch.len(),
+                Answer::Written => written += batch.len(),
                 _ if batch.len() > 1 => {
                     let (first, second) = batch.split_at(batch.len() / 2);
                     pending.extend([second, first]);
                 }
-                Err(reason) => left.extend(batch.iter().map(|change| (change.key, reason))),
+                Answer::Conflicting => left.extend(batch.iter().map(|change| (change.key, Unwritten::Conflicting))),
+                Answer::TooLarge => left.extend(batch.iter().map(|change| (change.key, Unwritten::TooLarge))),
             }
         }
         Ok(left)
@@ -124,10 +130,10 @@ impl<'a> Writer<'a> {
         });
         let txn = Txn::new().when(unchanged.collect::<Vec<_>>()).and_then(writes.collect::<Vec<_>>());
         match (client.ask(WRITE, async |mut etcd| etcd.txn(txn.clone()).await).await?, batch) {
-            (Ok(answer), _) if answer.succeeded() => Ok(Ok(())),
-            (Ok(_), _) => Ok(Err(Unwritten::Conflicting)),
+            (Ok(answer), _) if answer.succeeded() => Ok(Answer::Written),
+            (Ok(_), _) => Ok(Answer::Conflicting),
             (Err(status), [change]) if is_too_large(status.message()) => Box::pin(self.without_condition(change)).await,
-            (Err(status), _) if is_too_large(status.message()) => Ok(Err(Unwritten::TooLarge)),
+            (Err(status), _) if is_too_large(status.message()) => Ok(Answer::TooLarge),
             (Err(status), _) => Err(client.refused(
                 &format!("write {}", named(batch.iter().map(|change| change.key)).unwrap_or_default()),
                 &status,
@@ -151,22 +157,22 @@ impl<'a> Writer<'a> {
     async fn without_condition(&self, change: &Difference<'_>) -> Result<Answer, Failure> {
         let (client, voters) = (self.live.client(), self.live.voters(self.view.as_ref()).await);
         if mod_revision(read(&client, change.key, 0).await?.as_ref()) != change.read_at() {
-            return Ok(Err(Unwritten::Conflicting));
+            return Ok(Answer::Conflicting);
         }
         let value = change.then.map(|then| (then.value.as_slice(), 0));
         let revision = match set(&voters, change.key, value).await? {
             Set::At(revision) => revision,
-            Set::Absent => return Ok(Err(Unwritten::Conflicting)),
-            Set::TooLarge => return Ok(Err(Unwritten::TooLarge)),
+            Set::Absent => return Ok(Answer::Conflicting),
+            Set::TooLarge => return Ok(Answer::TooLarge),
         };
         let replaced = read(&client, change.key, revision - 1).await?;
         if mod_revision(replaced.as_ref()) == change.read_at() {
-            return Ok(Ok(()));
+            return Ok(Answer::Written);
         }
         if mod_revision(read(&client, change.key, 0).await?.as_ref()) == value.map_or(0, |_| revision) {
             set(&voters, change.key, replaced.as_ref().map(|other| (other.value(), other.lease()))).await?;
         }
-        Ok(Err(Unwritten::Conflicting))
+        Ok(Answer::Conflicting)
     }
 }
 
