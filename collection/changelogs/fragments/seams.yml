@@ -26,3 +26,4 @@ bugfixes:
   - A static pod that is not like kubeadm's is no longer told to be taken over, which is refused.
   - etcd - if the members that still have data are no quorum, or run already, it names the recovery instead of a start that times out.
   - Backups under the alarm NOSPACE no longer fail if the copy of another member has replaced theirs in a destination.
+  - etcd - the rotation of a CA no longer gets stuck if ``ca.crt`` has a byte order mark, or a comment that is not UTF-8.

@@ -7,7 +7,7 @@ use crate::authority::{self, CERTIFICATE, KEY};
 use crate::certificate::Certificate;
 use crate::key::Key;
 use crate::params::Params;
-use crate::{issue, pem};
+use crate::{disk, issue, pem};
 use ansible_protocol::{Context, Failure, Outcome, clock};
 use etcd_advice::refused;
 use etcd_facts::Rotation;
@@ -27,12 +27,7 @@ pub(crate) fn new_key(dir: &Path) -> PathBuf {
 
 /// The new and the old CA, if a rotation has begun.
 fn pair(dir: &Path) -> Option<(Certificate, Certificate)> {
-    let read = |name: &str| {
-        Certificate::all_from_pem(&std::fs::read_to_string(dir.join(DIRECTORY).join(name)).ok()?)
-            .ok()?
-            .into_iter()
-            .next()
-    };
+    let read = |name: &str| disk::certificates(&dir.join(DIRECTORY).join(name))?.into_iter().next();
     read(CERTIFICATE).zip(read(OLD_CERTIFICATE))
 }
 

@@ -55,6 +55,19 @@ fn an_interruption_between_the_certificate_and_the_key_is_harmless() {
 }
 
 #[test]
+fn a_ca_that_an_editor_has_saved_is_rotated() {
+    for start in [b"\xef\xbb\xbf".as_slice(), b"Z\xfcrich\n"] {
+        let scene = Scene::new();
+        scene.converge();
+        let old_ca = read(scene.ca_file("ca.crt"));
+        fs::write(scene.ca_file("ca.crt"), [start, old_ca.as_bytes()].concat()).unwrap();
+
+        (0..4).for_each(|_| rotate(&scene));
+        assert!(!scene.ca_file("rotation").exists() && !read(scene.ca_file("ca.crt")).contains(old_ca.trim()));
+    }
+}
+
+#[test]
 fn check_mode_begins_none() {
     let mut scene = Scene::new();
     scene.converge();
