@@ -1,7 +1,7 @@
 //! The program `etcd-backup`: systemd's timers start it on all members of a cluster at the same time, and one of them
 //! takes a snapshot.
 //!
-//! The members agree through etcd itself, on keys that begin with [`PREFIX`]:
+//! The members agree through etcd itself, on keys that begin with [`etcd_cluster::claim::BACKUPS`]:
 //!
 //! * `claim`: the member that takes it now; it has a lease, so it expires if the member dies;
 //! * `history`: the cluster's ID, and those that it was restored from;

@@ -25,7 +25,7 @@ pub struct Settings {
     pub max_size: u64,
     /// Whether to accept a copy of a member's database, which has no SHA-256.
     pub without_hash: bool,
-    /// Seconds for each call of a store.
+    /// Seconds for the calls of a store, and for a pause in a download.
     pub timeout: u64,
 }
 
