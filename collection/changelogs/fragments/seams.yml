@@ -1,5 +1,6 @@
 ---
 minor_changes:
+  - etcd_info - ``host.supervised`` describes a member that only another tool configures, such as a static pod.
   - etcd_service - the states ``force_new_cluster`` and ``password_reset`` take the settings from the unit of another installer.
   - etcd_storage - the states ``saved``, ``exported`` and ``located`` read any kind of ``source``.
   - etcd_usage - with ``without_hash``, ``path`` may be the data directory of a stopped member.

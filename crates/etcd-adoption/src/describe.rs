@@ -137,7 +137,7 @@ fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String,
         instances.sort_by_key(|instance| {
             (
                 instance.unit.as_deref() != Some("etcd.service"),
-                !instance.static_pod,
+                !instance.is_supervised(),
                 !is_usual(instance),
                 &instance.data_dir,
             )
@@ -183,10 +183,11 @@ fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String,
     named.sorted_by(|one, other| one.0.cmp(&other.0)).collect()
 }
 
-/// Static pods may have lost their data, or have been restored one by one. The data or the manifest of another one may still name them.
+/// Supervised members may have lost their data, or have been restored one by one. The data or the definition of another one may still name them.
 fn belong_together(one: &Instance, other: &Instance) -> bool {
     let has_joined = known_peers(one).any(|url| known_peers(other).contains(&url));
-    !one.cluster_id.is_empty() && one.cluster_id == other.cluster_id || one.static_pod && other.static_pod && has_joined
+    !one.cluster_id.is_empty() && one.cluster_id == other.cluster_id
+        || one.is_supervised() && other.is_supervised() && has_joined
 }
 
 /// The peer URLs in its `initial-cluster` and in its data, except on loopback, where any cluster can be.
@@ -247,9 +248,9 @@ fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
     hosts
 }
 
-/// Whether this is that member, or a static pod that has lost the data of it.
+/// Whether this is that member, or a supervised one that has lost the data of it.
 fn stands_for(instance: &Instance, member: &Listed) -> bool {
-    instance.member_id == member.id || instance.static_pod && instance.peer_urls() == member.peer_urls
+    instance.member_id == member.id || instance.is_supervised() && instance.peer_urls() == member.peer_urls
 }
 
 /// The group of these hosts. Variables that all have in common stand once.

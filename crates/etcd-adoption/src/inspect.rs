@@ -45,6 +45,7 @@ fn of_definition(supervisor: &dyn Supervisor, member: Supervised, pid: Option<u3
     let members = member::listed(&data_dir, wal_dir.as_deref());
     let mut instance = Instance {
         static_pod: MemberPod::find().is_some(),
+        tool: Some(member.tool),
         version: version.map(|version| version.to_string()),
         config: flags::split(version, &supervisor.settings(&data_dir)?.unwrap_or_default()).0,
         members: members.and_then(|members| members.known().cloned()).unwrap_or_default(),
@@ -130,7 +131,7 @@ fn lacks_flag(etcd: &Path, flag: &str) -> bool {
 /// The certificates whose renewals a member would miss after a takeover.
 fn unfollowed(instance: &Instance) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    for section in flags::SECTIONS.iter().filter(|_| !instance.managed && !instance.static_pod) {
+    for section in flags::SECTIONS.iter().filter(|_| !instance.managed && !instance.is_supervised()) {
         let [certificate, key] = ["cert-file", "key-file"].map(|key| instance.text(&format!("{section}/{key}")));
         if let Some((certificate, key)) = certificate.zip(key)
             && etcd_pki::linked::misses_renewals(Path::new(certificate), Path::new(key))

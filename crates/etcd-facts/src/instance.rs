@@ -18,13 +18,16 @@ pub struct Instance {
     pub drop_ins: Vec<PathBuf>,
     /// Whether it is a static pod.
     pub static_pod: bool,
+    /// The tool that alone configures it, if its supervisor names one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tool: Option<String>,
     /// Its executable, unless that is the one that the roles would choose.
     pub binary: Option<PathBuf>,
     /// The version of the process.
     pub version: Option<String>,
     /// Its data directory.
     pub data_dir: PathBuf,
-    /// The IDs in its data. Empty for a static pod without any.
+    /// The IDs in its data. Empty for a supervised member without any.
     pub member_id: String,
     /// See `member_id`.
     pub cluster_id: String,
@@ -81,12 +84,18 @@ impl Instance {
         self.text(key).unwrap_or_default().split(',').filter(|url| !url.is_empty()).collect()
     }
 
-    /// The peer URLs that its cluster has for it. For a static pod its own, because a restore by hand leaves localhost there.
+    /// Whether only another tool configures it, so that its definition says who it is, whatever its data says.
+    #[must_use]
+    pub fn is_supervised(&self) -> bool {
+        self.static_pod || self.tool.is_some()
+    }
+
+    /// The peer URLs that its cluster has for it. For such a member its own, because a restore by hand leaves localhost there.
     #[must_use]
     pub fn peer_urls(&self) -> Vec<&str> {
         let advertised = self.urls("initial-advertise-peer-urls");
         match self.members.iter().find(|listed| listed.id == self.member_id) {
-            Some(own) if !self.static_pod || advertised.is_empty() => {
+            Some(own) if !self.is_supervised() || advertised.is_empty() => {
                 own.peer_urls.iter().map(String::as_str).collect()
             }
             _ => advertised,
@@ -117,8 +126,9 @@ impl Instance {
                 self.static_pod,
                 "it is a static pod, which the kubelet would start again, and its installer would rewrite; backups, restores and repairs of kubeadm's need no takeover",
             ),
+            (!self.static_pod && self.is_supervised(), "only another tool configures it; restores and repairs work"),
             (
-                !self.static_pod && self.unit.is_none(),
+                !self.is_supervised() && self.unit.is_none(),
                 "it is not the main process of a systemd unit, so nothing could start it again after a failure",
             ),
             (clients != peers, "it has TLS for only one of clients and peers"),

@@ -14,14 +14,17 @@ pub trait Supervisor {
     /// The member's name in messages.
     fn name(&self) -> &str;
 
-    /// The unit of systemd that has to run for the member to start.
-    fn unit(&self) -> &str {
-        self.name()
-    }
+    /// The unit of systemd that has to run for the member to start: its own, or that of its supervisor.
+    fn unit(&self) -> &str;
 
     /// The host's member of this kind, running or not, if only another tool configures it. This selects the kind, and is all that
     /// planners know of it.
     fn supervised(&self) -> Option<Supervised> {
+        None
+    }
+
+    /// The user and the group that a new data directory of such a member needs, unless that is root.
+    fn owner(&self) -> Option<(u32, u32)> {
         None
     }
 

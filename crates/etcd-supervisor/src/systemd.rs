@@ -98,6 +98,10 @@ impl Supervisor for Systemd {
         &self.unit
     }
 
+    fn unit(&self) -> &str {
+        &self.unit
+    }
+
     fn state(&self) -> Result<State, Failure> {
         systemd::show(&self.unit).map(State::from)
     }

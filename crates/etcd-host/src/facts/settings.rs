@@ -21,7 +21,8 @@ pub fn of_file(text: &str) -> Result<Settings, ConfigError> {
 }
 
 /// The settings in a parsed configuration.
-pub(crate) fn of_config(config: &Object) -> Settings {
+#[must_use]
+pub fn of_config(config: &Object) -> Settings {
     let settings = of(|key| match config.get(key)? {
         Value::String(text) => Some(text.clone()),
         Value::Null => None,

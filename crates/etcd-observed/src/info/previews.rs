@@ -75,6 +75,8 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
         let all = facts.certificate_request.get_or_insert(CertificateRequest { needed: false, error: None });
         all.needed |= !preview.as_ref().is_ok_and(|found| !found.is_due);
         match preview {
+            // They advise runs that write certificates.
+            Ok(_) if facts.host.supervised.is_some() => {}
             Ok(found) => warnings.extend(found.warnings),
             Err(failure) => _ = all.error.get_or_insert(failure.msg),
         }

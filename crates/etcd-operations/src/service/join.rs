@@ -19,7 +19,10 @@ pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, state: &St
     };
 
     let etcd = params.etcd(supervisor)?;
-    files::create_directories(&params.data_dir, 0o700).map_err(|error| files::unwritten(&params.data_dir, error))?;
+    let (user, group) = supervisor.owner().unzip();
+    files::create_directories(&params.data_dir, 0o700)
+        .and_then(|()| std::os::unix::fs::chown(&params.data_dir, user, group))
+        .map_err(|error| files::unwritten(&params.data_dir, error))?;
     let mut member = Transient::start(params, supervisor, &etcd, "join", |config, _| {
         config.insert("initial-cluster".into(), members.into());
         config.insert("initial-cluster-state".into(), "existing".into());

@@ -7,7 +7,7 @@ use crate::restoring::{under_way, unfinished};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::DataState;
 
-/// No run renews kubeadm's certificates, so the user needs time to plan that.
+/// No run renews another tool's certificates, so the user needs time to plan that.
 const NOTICE_DAYS: i64 = 30;
 
 impl ClusterStatus<'_> {
@@ -33,9 +33,12 @@ impl ClusterStatus<'_> {
         let mut messages = Vec::new();
         let is_restoring = under_way(self.cluster, &self.seen).is_some();
         for (host, facts) in &self.seen {
-            let Some(pod) = facts.pod() else { continue };
+            let Some(own) = facts.supervised() else { continue };
+            let renew = facts.pod().map_or_else(|| format!("renew it with {}", own.tool), |_| RENEW.to_owned());
             let days = facts.certificate_days().filter(|days| (0..NOTICE_DAYS).contains(days));
-            messages.extend(days.map(|days| format!("the certificate of {host} expires in {days} days: {RENEW}")));
+            messages.extend(days.map(|days| format!("the certificate of {host} expires in {days} days: {renew}")));
+
+            let Some(pod) = facts.pod() else { continue };
             if pod.control_plane_stopped && !is_restoring {
                 messages.push(format!(
                     "a restore or a recovery has stopped the control plane on {host}, and has not finished: repeat its command, or run {}",

@@ -72,6 +72,10 @@ impl<F: Fn() -> Unit> Supervisor for Watched<F> {
         "quorum-etcd-testbed"
     }
 
+    fn unit(&self) -> &str {
+        self.name()
+    }
+
     fn state(&self) -> Result<State, Failure> {
         Ok(self.0().into())
     }

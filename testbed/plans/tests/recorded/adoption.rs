@@ -233,6 +233,19 @@ fn static_pods_and_parts_of_a_cluster_are_not_taken_over() {
 }
 
 #[test]
+fn a_member_of_another_tool_belongs_to_its_cluster_without_data() {
+    let mut all = instances(|instance| *instance = merged(instance.take(), &json!({ "tool": "Chef", "unit": null })));
+    let (empty, url) = (&mut all[FIRST]["etcd"][0], format!("http://{FIRST}:2380"));
+    *empty = merged(empty.take(), &json!({ "member_id": "", "cluster_id": "", "members": [] }));
+    empty["config"]["initial-cluster"] = format!("etcd-1={url}").into();
+    empty["config"]["initial-advertise-peer-urls"] = url.into();
+
+    let report = describe(&Run::on("http"), &all).accepted()["report"].to_string();
+    assert!(report.contains("cluster etcd has the members") && report.contains("only another tool"), "{report}");
+    assert!(!report.contains("none of these hosts") && !report.contains("systemd"), "{report}");
+}
+
+#[test]
 fn no_takeover_is_advised_for_a_static_pod_that_is_not_like_kubeadms() {
     let beside_a_pod = described(&instances(|_| ())).edit(|_, facts| {
         facts["host"]["installer"] = json!({ "kind": "static_pod", "path": "/etcd.yaml" });

@@ -291,6 +291,7 @@ fn a_node_that_the_cluster_has_left_behind_gets_the_steps_of_kubeadm() {
 fn of_another_kind(situation: &str) -> Run {
     on(situation).edit(|_, facts| {
         let member = json!({ "kind": "runit service", "file": "/etc/sv/etcd/run", "tool": "Chef", "stop_command": "sv down etcd" });
+        let member = merged(facts["host"]["supervised"].take(), &member);
         facts["host"] = merged(facts["host"].take(), &json!({ "pod": null, "installer": null, "supervised": member }));
     })
 }
@@ -308,6 +309,9 @@ fn a_further_kind_of_supervisor_is_restored_and_repaired_as_it_is() {
 #[test]
 fn a_further_kind_of_supervisor_gets_advice_in_its_own_words() {
     of_another_kind("healthy").maintain("etcd_start").refused(&[Code::NotTakenOver], &["runit services", "use Chef"]);
+
+    let expiring = of_another_kind("healthy").edit(|_, facts| facts["certificate"]["remaining_days"] = 9.into());
+    says(&expiring.status().accepted()["status"], &["expires in 9 days: renew it with Chef"]);
 
     let status = of_another_kind("down").status().accepted()["status"].to_string();
     assert!(

@@ -81,6 +81,10 @@ impl Supervisor for Host<'_> {
         "quorum-etcd-testbed"
     }
 
+    fn unit(&self) -> &str {
+        self.name()
+    }
+
     fn state(&self) -> Result<State, Failure> {
         let fragment_path = self.unit_file().display().to_string();
         Ok(Unit { fragment_path, invocation_id: self.starts.get().to_string(), ..unit(self.member()) }.into())
