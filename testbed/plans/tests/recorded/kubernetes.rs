@@ -311,7 +311,7 @@ fn a_further_kind_of_supervisor_gets_advice_in_its_own_words() {
     of_another_kind("healthy").maintain("etcd_start").refused(&[Code::NotTakenOver], &["runit services", "use Chef"]);
 
     let expiring = of_another_kind("healthy").edit(|_, facts| facts["certificate"]["remaining_days"] = 9.into());
-    says(&expiring.status().accepted()["status"], &["expires in 9 days: renew it with Chef"]);
+    says(&expiring.status().accepted()["report"], &["expires in 9 days: renew it with Chef"]);
 
     let status = of_another_kind("down").status().accepted()["status"].to_string();
     assert!(
