@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use etcd_advice::refused;
 use etcd_facts::Supervised;
 use etcd_host::programs;
-use etcd_host::systemd::Unit;
+use etcd_host::systemd::{self, Unit};
 use std::path::{Path, PathBuf};
 
 /// Starts and stops the process of one member. The methods with a body are for what only some kinds have.
@@ -65,7 +65,8 @@ pub trait Supervisor {
 
     /// The units that would have to be enabled for a boot to start the member.
     fn disabled_units(&self) -> Result<Vec<String>, Failure> {
-        Ok(Vec::new())
+        let starts = systemd::show(self.unit())?.starts_at_boot();
+        Ok(Vec::from_iter((!starts).then(|| self.unit().to_owned())))
     }
 
     /// The warning about other services of this host that would stop with the member.
@@ -82,9 +83,7 @@ pub trait Supervisor {
     fn log(&self, state: &State) -> Log;
 
     /// The end of the log before the last start, and up to `limit` bytes since, in the format of the journal.
-    fn full_log(&self, _limit: u64) -> [String; 2] {
-        Default::default()
-    }
+    fn full_log(&self, limit: u64) -> [String; 2];
 
     /// An executable of the member's release that runs on the host, with its tools beside it. `binary` is the one that the task names.
     fn etcd(&self, binary: &str) -> Result<Option<PathBuf>, Failure> {

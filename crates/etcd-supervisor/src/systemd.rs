@@ -164,11 +164,6 @@ impl Supervisor for Systemd {
         Ok(())
     }
 
-    fn disabled_units(&self) -> Result<Vec<String>, Failure> {
-        let starts = systemd::show(&self.unit)?.starts_at_boot();
-        Ok(Vec::from_iter((!starts).then(|| self.unit.clone())))
-    }
-
     fn stop_warning(&self, host: &str) -> Result<Option<String>, Failure> {
         Ok(bound::warning(host, &bound::observe(&self.unit)?))
     }

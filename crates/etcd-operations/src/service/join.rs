@@ -7,8 +7,9 @@ use ansible_protocol::Failure;
 use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view;
-use etcd_host::files;
+use etcd_host::{disk, files};
 use etcd_supervisor::{State, Supervisor};
+use std::os::unix::fs::chown;
 
 /// Gives the member its data, in one run with the present members.
 pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, state: &State) -> Result<(), Failure> {
@@ -20,9 +21,9 @@ pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, state: &St
 
     let etcd = params.etcd(supervisor)?;
     let (user, group) = supervisor.owner().unzip();
-    files::create_directories(&params.data_dir, 0o700)
-        .and_then(|()| std::os::unix::fs::chown(&params.data_dir, user, group))
-        .map_err(|error| files::unwritten(&params.data_dir, error))?;
+    disk::make_dir(&params.data_dir, 0o700)?;
+    chown(&params.data_dir, user, group).map_err(|error| files::unwritten(&params.data_dir, error))?;
+
     let mut member = Transient::start(params, supervisor, &etcd, "join", |config, _| {
         config.insert("initial-cluster".into(), members.into());
         config.insert("initial-cluster-state".into(), "existing".into());

@@ -10,7 +10,6 @@ use etcd_host::disk;
 use etcd_host::files::{parent, repair, sync_dir};
 use etcd_host::space::{self, FileSystem};
 use etcd_host::storage::{Place, Seen};
-use etcd_supervisor::USUAL_UNIT;
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -109,7 +108,6 @@ impl<'a> Target<'a> {
         let home = self.data.home("member");
         let owner = wanted.owner.or_else(|| self.data.path.metadata().ok().map(|found| (found.uid(), found.gid())));
         let owner = owner.or_else(|| former_owner(&home.0, &home.1));
-        let owner = owner.or_else(|| etcd_supervisor::select(USUAL_UNIT, Some(&self.data.path)).owner());
         let data = begin(home)?;
         let log = self.home_of_log().map(begin).transpose()?;
         let new = data.new_dir();

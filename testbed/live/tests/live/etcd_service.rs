@@ -89,6 +89,10 @@ impl<F: Fn() -> Unit> Supervisor for Watched<F> {
         panic!("the module stops the member")
     }
 
+    fn full_log(&self, _limit: u64) -> [String; 2] {
+        Default::default()
+    }
+
     fn log(&self, state: &State) -> Log {
         Systemd::new(self.name()).log(state)
     }

@@ -90,6 +90,10 @@ impl Supervisor for Host<'_> {
         Ok(Unit { fragment_path, invocation_id: self.starts.get().to_string(), ..unit(self.member()) }.into())
     }
 
+    fn full_log(&self, _limit: u64) -> [String; 2] {
+        Default::default()
+    }
+
     fn log(&self, _: &State) -> Log {
         Log::default()
     }
