@@ -17,6 +17,7 @@ from ansible.template import Templar
 
 GROUP = "etcd"
 PATTERN = "etcd_host_pattern"
+IDENTITY = "etcd_backup_identity"
 FLAGS = {"ask_vault_pass": "-J", "ask_pass": "-k", "become_ask_pass": "-K"}
 # By Ansible's names: the option, and the setting that is its default.
 VALUES = {
@@ -39,7 +40,13 @@ def of_play(task: Any, loader: Any, variables: Mapping[str, Any]) -> dict[str, o
         extra_vars.append(f"{PATTERN}={pattern}")
 
     return {"limit": context.CLIARGS.get("subset"), "playbook_dir": _playbook_dir(loader, variables), "own_playbook": _own_playbook(task),
-            "access": list(_access()), "extra_vars": extra_vars}
+            "access": list(_access()), "extra_vars": extra_vars, **_identity(variables)}
+
+
+def _identity(variables: Mapping[str, Any]) -> dict[str, str]:
+    """The file of the private key for backups, if the command line names it."""
+    is_given = any(IDENTITY in word for word in context.CLIARGS.get("extra_vars") or ())
+    return {"identity": str(variables[IDENTITY])} if is_given and variables.get(IDENTITY) else {}
 
 
 def host_pattern(play: Any, variables: Mapping[str, Any]) -> str:

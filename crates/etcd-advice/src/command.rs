@@ -234,12 +234,21 @@ impl Command {
         })
     }
 
+    /// Whether it is a new command line that reads a backup, and names no key for that.
+    fn needs_identity(&self) -> bool {
+        let has = |name: &str| self.variables.iter().any(|(given, _)| given == name);
+        let reads = ["etcd_snapshot", "etcd_restore_time", "etcd_restore_revision"].into_iter().any(has);
+        self.playbook.is_some() && reads && !has(IDENTITY)
+    }
+
     fn options(&self, invocation: &Invocation) -> Vec<String> {
         let force: Vec<String> = self.forces(invocation).map(Force::to_string).collect();
         let limit = self.limit.iter().map(|hosts| ("-l", hosts.clone()));
         let tags = (!self.tags.is_empty()).then(|| ("-t", self.tags.join(",")));
         let variables = self.variables.iter().map(|(name, value)| ("-e", assignment(name, value)));
         let force = (!force.is_empty()).then(|| ("-e", format!("etcd_force={}", force.join(","))));
+        let identity = invocation.identity.as_ref().filter(|_| self.needs_identity());
+        let force = force.into_iter().chain(identity.map(|path| ("-e", assignment(IDENTITY, &path.as_str().into()))));
         let inventories = if self.inventory.is_some() { self.inventory.as_slice() } else { &invocation.inventories };
         let inventories = inventories.iter().filter(|_| self.playbook.is_some() || self.member.is_some());
         let options =
@@ -247,6 +256,9 @@ impl Command {
         options.flat_map(|(option, value)| [option.to_owned(), value]).collect()
     }
 }
+
+/// The variable with the file of the private key for backups.
+const IDENTITY: &str = "etcd_backup_identity";
 
 /// Ansible splits `NAME=VALUE` at white space, removes quotes, and makes a string of any value. JSON has none of that.
 fn assignment(name: &str, value: &Value) -> String {
@@ -315,6 +327,17 @@ mod tests {
         assert_eq!(Command::from(Force::Release).render(&last), "-e etcd_force=release,downgrade");
         assert_eq!(Command::wait_longer().render(&last), "-e etcd_timeout=SECONDS");
         assert_eq!(Playbook::Etcd.run().force(Force::Restart).render(&last), "./etcd.yml -e etcd_force=restart");
+    }
+
+    #[test]
+    fn a_restore_gets_the_key_that_the_user_has_named() {
+        let invocation = Invocation { identity: Some("key.txt".into()), ..Invocation::default() };
+        let restore = Playbook::Restore.run().set("etcd_snapshot", "latest");
+        let expected = "./etcd-restore.yml -e etcd_snapshot=latest -e etcd_backup_identity=key.txt";
+
+        assert_eq!(restore.render(&invocation), expected);
+        assert_eq!(restore.set(IDENTITY, "key.txt").render(&invocation).matches(IDENTITY).count(), 1);
+        assert_eq!(Playbook::Recover.run().render(&invocation), "./etcd-recover.yml");
     }
 
     #[test]

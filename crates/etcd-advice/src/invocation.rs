@@ -44,6 +44,8 @@ pub struct Invocation {
     /// The values of `-e` that give another playbook the settings and hosts of this play.
     #[serde(default)]
     pub extra_vars: Vec<String>,
+    /// The value of `-e etcd_backup_identity`.
+    pub identity: Option<String>,
     /// The options of the module, for a task on which the variables of the roles have no effect. Otherwise none.
     #[serde(skip)]
     pub options: Vec<&'static str>,
