@@ -9,7 +9,7 @@ mod damage;
 /// The last errors in a log.
 mod words;
 
-pub use damage::is_damaged;
+pub use damage::{MARKS as DAMAGE, is_damaged};
 pub use words::{complaint, is_loading};
 
 use crate::own;

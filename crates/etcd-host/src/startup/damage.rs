@@ -6,7 +6,7 @@ use super::{START, explain};
 
 /// Messages about damaged data in etcd 3.4 to 3.7, bbolt and raft: `server/storage/wal`, `walpb`,
 /// `etcdserver/api/snap`, `etcdserver/bootstrap.go`, raft's `log.go`, `bbolt/db.go`, `page.go` and `freelist.go`.
-const MARKS: &[&str] = &[
+pub const MARKS: &[&str] = &[
     "crc mismatch",
     "CRC mismatch",
     "wal: file not found",

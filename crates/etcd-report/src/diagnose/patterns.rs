@@ -3,6 +3,7 @@
 use crate::text::Urgency::{self, Critical, Note, Warning};
 use ansible_protocol::grouped;
 use etcd_advice::Playbook;
+use etcd_host::startup;
 use serde::Serialize;
 
 /// A known problem.
@@ -21,9 +22,12 @@ pub(crate) struct Pattern {
 /// What is said of connections that fail.
 const CONNECTION: &[&str] = &["rejected connection", "prober detected unhealthy status", "health check for peer"];
 
+/// What is said when the process ends by itself.
+const CRASH: &[&str] = &["\"level\":\"panic\"", "\"level\":\"fatal\"", "panic: ", "fatal error: "];
+
 /// The first pattern that fits a line counts.
 #[rustfmt::skip]
-pub(crate) const PATTERNS: [Pattern; 30] = [
+pub(crate) const PATTERNS: [Pattern; 31] = [
     Pattern { name: "corrupt", urgency: Critical, causes: &[],
         texts: &["found data inconsistency", "found different hash values", "found hash mismatch", "Was the raft log corrupted", "crc mismatch", "file is corrupt", "\"alarm\":\"CORRUPT\"", "alarm CORRUPT raised"],
         meaning: "members have different data, or a file is damaged", next: || format!("{} replaces damaged members", Playbook::Recover) },
@@ -43,7 +47,7 @@ pub(crate) const PATTERNS: [Pattern; 30] = [
     Pattern { name: "expired", urgency: Critical, causes: &["expired"], texts: CONNECTION,
         meaning: "connections fail, because a certificate has expired or a clock is wrong", next: || format!("{} renews certificates of members; see clock.txt", Playbook::Etcd.run().tag("etcd_cert")) },
     Pattern { name: "wrong_ca", urgency: Warning, causes: &["unknown authority", "unknown certificate authority", "bad certificate"], texts: CONNECTION,
-        meaning: "connections fail, because a certificate comes from another authority than the cluster's", next: || format!("{renew} for members, {consumers} for applications", renew = Playbook::Etcd.run().tag("etcd_cert"), consumers = Playbook::Consumers) },
+        meaning: "connections fail, because a certificate comes from another CA than the cluster's; \"bad certificate\" can also mean one that has expired, or lacks a name", next: || format!("{renew} for members, {consumers} for applications", renew = Playbook::Etcd.run().tag("etcd_cert"), consumers = Playbook::Consumers) },
     Pattern { name: "no_certificate", urgency: Warning, causes: &["didn't provide a certificate", "certificate required"], texts: CONNECTION,
         meaning: "clients connect without a certificate", next: || format!("the log has their addresses; {} gives applications a certificate", Playbook::Consumers) },
     Pattern { name: "wrong_name", urgency: Warning, causes: &["certificate is valid for", "cannot validate certificate", "IP SANs", "does not match any"], texts: CONNECTION,
@@ -54,7 +58,9 @@ pub(crate) const PATTERNS: [Pattern; 30] = [
         meaning: "clients closed connections before they were established, as port scans and simple health checks do", next: || "nothing, if the log has only their addresses".into() },
     Pattern { name: "rejected", urgency: Warning, causes: &[], texts: &["rejected connection"],
         meaning: "connections were rejected", next: || "the log has their addresses and the reason".into() },
-    Pattern { name: "crash", urgency: Critical, causes: &[], texts: &["\"level\":\"panic\"", "\"level\":\"fatal\"", "panic: ", "fatal error: "],
+    Pattern { name: "damaged", urgency: Critical, causes: startup::DAMAGE, texts: CRASH,
+        meaning: "etcd cannot read its data", next: || format!("{} replaces damaged members, or says what else helps", Playbook::Recover) },
+    Pattern { name: "crash", urgency: Critical, causes: &[], texts: CRASH,
         meaning: "etcd has crashed, or could not start", next: || format!("the message has the reason; if it is a bug, {} installs a newer release", Playbook::Upgrade) },
     Pattern { name: "exit", urgency: Warning, causes: &["status=1/", "status=2/", "status=6/", "status=9/", "status=11/"], texts: &["process exited"],
         meaning: "the process, or the check before its start, ended with an error", next: || "see the lines before it in the log".into() },

@@ -22,6 +22,7 @@ use test_case::test_case;
     r#"{"level":"warn","msg":"server error","error":"the member has been permanently removed from the cluster"}"#
 )]
 #[test_case("snapshot", r#"{"level":"info","msg":"sending database snapshot","snapshot-index":9}"#)]
+#[test_case("damaged", r#"{"level":"panic","msg":"failed to open database","error":"invalid database"}"#)]
 #[test_case("crash", r#"{"level":"fatal","msg":"discovery failed"}"#)]
 #[test_case("exit", "systemd[1]: etcd.service: Main process exited, code=exited, status=1/FAILURE")]
 fn other_lines_are_known(name: &str, line: &str) {
