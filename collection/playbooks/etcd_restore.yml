@@ -1,7 +1,7 @@
 ---
 - name: Restore an etcd cluster from a snapshot
-  # The group etcd. A run without hosts of it fails.
-  hosts: "{{ lookup('quorum.etcd.etcd_hosts') }}"
+  # The group etcd, or all hosts of an inventory without groups. A run without hosts fails.
+  hosts: "{{ lookup('quorum.etcd.etcd_hosts', 'ungrouped') }}"
   # All hosts are done with one task before the next one begins.
   strategy: ansible.builtin.linear
   gather_facts: false

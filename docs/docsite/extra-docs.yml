@@ -7,6 +7,7 @@ sections:
       - first_cluster
       - output
       - adoption
+      - rescue
       - kubernetes
       - pigsty
   - title: Run clusters

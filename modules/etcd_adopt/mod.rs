@@ -1,17 +1,17 @@
-//! The Ansible module `etcd_adopt`: describes running etcd members, however they were installed.
+//! The Ansible module `etcd_adopt`: describes etcd members, however they were installed.
 
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_adopt",
     version_added: "1.0.0",
-    summary: "Describes running etcd members, however they were installed",
+    summary: "Describes etcd members, however they were installed",
     description: &[
-        "Reads the arguments, the environment and the configuration file of each etcd process, and asks it for its members. Changes nothing on a host.",
+        "Reads the arguments, the environment and the configuration file of each etcd process, and asks it for its members. Of a member that is down, it reads the unit or the manifest, and the data. Changes nothing on a host.",
     ],
     options: &[
         Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
-            .choices(&["inspected", "described"])
+            .choices(&["inspected", "described", "found"])
             .default(Default::Str("inspected")),
         Opt::new(
             "read",
@@ -39,11 +39,17 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             "dict",
             "With O(state=inspected), the C(kind) and the C(path) of a static pod of etcd, or of the data of k3s; otherwise null.",
         ),
+        Ret::new("own_unit", "bool", "With O(state=inspected), whether the host has the unit of this collection."),
+        Ret::new(
+            "variables",
+            "dict",
+            "With O(state=found), the variables of each host. Empty if the members are ours, or cannot be repaired as they are.",
+        ),
         Ret::new("inventory", "str", "With O(state=described), the content of O(dest)."),
         Ret::new(
             "report",
             "list",
-            "With O(state=described), lines about the clusters, what cannot be carried over, and the next steps.",
+            "With O(state=described), lines about the clusters, what cannot be carried over, and the next steps. With O(state=found), a line about each member.",
         ),
     ],
 };

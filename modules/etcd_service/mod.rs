@@ -33,6 +33,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("serving_config", Kind::Dict, &["With O(state=started) and O(wait), keys to set in O(config_file) once the member serves, in place of those for its first start. Check mode leaves them out."]),
         Opt::new("kill", Kind::Bool, &["With O(state=stopped), kill the process, without a transfer of its leadership. Use it to stop all members of a cluster together."])
             .default(Default::Bool(false)),
+        Opt::new("keep_unit", Kind::Bool, &[include_str!("docs/keep_unit.txt")]).default(Default::Bool(false)),
         Opt::new("force", Kind::Bool, &["Restart or stop the member even if the checks fail."]).default(Default::Bool(false)),
         Opt::new("version", Kind::Str, &["The release for O(state=upgraded), such as V(3.6.14)."]),
         Opt::new("release_dir", Kind::Path, &["The directory of all releases, which is C(directory) of M(quorum.etcd.etcd_release)."]).default(Default::Str("/opt/etcd")),

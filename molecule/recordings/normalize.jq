@@ -39,7 +39,8 @@ def log_end($all):
   | fixed({term: 2, $index, commit: $index, applied: $index});
 
 def host($all):
-  update("machine";
+  update("supervised"; update("version"; text) | fixed({failure: "FAILURE"}))
+  | update("machine";
     with_entries(.key as $key | .value |= update("known"; . as $value
       | "\($key) of \(first($all[] | select(.host.machine[$key].known == $value)).name)")))
   | update("addresses"; update("known"; map(select(startswith("10.10.") or contains(":") | not))))
@@ -59,7 +60,7 @@ def facts($all):
   | update("host"; host($all))
   | update("cluster"; cluster);
 
-def instance: update("version"; text) | update("authentication"; fixed({unknown: "REASON"}));
+def instance: update("version"; text) | fixed({failure: "FAILURE"}) | update("authentication"; fixed({unknown: "REASON"}));
 
 # The input is the variables of a situation, followed by its calls.
 def normalize:

@@ -75,7 +75,7 @@ broken_before_takeover() {
     on_all systemctl start --no-block etcd
     on_all systemctl start etcd
     await is_full
-    record theirs_full recover
+    record theirs_full recover compare@1
     await plain_etcdctl 1 --endpoints http://192.0.2.11:2379 alarm disarm
     no_drop_in 1
 
@@ -87,7 +87,7 @@ broken_before_takeover() {
     for n in 2 3; do on $n mv /data/lost /data/etcd; done
 
     on_all sh -c 'dd if=/dev/zero of=/data/etcd/member/snap/db bs=4096 count=2 conv=notrunc status=none; ! systemctl start etcd'
-    record theirs_damaged cluster
+    record theirs_damaged cluster recover start
     on_all sh -c 'systemctl reset-failed etcd; rm -r /data/etcd/member; sed -i s/http:/https:/g /etc/systemd/system/etcd.service'
 
     # A new cluster with TLS, whose certificates expire while it runs.

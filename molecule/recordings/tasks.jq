@@ -44,7 +44,7 @@ def tasks($password; $first):
       # etcd_recover/tasks/look.yml, compare.yml and pass.yml.
       recover: ["etcd_info", $member + {log: true, logins: true}],
       compare: ["etcd_info", $member + {hash: true}],
-      start: ["etcd_service", $connection + {data_dir, wal_dir, host: .address, state: "started"}],
+      start: ["etcd_service", $connection + {data_dir, wal_dir, host: .address, state: "started", keep_unit: true}],
       # etcd_adopt/tasks/inspect.yml
       instances: ["etcd_adopt", {state: "inspected"}],
       # etcd_upgrade/tasks/plan.yml

@@ -19,7 +19,9 @@ description:
   - C(--syntax-check), C(--list-tags) and C(--list-tasks) need no hosts.
 options:
   _terms:
-    description: With V(all), an inventory without that group stands for all its hosts.
+    description:
+      - With V(all), an inventory without that group stands for all its hosts.
+      - With V(ungrouped), only an inventory without any groups does.
     type: list
     elements: str
 """
@@ -63,10 +65,12 @@ class LookupModule(LookupBase):
 
         group = str(self._templar.template(known.get(PATTERN) or GROUP))
         members = known["groups"].get(GROUP) if group == GROUP else hosts_of(group, known["groups"])
-        if not members and group == GROUP and "all" in terms and known["groups"].get("all"):
+        everyone = known["groups"].get("all")
+        is_list = "ungrouped" in terms and everyone and set(everyone) == set(known["groups"].get("ungrouped", ()))
+        if not members and group == GROUP and everyone and ("all" in terms or is_list):
             return ["all"]
         if not members:
-            step = f"put the members into it, or name theirs with -e {PATTERN}=GROUP" if known["groups"].get("all") else "name one that can be read with -i"
+            step = f"put the members into it, or name theirs with -e {PATTERN}=GROUP" if everyone else "name one that can be read with -i"
             raise AnsibleError(f"the inventory has no hosts in a group named {group}: {step}")
         # Until the play has its pattern, these are all hosts within the limit.
         if set(members).isdisjoint(known["ansible_play_hosts_all"]) and all(map(self._is_ours, context.CLIARGS["args"])):

@@ -9,22 +9,27 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_adopt
-short_description: Describes running etcd members, however they were installed
+short_description: Describes etcd members, however they were installed
 version_added: "1.0.0"
 description:
   - >
     Reads the arguments, the environment and the configuration file of each etcd process, and asks it
-    for its members. Changes nothing on a host.
+    for its members. Of a member that is down, it reads the unit or the manifest, and the data. Changes
+    nothing on a host.
 options:
   state:
     description:
       - "V(inspected), on a host: returns its instances of etcd."
       - "V(described), on the controller: writes an inventory for the clusters in O(observed)."
+      - >
+        V(found), on the controller: returns the variables for a repair of the one cluster in O(observed),
+        and writes nothing.
     type: str
     default: inspected
     choices:
       - inspected
       - described
+      - found
   read:
     description:
       - >
@@ -76,8 +81,9 @@ etcd:
     configuration file cannot have as C(untranslated). If there are any, C(ignored) has the settings that its
     etcd ignores, C(unfollowed) the short-lived certificates that the user etcd cannot read, C(unusable) the
     problems of certificates that a takeover would refuse, and C(denied) the other files that this user
-    could not use. For a member with the collection's unit, C(config) has the targets of the links to its
-    certificates and keys.
+    could not use. With another installer's unit, it may be C(repairable) as it is. One that is C(down)
+    has the C(failure) in its log. For a member with the collection's unit, C(config) has the targets of
+    the links to its certificates and keys.
   type: list
   returned: success
   elements: str
@@ -87,12 +93,24 @@ installer:
     k3s; otherwise null.
   type: dict
   returned: success
+own_unit:
+  description: With O(state=inspected), whether the host has the unit of this collection.
+  type: bool
+  returned: success
+variables:
+  description: >
+    With O(state=found), the variables of each host. Empty if the members are ours, or cannot be
+    repaired as they are.
+  type: dict
+  returned: success
 inventory:
   description: With O(state=described), the content of O(dest).
   type: str
   returned: success
 report:
-  description: With O(state=described), lines about the clusters, what cannot be carried over, and the next steps.
+  description: >
+    With O(state=described), lines about the clusters, what cannot be carried over, and the next steps.
+    With O(state=found), a line about each member.
   type: list
   returned: success
   elements: str
@@ -107,7 +125,7 @@ def main():
             "state": {
                 "type": "str",
                 "default": "inspected",
-                "choices": ["inspected", "described"],
+                "choices": ["inspected", "described", "found"],
             },
             "read": {
                 "type": "dict",

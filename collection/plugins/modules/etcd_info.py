@@ -314,25 +314,26 @@ etcd:
         The host. What can fail to be read is either under C(known) or, with the reason, under C(unknown).
         C(uid), the user that looked; C(machine) with C(id), C(boot) and C(network), which are equal for two
         names of one machine; C(addresses) of all interfaces; C(installer), if another one has left a
-        manifest or a unit; C(stopped), the data of members that are down, in other directories;
-        C(replaced_release), that of the member if another series is installed now; C(old_systemd), its version if that is too
-        old; C(supervised), if only another C(tool) configures the member, with its C(kind), C(file),
-        C(settings) and whether it C(runs); C(pod), if the member is a static pod of kubeadm, with C(runs),
-        C(stopped), whether a run has hidden its manifest, and C(control_plane_stopped); C(taken_over), whether the
-        member comes from one; C(processes), all that serve as etcd members, with C(pid), C(unit), C(uid),
-        C(command), C(config_file), C(settings), C(data_dir), C(place) (V(here), V(beneath) or V(elsewhere), seen
-        from O(data_dir)), what that C(holds), and C(keys), how many it has, where it is not the unit's
-        member and answers without TLS; C(drop_ins) of the unit with C(path) and C(changes), the directives that
-        change what runs, as whom, or with what; C(configured), the instance that O(config_file) describes
-        and what its data directory C(holds); C(members), the cluster's members by the data of this one, each
-        with C(id), C(name) and C(peer_urls); C(owners), the C(count) and a C(sample) of the member's files
-        that its user does not own; C(data_mount) and C(wal_mount), the mount points that hold O(data_dir) and
-        an O(wal_dir) outside of it; C(paths), with files of others where the roles write (C(foreign)),
-        directories that the user etcd cannot enter (C(closed)), and those above programs of root that another
-        user can change (C(exposed)); with O(probe), an active C(firewall), with the ports that may be C(open)
-        in its C(default) and C(bound) zones, and the C(marked) rules of M(quorum.etcd.etcd_firewall);
-        C(untrusted), the programs that a running fapolicyd denies; the times of a C(scheduled_shutdown) and, with
-        O(timers), of an C(automatic_reboot) by unattended-upgrades, if there are any.
+        manifest or a unit; C(stopped), the data of members that are down, in other directories, and among them
+        those that are C(describable) by their units; C(replaced_release), that of the member if another series
+        is installed now; C(old_systemd), its version if that is too old; C(supervised), if another C(tool)
+        configures the member, with its C(kind), C(file), C(settings), whether it C(runs), the C(failure) in
+        its log, and its C(unit) if it has one; C(pod), if the member is a static pod of kubeadm, with C(runs),
+        C(stopped), whether a run has hidden its manifest, and C(control_plane_stopped); C(taken_over),
+        whether the member comes from one; C(processes), all that serve as etcd members, with C(pid), C(unit),
+        C(uid), C(command), C(config_file), C(settings), C(data_dir), C(place) (V(here), V(beneath) or
+        V(elsewhere), seen from O(data_dir)), what that C(holds), and C(keys), how many it has, where it is not the
+        unit's member and answers without TLS; C(drop_ins) of the unit with C(path) and C(changes), the
+        directives that change what runs, as whom, or with what; C(configured), the instance that O(config_file)
+        describes and what its data directory C(holds); C(members), the cluster's members by the data of this
+        one, each with C(id), C(name) and C(peer_urls); C(owners), the C(count) and a C(sample) of the
+        member's files that its user does not own; C(data_mount) and C(wal_mount), the mount points that hold
+        O(data_dir) and an O(wal_dir) outside of it; C(paths), with files of others where the roles write
+        (C(foreign)), directories that the user etcd cannot enter (C(closed)), and those above programs of root that
+        another user can change (C(exposed)); with O(probe), an active C(firewall), with the ports that may be
+        C(open) in its C(default) and C(bound) zones, and the C(marked) rules of
+        M(quorum.etcd.etcd_firewall); C(untrusted), the programs that a running fapolicyd denies; the times of a C(scheduled_shutdown)
+        and, with O(timers), of an C(automatic_reboot) by unattended-upgrades, if there are any.
       type: dict
       returned: success
     certificate:

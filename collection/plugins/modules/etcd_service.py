@@ -142,6 +142,15 @@ options:
         members of a cluster together.
     type: bool
     default: false
+  keep_unit:
+    description:
+      - >
+        If the unit of another installer starts etcd with O(data_dir), use that unit as it is, in place of
+        O(name). It is neither enabled nor disabled. O(state=stopped) adds a drop-in that keeps it from
+        starting, and O(state=started) removes that. Without data, it starts only with O(initial_cluster), which
+        is written to no file.
+    type: bool
+    default: false
   force:
     description:
       - Restart or stop the member even if the checks fail.
@@ -323,6 +332,10 @@ def main():
                 "type": "dict",
             },
             "kill": {
+                "type": "bool",
+                "default": False,
+            },
+            "keep_unit": {
                 "type": "bool",
                 "default": False,
             },

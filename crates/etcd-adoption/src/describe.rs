@@ -22,14 +22,16 @@ pub struct Request {
 
 /// What a host has registered.
 #[derive(Debug, Deserialize)]
-struct Inspected {
+pub(crate) struct Inspected {
     etcd: Option<Vec<Instance>>,
     installer: Option<Installer>,
     #[serde(default)]
-    msg: String,
+    pub(crate) own_unit: bool,
+    #[serde(default)]
+    pub(crate) msg: String,
 }
 
-const EXTRA: &str = "etcd_config_extra";
+pub(crate) const EXTRA: &str = "etcd_config_extra";
 /// A host does not show where its copies came from, or who issues its certificates.
 const MANAGED: &str = "has this collection's unit already, so prefer the inventory that it is run with: this one renews no certificate, \
                        and what it names in /etc/etcd are the member's copies, not their originals";
@@ -38,11 +40,11 @@ const SINGLE_PODS: &str = "several static pods are clusters of one member: if th
                            into one group with one etcd_cluster, and restore them together";
 
 /// The members of a cluster, by host.
-type Members<'a> = BTreeMap<&'a str, &'a Instance>;
+pub(crate) type Members<'a> = BTreeMap<&'a str, &'a Instance>;
 
 pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failure> {
     let mut remarks = Vec::new();
-    let clusters = clusters(request, &mut remarks);
+    let clusters = clusters(&request.observed, &mut remarks);
     let mut findings = Findings::new(Progress::Unchanged);
     if clusters.is_empty() {
         let is_k3s = request.observed.values().any(|host| matches!(host.installer, Some(Installer::K3s { .. })));
@@ -109,13 +111,16 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
         return Ok(Outcome { warnings: refused, ..outcome }.with("inventory", text).with("report", lines));
     }
     lines.push(format!("see how the members are: {}", with(Playbook::Status)));
-    lines.push(format!("set up backups: {}", with(Playbook::Backup)));
     let all = || clusters.iter().flat_map(|(_, members)| members.values());
+    let is_down = all().any(|instance| instance.down);
+    lines.extend(is_down.then(|| format!("start or repair those that are down: {}", with(Playbook::Recover))));
+    lines.push(format!("set up backups: {}", with(Playbook::Backup)));
     let is_found = |id: &String| all().any(|instance| instance.member_id == *id);
     if all()
         .all(|instance| instance.obstacles().is_empty() && instance.members.iter().all(|listed| is_found(&listed.id)))
         && all().all(|instance| instance.unusable.is_empty())
         && !all().all(|instance| instance.managed)
+        && !is_down
     {
         let takeover = with(Playbook::Adopt).tag("etcd_takeover");
         lines.push(if all().all(|instance| variables::of(instance).1.is_empty()) {
@@ -128,14 +133,19 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
 }
 
 /// The clusters with their names. A host has one member in an inventory.
-fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String, Members<'a>)> {
+pub(crate) fn clusters<'a>(
+    observed: &'a BTreeMap<String, Inspected>,
+    remarks: &mut Vec<String>,
+) -> Vec<(String, Members<'a>)> {
     let mut found: Vec<Members<'a>> = Vec::new();
-    for (host, inspected) in &request.observed {
+    for (host, inspected) in observed {
         let mut instances: Vec<&Instance> = inspected.etcd.iter().flatten().collect();
         let is_usual =
             |instance: &Instance| instance.urls("advertise-client-urls").iter().any(|url| url.ends_with(":2379"));
         instances.sort_by_key(|instance| {
             (
+                instance.is_standalone(),
+                instance.down && instance.repairable,
                 instance.unit.as_deref() != Some("etcd.service"),
                 !instance.is_supervised(),
                 !is_usual(instance),
@@ -183,11 +193,12 @@ fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String,
     named.sorted_by(|one, other| one.0.cmp(&other.0)).collect()
 }
 
-/// Supervised members may have lost their data, or have been restored one by one. The data or the definition of another one may still name them.
+/// Members that need no process may have lost their data, or have been restored one by one. The data or the definition of another one may still name them.
 fn belong_together(one: &Instance, other: &Instance) -> bool {
     let has_joined = known_peers(one).any(|url| known_peers(other).contains(&url));
+    let has_no_data = one.cluster_id.is_empty() || other.cluster_id.is_empty();
     !one.cluster_id.is_empty() && one.cluster_id == other.cluster_id
-        || one.is_supervised() && other.is_supervised() && has_joined
+        || has_joined && (one.is_supervised() && other.is_supervised() || has_no_data || one.down && other.down)
 }
 
 /// The peer URLs in its `initial-cluster` and in its data, except on loopback, where any cluster can be.
@@ -197,18 +208,32 @@ fn known_peers(instance: &Instance) -> impl Iterator<Item = &str> {
     initial.chain(listed).filter(|url| !url.contains("//127.") && !url.contains("//localhost:"))
 }
 
+/// The variables that describe each member.
+pub(crate) fn variables_of(members: &Members<'_>) -> BTreeMap<String, Object> {
+    let describe = |(host, instance): (&&str, &&Instance)| {
+        let mut all = variables::of(instance).0;
+        all.extend(authentication(members).map(|is_on| ("etcd_authentication".to_owned(), json!(is_on))));
+        ((*host).to_owned(), all)
+    };
+    members.iter().map(describe).collect()
+}
+
+/// A learner, or a member without a quorum, cannot say. The data of one that is down may be old.
+fn authentication(members: &Members<'_>) -> Option<bool> {
+    let running_first = members.values().sorted_by_key(|instance| instance.down);
+    running_first.filter_map(|instance| instance.authentication.known().copied()).next()
+}
+
 /// The variables of each host of a cluster.
 fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<String>) -> BTreeMap<String, Object> {
     let mut hosts = BTreeMap::new();
     let mut remarks: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-    // A learner, or a member without a quorum, cannot say.
-    let authentication = members.values().find_map(|instance| instance.authentication.known());
-    for (host, instance) in members {
-        let (described, lost) = variables::of(instance);
+    let authentication = authentication(members);
+    for ((host, instance), described) in members.iter().zip(variables_of(members).into_values()) {
+        let lost = variables::of(instance).1;
         let mut all = request.connections.get(*host).cloned().unwrap_or_default();
         all.insert("etcd_cluster".into(), name.into());
         all.extend(described);
-        all.extend(authentication.map(|is_on| ("etcd_authentication".to_owned(), json!(is_on))));
         hosts.insert((*host).to_owned(), all);
         let obstacles = instance.obstacles().into_iter().map(|why| format!("cannot be taken over, because {why}"));
         let unknown = instance.authentication.unknown().filter(|_| authentication.is_none());
@@ -220,7 +245,16 @@ fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
         let denied = instance.denied.iter().map(|denied| format!("after a takeover, {denied}"));
         let unusable = instance.unusable.iter().map(|problem| format!("cannot be taken over with {problem}"));
         let managed = instance.managed.then(|| MANAGED.to_owned());
-        for remark in lost.chain(ignored).chain(obstacles).chain(unusable).chain(denied).chain(unknown).chain(managed) {
+        for remark in down(instance)
+            .into_iter()
+            .chain(lost)
+            .chain(ignored)
+            .chain(obstacles)
+            .chain(unusable)
+            .chain(denied)
+            .chain(unknown)
+            .chain(managed)
+        {
             remarks.entry(remark).or_default().push(host);
         }
     }
@@ -243,14 +277,20 @@ fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
         lines.push(format!("it may have {}: {}", etcd_facts::V2_KEYS, etcd_facts::V2_ADVICE));
     }
     let access: Vec<_> = members.values().map(|instance| instance.access).collect();
-    lines.extend(crate::access::advice(&access).filter(|_| authentication == Some(&true)).map(str::to_owned));
+    lines.extend(crate::access::advice(&access).filter(|_| authentication == Some(true)).map(str::to_owned));
     lines.extend(remarks.into_iter().map(|(remark, hosts)| format!("{}: {remark}", listed(&hosts))));
     hosts
 }
 
-/// Whether this is that member, or a supervised one that has lost the data of it.
-fn stands_for(instance: &Instance, member: &Listed) -> bool {
-    instance.member_id == member.id || instance.is_supervised() && instance.peer_urls() == member.peer_urls
+/// The remark about a member that does not run.
+fn down(instance: &Instance) -> Option<String> {
+    let cause = instance.failure.as_ref().map(|failure| format!(", and its log says: {failure}")).unwrap_or_default();
+    instance.down.then(|| format!("{} is down{cause}", instance.unit.as_deref().unwrap_or("the pod of etcd")))
+}
+
+/// Whether this is that member, or one with its definition that has lost the data of it.
+pub(crate) fn stands_for(instance: &Instance, member: &Listed) -> bool {
+    instance.member_id == member.id || instance.is_defined() && instance.peer_urls() == member.peer_urls
 }
 
 /// The group of these hosts. Variables that all have in common stand once.

@@ -1,4 +1,4 @@
-//! Reads the processes that run as members. One reader covers all installers, because it never guesses where their files are.
+//! Reads the processes that run as members, and the definitions of those that are down. One reader covers all installers, because it never guesses where their files are.
 
 use crate::{access, variables};
 use ansible_protocol::{Failure, Object};
@@ -8,7 +8,7 @@ use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, hex};
 use etcd_config::flags;
 use etcd_config::version::Version;
-use etcd_database::member;
+use etcd_database::{Damage, member, read_contents};
 use etcd_facts::{Fact, Holds, Installer, Instance, Listed, Settings, Supervised};
 use etcd_host::access::{User, named};
 use etcd_host::facts::{self, Running, installer};
@@ -16,6 +16,7 @@ use etcd_host::instance::{connect, given, make_absolute};
 use etcd_host::kubernetes::MemberPod;
 use etcd_host::{datadir, programs, systemd, unit_file};
 use etcd_supervisor::Supervisor;
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -32,28 +33,75 @@ pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
 
     let supervised = member.map(|member| of_definition(supervisor.as_ref(), member, pid));
     let others = running.into_iter().filter(|running| Some(running.process.pid) != pid);
-    supervised.into_iter().chain(others.filter_map(|running| instance(running).transpose())).collect()
+    let mut all: Vec<Instance> =
+        supervised.into_iter().chain(others.filter_map(|running| instance(running).transpose())).try_collect()?;
+
+    for unit in etcd_supervisor::foreign_units() {
+        add_unit(&mut all, unit.as_ref())?;
+    }
+    Ok(all)
 }
 
-/// Needs no process, so that a cluster can be described when it is down and needs a restore.
-fn of_definition(supervisor: &dyn Supervisor, member: Supervised, pid: Option<u32>) -> Result<Instance, Failure> {
-    let running = pid.and_then(|pid| programs::etcd_version(Path::new(&format!("/proc/{pid}/exe"))));
-    let version = running.or_else(|| member.version?.parse().ok());
-    let Settings { data_dir, wal_dir, .. } = member.settings;
-    let identity = datadir::observe(&data_dir, wal_dir.as_deref()).identity();
+/// Marks the process of another installer's unit, or adds what the unit would start.
+fn add_unit(all: &mut Vec<Instance>, supervisor: &dyn Supervisor) -> Result<(), Failure> {
+    let Some(member) = supervisor.supervised() else { return Ok(()) };
+    let data_dir = member.settings.data_dir.canonicalize().unwrap_or_else(|_| member.settings.data_dir.clone());
+    let is_own = |instance: &Instance| instance.unit.as_deref() == Some(supervisor.unit());
+    // The process of a crash loop says less than its unit.
+    all.retain(|instance| member.runs || !is_own(instance));
+
+    if let Some(instance) = all.iter_mut().find(|instance| is_own(instance) || instance.data_dir == data_dir) {
+        instance.repairable |= is_own(instance) || instance.unit.is_none() && member.runs;
+        return Ok(());
+    }
+    let is_unused = || member::stopped(data_dir.clone(), None).keys == Fact::Known(0);
+    if member.settings.has_default_peer_url() && is_unused() {
+        return Ok(());
+    }
+
+    let mut instance = of_files(supervisor, &member, member.version.as_ref().and_then(|version| version.parse().ok()))?;
+    (instance.repairable, instance.down, instance.failure) = (true, true, supervisor.failure());
+    instance.unit = Some(supervisor.unit().to_owned());
+    instance.binary = supervisor.etcd("etcd")?.and_then(|program| unusual(program.canonicalize().ok()?));
+    instance.drop_ins = unit_file::own_drop_ins(&systemd::show(supervisor.unit())?);
+    instance
+        .drop_ins
+        .retain(|path| !std::fs::read_to_string(path).is_ok_and(|text| text.starts_with(unit_file::HEADER)));
+    let database = std::fs::File::open(data_dir.join("member/snap/db")).map_err(Damage::from);
+    instance.authentication = database.and_then(|file| read_contents(&file)).map(|stored| stored.auth).into();
+    all.push(instance);
+    Ok(())
+}
+
+/// What the definition and the data say. Needs no process, so that a cluster can be described when it is down and needs a restore.
+fn of_files(supervisor: &dyn Supervisor, member: &Supervised, version: Option<Version>) -> Result<Instance, Failure> {
+    let Settings { data_dir, wal_dir, .. } = &member.settings;
+    let identity = datadir::observe(data_dir, wal_dir.as_deref()).identity();
     let (member_id, cluster_id) = identity.map(|own| (hex(own.member_id), hex(own.cluster_id))).unwrap_or_default();
-    let members = member::listed(&data_dir, wal_dir.as_deref());
-    let mut instance = Instance {
-        static_pod: MemberPod::find().is_some(),
-        tool: Some(member.tool),
+    let members = member::listed(data_dir, wal_dir.as_deref());
+    let (config, untranslated) = flags::split(version, &supervisor.settings(data_dir)?.unwrap_or_default());
+
+    Ok(Instance {
         version: version.map(|version| version.to_string()),
-        config: flags::split(version, &supervisor.settings(&data_dir)?.unwrap_or_default()).0,
         members: members.and_then(|members| members.known().cloned()).unwrap_or_default(),
-        data_dir,
+        data_dir: data_dir.clone(),
+        untranslated: if member.unit.is_some() { untranslated } else { Vec::new() },
+        config,
         member_id,
         cluster_id,
         ..Instance::default()
-    };
+    })
+}
+
+/// A member that only another tool configures, running or not.
+fn of_definition(supervisor: &dyn Supervisor, member: Supervised, pid: Option<u32>) -> Result<Instance, Failure> {
+    let running = pid.and_then(|pid| programs::etcd_version(Path::new(&format!("/proc/{pid}/exe"))));
+    let version = running.or_else(|| member.version.as_ref()?.parse().ok());
+    let mut instance = of_files(supervisor, &member, version)?;
+    instance.static_pod = MemberPod::find().is_some();
+    instance.tool = Some(member.tool);
+    (instance.down, instance.failure) = (pid.is_none(), supervisor.failure());
+
     // kubeadm never enables it.
     let asked = block_on(Box::pin(ask(&mut instance))).map_err(|failure| failure.msg);
     instance.authentication = if instance.static_pod { Fact::Known(asked.unwrap_or(false)) } else { asked.into() };
@@ -158,7 +206,10 @@ fn name_originals(config: &mut Object) {
 
 /// The path of the executable, unless the default of `etcd_binary` leads there.
 fn binary(executable: &Path) -> Option<PathBuf> {
-    let path = PathBuf::from(std::fs::read_link(executable).ok()?.to_string_lossy().trim_end_matches(" (deleted)"));
+    unusual(std::fs::read_link(executable).ok()?.to_string_lossy().trim_end_matches(" (deleted)").into())
+}
+
+fn unusual(path: PathBuf) -> Option<PathBuf> {
     let usual = programs::etcd("etcd").and_then(|usual| usual.canonicalize().ok());
     (usual.as_ref() != Some(&path)).then_some(path)
 }

@@ -1,9 +1,11 @@
-//! Reads running members, however they were installed, and describes their clusters as an inventory.
+//! Reads members, however they were installed, and describes their clusters as an inventory.
 
 /// How root logs in.
 mod access;
 /// The inventory and the report.
 mod describe;
+/// The variables for a repair without an inventory.
+mod found;
 /// The instances on a host.
 mod inspect;
 /// The settings that hosts which are added get.
@@ -23,6 +25,8 @@ pub enum Params {
     Inspected {},
     /// On the controller.
     Described(describe::Request),
+    /// On the controller.
+    Found(found::Request),
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
@@ -32,9 +36,11 @@ pub enum Params {
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     match params {
-        Params::Inspected {} => {
-            Ok(Outcome::new(false).with("etcd", inspect::instances()?).with("installer", installer::kubernetes()))
-        }
+        Params::Inspected {} => Ok(Outcome::new(false)
+            .with("etcd", inspect::instances()?)
+            .with("installer", installer::kubernetes())
+            .with("own_unit", installer::is_own())),
+        Params::Found(request) => found::run(&request),
         Params::Described(request) => describe::run(&request, context),
     }
 }

@@ -110,8 +110,8 @@ codes! {
             "they would reject the new certificates";
         NotTakenOver: Conflict, "a change of a member that another installer has set up",
             "its unit and its files would be overwritten without a way back; see [adoption](../guides/adoption.md)";
-        NothingToAdopt: Conflict, "`etcd-adopt.yml` on hosts without a running member, or with another inventory at the path of the new one",
-            "it reads running processes, and never overwrites your file";
+        NothingToAdopt: Conflict, "`etcd-adopt.yml` on hosts without a member, or with another inventory at the path of the new one",
+            "it reads processes, units and manifests, and never overwrites your file";
         TakeoverImpossible: Conflict, "a takeover of kubeadm's static pods, of a member without a unit, or while not all members serve",
             "a member that does not come back could not be restored, or the cluster would lose its quorum";
         TakeoverDiffers: Conflict, "a takeover with an inventory that does not describe the running members",
@@ -334,10 +334,10 @@ codes! {
             "they would continue with the old data";
         OtherRestore: Conflict, "an interrupted restore, and another snapshot or other hosts",
             "some hosts may already hold the first one; finish it, run `-t etcd_rollback`, or replace it with `-e etcd_force=restore`";
-        ManifestUnusable: Conflict, "a static pod whose manifest is missing or unreadable, or has a copy in its directory, or that has no kubelet",
-            "the pod could not be stopped or started, or the kubelet would run the copy";
-        ManifestDiffers: Conflict, "a static pod with another data directory, name or peer URL than the inventory",
-            "the data would go where the pod does not read it, or the members would not find each other";
+        ManifestUnusable: Conflict, "a static pod whose manifest is missing or unreadable, or has a copy in its directory, or that has no kubelet; another installer's unit with `force-new-cluster`",
+            "the member could not be stopped or started, the kubelet would run the copy, or a start would split the cluster";
+        ManifestDiffers: Conflict, "a static pod, or another installer's unit, with another data directory, name or peer URL than the inventory",
+            "the data would go where the member does not read it, or the members would not find each other";
         EncryptionKeyMissing: Conflict, "objects of Kubernetes that are encrypted with a key that an API server lacks",
             "it could not read them; `-e etcd_force=encryption` overrides it";
         RevisionGoesBack: Conflict, "a restore of Kubernetes with a tool that cannot raise revisions",

@@ -1,11 +1,14 @@
 //! The facts of a host that are checked before anything is written on it. `etcd_info` returns them.
 
 use crate::kubernetes::Pod;
-use crate::{Fact, Firewall, Installer, Opening, Paths, StoppedMember, Untrusted};
+use crate::{Fact, Firewall, Installer, Opening, Paths, StoppedMember, Supervised, Untrusted};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
+
+/// The peer URL that etcd advertises by default.
+pub const DEFAULT_PEER_URL: &str = "http://localhost:2380";
 
 /// The facts of a host.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
@@ -24,13 +27,16 @@ pub struct Host {
     /// Members that are down, if the host has neither this collection's unit nor data where the inventory says.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stopped: Vec<StoppedMember>,
+    /// The data directories among those whose units say all that a description needs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub describable: Vec<PathBuf>,
     /// The release that its member runs, or whose data it has, if an etcd of another series has been installed over that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replaced_release: Option<String>,
     /// The version of its systemd, if that is too old for our units.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub old_systemd: Option<u32>,
-    /// Its member, if only another tool configures that.
+    /// Its member, if another tool configures that, and runs can repair it as it is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub supervised: Option<Supervised>,
     /// What else there is to know if that tool is kubeadm.
@@ -63,35 +69,6 @@ pub struct Host {
     /// The time of day at which unattended-upgrades reboots it, if the run asks about timers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub automatic_reboot: Option<String>,
-}
-
-/// A member that only another tool configures, as its supervisor reports it. Runs repair its data, and write none of its files.
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Supervised {
-    /// What it is, as a noun whose plural ends in s: `static pod`.
-    pub kind: String,
-    /// The file that defines it.
-    pub file: PathBuf,
-    /// The tool that writes that file, upgrades the member, and renews its certificates.
-    pub tool: String,
-    /// The release that the next start would run.
-    pub version: Option<String>,
-    /// Its settings, with the paths of the host.
-    pub settings: Settings,
-    /// Whether it has a process.
-    pub runs: bool,
-    /// Whether it is to stay down, also through a boot, even if the process still runs.
-    pub stopped: bool,
-    /// The commands with which a person stops it in that way.
-    pub stop_command: String,
-}
-
-impl Supervised {
-    /// How such members get a quota that was raised in the inventory.
-    #[must_use]
-    pub fn applying_quota(&self) -> String {
-        format!("set --quota-backend-bytes to it in {} of one host at a time", self.file.display())
-    }
 }
 
 /// The identity of a machine. Cloned machines share `id`, and containers share `boot` with their host. Two hosts are
@@ -239,6 +216,12 @@ pub struct Settings {
 }
 
 impl Settings {
+    /// Whether it advertises only the default peer URL, like the member that a package starts. No other host can join that.
+    #[must_use]
+    pub fn has_default_peer_url(&self) -> bool {
+        self.advertise_peer_urls == [DEFAULT_PEER_URL]
+    }
+
     /// The `http` URLs that other members use, and those of clients on other hosts if they have none with TLS.
     pub fn plain_urls(&self) -> impl Iterator<Item = &str> {
         let is_plain = |url: &&String| url.get(..7).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http://"));

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::path::PathBuf;
 
-/// A process that runs as a member.
+/// A process that runs as a member, or what would start one.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Instance {
@@ -21,6 +21,15 @@ pub struct Instance {
     /// The tool that alone configures it, if its supervisor names one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tool: Option<String>,
+    /// Whether runs can repair it as it is, although it has the unit of another installer.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub repairable: bool,
+    /// Whether it does not run, so that its unit or manifest and its data describe it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub down: bool,
+    /// Why its last run has ended, from its log, if it does not run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
     /// Its executable, unless that is the one that the roles would choose.
     pub binary: Option<PathBuf>,
     /// The version of the process.
@@ -90,6 +99,18 @@ impl Instance {
         self.static_pod || self.tool.is_some()
     }
 
+    /// Whether its definition says who it is, because its data may be lost.
+    #[must_use]
+    pub fn is_defined(&self) -> bool {
+        self.is_supervised() || self.down
+    }
+
+    /// Whether it is a cluster of its own on localhost, as a package starts it.
+    #[must_use]
+    pub fn is_standalone(&self) -> bool {
+        !self.is_supervised() && self.peer_urls() == [crate::DEFAULT_PEER_URL]
+    }
+
     /// The peer URLs that its cluster has for it. For such a member its own, because a restore by hand leaves localhost there.
     #[must_use]
     pub fn peer_urls(&self) -> Vec<&str> {
@@ -98,6 +119,7 @@ impl Instance {
             Some(own) if !self.is_supervised() || advertised.is_empty() => {
                 own.peer_urls.iter().map(String::as_str).collect()
             }
+            _ if advertised.is_empty() && self.down => vec![crate::DEFAULT_PEER_URL],
             _ => advertised,
         }
     }

@@ -67,6 +67,8 @@ mod service;
 mod snapshot;
 /// The free space of a member.
 mod space;
+/// Members that another tool configures.
+mod supervised;
 /// What can be restored from recordings.
 pub mod timelines;
 /// The units of installed jobs.
@@ -85,7 +87,9 @@ pub use fact::Fact;
 pub use file::{BACKUP_CREDENTIALS, Directory, File, PASSWORD_FILE, PROGRAM, Policy, State, UNIT_FILE};
 pub use force::Force;
 pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
-pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings, Supervised};
+pub use host::{
+    Configured, DEFAULT_PEER_URL, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings,
+};
 pub use info::{
     AuthEffects, Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log,
     MEMBER_RECORD, MemberRecord, Mismatch, Note, UnitEtcd,
@@ -105,5 +109,6 @@ pub use selection::KeySelection;
 pub use service::{Restart, Tried, stops_member};
 pub use snapshot::{Location, MAX_BUMP, Phase, Restored, Snapshot};
 pub use space::Space;
+pub use supervised::{ExpiredCertificate, ForeignUnit, Supervised};
 pub use timer::{Obstacle, Timer};
 pub use unit::Unit;

@@ -23,7 +23,7 @@ use crate::kubernetes::MemberPod;
 use crate::patching::unattended;
 use crate::systemd::Unit;
 use crate::{files, mounts};
-use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Machine, Paths, Supervised};
+use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Installer, Machine, Paths, Supervised};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -72,16 +72,20 @@ pub struct Wanted<'a> {
 pub fn observe(wanted: &Wanted<'_>, unit: &Unit, supervised: Option<Supervised>) -> Host {
     let inside = wanted.data_dir.join("member");
     let apart = wanted.wal_dir.filter(|wal| !wal.starts_with(&inside));
+    let foreign_unit = supervised.as_ref().and_then(|member| member.unit.as_ref());
+    let of_supervisor = foreign_unit.map(|unit| Installer::Unit { name: unit.name.clone() });
+
     Host {
         members: None,
         stopped: Vec::new(),
+        describable: Vec::new(),
         replaced_release: None,
         old_systemd: None,
         uid: nix::unistd::geteuid().as_raw(),
         machine: machine(),
         addresses: addresses::observe().into(),
         processes: processes::observe(wanted, unit).into(),
-        installer: installer::observe(Path::new("/"), wanted.data_dir),
+        installer: of_supervisor.or_else(|| installer::observe(Path::new("/"), wanted.data_dir)),
         supervised,
         pod: MemberPod::find().map(|pod| pod.facts()),
         drop_ins: drop_ins::observe(&unit.name, &unit.drop_in_paths).into(),

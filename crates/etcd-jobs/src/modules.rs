@@ -122,7 +122,7 @@ fn observe(member: &JobMember) -> Result<etcd_facts::Host, Failure> {
         config_file: Path::new("/etc/etcd/etcd.conf"),
         runtime_dir: Path::new("/run/etcd"),
     };
-    Ok(facts::observe(&paths, &systemd::show("etcd")?, etcd_supervisor::of_host().supervised()))
+    Ok(facts::observe(&paths, &systemd::show("etcd")?, etcd_supervisor::of_data(paths.data_dir).supervised()))
 }
 
 /// The parameters of `etcd_metrics`, which manages one of the jobs.

@@ -18,6 +18,8 @@ mod options;
 mod own;
 /// What other modules would change on the host.
 mod previews;
+/// A member that another tool configures.
+mod supervised;
 /// The clients of a cluster.
 mod usage;
 

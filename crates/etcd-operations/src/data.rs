@@ -100,8 +100,12 @@ fn id(option: &str, text: Option<&str>) -> Result<Option<u64>, Failure> {
 /// Verifies that no process uses the data, and locks it.
 fn unused(params: &Params, seen: &Seen) -> Result<Guard, Failure> {
     let data_dir = seen.data.path.display();
+    // Beside the unit of another installer, the usual one may run another member.
+    let foreign = etcd_supervisor::of_data(&params.data_dir).supervised().and_then(|member| member.unit);
+    let foreign = foreign.filter(|_| params.unit == etcd_supervisor::USUAL_UNIT).map(|unit| unit.name);
+
     // Without systemd, no unit can run. Processes are checked in any case.
-    if let Ok(unit) = systemd::show(&params.unit)
+    if let Ok(unit) = systemd::show(foreign.as_ref().unwrap_or(&params.unit))
         && unit.is_running()
     {
         let name = &unit.name;

@@ -60,7 +60,12 @@ use plan::{Plan, plan};
 ///
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    converge(&params, etcd_supervisor::select(&params.name, Some(&params.data_dir)).as_ref(), context)
+    let supervisor = if params.keep_unit {
+        etcd_supervisor::of_data(&params.data_dir)
+    } else {
+        etcd_supervisor::select(&params.name, Some(&params.data_dir))
+    };
+    converge(&params, supervisor.as_ref(), context)
 }
 
 /// Brings the member of this supervisor to the desired state.

@@ -107,7 +107,10 @@ fn check(request: &Request, findings: &mut Findings) {
             |seen: &Observed| !(seen.is_set_up() || seen.serving && seen.unmanaged().is_some() || is_down(seen));
         let bare: BTreeMap<&str, Observed> =
             new().filter(|(_, seen)| is_bare(seen)).map(|(host, seen)| (*host, seen.clone())).collect();
-        let foreign = hosts::problems(cluster, &bare, Purpose::Repair);
+        let mut foreign = hosts::problems(cluster, &bare, Purpose::Repair);
+        if foreign.is_empty() && seen.values().all(|seen| seen.foreign_unit().is_some() && !seen.serving) {
+            foreign.extend(hosts::not_taken_over(cluster, &seen));
+        }
         let unreached = new().find_map(|(host, seen)| Some((host, seen.connection_error.as_ref()?)));
         let problem = if let Some((host, error)) = unreached {
             refusal!(BackupImpossible, name, adopt = Playbook::Adopt.run().limit(name);

@@ -1,8 +1,10 @@
 //! Checks the hosts: privileges, machine identity, other etcd instances, drop-ins, addresses and mounts. Problems are
 //! reported before anything is written on any host.
 
-/// Repairs of another installer's cluster.
+/// Repairs of members that a script or a container runs.
 mod by_hand;
+/// Expired certificates of another installer.
+mod certificates;
 /// Drop-ins of the unit.
 mod drop_ins;
 /// The release that the unit starts.
@@ -24,7 +26,8 @@ mod stopped;
 /// Members that another tool configures.
 mod supervised;
 
-pub(crate) use by_hand::{JOIN, repair_by_hand};
+pub(crate) use by_hand::JOIN;
+pub(crate) use certificates::expired_files;
 pub(crate) use executable::{other_release, replaced_release};
 pub(crate) use foreign::replaced;
 pub(crate) use schemes::is_http;
@@ -123,9 +126,10 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
             problems.extend(check.places());
         }
     }
-    let others = checks(cluster, seen).filter(|check| !repairs || check.seen.is_configurable());
-    let unmanaged = of_other_installer(&cluster.name, &Vec::from_iter(others))
-        .map(|usual| repair_by_hand(cluster, seen).unwrap_or(usual));
+    problems.extend(expired_files(&cluster.name, seen).filter(|_| repairs));
+    let others = checks(cluster, seen).filter(|check| !(repairs && check.seen.is_supervised()));
+    let unmanaged =
+        of_other_installer(&cluster.name, &Vec::from_iter(others)).map(|usual| or_repair(cluster, seen, usual));
     let moves = purpose == Purpose::Converge && cluster.members.iter().all(|member| member.security.plain_clients);
     problems.extend(plain(cluster, seen).filter(|_| !moves || unmanaged.is_some()).or(unmanaged));
     problems.extend(schemes::weakened(cluster, &checks(cluster, seen).collect::<Vec<_>>()));
@@ -140,9 +144,21 @@ pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Optio
 /// Refuses to change members that another installer has set up.
 pub(crate) fn not_taken_over(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     of_other_installer(&cluster.name, &Vec::from_iter(checks(cluster, seen)))
-        .map(|usual| repair_by_hand(cluster, seen).unwrap_or(usual))
+        .map(|usual| or_repair(cluster, seen, usual))
 }
 
+/// The steps for a person, if another installer's cluster needs those first. Otherwise the usual advice.
+pub(crate) fn or_repair(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, usual: Refusal) -> Refusal {
+    manual_repair(cluster, seen).unwrap_or(usual)
+}
+
+/// What only a person can repair in the cluster of another installer.
+pub(crate) fn manual_repair(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+    expired_files(&cluster.name, seen).or_else(|| by_hand::repair_by_hand(cluster, seen))
+}
+
+/// What else works if their units start etcd itself.
+const WITH_UNITS: &str = "restores, recovery, ";
 /// What works for the members of another installer.
 pub(crate) const WITHOUT_TAKEOVER: &str =
     "status, diagnosis, backups, putting keys back, endpoints for applications, defragmentation and reboots";
@@ -161,8 +177,9 @@ fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     }
     let hosts: Vec<&str> =
         checks.iter().filter(|check| check.is_unmanaged()).map(|check| check.member.host.as_str()).collect();
+    let repairs = if checks.iter().any(|check| check.seen.is_supervised()) { WITH_UNITS } else { "" };
     (!hosts.is_empty()).then(|| {
-        refusal!(NotTakenOver, hosts.join(","), takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up the members of cluster {name} on {}, so only {WITHOUT_TAKEOVER} work; all else needs a takeover: {takeover}", listed(&hosts))
+        refusal!(NotTakenOver, hosts.join(","), takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up the members of cluster {name} on {}, so only {repairs}{WITHOUT_TAKEOVER} work; all else needs a takeover: {takeover}", listed(&hosts))
     })
 }
 

@@ -39,9 +39,9 @@ impl<'a> Moved<'a> {
         !self.members.is_empty() && self.members.iter().all(is_gone)
     }
 
-    /// The cause and the next step if no member can start where the inventory has it. A pod starts where its manifest has it.
+    /// The cause and the next step if no member can start where the inventory has it. A supervised one starts where its tool has it.
     pub(crate) fn all(&self) -> Option<Refusal> {
-        let configurable = self.members.iter().filter(|(_, seen)| seen.is_configurable()).count();
+        let configurable = self.members.iter().filter(|(_, seen)| !seen.is_supervised()).count();
         self.while_down().filter(|_| configurable == self.with_data.len())
     }
 
@@ -69,7 +69,7 @@ impl<'a> Moved<'a> {
 
 /// Why a member with restored data would not serve with the host's configuration.
 pub(crate) fn unconfigured(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<Refusal> {
-    let (settings, host, name) = (seen.configured()?, &member.host, &cluster.name);
+    let (settings, host, name) = (seen.configured().filter(|_| !seen.is_supervised())?, &member.host, &cluster.name);
     let urls = &settings.advertise_peer_urls;
     let converge = Playbook::Etcd.run().limit(name).tag("etcd_config");
     if !seen.is_at(&member.peer_url) {

@@ -103,7 +103,7 @@ impl Observed {
     /// The instruction for moving a data directory, which includes stopping a process that uses it.
     pub(crate) fn moving(&self, data_dir: &str) -> String {
         let mut processes = self.host.processes.known().into_iter().flatten();
-        if processes.any(|process| process.place != Place::Elsewhere) || self.is_active() || !self.is_configurable() {
+        if processes.any(|process| process.place != Place::Elsewhere) || self.is_active() || self.is_supervised() {
             let stop = self.supervised().map_or("systemctl stop etcd", |own| &own.stop_command);
             return format!(
                 "if its data is not needed, stop the etcd that uses it ({stop}), then move it: mv {data_dir} {data_dir}.old"
@@ -177,7 +177,7 @@ fn unreached(live: &Live) -> Option<&str> {
 
 /// Whether etcd runs on the host, even if it does not serve.
 pub(crate) fn runs(seen: &Observed) -> bool {
-    seen.is_active() || matches!(seen.unit.active_state.as_str(), "activating" | "reloading")
+    seen.is_active() || matches!(seen.unit_status(), "activating" | "reloading")
 }
 
 /// Whether the installed version is the requested one, or belongs to the requested series.

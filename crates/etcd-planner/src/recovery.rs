@@ -6,6 +6,8 @@ mod cluster;
 mod compared;
 /// force-new-cluster with the data of one member.
 mod force_new_cluster;
+/// Members with the units of another installer.
+mod foreign;
 /// Logins that do not work, or let anybody in.
 mod logins;
 /// Clusters without a quorum.

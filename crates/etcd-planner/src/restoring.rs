@@ -86,7 +86,7 @@ pub(crate) struct Plan {
     /// Whether the inventory has a previous password of root, which the snapshot may have.
     #[serde(default)]
     changes_password: bool,
-    /// Hosts whose members only another tool configures.
+    /// Hosts whose members another tool configures.
     #[serde(default)]
     supervised: Vec<String>,
     /// The static pods and the control plane.
@@ -156,7 +156,7 @@ impl ClusterRestore<'_> {
     fn common_plan(&self) -> Plan {
         let is_prepared = |seen: &Observed| {
             let state = seen.configured.as_ref().and_then(|file| file.known()?.initial_cluster_state.as_deref());
-            seen.data.state != DataState::Member && state == Some("new")
+            !seen.is_supervised() && seen.data.state != DataState::Member && state == Some("new")
         };
         let prepared = self.seen.iter().filter(|(_, seen)| is_prepared(seen));
         Plan {

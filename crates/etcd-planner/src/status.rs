@@ -198,7 +198,7 @@ impl<'a> ClusterStatus<'a> {
 
     /// Whether enough members run for a quorum, and no host can connect to any. One that still starts accepts no clients.
     fn is_unreached(&self) -> bool {
-        let started = self.seen.values().filter(|seen| has_process(seen) && seen.unit.active_state != "activating");
+        let started = self.seen.values().filter(|seen| has_process(seen) && seen.unit_status() != "activating");
         let voters = self.cluster.voters().count();
         let failed =
             |seen: &Observed| seen.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Unreachable);

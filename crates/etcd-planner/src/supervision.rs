@@ -1,18 +1,18 @@
-//! What planners ask about the supervisor of a member: systemd, or any other, which reports itself as [`Supervised`].
+//! What planners ask about the supervisor of a member: our own unit, or any other, which reports itself as [`Supervised`].
 
 use crate::kubernetes::is_kubeadm;
 use crate::observed::Observed;
 use etcd_cluster::membership::address::same_url;
-use etcd_facts::{Cluster, Member, Supervised};
+use etcd_facts::{Cluster, ForeignUnit, Member, Supervised};
 use std::collections::BTreeMap;
 
-/// Whether runs write the files of all members, at least after a takeover.
-pub(crate) fn are_configurable(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> bool {
-    !is_kubeadm(cluster, seen) && seen.values().all(Observed::is_configurable)
+/// Whether repairs leave the files of the cluster's members to another tool.
+pub(crate) fn are_supervised(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> bool {
+    is_kubeadm(cluster, seen) || seen.values().any(Observed::is_supervised)
 }
 
 impl Observed {
-    /// The member, if only another tool configures it. Its supervisor also provides etcd and its tools.
+    /// The member, if another tool configures it. Its supervisor also provides etcd and its tools.
     pub(crate) fn supervised(&self) -> Option<&Supervised> {
         self.host.supervised.as_ref()
     }
@@ -23,9 +23,30 @@ impl Observed {
         own.settings.advertise_peer_urls.iter().any(|url| same_url(url, &member.peer_url)).then_some(own)
     }
 
+    /// Whether a repair takes the member as it is, and writes none of its files.
+    pub(crate) fn is_supervised(&self) -> bool {
+        self.supervised().is_some()
+    }
+
+    /// The unit of such a member, if it has one.
+    pub(crate) fn foreign_unit(&self) -> Option<&ForeignUnit> {
+        self.supervised()?.unit.as_ref()
+    }
+
     /// Whether runs write the member's files, at least after a takeover.
     pub(crate) fn is_configurable(&self) -> bool {
-        self.supervised().is_none()
+        !self.is_supervised() || self.foreign_unit().is_some()
+    }
+
+    /// The `ActiveState` of the unit that would run the member.
+    pub(crate) fn unit_status(&self) -> &str {
+        self.foreign_unit().map_or(&self.unit.active_state, |unit| &unit.status)
+    }
+
+    /// Why the member is down, as the end of a sentence. Empty if that is not known.
+    pub(crate) fn logged_failure(&self) -> String {
+        let failure = self.supervised().and_then(|own| own.failure.as_ref());
+        failure.map(|failure| format!(", and its log says: {failure}")).unwrap_or_default()
     }
 
     /// Whether its supervisor has the member running.
@@ -36,7 +57,11 @@ impl Observed {
     /// The same for messages.
     pub(crate) fn activity(&self) -> String {
         let Some(own) = self.supervised() else { return format!("systemd: {}", self.unit.active_state) };
-        format!("its {} {}", own.kind, if own.runs { "runs" } else { "does not run" })
+        let state = match &own.unit {
+            Some(unit) => format!("{} is {}", unit.name, unit.status),
+            None => format!("its {} {}", own.kind, if own.runs { "runs" } else { "does not run" }),
+        };
+        state + &self.logged_failure()
     }
 
     /// Whether a run or a person has seen to it that no boot starts the member.

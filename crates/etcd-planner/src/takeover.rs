@@ -44,8 +44,12 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     findings.problems.extend(hosts::one_machine(&request.observed));
     for cluster in request.clusters.values() {
         let status = ClusterStatus::new(cluster, &request.observed, findings);
-        if let Some(broken) = hosts::repair_by_hand(cluster, &status.seen) {
+        if let Some(broken) = hosts::manual_repair(cluster, &status.seen) {
             findings.problems.push(broken);
+            continue;
+        }
+        if let Some(down) = down(&status) {
+            findings.problems.push(down);
             continue;
         }
         let members = match members(request, &status) {
@@ -119,6 +123,17 @@ const LOGIN_SHELLS: &str = "after a takeover, login shells on the members get en
                             and etcdctl refuses options for those: leave them out; before a script that has them, such as Kubespray's \
                             etcdctl.sh, run in bash: unset ${!ETCDCTL_@}";
 
+/// Refuses members whose units do not have them running. Their instances are only what these units would start.
+fn down(status: &ClusterStatus<'_>) -> Option<Refusal> {
+    let down = status.seen.iter().filter(|(_, seen)| seen.foreign_unit().is_some() && !seen.is_active());
+    let (name, hosts) = (&status.cluster.name, Vec::from_iter(down.map(|(host, _)| *host)));
+    (!hosts.is_empty()).then(|| {
+        refusal!(TakeoverImpossible, hosts.join(","), recover = Playbook::Recover.run().limit(name);
+            "the member of cluster {name} on {} is down, and cannot be taken over: start or repair it first: {recover}",
+            ansible_protocol::listed(&hosts))
+    })
+}
+
 /// A member with the facts of its host, and its process.
 type Running<'a, 'b> = (&'a Member, &'b Observed, &'a Instance);
 
@@ -168,6 +183,8 @@ fn unfit(status: &ClusterStatus<'_>, live: &Live) -> Vec<Refusal> {
     let mut problems = hosts::problems(status.cluster, &status.seen, Purpose::Repair);
     // The takeover moves the drop-ins of the old unit away.
     problems.retain(|problem| !matches!(problem.code, Code::NotTakenOver | Code::DropIn));
+    // The comparison of each instance has the same in more detail.
+    problems.retain(|problem| !matches!(problem.code, Code::ManifestDiffers | Code::ManifestUnusable));
     // Also for members of other installers, which may run as root so far.
     problems.retain(|problem| !matches!(problem.code, Code::ClosedDirectory | Code::UntrustedProgram));
     problems.extend(hosts::paths::all_unstartable(status.cluster, &status.seen));

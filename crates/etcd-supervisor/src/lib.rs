@@ -4,6 +4,8 @@
 
 /// Connections that keep a member from exiting.
 mod dead_peers;
+/// A unit of another installer, which stays as it is.
+mod foreign_unit;
 /// A static pod of kubeadm.
 mod static_pod;
 /// The interface.
@@ -16,6 +18,7 @@ pub use systemd::Systemd;
 
 use etcd_advice::{Command, Playbook};
 use etcd_facts::Supervised;
+use foreign_unit::Foreign;
 use std::path::Path;
 
 /// The name of a member's unit, unless a task names another one.
@@ -43,10 +46,23 @@ pub fn of_host() -> Box<dyn Supervisor> {
     select(USUAL_UNIT, None)
 }
 
-/// How that member gets a quota that was raised in the inventory, with the command if a run does it.
+/// The same for a repair of the member in this directory. It leaves the unit of another installer as it is.
+#[must_use]
+pub fn of_data(data_dir: &Path) -> Box<dyn Supervisor> {
+    Foreign::find(data_dir).map_or_else(of_host, |unit| Box::new(unit))
+}
+
+/// The units of other installers that [`of_data`] would select, with the ones that are in use first.
+#[must_use]
+pub fn foreign_units() -> Vec<Box<dyn Supervisor>> {
+    Foreign::all().into_iter().map(|unit| -> Box<dyn Supervisor> { Box::new(unit) }).collect()
+}
+
+/// How the host's member gets a quota that was raised in the inventory, with the command if a run does it.
 #[must_use]
 pub fn applying_quota() -> (String, Option<Command>) {
     let command = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
-    let by_hand = of_host().supervised().map(|member| (member.applying_quota(), None));
+    let supervised = of_host().supervised().or_else(|| Foreign::all().first()?.supervised());
+    let by_hand = supervised.map(|member| (member.applying_quota(), None));
     by_hand.unwrap_or_else(|| (format!("apply it with {command}"), Some(command)))
 }

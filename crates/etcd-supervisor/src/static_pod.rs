@@ -43,6 +43,8 @@ fn describe(pod: &MemberPod, pid: Option<u32>) -> Supervised {
         runs: pid.is_some(),
         stopped: pod.is_stopped,
         stop_command: STOP.into(),
+        failure: None,
+        unit: None,
     }
 }
 

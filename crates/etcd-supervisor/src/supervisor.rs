@@ -4,8 +4,8 @@ use ansible_protocol::{Failure, Object};
 use async_trait::async_trait;
 use etcd_advice::refused;
 use etcd_facts::Supervised;
-use etcd_host::programs;
 use etcd_host::systemd::{self, Unit};
+use etcd_host::{programs, startup};
 use std::path::{Path, PathBuf};
 
 /// Starts and stops the process of one member. The methods with a body are for what only some kinds have.
@@ -23,7 +23,7 @@ pub trait Supervisor {
         None
     }
 
-    /// The user and the group that a new data directory of such a member needs, unless that is root.
+    /// The user and the group that such a member runs as. Without them, its data keeps its owner.
     fn owner(&self) -> Option<(u32, u32)> {
         None
     }
@@ -81,6 +81,12 @@ pub trait Supervisor {
 
     /// The end of the log of the run in `state`.
     fn log(&self, state: &State) -> Log;
+
+    /// Why the last run has ended, from its log. `None` unless it has ended by itself.
+    fn failure(&self) -> Option<String> {
+        let state = self.state().ok().filter(|state| state.has_failed)?;
+        startup::complaint(&self.log(&state).lines)
+    }
 
     /// The end of the log before the last start, and up to `limit` bytes since, in the format of the journal.
     fn full_log(&self, limit: u64) -> [String; 2];

@@ -3,7 +3,7 @@
 /// Units that stop with the member.
 mod bound;
 /// The settings in another installer's unit.
-mod command;
+pub(crate) mod command;
 /// Large parts of the log.
 mod journal;
 

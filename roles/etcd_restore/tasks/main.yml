@@ -1,6 +1,14 @@
 ---
 # look.yml checks what is safe. Before the first member stops, only a copy of the snapshot is written. After that, etcd starts on no host
 # until all hosts are done, whatever happens to them or to this run.
+- name: Find the members that the inventory does not describe
+  ansible.builtin.include_tasks:
+    file: ../../etcd_common/tasks/find_members.yml
+    apply:
+      tags: [always]
+  when: _etcd_names_only_hosts
+  tags: [always]
+
 - name: Read the inventory
   ansible.builtin.import_role:
     name: quorum.etcd.etcd_common
@@ -43,7 +51,7 @@
   module_defaults:
     quorum.etcd.etcd_auth: "{{ _etcd_connection }}"
     quorum.etcd.etcd_info: "{{ _etcd_info_options }}"
-    quorum.etcd.etcd_service: "{{ _etcd_service_options }}"
+    quorum.etcd.etcd_service: "{{ _etcd_repair_options }}"
   when: _etcd_restore_mode in ['etcd_restore', 'etcd_rollback']
   any_errors_fatal: true
   block:

@@ -33,6 +33,23 @@ pub fn unit_of(data_dir: &Path) -> Option<String> {
     }
 }
 
+/// The units whose command may start etcd. None on a host that has the collection's unit, or whose Kubernetes runs etcd.
+#[must_use]
+pub fn units_of_etcd() -> Vec<String> {
+    let root = Path::new("/");
+    if has_own_unit(root) || of_kubernetes(root).is_some() {
+        return Vec::new();
+    }
+    let of_etcd = units(root).filter(|(_, path)| words(Service::read(root, path).command()).any(is_etcd));
+    of_etcd.map(|(name, _)| name).unique().collect()
+}
+
+/// Whether the host has the collection's unit, or that of Pigsty.
+#[must_use]
+pub fn is_own() -> bool {
+    has_own_unit(Path::new("/"))
+}
+
 /// The trace of another installer, unless the host has the collection's unit. A unit counts only if it names this data directory.
 pub(super) fn observe(root: &Path, data_dir: &Path) -> Option<Installer> {
     if has_own_unit(root) {

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 /// The defaults for the client and peer URLs.
 const CLIENTS: &str = "http://localhost:2379";
-const PEERS: &str = "http://localhost:2380";
+const PEERS: &str = etcd_facts::DEFAULT_PEER_URL;
 
 /// The settings in a configuration file.
 ///

@@ -1,7 +1,7 @@
 //! Observes the host: installed version, unit, data directory and pending changes.
 
 use crate::info::own::Own;
-use crate::info::{Params, Said, executable};
+use crate::info::{Params, Said, executable, supervised};
 use ansible_protocol::clock;
 use etcd_cluster::hex;
 use etcd_config::upgrade::{advisories, security_floor};
@@ -20,6 +20,7 @@ use etcd_host::systemd::{self, Unit};
 use etcd_host::{access, fapolicyd, firewall, instance, mark, mounts, programs};
 use etcd_lineage::Lineage;
 use etcd_snapshots::origin;
+use etcd_supervisor::Supervisor;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -45,7 +46,9 @@ pub(crate) struct Host {
 pub(crate) fn observe(params: &Params) -> Host {
     let binary = programs::etcd(&params.binary);
     let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
-    let pending = running::pending(&params.files, &unit);
+    let supervisor = etcd_supervisor::of_data(&params.data_dir);
+    let supervised = supervised::observe(supervisor.as_ref());
+    let pending = if supervised.is_some() { Vec::new() } else { running::pending(&params.files, &unit) };
     let restore = noted(&params.restore_file);
     let log = params.log.then(|| member::log_end(&params.data_dir, params.wal_dir.as_deref())).flatten();
     let left_wal = datadir::left_log(&params.data_dir, params.wal_dir.as_deref());
@@ -67,17 +70,19 @@ pub(crate) fn observe(params: &Params) -> Host {
         paths: access::observe(&params.data_dir, params.wal_dir.as_deref(), binary.as_deref()),
         untrusted: fapolicyd::observe(binary.as_deref()),
         automatic_reboot: params.timers.then(unattended::automatic_reboot).flatten(),
-        ..etcd_host::facts::observe(&wanted, &unit, etcd_supervisor::of_host().supervised())
+        ..etcd_host::facts::observe(&wanted, &unit, supervised)
     };
     if let Some(pod) = &mut facts.pod {
         pod.bootstrapped = member::is_bootstrapped(&params.data_dir, params.wal_dir.as_deref());
         let status = params.backup_status_dir.join("status.json");
         pod.contradicted_by = origin::contradiction(&params.data_dir, params.wal_dir.as_deref(), &status);
     }
-    let certificate = certificate(params, &facts);
+    let certificate = certificate(params, &facts, supervisor.as_ref());
     let (data, own) = (params.data(), Own::observe(params));
     if matches!(data, DataDir::Absent) {
         facts.stopped = stopped_members(params, &facts);
+        let directories = facts.stopped.iter().map(|stopped| stopped.data_dir.clone());
+        facts.describable = directories.filter(|path| etcd_supervisor::of_data(path).supervised().is_some()).collect();
     }
     let unmounted = unmounted.or_else(|| own.unmounted(params, &data));
     let client_urls = Started::read(&params.files).client_urls;
@@ -99,9 +104,9 @@ pub(crate) fn observe(params: &Params) -> Host {
 }
 
 /// The member's certificate. That of another installer is not where runs put theirs.
-fn certificate(params: &Params, facts: &etcd_facts::Host) -> Option<Fact<Installed>> {
+fn certificate(params: &Params, facts: &etcd_facts::Host, supervisor: &dyn Supervisor) -> Option<Fact<Installed>> {
     let read = |path: &Path| etcd_pki::ca::installed(path, &params.files.ca_file);
-    let config = facts.supervised.as_ref().and_then(|_| etcd_supervisor::of_host().settings(&params.data_dir).ok()?);
+    let config = facts.supervised.as_ref().and_then(|_| supervisor.settings(&params.data_dir).ok()?);
     let named = config.as_ref().and_then(|config| config.get("client-transport-security")?["cert-file"].as_str());
     read(named.map_or(&params.cert_file, Path::new)).or_else(|| read(&instance::cert_file(facts.unmanaged()?.pid)?))
 }
@@ -209,7 +214,8 @@ impl Host {
     /// The installed version. If the running process uses this executable, it has reported its version already.
     /// Otherwise the executable is run, which takes about 15 ms.
     fn version(&self, running: Option<&str>) -> Option<Version> {
-        if let Some(member) = &self.facts.supervised {
+        // After a takeover, a unit would start the etcd that the inventory selects.
+        if let Some(member) = self.facts.supervised.as_ref().filter(|member| member.unit.is_none()) {
             return running.or(member.version.as_deref())?.parse().ok();
         }
         let binary = self.binary.as_deref()?;

@@ -40,6 +40,8 @@ pub struct Params {
     pub(super) enabled: bool,
     pub(super) wait: bool,
     pub(super) kill: bool,
+    #[serde(default)]
+    pub(super) keep_unit: bool,
     pub(super) initial_cluster: Option<String>,
     pub(super) serving_config: Option<Object>,
     pub(super) predicted: Vec<predicted::Written>,

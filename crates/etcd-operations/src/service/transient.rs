@@ -6,7 +6,7 @@ use etcd_advice::refused;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_config::{file, flags};
 use etcd_host::beside::{self, Beside};
-use etcd_host::programs;
+use etcd_host::{files, programs};
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
 use etcd_supervisor::{State, Supervisor};
 use etcd_wait::Wait;
@@ -49,13 +49,17 @@ impl Transient {
         let security = json!({ "cert-file": certificate, "key-file": key, "trusted-ca-file": certificate, "client-cert-auth": true });
         config.insert("client-transport-security".into(), security);
         change(&mut config, other);
-        let text = file::to_yaml(&config)
-            .map_err(|error| Failure::new(Fault::Io, format!("the configuration cannot be written: {error}")))?;
-        let owner = std::fs::metadata(params.data_dir.join("member"))
+
+        let of_data = std::fs::metadata(params.data_dir.join("member"))
             .or_else(|_| params.data_dir.metadata())
             .map_err(io(format!("read {}", params.data_dir.display())))?;
-        let owner = (owner.uid(), owner.gid());
-        let file = write_config(&directory, &text, owner).map_err(io(format!("write to {}", directory.display())))?;
+        let user = supervisor.owner();
+        let owner = user.unwrap_or((of_data.uid(), of_data.gid()));
+        let copies = user.map(|user| peer_files(&mut config, &directory, user)).unwrap_or_default();
+        let text = file::to_yaml(&config)
+            .map_err(|error| Failure::new(Fault::Io, format!("the configuration cannot be written: {error}")))?;
+        let file =
+            write_config(&directory, &text, &copies, owner).map_err(io(format!("write to {}", directory.display())))?;
         throwaway::write(&directory, "root", Some(owner)).map_err(io("create a temporary certificate".into()))?;
         let arguments = [OsStr::new("--config-file"), file.as_os_str()];
         let etcd = Beside::start(etcd, arguments, Path::new("/"), Some(owner))?;
@@ -103,13 +107,41 @@ pub(super) fn refuse_running(state: &State) -> Result<(), Failure> {
 /// The member's settings, as keys of a configuration file for this etcd.
 fn configuration(params: &Params, supervisor: &dyn Supervisor, etcd: &Path) -> Result<Object, Failure> {
     if let Some(settings) = supervisor.settings(&params.data_dir)? {
-        return Ok(flags::split(programs::etcd_version(etcd), &settings).0);
+        let mut config = flags::split(programs::etcd_version(etcd), &settings).0;
+        // A failure quotes what it has written to stderr.
+        config.remove("log-outputs");
+        return Ok(config);
     }
 
     let path = params.files.config_file.display();
     let text = std::fs::read_to_string(&params.files.config_file)
         .map_err(|error| Failure::io(format_args!("read {path}"), error))?;
     file::parse(&text).map_err(|error| refused!(MemberNotSetUp; "{path}: {error}"))
+}
+
+/// Replaces the files for peers with paths in the directory, and returns each with its content. The user of another installer's unit
+/// may read the originals only through a supplementary group, which this process does not get.
+fn peer_files(config: &mut Object, directory: &Path, user: (u32, u32)) -> Vec<(PathBuf, Vec<u8>)> {
+    let [_, for_peers] = flags::SECTIONS;
+    let section = config.get_mut(for_peers).and_then(|section| section.as_object_mut());
+
+    let mut copies = Vec::new();
+    for (key, value) in section.into_iter().flatten().filter(|(key, _)| key.ends_with("-file")) {
+        // etcd reports one that cannot be read, unless it does not need it.
+        if let Some(content) = value.as_str().and_then(|path| read_as(user, path)) {
+            let copy = directory.join(format!("peer-{key}"));
+            *value = json!(copy);
+            copies.push((copy, content));
+        }
+    }
+    copies
+}
+
+/// Not as root, because that user may be able to change the settings that name the file.
+fn read_as((user, group): (u32, u32), path: &str) -> Option<Vec<u8>> {
+    let ids = [format!("--reuid={user}"), format!("--regid={group}")];
+    let output = programs::command("setpriv").args(ids).args(["--init-groups", "cat", "--", path]).output().ok()?;
+    output.status.success().then_some(output.stdout)
 }
 
 /// The scheme of the URLs under a key.
@@ -128,9 +160,17 @@ fn listen_locally(config: &mut Object, port: u16) -> String {
 }
 
 /// Creates a directory with the configuration, which may contain secrets, so only etcd and root have access.
-fn write_config(directory: &Path, text: &str, owner: (u32, u32)) -> std::io::Result<PathBuf> {
+fn write_config(
+    directory: &Path,
+    text: &str,
+    copies: &[(PathBuf, Vec<u8>)],
+    owner: (u32, u32),
+) -> std::io::Result<PathBuf> {
     let file = directory.join("etcd.conf");
     DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
+    for (path, content) in copies {
+        files::create_atomic(path, content, Some(owner), 0o600)?;
+    }
     beside::write_config(&file, text, owner)?;
     Ok(file)
 }
@@ -144,12 +184,12 @@ mod tests {
         let parent = tempfile::tempdir().unwrap();
         let directory = parent.path().join("etcd.alone");
         let owner = std::fs::metadata(parent.path()).unwrap();
-        let file = write_config(&directory, "name: x\n", (owner.uid(), owner.gid())).unwrap();
+        let file = write_config(&directory, "name: x\n", &[], (owner.uid(), owner.gid())).unwrap();
         assert_eq!(std::fs::read_to_string(&file).unwrap(), "name: x\n");
         let mode = |path: &Path| std::fs::metadata(path).unwrap().mode() & 0o7777;
         assert_eq!((mode(&directory), mode(&file)), (0o700, 0o600));
         // Existing files are not overwritten.
-        assert!(write_config(&directory, "", (owner.uid(), owner.gid())).is_err());
+        assert!(write_config(&directory, "", &[], (owner.uid(), owner.gid())).is_err());
     }
 
     #[test]

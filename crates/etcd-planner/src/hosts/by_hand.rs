@@ -1,5 +1,5 @@
-//! How a person repairs the cluster of another installer. Repairs need a takeover, which needs a cluster that serves, so advice that
-//! names either would go in a circle.
+//! How a person repairs members that another installer runs in a container or from a script. No run knows their settings while they are
+//! down, and a takeover needs a cluster that serves, so advice that names a repair or a takeover would go in a circle.
 
 use super::HostCheck;
 use crate::observed::{Observed, members_seen};
@@ -19,9 +19,9 @@ pub(crate) const JOIN: &str = "run etcdctl member add NAME --peer-urls URL, give
     prints and initial-cluster-state existing, and only then start it, with an empty data directory";
 
 /// The steps for a cluster of another installer that has running members, and does not work. `None` for any other.
-pub(crate) fn repair_by_hand(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+pub(super) fn repair_by_hand(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     let running = Vec::from_iter(
-        members_seen(cluster, seen).filter(|(_, seen)| seen.unmanaged().is_some() && seen.is_configurable()),
+        members_seen(cluster, seen).filter(|(_, seen)| seen.unmanaged().is_some() && !seen.is_supervised()),
     );
     let (cause, steps) =
         expired(&running).or_else(|| split(&running)).or_else(|| alarm(&running)).or_else(|| no_quorum(&running))?;

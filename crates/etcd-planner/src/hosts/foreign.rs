@@ -38,6 +38,13 @@ pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
         Installer::StaticPod { .. } => {
             refusal!(NotTakenOver, subject; "another installer has set up {installer} on {hosts}, which is down, and no run starts or changes such a member: {start}; if Kubernetes is no longer to run etcd there, move that file out of its directory")
         }
+        Installer::Unit { name: unit } if checks.iter().any(|check| check.seen.is_supervised()) => {
+            let takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover").after(Manual::RepairHost);
+            refusal!(NotTakenOver, subject, recover = Playbook::Recover.run().limit(name), takeover = takeover;
+                "another installer has set up {installer} on {hosts}, which is down: {recover} starts or repairs it as it is; \
+                 changes of its members then need a takeover: {takeover}; if it has no data, and is not needed: systemctl \
+                 disable {}", etcd_advice::quoted(unit))
+        }
         Installer::Unit { name: unit } => {
             let takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover").after(Manual::RepairHost);
             refusal!(NotTakenOver, subject, takeover = takeover;

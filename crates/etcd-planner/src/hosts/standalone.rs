@@ -3,10 +3,7 @@
 
 use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Member};
-
-/// The peer URL that etcd advertises by default.
-pub(super) const PEER_URL: &str = "http://localhost:2380";
+use etcd_facts::{Cluster, DEFAULT_PEER_URL as PEER_URL, Member};
 
 /// Refuses its data where one of several members should have its own.
 pub(crate) fn standalone(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<Refusal> {

@@ -2,7 +2,7 @@
 
 use super::HostCheck;
 use crate::kubernetes;
-use etcd_advice::{Refusal, refusal};
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::same_url;
 use etcd_facts::{ClientFiles, DataState, Supervised};
 use std::path::Path;
@@ -12,21 +12,34 @@ impl HostCheck<'_> {
         let of_pod = self.seen.pod().into_iter().flat_map(|pod| &pod.obstacles);
         let obstacles = of_pod.map(|obstacle| kubernetes::obstructed(&self.member.host, obstacle));
         let moved = kubernetes::lost_address(&self.member.host, self.seen);
-        obstacles.chain(moved.or_else(|| self.differs_from(own))).collect()
+        // The message about http names the same next step.
+        let differs = || self.differs_from(own).filter(|_| own.unit.is_none() || !self.uses_http());
+        obstacles.chain(self.forces_new_cluster(own)).chain(moved.or_else(differs)).collect()
+    }
+
+    /// Refuses a unit that has kept this setting from a repair by hand. Its next start would split the cluster.
+    fn forces_new_cluster(&self, own: &Supervised) -> Option<Refusal> {
+        let (host, unit) = (&self.member.host, own.unit.as_ref().filter(|unit| unit.forces_new_cluster)?);
+        Some(refusal!(ManifestUnusable, host;
+            "{} on {host} starts etcd with force-new-cluster, which removes all other members each time: take that out of its \
+             settings (systemctl cat {0} shows where they are), and run systemctl daemon-reload", unit.name))
     }
 
     /// Refuses the member if it has got another directory, as in a restore by hand.
     pub(super) fn relocated_by_tool(&self) -> Option<Refusal> {
-        let own =
-            self.seen.supervised_as(self.member).filter(|_| self.member.security.files != ClientFiles::default())?;
+        let own = self
+            .seen
+            .supervised_as(self.member)
+            .filter(|own| own.unit.is_none() && self.member.security.files != ClientFiles::default())?;
         self.differs_from(own)
     }
 
     fn differs_from(&self, own: &Supervised) -> Option<Refusal> {
         let (member, settings, kind, file) = (self.member, &own.settings, &own.kind, own.file.display());
+        let file = own.unit.as_ref().map_or_else(|| file.to_string(), |unit| unit.name.clone());
         let host = &member.host;
         if member.security.tls && member.security.files == ClientFiles::default() {
-            return Some(refusal!(ManifestDiffers, host, adopt = etcd_advice::Playbook::Adopt;
+            return Some(refusal!(ManifestDiffers, host, adopt = Playbook::Adopt;
                 "the inventory does not describe the {kind} {file} on {host}: have one written: {adopt}"));
         }
         let (has, variable) = if settings.data_dir != Path::new(&member.data_dir) {
@@ -42,8 +55,9 @@ impl HostCheck<'_> {
         } else {
             return None;
         };
-        Some(refusal!(ManifestDiffers, host;
-            "the {kind} {file} on {host} has {has}: correct {variable} for that host"))
+        let refusal =
+            refusal!(ManifestDiffers, host; "the {kind} {file} on {host} has {has}: correct {variable} for that host");
+        Some(if own.unit.is_some() { refusal.or("to have an inventory written:", Playbook::Adopt) } else { refusal })
     }
 
     /// Refuses a node of kubeadm that has data, and nothing that would start it.

@@ -110,7 +110,7 @@ impl ClusterRecovery<'_> {
                 recovery.stop(&member.host);
             } else {
                 self.clear(member, recovery);
-                others.push(member);
+                others.extend(self.awaits_installer(member).is_none().then_some(member));
             }
         }
         recovery.add(Action::ForceNewCluster, &from.host, "force-new-cluster");

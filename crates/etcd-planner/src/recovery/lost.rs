@@ -6,7 +6,7 @@ use super::remains::{Found, Remains, with_logs};
 use super::tasks::Recovery;
 use crate::moved::Moved;
 use crate::observed::{Observed, hosts_unseen};
-use crate::supervision::are_configurable;
+use crate::supervision::are_supervised;
 use crate::{force_new_cluster, restoring};
 use etcd_advice::{Command, Manual, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
@@ -156,7 +156,7 @@ impl ClusterRecovery<'_> {
         let name = &self.cluster.name;
         let away = self.away();
         let bare = |seen: &Observed| !seen.is_set_up() && !seen.data.left_wal;
-        let can_create = are_configurable(self.cluster, &self.seen);
+        let can_create = !are_supervised(self.cluster, &self.seen);
         if can_create && self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
             return vec![refusal!(NoData, name, converge = Playbook::Etcd,
                 prepare = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config"),
@@ -213,6 +213,8 @@ impl ClusterRecovery<'_> {
             self.cluster.name,
             with_logs(&remains.whole)
         ));
+        let failed = idle.iter().filter(|(_, seen)| seen.is_supervised());
+        recovery.found.extend(failed.map(|(member, seen)| format!("on {}, {}", member.host, seen.activity())));
         let then = match (self.request.snapshot.as_str(), self.request.from.as_str()) {
             ("", "") => "without a quorum, report the options".to_owned(),
             (_, "") => {

@@ -179,7 +179,7 @@ impl ClusterRecovery<'_> {
         let host = &member.host;
         let msg = tried.msg.trim_end_matches('.');
         if tried.loading {
-            let wait = if !seen.is_configurable() { Playbook::Recover.run() } else { Playbook::Etcd.run().limit(host) };
+            let wait = if seen.is_supervised() { Playbook::Recover.run() } else { Playbook::Etcd.run().limit(host) };
             return Some(refusal!(MemberStarting, host,
                 converge = wait.set("etcd_timeout", "SECONDS");
                 "the member on {host} is still starting, and is not replaced: {msg}; wait for it with {converge}"));
@@ -218,8 +218,11 @@ impl ClusterRecovery<'_> {
         if let Some(sentence) = self.unmounted(member) {
             return Need::Left(sentence);
         }
+        if let Some(problem) = self.awaits_installer(member).filter(|_| seen.data.state == DataState::Absent) {
+            return Need::Left(problem);
+        }
         match (seen.data.state, seen.data.cluster_id.as_ref()) {
-            (DataState::Absent, _) if seen.is_set_up() => {
+            (DataState::Absent, _) if seen.is_prepared() => {
                 let why = format!("{host} is not in the member list of cluster {name}, and has no data");
                 if seen.data.left_wal { Need::ClearAndJoin(why) } else { Need::Join(why) }
             }
@@ -235,7 +238,7 @@ impl ClusterRecovery<'_> {
                 "{data_dir} of {host} holds the data of another cluster ({}), and {host} is not a member of cluster {name}: {}; then run {recover} again",
                 id.map_or("unknown", String::as_str), seen.moving(data_dir))),
             // An earlier run was interrupted after it had removed the member.
-            _ if seen.is_set_up() => Need::ClearAndJoin(format!(
+            _ if seen.is_prepared() => Need::ClearAndJoin(format!(
                 "{host} is no longer in the member list of cluster {name}; its data, which cannot be read, is kept"
             )),
             _ => Need::Left(refusal!(UnreadableData, host, recover = Playbook::Recover;

@@ -74,7 +74,7 @@ impl ClusterRecovery<'_> {
                      then {} on that host", self.cluster.name, member.name, kubernetes::JOIN)),
             };
         }
-        if self.seen(member).is_none_or(Observed::is_configurable) {
+        if !self.seen(member).is_some_and(Observed::is_supervised) {
             return need;
         }
         match (need, listed) {
@@ -87,9 +87,9 @@ impl ClusterRecovery<'_> {
 
     /// Plans that the host becomes a member, in the way of its installer.
     pub(super) fn rejoin(&self, member: &Member, recovery: &mut Recovery) {
-        if self.seen(member).is_some_and(|facts| !facts.is_configurable()) {
+        if self.seen(member).is_some_and(Observed::is_supervised) {
             recovery.add(Action::JoinSupervised, &member.host, "join as a new member");
-        } else if !self.awaits_kubeadm(member) {
+        } else if !self.awaits_kubeadm(member) && self.awaits_installer(member).is_none() {
             recovery.add(Action::Join, &member.host, "join as a new member, with its files and jobs");
         }
     }

@@ -144,7 +144,12 @@ pub(super) fn with_logs(found: &[Found<'_>]) -> String {
 impl Observed {
     /// Whether the host has data or a certificate. The inventory may have hosts that never were members.
     pub(super) fn was_made(&self) -> bool {
-        self.data.state != DataState::Absent || self.data.left_wal || self.is_set_up()
+        self.data.state != DataState::Absent || self.data.left_wal || self.is_prepared()
+    }
+
+    /// Whether the host has the files of a member, ours or those of another tool.
+    pub(super) fn is_prepared(&self) -> bool {
+        self.is_set_up() || self.is_supervised()
     }
 
     /// A sort key: the greater, the newer. `None` if it is unknown.

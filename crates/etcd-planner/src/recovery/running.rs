@@ -25,6 +25,9 @@ struct Needs<'a> {
 impl ClusterRecovery<'_> {
     /// Fails with the problem that prevents any action.
     pub(super) fn running(&self, live: &Live, recovery: &mut Recovery) -> Result<(), Refusal> {
+        if let Some(problem) = self.started_afresh(live) {
+            return Err(problem);
+        }
         let mut left = Vec::new();
         let mut needs = self.needs(live, &mut left);
         if let Some(problem) = self.has_a_quorum(live, !needs.joins.is_empty()) {
@@ -99,8 +102,11 @@ impl ClusterRecovery<'_> {
             let problem = room::for_joining(member, seen, live).filter(|_| !seen.serving)?;
             Some(refusal!(NoSpace, member.host, recover = Playbook::Recover; "{problem}, and run {recover} again"))
         };
-        if !seen.is_configurable() || self.awaits_kubeadm(member) {
+        if seen.is_supervised() || self.awaits_kubeadm(member) {
             return no_space();
+        }
+        if let Some(problem) = self.awaits_installer(member) {
+            return Some(problem);
         }
         let parts = [Part::Unit, Part::Config, Part::Password, Part::Program, Part::Holds, Part::Environment];
         let is_protected = !member.is_forced(Force::Foreign);

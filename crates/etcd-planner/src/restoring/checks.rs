@@ -25,6 +25,13 @@ fn without_pod(host: &str) -> Refusal {
          node is left, first put /etc/kubernetes/pki back on one, and run kubeadm init", kubernetes::JOIN)
 }
 
+/// Refuses a host that lacks the unit which another installer has given the others.
+fn without_unit(host: &str) -> Refusal {
+    refusal!(RestoreHostNotReady, host;
+        "{host} has no enabled unit that starts etcd with the data directory of the inventory: set that up with the installer \
+         of the other members; it need not start; or remove the host from the inventory")
+}
+
 impl ClusterRestore<'_> {
     pub(super) fn verb(&self) -> &'static str {
         if self.request.rollback { "roll it back" } else { "restore it" }
@@ -61,8 +68,12 @@ impl ClusterRestore<'_> {
         let is_kubeadm = kubernetes::is_kubeadm(self.cluster, &self.seen);
         for (host, seen) in &self.seen {
             problems.extend(seen.unmounted(host));
-            if is_kubeadm && seen.configured.is_none() || !seen.is_configurable() {
+            if is_kubeadm && seen.configured.is_none() || seen.is_supervised() {
                 problems.extend((seen.is_bare() && seen.data.state == DataState::Absent).then(|| without_pod(host)));
+                continue;
+            }
+            if seen.is_bare() && self.seen.values().any(|other| other.foreign_unit().is_some()) {
+                problems.push(without_unit(host));
                 continue;
             }
             let unit = &seen.unit;
@@ -99,7 +110,7 @@ impl ClusterRestore<'_> {
     /// Whether the restore is refused for another installer's unit. So would be a run that prepares the hosts.
     fn is_theirs(&self) -> bool {
         members_seen(self.cluster, &self.seen).any(|(member, seen)| {
-            seen.is_configurable() && (seen.host.has_other_installer() || !hosts::stopped(member, seen).is_empty())
+            !seen.is_supervised() && (seen.host.has_other_installer() || !hosts::stopped(member, seen).is_empty())
         })
     }
 
@@ -110,7 +121,7 @@ impl ClusterRestore<'_> {
         let strange = live.members.iter().filter(|member| !member.peer_urls.iter().any(known));
         // A restore by hand leaves a pod with the peer URL localhost.
         let pods = Vec::from_iter(
-            self.seen.values().filter(|seen| !seen.is_configurable()).flat_map(|seen| &seen.data.member_id),
+            self.seen.values().filter(|seen| seen.is_supervised()).flat_map(|seen| &seen.data.member_id),
         );
         let strange = strange.filter(|member| !pods.contains(&&member.id));
         let labels: Vec<String> = strange

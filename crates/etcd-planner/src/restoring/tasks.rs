@@ -217,7 +217,7 @@ impl Plan {
             if self.rollback { (Phase::Returned, Phase::Returned) } else { (Phase::Starting, Phase::Restored) };
         let noted = |phase| note.map(|note| note.file(phase));
         // The restored member has another ID. The record of the host's member is written again once it serves.
-        // A static pod needs no fence, because it stays down once it is stopped.
+        // Any other supervisor keeps its member down once it is stopped.
         let fencing = [fence(), File::absent(MEMBER_RECORD)].into_iter().filter(|_| has_unit && note.is_some());
         Files {
             stop: note.map(|note| note.file(note.phase)).into_iter().chain(fencing).collect(),

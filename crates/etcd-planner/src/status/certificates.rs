@@ -33,7 +33,7 @@ impl ClusterStatus<'_> {
                 )
             })
         };
-        self.seen.iter().filter(|(_, seen)| seen.is_configurable()).filter_map(expiring).collect()
+        self.seen.iter().filter(|(_, seen)| !seen.is_supervised()).filter_map(expiring).collect()
     }
 
     /// A member whose CA has expired.

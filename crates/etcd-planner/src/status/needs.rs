@@ -12,7 +12,7 @@ use crate::perf;
 use crate::releases;
 use crate::report::{Finding, Urgency};
 use crate::restoring::under_way;
-use crate::supervision::are_configurable;
+use crate::supervision::are_supervised;
 use ansible_protocol::{clock, grouped};
 use etcd_advice::{Code, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
@@ -31,7 +31,7 @@ impl ClusterStatus<'_> {
         let mut add = |urgency, messages: Vec<String>| {
             needs.extend(messages.into_iter().map(|message| Finding { urgency, message }));
         };
-        let by_hand = hosts::repair_by_hand(self.cluster, &self.seen);
+        let by_hand = hosts::manual_repair(self.cluster, &self.seen);
         let critical = Vec::from_iter(self.outage().into_iter().chain(self.alarms()).chain(by_hand).dedup());
         add(Urgency::Critical, Refusal::messages(&critical));
         add(Urgency::Critical, self.without_spare().into_iter().collect());
@@ -123,10 +123,10 @@ impl ClusterStatus<'_> {
         if let Some(moved) = of_pod.or_else(|| Moved::of(self.cluster, &self.seen).all()) {
             return Some(moved);
         }
-        if self.seen.values().any(|seen| seen.host.dormant().is_some() && seen.is_configurable()) {
+        if self.seen.values().any(|seen| seen.host.dormant().is_some() && !seen.is_supervised()) {
             return hosts::not_taken_over(self.cluster, &self.seen);
         }
-        let are_ours = self.seen.len() == self.cluster.members.len() && are_configurable(self.cluster, &self.seen);
+        let are_ours = self.seen.len() == self.cluster.members.len() && !are_supervised(self.cluster, &self.seen);
         let all = |is: fn(&Observed) -> bool| are_ours && self.seen.values().all(is);
         if all(|seen| seen.data.state == DataState::Absent && seen.note.is_none() && seen.data.unmounted.is_none()) {
             let mut problems = hosts::problems(self.cluster, &self.seen, Purpose::Repair).into_iter();
@@ -140,7 +140,8 @@ impl ClusterStatus<'_> {
                 "cluster {name} is stopped on all its hosts: start it with {converge}"));
         }
         let reason = |(host, seen): (&&str, &Observed)| {
-            Some(format!("{host}: {}", if has_process(seen) { seen.cluster_trouble()? } else { "etcd does not run" }))
+            let trouble = if has_process(seen) { seen.cluster_trouble()? } else { "etcd does not run" };
+            Some(format!("{host}: {trouble}{}", seen.logged_failure()))
         };
         let reasons: Vec<String> = self.seen.iter().filter_map(reason).collect();
         let because = if reasons.is_empty() { String::new() } else { format!(" ({})", reasons.join("; ")) };
@@ -198,7 +199,7 @@ impl ClusterStatus<'_> {
 
     /// Advice that names a repair or, where that would refuse the members of another installer, the steps by hand.
     fn or_by_hand(&self, usual: Refusal) -> Refusal {
-        hosts::repair_by_hand(self.cluster, &self.seen).unwrap_or(usual)
+        hosts::or_repair(self.cluster, &self.seen, usual)
     }
 
     /// Operations that are too slow for etcd.
@@ -285,7 +286,7 @@ impl ClusterStatus<'_> {
         // Without a leader, the member list is unknown.
         let live = self.live.as_ref()?;
         let Some(listed) = listed else {
-            let rest = if !are_configurable(self.cluster, &self.seen) {
+            let rest = if are_supervised(self.cluster, &self.seen) {
                 format!(": {} repairs that, or says how", Playbook::Recover)
             } else if self.seen.values().any(|seen| seen.unmanaged().is_some()) {
                 format!(", which another installer has set up: {}", hosts::JOIN)
@@ -318,8 +319,7 @@ impl ClusterStatus<'_> {
                 join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing")
             )),
             (true, true) => (listed.is_learner && !member.learns).then(|| {
-                let run =
-                    if seen.is_configurable() { Playbook::Etcd.run().limit(host) } else { Playbook::Recover.run() };
+                let run = if seen.is_supervised() { Playbook::Recover.run() } else { Playbook::Etcd.run().limit(host) };
                 format!("{label} is still a learner: promote it with {run}")
             }),
             (false, _) => {
@@ -327,6 +327,8 @@ impl ClusterStatus<'_> {
                 let starts = own && !runs(seen) && !seen.data.alone && !live.accuses(listed);
                 let next = if let Some(next) = pods::starting(seen) {
                     next
+                } else if seen.foreign_unit().is_some() {
+                    format!("{}; {} repairs it", seen.activity(), Playbook::Recover)
                 } else if seen.host.dormant().is_some() && seen.data.state == DataState::Absent {
                     format!("its data is gone, so run etcdctl member remove {}; then {}", listed.id, hosts::JOIN)
                 } else if let Some(installer) = seen.host.dormant() {
@@ -335,7 +337,7 @@ impl ClusterStatus<'_> {
                     format!("journalctl -u {} says why", etcd_advice::quoted(unit))
                 } else if let Some(closed) = crate::hosts::paths::closed_configuration(member, seen) {
                     closed.message
-                } else if starts && seen.is_configurable() {
+                } else if starts && !seen.is_supervised() {
                     format!("start it with {converge}", converge = Playbook::Etcd)
                 } else {
                     format!("{recover} repairs it", recover = Playbook::Recover)
@@ -401,7 +403,7 @@ impl ClusterStatus<'_> {
             1 => "a known security problem".to_owned(),
             count => format!("{count} known security problems"),
         };
-        let next = if let Some(own) = seen.supervised() {
+        let next = if let Some(own) = seen.supervised().filter(|_| !seen.is_configurable()) {
             format!("upgrade it with {}", own.tool)
         } else if seen.host.has_other_installer() {
             "upgrade it with its installer, or take it over first".to_owned()

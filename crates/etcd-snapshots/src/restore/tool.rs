@@ -31,7 +31,7 @@ impl Tool {
                 .and_then(|path| Self::ask(&path))
                 .map_err(|cause| failure(format!("{} cannot restore: {cause}; {next}", path.display())));
         }
-        let etcd = etcd_supervisor::of_host().etcd(&params.binary)?;
+        let etcd = etcd_supervisor::of_data(&params.data_dir).etcd(&params.binary)?;
         let directories = programs::directories();
         let others = directories.iter().map(|directory| directory.join("etcd")).filter(|etcd| etcd.is_file());
         // The directory of the executable, and that of a link to it.

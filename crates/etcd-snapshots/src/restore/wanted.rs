@@ -5,7 +5,6 @@ use etcd_cluster::hex;
 use etcd_facts::MAX_BUMP;
 use etcd_host::datadir::{Identity, founding_cluster_id, founding_member_id};
 use etcd_host::files::resolve_owner;
-use etcd_supervisor::USUAL_UNIT;
 use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::Value;
@@ -107,7 +106,7 @@ impl Wanted {
             peer_urls,
             member_ids,
             bump,
-            owner: owner.or_else(|| etcd_supervisor::select(USUAL_UNIT, Some(&params.data_dir)).owner()),
+            owner: owner.or_else(|| etcd_supervisor::of_data(&params.data_dir).owner()),
         })
     }
 

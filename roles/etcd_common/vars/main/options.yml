@@ -12,6 +12,7 @@ _etcd_connection: >-  # noqa: var-naming[no-role-prefix]
 _etcd_slow_connection: "{{ _etcd_connection | combine({'timeout': [_etcd_parsed_timeout | int, 3600] | max}) }}"  # noqa: var-naming[no-role-prefix]
 _etcd_info_options: "{{ _etcd_connection | combine(_etcd_inventory.hosts[_etcd_host].options.member) }}"  # noqa: var-naming[no-role-prefix]
 _etcd_service_options: "{{ _etcd_info_options | combine({'host': inventory_hostname}) }}"  # noqa: var-naming[no-role-prefix]
+_etcd_repair_options: "{{ _etcd_service_options | combine({'keep_unit': true}) }}"  # noqa: var-naming[no-role-prefix]
 _etcd_member_options: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_connection | combine({'name': _etcd_member.name, 'peer_urls': [_etcd_member.peer_url], 'names': _etcd_peers.names,
   'learner': _etcd_parsed_learner}, _etcd_member.options.joining) }}

@@ -77,7 +77,7 @@ fn first_commands() -> Vec<Command> {
 }
 
 /// The situation with facts for each task. Those of `etcd_info` differ only in what they add, so the fullest one stands in.
-fn situation(name: &str) -> Run {
+pub(crate) fn situation(name: &str) -> Run {
     const TASKS: [&str; 7] = ["cluster", "recover", "restore", "usage", "member", "upgrade", "host"];
     let mut run =
         if let Some(name) = name.strip_prefix("kubeadm/") { crate::kubernetes::on(name) } else { Run::on(name) };
@@ -89,6 +89,18 @@ fn situation(name: &str) -> Run {
     }
     run.stops_at_unrecorded = true;
     run.with(json!({ "role": "etcd" }))
+}
+
+/// The same if a unit starts a container or a script, whose settings no run knows while it is down.
+fn scripted(name: &str) -> Run {
+    let mut run = situation(name);
+    if name.starts_with("kubeadm/") {
+        return run;
+    }
+    for results in run.recording.results.values_mut() {
+        results["instances"]["instances"].as_array_mut().unwrap().retain(|instance| instance["down"] != true);
+    }
+    run.edit(|_, facts| facts["host"]["supervised"] = Value::Null)
 }
 
 /// Plans a command, with values in the places that a message leaves to the user.
@@ -133,14 +145,14 @@ fn plan(situation: &Run, command: &Command) -> Result<Outcome, Failure> {
 }
 
 /// The results of a task whose facts are recorded under its name.
-fn recorded(run: &Run, task: &str) -> Value {
+pub(crate) fn recorded(run: &Run, task: &str) -> Value {
     let results = run.recording.results.iter().filter_map(|(host, results)| Some((host.clone(), results.get(task)?)));
     results
         .map(|(host, result)| (host, result.get(task).map_or_else(|| result.clone(), |facts| json!({ "etcd": facts }))))
         .collect()
 }
 
-fn restoring(run: &Run, tags: &[&str]) -> Value {
+pub(crate) fn restoring(run: &Run, tags: &[&str]) -> Value {
     let options = json!({ "rollback": tags == ["etcd_rollback"], "control_planes": recorded(run, "control_plane") });
     run.recording.results[FIRST]
         .get("verify_good")
@@ -232,8 +244,8 @@ fn a_planted_circle_is_found() {
 #[test_case::test_case("theirs_damaged", "etcdutl snapshot restore")]
 #[test_case::test_case("kubeadm/new_address", "kubeadm init phase certs all")]
 #[test_case::test_case("kubeadm/other_directory", "correct etcd_data")]
-fn the_broken_cluster_of_another_installer_gets_the_steps_by_hand(name: &str, step: &str) {
-    let failure = situation(name).recover().unwrap_err();
+fn what_no_run_repairs_gets_the_steps_by_hand(name: &str, step: &str) {
+    let failure = scripted(name).recover().unwrap_err();
     assert!(failure.msg.contains(step), "{failure}");
 }
 
@@ -242,7 +254,7 @@ fn the_broken_cluster_of_another_installer_gets_the_steps_by_hand(name: &str, st
 #[test_case::test_case("theirs_expired", "have the same CA issue new ones")]
 #[test_case::test_case("theirs_damaged", "--bump-revision")]
 fn its_status_and_its_restore_name_no_run_that_would_refuse(name: &str, step: &str) {
-    let run = situation(name);
+    let run = scripted(name);
     let report = run.status().unwrap().values["report"].clone();
     let lines = report.as_array().unwrap().iter().map(|line| line.as_str().unwrap());
     let critical = Vec::from_iter(lines.filter(|line| line.starts_with("CRITICAL")));
@@ -255,7 +267,7 @@ fn its_status_and_its_restore_name_no_run_that_would_refuse(name: &str, step: &s
 
 #[test]
 fn members_of_another_installer_that_have_founded_a_second_cluster_are_named() {
-    let run = situation("theirs_full").edit(|host, facts| {
+    let run = scripted("theirs_full").edit(|host, facts| {
         if host == FIRST {
             facts["data"]["cluster_id"] = json!("abc");
         }
@@ -274,14 +286,14 @@ fn no_host_joins_the_members_of_another_installer() {
 
 #[test]
 fn a_host_that_is_to_join_gets_no_steps_for_a_restore() {
-    let run = situation("theirs_damaged").set(json!({ "etcd_init": "existing" })).limit(&[HOSTS[2]]);
+    let run = scripted("theirs_damaged").set(json!({ "etcd_init": "existing" })).limit(&[HOSTS[2]]);
     let failure = run.converge().unwrap_err();
     assert!(failure.msg.contains("etcdctl member add") && !failure.msg.contains("snapshot restore"), "{failure}");
 }
 
 #[test]
 fn a_cluster_that_is_down_is_no_reason_to_delete_its_inventory() {
-    let run = situation("theirs_damaged");
+    let run = scripted("theirs_damaged");
     std::fs::write(run.path("adopted.yml"), "etcd: {}").unwrap();
     let failure = plan(&run, &Command { playbook: Some(Playbook::Adopt), ..Command::default() }).unwrap_err();
     assert!(failure.msg.contains("no member was found") && !failure.msg.contains("delete it"), "{failure}");

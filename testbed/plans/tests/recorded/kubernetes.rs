@@ -34,7 +34,7 @@ fn restore(run: &Run) -> Result<Outcome, Failure> {
 }
 
 /// Each step with the last character of each of its hosts.
-fn steps(plan: &Value) -> String {
+pub(crate) fn steps(plan: &Value) -> String {
     let all = plan["steps"].as_array().unwrap().iter().map(|step| {
         let hosts = step["hosts"].as_array().unwrap().iter().filter_map(|host| host.as_str()?.chars().last());
         format!("{}:{}", step["name"].as_str().unwrap(), String::from_iter(hosts))

@@ -55,6 +55,8 @@ mod recording;
 mod recover;
 /// `etcd-rm.yml`.
 mod remove;
+/// Repairs of the members of another installer.
+mod rescue;
 /// `etcd-restore.yml`.
 mod restore;
 /// The inventory and the command line of a run.

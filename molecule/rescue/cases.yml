@@ -1,0 +1,291 @@
+---
+layout: "{{ lookup('env', 'LAYOUT') or 'debian' }}"
+is_plain: "{{ layout in ['debian', 'flags', 'autobase-http'] }}"
+unit: "{{ 'etcd-member' if layout == 'hardened' else 'etcd' }}.service"
+data: "{{ '/var/lib/etcd/default' if layout == 'debian' else '/var/lib/etcd' }}"
+pki: "{{ bed_dir }}/foreign"
+fence: /etc/systemd/system/{{ unit }}.d/stopped-by-quorum-etcd.conf
+tools: |
+  # ask N ARGUMENT...: etcdctl on the member of that host.
+  ask() {
+    "$("{{ root }}/testbed/etcd/build" 3.5)/etcdctl" --endpoints "{{ 'http' if is_plain else 'https' }}://$(<{{ bed_dir }}/etcd-$1/address):2379" \
+      {{ '' if is_plain else '--cacert ' ~ pki ~ '/ca.crt --cert ' ~ pki ~ '/client.crt --key ' ~ pki ~ '/client.key' }} \
+      --dial-timeout 15s --command-timeout 20s "${@:2}"
+  }
+  # All that starts or configures the members, and which units are enabled.
+  theirs() {
+    all sh -c 'find /etc/etcd* /etc/default/etcd /etc/systemd/system/etcd* /usr/lib/systemd/system/etcd* /etc/systemd/system/*.wants/etcd* \
+      -printf "%p %u %g %m %l\n" -type f -exec sha256sum {} \; 2>/dev/null | sort'
+  }
+  # Each of three voters runs under its own unit, has the old key, and writes. Nothing of the installer has changed.
+  repaired() {
+    local n
+    theirs | diff {{ pki }}/theirs -
+    all systemctl is-active {{ unit }}
+    all sh -c 'test "$(pgrep -x etcd)" = "$(systemctl show --value --property=MainPID {{ unit }})"'
+    for n in 1 2 3; do
+      [[ $(ask $n get --print-value-only /app/old) == written ]]
+      ask $n put /app/after $n
+      [[ $(ask $n member list | grep -c ', started, .*, false$') == 3 && -z $(ask $n alarm list) ]]
+    done
+  }
+  halt() { on etcd-$1 systemctl stop {{ unit }}; }
+  launch() { on etcd-$1 sh -c 'systemctl reset-failed {{ unit }}; systemctl start --no-block {{ unit }}'; }
+  has_crashed() { on etcd-$1 sh -c 'systemctl show --value --property=SubState {{ unit }} | grep -E "failed|auto-restart"'; }
+  crash() { launch $1; await has_crashed $1; }
+  damage() { on etcd-$1 dd if=/dev/zero of={{ data }}/member/snap/db bs=4096 count=2 conv=notrunc status=none; }
+  empty() { on etcd-$1 rm -r {{ data }}/member; }
+  # A variable for the member until the next call.
+  variable() {
+    on etcd-$1 sh -c 'mkdir -p $0; printf "[Service]\n${1:+Environment=$1}\n" >$0/fault.conf; systemctl daemon-reload' \
+      /run/systemd/system/{{ unit }}.d "${2-}"
+  }
+is_repaired: |
+  {{ tools }}
+  repaired
+by_names: the audit needs the described inventory, so the step's own commands run it
+is_audited: |
+  {{ is_repaired }}
+  INVENTORY='' audit --foreign
+names: |
+  all:
+    hosts: {'{{ addresses[0] }}': {}, '{{ addresses[1] }}': {}, '{{ addresses[2] }}': {}}
+    vars:
+      ansible_user: root
+      ansible_ssh_private_key_file: {{ bed_dir }}/key
+      ansible_ssh_common_args: -o IdentitiesOnly=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
+quick: [--skip-tags, etcd_pause]
+from_first: [-e, "etcd_recover_from={{ addresses[0] }}", --skip-tags, etcd_pause]
+
+steps: "{{ down + with_quorum + without_quorum + ([] if is_plain else certificates) + ending }}"
+
+down:
+  - name: Check mode finds members that are down, with the cause, from the names of their hosts
+    prepare: |
+      {{ tools }}
+      rm {{ bed_dir }}/group_vars/all.yml
+      members 1 2 3
+      {{ root }}/testbed/layouts {{ bed }} {{ layout }}
+      {% if layout == 'hardened' %}
+      # Its user reads the key for peers only through a supplementary group.
+      all sh -c 'groupadd keys; usermod -aG keys etcd; chown root:keys /etc/etcd/peer-key.pem; chmod 640 /etc/etcd/peer-key.pem'
+      {% endif %}
+      theirs >{{ pki }}/theirs
+      for n in 1 2 3; do ask $n get /app/old; done
+      for n in 1 2 3; do halt $n; done
+      damage 2
+      crash 2
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    args: [--check]
+    says: ["on {{ addresses[0] }}, as {{ unit }}, in {{ data }}", "{{ unit }} is inactive", its log says, start the members]
+    omits: [takeover]
+    unaudited: no member runs
+    proves: |
+      {{ tools }}
+      theirs | diff {{ pki }}/theirs -
+      ! on etcd-1 pgrep -x etcd
+
+  - name: They are described while they are down
+    playbook: etcd-adopt.yml
+    args: [-e, "etcd_adopt_inventory={{ bed_dir }}/adopted.yml"]
+    says: [cluster etcd has the members, "{{ addresses[1] }}: {{ unit }} is down", start or repair those that are down]
+    omits: [take them over]
+    unaudited: no member runs
+    proves: mv {{ bed_dir }}/adopted.yml {{ bed_dir }}/inventory.yml
+
+  - name: Two of them start, and the damaged one gets its data from them
+    playbook: etcd-recover.yml
+    args: "{{ quick }}"
+    says: [is damaged, keeps the data of member]
+    foreign: true
+    proves: "{{ is_repaired }}"
+
+with_quorum:
+  - name: A full cluster writes again
+    prepare: |
+      {{ tools }}
+      variable 1 ETCD_QUOTA_BACKEND_BYTES=1
+      on etcd-1 systemctl restart {{ unit }}
+      is_full() { [[ $(ask 1 put /app/more value 2>&1) == *'space exceeded'* ]]; }
+      await is_full
+      variable 1
+      on etcd-1 systemctl restart {{ unit }}
+    playbook: etcd-recover.yml
+    args: "{{ quick }}"
+    says: [disarm NOSPACE]
+    foreign: true
+    proves: "{{ is_repaired }}"
+
+  - name: A member with other data is replaced, and the alarm CORRUPT ends
+    prepare: |
+      {{ tools }}
+      variable 1 ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME=1s
+      on etcd-1 systemctl restart {{ unit }}
+      ask 1 put /odd AAAAneedleAAAA
+      ask 2 get /odd
+      halt 2
+      on etcd-2 sh -c 'for at in $(grep -abo AAAAneedleAAAA $0 | cut -d: -f1); do printf B | dd of=$0 bs=1 seek=$at conv=notrunc; done
+        systemctl start {{ unit }}' {{ data }}/member/snap/db
+      first=$(ask 1 endpoint status | cut -d, -f2 | xargs)
+      is_alarmed() { ask 2 move-leader $first || ask 3 move-leader $first; ask 1 alarm list | grep CORRUPT; }
+      await is_alarmed
+      variable 1
+    playbook: etcd-recover.yml
+    args: "{{ quick }}"
+    says: [differs from that of the others, disarm the alarm CORRUPT]
+    foreign: true
+    proves: |
+      {{ is_repaired }}
+      [[ $(ask 2 get --print-value-only --consistency s /odd) == AAAAneedleAAAA ]]
+      on etcd-1 systemctl restart {{ unit }}
+
+  - name: A run for an emptied member is killed, the member stays down through a boot, and the next run ends the repair
+    prepare: |
+      {{ tools }}
+      halt 3
+      empty 3
+      crash 3
+      setsid {{ shared }}/play {{ bed }} etcd-recover.yml --skip-tags etcd_pause >{{ bed_dir }}/cut.log 2>&1 & playing=$!
+      patience=120 await on etcd-3 test -e {{ fence }}
+      kill_run $playing
+      {{ testbed }} power-cut {{ bed }} etcd-3
+      {{ testbed }} power-on {{ bed }} etcd-3
+      if on etcd-3 systemctl start {{ unit }}; then exit 1; fi
+      [[ $(on etcd-3 systemctl show --value --property=AssertResult {{ unit }}) == no ]]
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    args: "{{ quick }}"
+    says: [join as a new member]
+    unaudited: "{{ by_names }}"
+    proves: "{{ is_audited }}"
+
+without_quorum:
+  - name: Two members that have lost their data create an empty cluster, which does not replace the third
+    prepare: |
+      {{ tools }}
+      ask 1 get /app/old
+      for n in 1 2 3; do halt $n; done
+      for n in 2 3; do empty $n; launch $n; done
+      await ask 2 endpoint health
+    playbook: etcd-recover.yml
+    fails: true
+    recap: 0
+    says: [have started again without it, "etcd_recover_from={{ addresses[0] }}"]
+    proves: |
+      steps=$(printed | sed -n 's/.*run there: \(mkdir .*\.old\); and then.*/\1/p' | head -1)
+      for n in 2 3; do on etcd-$n sh -ec "${steps:?}"; done
+
+  - name: The cluster continues with the data of that member
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    args: "{{ from_first }}"
+    says: [force-new-cluster]
+    unaudited: "{{ by_names }}"
+    proves: "{{ is_audited }}"
+
+  - name: While all crash, the recovery names the restore
+    prepare: |
+      {{ tools }}
+      ask 1 snapshot save {{ bed_dir }}/good.db
+      cp {{ bed_dir }}/etcd.ledger {{ pki }}/ledger
+      ask 1 put /app/later lost
+      for n in 1 2 3; do halt $n; done
+      for n in 1 2 3; do damage $n; crash $n; done
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    args: "{{ quick }}"
+    fails: true
+    says: [is damaged, etcd_snapshot=FILE]
+    omits: [takeover]
+
+  - name: A snapshot is restored under their own units
+    prepare: cp {{ pki }}/ledger {{ bed_dir }}/etcd.ledger
+    playbook: etcd-restore.yml
+    inventory: "{{ names }}"
+    alone: true
+    args: [-e, "etcd_snapshot={{ bed_dir }}/good.db", --skip-tags, etcd_pause]
+    unaudited: "{{ by_names }}"
+    proves: |
+      {{ is_audited }}
+      [[ -z $(ask 1 get /app/later) ]]
+
+certificates:
+  - name: Expired certificates are named, with their names and their issuer
+    prepare: |
+      {{ tools }}
+      file=$(sed -n 's/^ *etcd_cert_file: //p' {{ bed_dir }}/inventory.yml)
+      on etcd-1 cat $file >{{ pki }}/valid.crt
+      on etcd-1 cat "$(sed -n 's/^ *etcd_key_file: //p' {{ bed_dir }}/inventory.yml)" >{{ pki }}/valid.key
+      openssl req -new -key {{ pki }}/valid.key -subj /CN=etcd -addext subjectAltName=IP:{{ addresses[:3] | join(',IP:') }} |
+        openssl x509 -req -copy_extensions copy -CA {{ pki }}/ca.crt -CAkey {{ pki }}/ca.key -days 0 -out {{ pki }}/expired.crt
+      for n in 1 2 3; do on etcd-$n sh -c 'cat >$0' $file <{{ pki }}/expired.crt; done
+      halt 3
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    fails: true
+    recap: 0
+    says: [have expired, "names {{ addresses[0] }},", issuer CN=etcd-ca]
+    omits: [takeover]
+    proves: |
+      file=$(sed -n 's/^ *etcd_cert_file: //p' {{ bed_dir }}/inventory.yml)
+      printed | grep -F "$file on"
+      for n in 1 2 3; do on etcd-$n sh -c 'cat >$0' $file <{{ pki }}/valid.crt; done
+
+  - name: With new ones, it starts
+    playbook: etcd-recover.yml
+    args: "{{ quick }}"
+    foreign: true
+    proves: "{{ is_repaired }}"
+
+ending:
+  - name: A cluster that serves is restored
+    prepare: |
+      {{ tools }}
+      ask 1 snapshot save {{ bed_dir }}/newer.db
+      ask 1 put /app/later kept
+      cp {{ bed_dir }}/etcd.ledger {{ pki }}/newer
+    playbook: etcd-restore.yml
+    args: [-e, "etcd_snapshot={{ bed_dir }}/newer.db", --skip-tags, etcd_pause]
+    foreign: true
+    proves: |
+      {{ is_repaired }}
+      [[ -z $(ask 1 get /app/later) ]]
+
+  - name: Its previous data is put back
+    prepare: cp {{ pki }}/newer {{ bed_dir }}/etcd.ledger
+    playbook: etcd-restore.yml
+    inventory: "{{ names }}"
+    alone: true
+    args: [-t, etcd_rollback, --skip-tags, etcd_pause]
+    unaudited: "{{ by_names }}"
+    proves: |
+      {{ is_audited }}
+      [[ $(ask 1 get --print-value-only /app/later) == kept ]]
+
+  - name: A host that is off stands for its member
+    prepare: "{{ testbed }} power-cut {{ bed }} etcd-3"
+    restore: "{{ testbed }} power-on {{ bed }} etcd-3"
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    args: [--timeout, '3']
+    fails: true
+    says: ["{{ addresses[2] }} stands for member", "{{ addresses[2] }} cannot be reached over SSH"]
+    proves: |
+      {{ tools }}
+      await ask 3 endpoint health
+
+  - name: A further run changes nothing
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    recap: 0
+    says: [no problems found in etcd]
+    unaudited: "{{ by_names }}"
+    proves: "{{ is_audited }}"

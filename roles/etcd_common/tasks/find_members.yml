@@ -1,0 +1,31 @@
+---
+# For an inventory that only names hosts. What it does say about them counts more than what is found.
+- name: Look for members
+  quorum.etcd.etcd_adopt:
+    state: inspected
+  ignore_unreachable: true
+  ignore_errors: true
+  register: _etcd_instances  # noqa: var-naming[no-role-prefix]
+
+- name: Describe the members of another installer
+  quorum.etcd.etcd_adopt:
+    state: found
+    read: {observed: _etcd_instances}
+  delegate_to: localhost
+  connection: local
+  become: false
+  run_once: true
+  register: _etcd_found  # noqa: var-naming[no-role-prefix]
+
+- name: Use that description in this run
+  ansible.builtin.set_fact:  # noqa: var-naming[no-jinja]
+    "{{ item.key }}": "{{ item.value }}"
+  loop: "{{ _etcd_found.variables[inventory_hostname] | default({}) | dict2items | rejectattr('key', 'in', hostvars[inventory_hostname]) | list }}"
+  loop_control:
+    label: "{{ item.key }}"
+
+- name: Report the members
+  ansible.builtin.debug:
+    msg: "{{ _etcd_found.report }}"
+  run_once: true
+  when: _etcd_found.report is truthy
