@@ -11,8 +11,6 @@ mod known;
 mod recorded;
 /// Restores one snapshot on a scratch server, and compares the result.
 mod restoring;
-/// The scratch directory.
-mod scratch;
 /// The scratch server.
 mod server;
 

@@ -2,18 +2,16 @@
 
 /// The marker for an unfinished force-new-cluster.
 mod force_new_cluster;
-/// The format of the write-ahead log.
+/// The position of the write-ahead log.
 mod log;
 
 pub use force_new_cluster::{is_marked_force_new_cluster, mark_force_new_cluster, unmark_force_new_cluster};
 pub use log::wal_end;
 
+use etcd_wal::{Entry, FIRST_SEGMENT, Found, Reader, Record, Rest, segments};
 use itertools::Itertools;
-use log::{Entry, Metadata, Snapshot, read_record, segments};
-use prost::Message;
 use sha1::{Digest, Sha1};
 use std::fs::File;
-use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
 /// The member that a data directory belongs to.
@@ -128,29 +126,32 @@ fn read_identity(wal: &Path) -> std::io::Result<Option<Identity>> {
     let Some(first) = segments.first() else { return Ok(None) };
     let mut metadata = None;
     // Each segment repeats the metadata. The first segment is purged only after many entries.
-    let whole = first.to_string_lossy().contains("0000000000000000-0000000000000000");
+    let whole = first.ends_with(FIRST_SEGMENT);
     let (mut led, mut copied) = (false, false);
     let mut founders = 0;
-    let mut reader = BufReader::new(File::open(first)?);
-    while let Some(record) = read_record(&mut reader)? {
-        match record.kind {
-            1 => metadata = Metadata::decode(record.data.as_slice()).ok(),
-            2 => {
-                let entry = Entry::decode(record.data.as_slice()).unwrap_or_default();
+
+    let file = File::open(first)?;
+    let mut reader = Reader::new(&file, None)?;
+    while !((led || copied) && metadata.is_some()) {
+        let Some(found) = reader.read()? else {
+            // Damage may hide the entries of a leader. A torn write of the last record does not.
+            led |= matches!(reader.skip()?, Rest::Damage { .. }) && reader.read()?.is_some();
+            break;
+        };
+        let Found::Record { record, .. } = found else { continue };
+        match record {
+            Record::Metadata(found) => metadata = Some(found),
+            Record::Entry(entry) => {
                 // The entries of the initial members are configuration changes in term 1. Those of the first leader follow.
-                if entry.term > 1 || (entry.kind == 0 && entry.index > founders) {
-                    led = true;
-                }
+                led |= entry.term > 1 || (entry.kind == Entry::NORMAL && entry.index > founders);
                 founders = founders.max(entry.index);
             }
             // Each log starts with a snapshot record of index 0.
-            5 => copied = Snapshot::decode(record.data.as_slice()).is_ok_and(|snapshot| snapshot.index > 0),
-            _ => {}
-        }
-        if (led || copied) && metadata.is_some() {
-            break;
+            Record::Snapshot(snapshot) => copied = snapshot.index > 0,
+            Record::State(_) => {}
         }
     }
+
     Ok(metadata.map(|metadata| Identity {
         member_id: metadata.node_id,
         cluster_id: metadata.cluster_id,

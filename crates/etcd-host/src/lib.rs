@@ -48,6 +48,8 @@ pub mod programs;
 pub mod release;
 /// Changes that a restart would apply.
 pub mod running;
+/// The directories of scratch servers.
+pub mod scratch;
 /// Free space.
 pub mod space;
 /// Diagnosis of members that do not start.

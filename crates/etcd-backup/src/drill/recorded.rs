@@ -1,13 +1,13 @@
 //! The drill of this host's recording: reads all its segments, and restores its last revision like a snapshot.
 
 use super::restoring::{owner, restore_in, summary};
-use super::scratch::Scratch;
 use crate::config::Config;
 use crate::stored;
 use ansible_protocol::{Failure, clock};
 use etcd_advice::{Code, refused};
 use etcd_facts::backup::Drill;
 use etcd_host::programs::quoted;
+use etcd_host::scratch::Scratch;
 use etcd_lineage::recording::{Piece, Target, Timeline};
 use etcd_segments::rebuild::rebuild;
 use etcd_segments::{DIRECTORY, Recording, RecordingFiles, abridged};
@@ -97,7 +97,7 @@ fn damaged(config: &Config, timeline: &Timeline, faults: &[Failure]) -> Failure 
 }
 
 fn restore_latest(config: &Config, timeline: &Timeline) -> Result<(String, Drill), Failure> {
-    let (begin, scratch) = (Instant::now(), Scratch::create(&config.dir, owner(config)?)?);
+    let (begin, scratch) = (Instant::now(), Scratch::create(&config.dir, "drill", owner(config)?)?);
     let (mut recording, path) =
         (Recording::open(store(config), &timeline.id, None)?, scratch.path().join("rebuilt.db"));
     let newest_base = recording.timeline().base_for(Target::Latest).map(|base| base.name.clone());

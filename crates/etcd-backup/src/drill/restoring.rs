@@ -1,23 +1,23 @@
 //! Restores one snapshot on a scratch server, and compares the result.
 
 use super::compare::differences;
-use super::scratch::Scratch;
-use super::scratch::{DATA, MEMBER};
 use super::server;
 use super::server::Answer;
+use super::server::{DATA, MEMBER};
 use crate::config::Config;
 use ansible_protocol::{Context, Failure, clock};
 use etcd_advice::refused;
 use etcd_database::Fingerprint;
 use etcd_facts::backup::Drill;
 use etcd_host::files::resolve_user;
+use etcd_host::scratch::Scratch;
 use etcd_snapshots::{Params, Restore};
 use std::path::Path;
 use std::time::Instant;
 
 /// Restores, serves, compares and cleans up. Returns the record. `taken_at` is empty if it is unknown.
 pub(super) fn restore_and_compare(config: &Config, path: &Path, taken_at: &str) -> Result<Drill, Failure> {
-    restore_in(Scratch::create(&config.dir, owner(config)?)?, config, path, taken_at, Instant::now())
+    restore_in(Scratch::create(&config.dir, "drill", owner(config)?)?, config, path, taken_at, Instant::now())
 }
 
 /// The same in a scratch directory that exists, for a drill that has started at `begin`.

@@ -3,7 +3,6 @@
 //! Snapshots contain secrets, so clients need a certificate that only this drill has, and a password if authentication is on. The
 //! server ends with this process, even if that is killed.
 
-use super::scratch::{DATA, MEMBER, Scratch};
 use crate::config::Config;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_cluster::block_on;
@@ -11,6 +10,7 @@ use etcd_cluster::client::{AuthState, MemberClient};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_database::{Access, Fingerprint};
 use etcd_host::beside::{self, Beside};
+use etcd_host::scratch::Scratch;
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
 use etcd_wait::Wait;
 use std::io;
@@ -18,6 +18,9 @@ use std::path::PathBuf;
 use std::time::Duration;
 use tokio::time::Instant;
 
+/// The name of its member, and its data directory.
+pub(super) const MEMBER: &str = "drill";
+pub(super) const DATA: &str = "data";
 /// The interval between two attempts to query it.
 const POLL: Duration = Duration::from_millis(100);
 /// Another process may take a free port before etcd does.

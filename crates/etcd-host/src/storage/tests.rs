@@ -18,10 +18,8 @@ const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 /// A WAL of member 0xa of cluster 0xc.
 fn write_log(wal: &Path) {
     fs::create_dir_all(wal).unwrap();
-    // A frame: its length, and the record (type 1, no CRC, the metadata).
-    let mut frame = 10_u64.to_le_bytes().to_vec();
-    frame.extend([8, 1, 16, 0, 26, 4, 8, 0xa, 16, 0xc]);
-    fs::write(wal.join(SEGMENT), frame).unwrap();
+    let _ = fs::remove_file(wal.join(SEGMENT));
+    etcd_wal::Writer::create(wal, etcd_wal::Metadata { node_id: 0xa, cluster_id: 0xc }).unwrap().finish().unwrap();
     fs::write(wal.join("0.tmp"), "").unwrap();
 }
 
