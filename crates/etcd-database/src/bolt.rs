@@ -14,13 +14,16 @@ const META_LENGTH: usize = 64;
 pub(crate) const MAGIC: u32 = 0xED0C_DAED;
 pub(crate) const VERSION: u32 = 2;
 pub(crate) const META_PAGE: u16 = 0x04;
-/// The exponents of possible page sizes, from 512 bytes to 64 KiB.
-const PAGE_SIZES: std::ops::RangeInclusive<u32> = 9..=16;
 
-/// An open database, as its newer meta page describes it.
-#[derive(Debug)]
+/// The possible page sizes, from 512 bytes to 64 KiB.
+pub(crate) fn page_sizes() -> impl Iterator<Item = u64> {
+    (9..=16).map(|exponent| 1 << exponent)
+}
+
+/// An open database, as one of its meta pages describes it.
+#[derive(Clone, Copy, Debug)]
 pub struct Bolt<'a> {
-    file: &'a File,
+    pub(crate) file: &'a File,
     pub(crate) page_size: u64,
     /// The number of pages, including free ones.
     pub(crate) pages: u64,
@@ -33,6 +36,11 @@ pub struct Bolt<'a> {
 impl<'a> Bolt<'a> {
     /// Reads the meta pages. `None` if the file is not a bbolt database.
     pub fn open(file: &'a File) -> Result<Option<Self>, Damage> {
+        Ok(Self::open_both(file)?.into_iter().next())
+    }
+
+    /// The database as each valid meta page describes it, the newer one first. Empty if the file is not a bbolt database.
+    pub fn open_both(file: &'a File) -> Result<Vec<Self>, Damage> {
         let mut begins = false;
         let mut at = |offset: u64| -> Result<Option<Self>, Damage> {
             let Some(page) = read_start(file, offset)? else { return Ok(None) };
@@ -41,15 +49,36 @@ impl<'a> Bolt<'a> {
         };
         let first = at(0)?;
         // The position of the second meta page depends on the page size, which only a valid first page shows.
-        let sizes = first
-            .as_ref()
-            .map_or_else(|| PAGE_SIZES.map(|exponent| 1_u64 << exponent).collect(), |meta| vec![meta.page_size]);
-        let mut newest = first;
+        let sizes = first.as_ref().map_or_else(|| page_sizes().collect(), |meta| vec![meta.page_size]);
+        let mut valid = Vec::from_iter(first);
         for size in sizes {
-            let second = at(size)?.filter(|meta| meta.page_size == size);
-            newest = newest.into_iter().chain(second).max_by_key(|meta| meta.transaction);
+            valid.extend(at(size)?.filter(|meta| meta.page_size == size));
         }
-        if newest.is_none() && begins { Err(Damage::structure("both meta pages are damaged")) } else { Ok(newest) }
+        valid.sort_by_key(|meta| meta.transaction);
+        valid.reverse();
+        if valid.is_empty() && begins { Err(Damage::structure("both meta pages are damaged")) } else { Ok(valid) }
+    }
+
+    /// All whole pages of a file, whatever its meta pages describe. It has no root.
+    pub(crate) fn without_meta(file: &'a File, page_size: u64) -> io::Result<Self> {
+        Ok(Self { file, page_size, pages: file.metadata()?.len() / page_size, root: 0, transaction: 0 })
+    }
+
+    /// The number of its pages that a file can have, also if that is truncated.
+    pub(crate) fn existing_pages(&self) -> u64 {
+        self.file.metadata().map_or(0, |metadata| self.pages.min(metadata.len() / self.page_size))
+    }
+
+    /// The size of those pages in bytes.
+    #[must_use]
+    pub fn existing_size(&self) -> u64 {
+        self.existing_pages() * self.page_size
+    }
+
+    /// The ID of its last transaction.
+    #[must_use]
+    pub fn transaction(&self) -> u64 {
+        self.transaction
     }
 
     /// The size of the database in bytes.
@@ -77,7 +106,7 @@ impl<'a> Bolt<'a> {
             && number32(meta, 0)? == MAGIC
             && number32(meta, 4)? == VERSION
             && checksum == fnv(&meta[..56])
-            && PAGE_SIZES.clone().any(|exponent| read.page_size == 1 << exponent)
+            && page_sizes().any(|size| read.page_size == size)
             && (2..read.pages).contains(&read.root)
             && read.pages.checked_mul(read.page_size).is_some();
         valid.then_some(read)

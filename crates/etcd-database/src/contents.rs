@@ -242,6 +242,8 @@ pub struct KeyValue<'a> {
     pub version: u64,
     /// The revision of its creation.
     pub create_revision: i64,
+    /// The revision of this change.
+    pub mod_revision: i64,
     /// The value.
     pub value: &'a [u8],
     /// 0 for none.
@@ -276,6 +278,7 @@ pub fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
         };
         match tag >> 3 {
             2 => found.create_revision = number.cast_signed(),
+            3 => found.mod_revision = number.cast_signed(),
             4 => found.version = number,
             6 => found.lease = number.cast_signed(),
             _ => {}

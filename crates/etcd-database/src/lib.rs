@@ -2,7 +2,6 @@
 
 /// The users and roles of a running cluster.
 mod access;
-#[doc(hidden)] // Public for tests/live.
 pub mod bolt;
 mod census;
 pub mod changes;
@@ -18,6 +17,7 @@ pub mod kubernetes;
 mod load;
 /// The facts in the database of a member.
 pub mod member;
+pub mod remains;
 #[cfg(test)]
 mod tests;
 #[doc(hidden)] // Public for tests/live.
@@ -31,6 +31,7 @@ pub use damage::{Damage, read_file};
 pub use etcd_keyspace::{Keys, Stored};
 pub use fingerprint::{Access, Fingerprint, Permission};
 pub use keys::{read_compacted, read_keys, read_parts, walk_changes};
+pub use load::Loader;
 pub use verify::{
     Snapshot, Trouble, count_members_ever, is_other_file, read_applied, read_cluster_version, read_contents,
     read_members, read_revision, verify, verify_as, verify_with,

@@ -2,8 +2,8 @@
 //!
 //! There are no free pages, and no list of them: bbolt builds that when it opens the file, as for etcd's own files.
 
-use crate::bolt::{MAGIC, META_PAGE, PAGE_HEADER, VERSION, fnv};
-use crate::tree::{BRANCH, BRANCH_ELEMENT, BUCKET, LEAF, LEAF_ELEMENT};
+use crate::bolt::{Bolt, MAGIC, META_PAGE, PAGE_HEADER, VERSION, fnv};
+use crate::tree::{BRANCH, BRANCH_ELEMENT, BUCKET, Bucket, LEAF, LEAF_ELEMENT};
 use etcd_host::paced::Paced;
 use sha2::{Digest, Sha256};
 use std::fs::File;
@@ -29,7 +29,7 @@ pub(crate) fn size_of_tree(entries: u64, bytes: u64) -> u64 {
 }
 
 /// A database that is being written. Buckets, and the entries of each, have to come in the order of their names.
-pub(crate) struct Loader<'a> {
+pub struct Loader<'a> {
     output: BufWriter<Paced<'a>>,
     next_page: u64,
     /// Flags, length of the key and length of the value of each entry in the current leaf.
@@ -38,10 +38,10 @@ pub(crate) struct Loader<'a> {
     data: Vec<u8>,
     /// The nodes that have no parent yet, from the leaves upwards.
     levels: Vec<Vec<Node>>,
-    buckets: Vec<Node>,
+    buckets: Vec<Bucket>,
 }
 
-/// A written page, with its first key or the name of its bucket.
+/// A written page, with its first key.
 struct Node {
     key: Vec<u8>,
     page: u64,
@@ -49,11 +49,25 @@ struct Node {
 
 impl<'a> Loader<'a> {
     /// The file has to be empty.
-    pub(crate) fn new(mut file: &'a File) -> io::Result<Self> {
-        file.seek(SeekFrom::Start(META_PAGES * PAGE as u64))?;
+    pub fn new(file: &'a File) -> io::Result<Self> {
+        Self::after(file, META_PAGES)
+    }
+
+    /// Continues a database that was written here, and that bbolt may have changed since. It has no buckets but those
+    /// that are added or kept. Its file has to be open for writing.
+    pub fn continuing(bolt: &Bolt<'a>) -> io::Result<Self> {
+        if bolt.page_size != PAGE as u64 {
+            return Err(io::Error::other("its pages have another size"));
+        }
+        bolt.file.set_len(bolt.size())?;
+        Self::after(bolt.file, bolt.pages)
+    }
+
+    fn after(mut file: &'a File, pages: u64) -> io::Result<Self> {
+        file.seek(SeekFrom::Start(pages * PAGE as u64))?;
         Ok(Self {
             output: BufWriter::with_capacity(BUFFER, Paced(file)),
-            next_page: META_PAGES,
+            next_page: pages,
             elements: Vec::new(),
             data: Vec::new(),
             levels: Vec::new(),
@@ -62,29 +76,41 @@ impl<'a> Loader<'a> {
     }
 
     /// Adds an entry to the current bucket.
-    pub(crate) fn put(&mut self, key: &[u8], value: &[u8]) -> io::Result<()> {
+    pub fn put(&mut self, key: &[u8], value: &[u8]) -> io::Result<()> {
         self.add(0, key, value)
     }
 
     /// Makes a bucket of the entries since the previous one.
-    pub(crate) fn end_bucket(&mut self, name: &[u8]) -> io::Result<()> {
+    pub fn end_bucket(&mut self, name: &[u8]) -> io::Result<()> {
         let page = self.end_tree()?;
-        self.buckets.push(Node { key: name.to_vec(), page });
+        // etcd does not use the sequence number of a bucket.
+        self.keep_bucket(Bucket { name: name.to_vec(), value: [page, 0].map(u64::to_le_bytes).concat() });
         Ok(())
     }
 
-    /// Writes the tree of buckets, the meta pages and the SHA-256.
-    pub(crate) fn seal(mut self) -> io::Result<()> {
+    /// Adds a bucket that the file has already.
+    pub fn keep_bucket(&mut self, bucket: Bucket) {
+        self.buckets.push(bucket);
+    }
+
+    /// Writes the tree of buckets and the meta pages, so that bbolt can open the file.
+    pub fn finish(mut self) -> io::Result<&'a File> {
         for bucket in take(&mut self.buckets) {
-            // etcd does not use the sequence number of a bucket.
-            self.add(BUCKET, &bucket.key, [bucket.page, 0].map(u64::to_le_bytes).as_flattened())?;
+            self.add(BUCKET, &bucket.name, &bucket.value)?;
         }
         let root = self.end_tree()?;
         self.output.flush()?;
-        let mut file = self.output.get_ref().0;
+
+        let file = self.output.get_ref().0;
         for id in 0..META_PAGES {
             file.write_all_at(&meta(id, root, self.next_page)?, id * PAGE as u64)?;
         }
+        Ok(file)
+    }
+
+    /// Finishes the database, and appends its SHA-256.
+    pub fn seal(self) -> io::Result<()> {
+        let mut file = self.finish()?;
         file.rewind()?;
         let (mut input, mut digest) = (BufReader::with_capacity(BUFFER, file), Sha256::new());
         while !input.fill_buf()?.is_empty() {

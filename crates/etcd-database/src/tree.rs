@@ -11,20 +11,30 @@ pub(crate) const LEAF_ELEMENT: usize = 16;
 /// The flag of a leaf element whose value is a bucket.
 pub(crate) const BUCKET: u32 = 0x01;
 /// The length of the bucket header: the root page ID and a sequence number. The page of a small inline bucket follows it.
-const BUCKET_HEADER: usize = 16;
+pub(crate) const BUCKET_HEADER: usize = 16;
 /// The maximum depth. Branches have at least two children, so etcd's databases are never this deep.
-const MAX_DEPTH: usize = 40;
+pub(crate) const MAX_DEPTH: usize = 40;
 /// The maximum size of a page with its overflow pages. etcd accepts no requests of this size.
-const MAX_PAGE: u64 = 256 << 20;
+pub(crate) const MAX_PAGE: u64 = 256 << 20;
 
 /// A callback for each key and value.
 pub type Visit<'v> = dyn FnMut(&[u8], &[u8]) -> Result<(), Damage> + 'v;
 
 /// A top-level bucket.
+#[derive(Clone, Debug)]
 pub struct Bucket {
+    /// Its name.
     pub name: Vec<u8>,
     /// The ID of the root page, or 0 and the inline page.
-    value: Vec<u8>,
+    pub(crate) value: Vec<u8>,
+}
+
+impl Bucket {
+    /// Whether its only page is within the page that lists it.
+    #[must_use]
+    pub fn is_inline(&self) -> bool {
+        number64(&self.value, 0) == Some(0)
+    }
 }
 
 /// Reads trees. Each page may occur only once.
@@ -33,7 +43,7 @@ pub struct Walk<'a> {
     /// One bit for each page.
     seen: Vec<u64>,
     /// Buffers for reuse.
-    spare: Vec<Vec<u8>>,
+    pub(crate) spare: Vec<Vec<u8>>,
 }
 
 /// The last key of a tree, to check the order.
@@ -46,7 +56,7 @@ struct Order {
 
 impl<'a> Walk<'a> {
     pub fn new(bolt: &'a Bolt<'a>) -> Self {
-        let words = usize::try_from(bolt.pages / 64 + 1).unwrap_or(0);
+        let words = usize::try_from(bolt.existing_pages() / 64 + 1).unwrap_or(0);
         Self { bolt, seen: vec![0; words], spare: Vec::new() }
     }
 
@@ -124,7 +134,7 @@ impl<'a> Walk<'a> {
     }
 
     /// Reads a page with its overflow pages.
-    fn load(&mut self, id: u64) -> Result<Vec<u8>, Damage> {
+    pub(crate) fn load(&mut self, id: u64) -> Result<Vec<u8>, Damage> {
         let mut page = self.spare.pop().unwrap_or_default();
         self.mark(id)?;
         let size = self.bolt.page_size;
@@ -201,18 +211,18 @@ impl Order {
     }
 }
 
-fn count(page: &[u8]) -> Result<usize, Damage> {
+pub(crate) fn count(page: &[u8]) -> Result<usize, Damage> {
     number16(page, 10).map(usize::from).ok_or_else(torn)
 }
 
 /// Returns the key or value of an element. `position` is relative to the element.
-fn slice(page: &[u8], element: usize, position: Option<u32>, length: Option<u32>) -> Result<&[u8], Damage> {
+pub(crate) fn slice(page: &[u8], element: usize, position: Option<u32>, length: Option<u32>) -> Result<&[u8], Damage> {
     let start = position.and_then(|position| element.checked_add(usize::try_from(position).ok()?));
     let end = start.zip(length).and_then(|(start, length)| start.checked_add(usize::try_from(length).ok()?));
     start.zip(end).and_then(|(start, end)| page.get(start..end)).ok_or_else(torn)
 }
 
-fn torn() -> Damage {
+pub(crate) fn torn() -> Damage {
     Damage::structure("a page refers to bytes outside of it")
 }
 
