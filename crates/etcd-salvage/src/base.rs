@@ -1,0 +1,154 @@
+//! The states from which a salvage can start.
+
+use crate::check::{Check, Flaws};
+use crate::log::Log;
+use crate::request::Alarm;
+use crate::tables::{Buckets, MEMBERS, REMOVED};
+use etcd_database::Loader;
+use etcd_database::bolt::Bolt;
+use etcd_database::remains::{Hole, Survey, Visit};
+use std::collections::BTreeSet;
+use std::fmt::{self, Display, Formatter};
+use std::fs::File;
+use std::io;
+use std::path::PathBuf;
+
+/// What kind of file a database is in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Holder {
+    /// `member/snap/db` in the directory with this position in the request.
+    Member(usize),
+    /// A `.snap.db` there: a database that the member has received from its leader, and not used yet.
+    Received(usize),
+    Backup,
+}
+
+/// A file that should have a database.
+#[derive(Debug)]
+pub(crate) struct Database {
+    pub(crate) path: PathBuf,
+    /// For messages.
+    pub(crate) name: String,
+    pub(crate) file: File,
+    pub(crate) holder: Holder,
+}
+
+impl Database {
+    /// The position of its directory in the request.
+    pub(crate) fn directory(&self) -> Option<usize> {
+        match self.holder {
+            Holder::Member(number) | Holder::Received(number) => Some(number),
+            Holder::Backup => None,
+        }
+    }
+}
+
+/// A state at an index of the log.
+#[derive(Debug, Default)]
+pub(crate) struct Base<'a> {
+    /// `None` for the empty state before the first entry.
+    pub(crate) source: Option<(&'a Database, Bolt<'a>)>,
+    /// Whether it is the transaction before the last one. The next one may have overwritten some of its pages.
+    pub(crate) is_older: bool,
+    pub(crate) buckets: Buckets,
+}
+
+impl<'a> Base<'a> {
+    /// The state of each meta page of a database, or why there is none.
+    pub(crate) fn all_of(database: &'a Database) -> Result<Vec<Self>, String> {
+        let metas = Bolt::open_both(&database.file).map_err(|damage| damage.to_string())?;
+        if metas.is_empty() {
+            return Err("it does not start with a bbolt database".to_owned());
+        }
+
+        let count = if database.holder == Holder::Backup { 1 } else { 2 };
+        let bases = metas.into_iter().take(count).enumerate().map(|(age, bolt)| {
+            let buckets = Buckets::read(&mut Survey::new(&bolt)).map_err(|error| error.to_string())?;
+            Ok(Self { source: Some((database, bolt)), is_older: age > 0, buckets })
+        });
+        bases.collect()
+    }
+
+    pub(crate) fn database(&self) -> Option<&'a Database> {
+        self.source.map(|(database, _)| database)
+    }
+
+    pub(crate) fn applied(&self) -> u64 {
+        self.buckets.tables.applied()
+    }
+
+    /// Whether checksums cover all of it.
+    pub(crate) fn has_checksums(&self) -> bool {
+        self.database().is_none_or(|database| database.holder == Holder::Backup)
+    }
+
+    /// The size of its pages, without those that the file lacks.
+    pub(crate) fn size(&self) -> u64 {
+        self.source.map_or(0, |(_, bolt)| bolt.existing_size())
+    }
+
+    /// Whether it has, or has had, one of these members.
+    pub(crate) fn knows_any(&self, members: &BTreeSet<u64>) -> bool {
+        [MEMBERS, REMOVED].iter().any(|bucket| !self.buckets.tables.member_ids(bucket).is_disjoint(members))
+    }
+
+    /// Visits the leaves with its records, and returns the holes between them.
+    pub(crate) fn leaves(&self, visit: &mut Visit<'_>) -> io::Result<Vec<Hole>> {
+        match (&self.source, &self.buckets.keys) {
+            (Some((_, bolt)), Some(keys)) => Survey::new(bolt).leaves(keys, visit),
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    pub(crate) fn copy_records(&self, loader: &mut Loader<'_>) -> io::Result<()> {
+        let holes =
+            self.leaves(&mut |leaf| leaf.iter().try_for_each(|record| loader.put(record.name, record.value)))?;
+        holes.first().map_or(Ok(()), |hole| Err(io::Error::other(format!("{self} has changed: {}", hole.cause))))
+    }
+
+    /// Reads all of it, and returns its revision and its flaws. `member` is the ID of the member that has it.
+    pub(crate) fn check(&self, log: &Log, member: Option<u64>) -> io::Result<(i64, Flaws)> {
+        let (tables, mut flaws) = (&self.buckets.tables, Flaws::default());
+        let Some(database) = self.database() else { return Ok((1, flaws)) };
+        if database.holder == Holder::Backup
+            && let Err(failure) = etcd_database::verify_with(&database.path, "it", false, |_| Ok(()))
+        {
+            flaws.add(failure.msg.split("; ").next().unwrap_or_default());
+            return Ok((0, flaws));
+        }
+
+        for (bucket, hole) in &self.buckets.holes {
+            flaws.in_bucket(bucket, &hole.cause);
+        }
+        if tables
+            .alarms()
+            .any(|alarm| alarm.kind == Alarm::CORRUPT && [member, Some(0)].contains(&Some(alarm.member_id)))
+        {
+            flaws.add("it has the alarm CORRUPT: the cluster has found that its data differs");
+        }
+
+        let mut check = Check::new(tables, Some(log), self.has_checksums())?;
+        let holes = self.leaves(&mut |leaf| {
+            check.add_leaf(leaf);
+            Ok(())
+        })?;
+        holes.iter().for_each(|hole| flaws.in_hole(hole));
+
+        let (revision, found) = check.finish();
+        flaws.merge(found);
+        Ok((revision, flaws))
+    }
+}
+
+impl Display for Base<'_> {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        let Some(Database { name, holder, .. }) = self.database() else {
+            return write!(formatter, "the empty start of the cluster");
+        };
+        match holder {
+            Holder::Backup => write!(formatter, "the backup {name}"),
+            _ if self.is_older => write!(formatter, "the older meta page of {name}"),
+            _ => formatter.write_str(name),
+        }
+    }
+}

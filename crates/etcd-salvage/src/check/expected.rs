@@ -1,0 +1,172 @@
+//! What the entries up to a database's applied index say that it contains.
+//!
+//! A page that has lost its last write looks like any other, and so does an older root page whose children were
+//! overwritten with newer ones. Only the log shows that such a database lags behind its applied index, or is ahead of it.
+
+use super::admission::Admission;
+use super::ranges::Ranges;
+use crate::log::Log;
+use crate::record::{hash, hash_put};
+use crate::request::{Operation, Put, Request, Txn, Write};
+use crate::tables::{LEASES, ROLES, Tables, USERS};
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::io;
+
+/// How many writes before and after the applied index are read. This bounds the memory.
+pub(crate) const DEPTH: usize = 100_000;
+
+/// What the last request for a key has left.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Key {
+    /// This key and value, by [`hash_put`].
+    Value(u64),
+    Exists,
+    Unknown,
+}
+
+/// The last request that may have put a key with a value.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Logged {
+    /// Whether a key that still has this value got it from the log, and not before the log's start.
+    pub(super) is_origin: bool,
+    /// How many later requests have certainly made a revision.
+    pub(super) later_revisions: i64,
+}
+
+/// The expectations.
+#[derive(Debug, Default)]
+pub(super) struct Expected {
+    /// The keys that a request may have put since they were last deleted for certain.
+    pub(super) keys: HashMap<Vec<u8>, Key>,
+    /// By [`hash_put`].
+    pub(super) puts: HashMap<u64, Logged>,
+    /// The same for the entries after the applied index.
+    pub(super) later_puts: HashSet<u64>,
+    /// The keys that were put without a value, which keeps the one they have.
+    pub(super) touched: HashSet<u64>,
+    /// A key with a revision that cannot be its last one, because a transaction would have changed it then.
+    pub(super) superseded: HashSet<(u64, i64)>,
+    /// Whether a lease, user or role exists, if that is known, by its bucket and name.
+    pub(super) names: BTreeMap<(&'static str, Vec<u8>), Option<bool>>,
+    deleted: Ranges,
+    perhaps_deleted: Ranges,
+    /// Whether a lease was revoked later, which deletes keys.
+    is_before_revoke: bool,
+    revisions: i64,
+}
+
+impl Expected {
+    pub(super) fn read(log: &Log, tables: &Tables) -> io::Result<Self> {
+        let (mut expected, applied) = (Self::default(), tables.applied());
+        for index in (applied..log.reach(applied)).map(|before| before + 1) {
+            expected.note_later(&log.request(index)?);
+            if expected.later_puts.len() >= DEPTH {
+                break;
+            }
+        }
+
+        let (mut admission, mut writes) = (Admission::new(tables), 0);
+        for index in (log.gap_before(applied)..applied).rev().map(|before| before + 1) {
+            let request = log.request(index)?;
+            writes += request.operations().len();
+            expected.note(&request, admission.undo(&request));
+            if writes >= DEPTH {
+                break;
+            }
+        }
+        Ok(expected)
+    }
+
+    /// Whether the key was deleted for certain, and not put since.
+    pub(super) fn is_deleted(&self, key: &[u8]) -> bool {
+        self.deleted.contains(key) && !self.keys.contains_key(key)
+    }
+
+    fn note_later(&mut self, request: &Request) {
+        for write in request.operations() {
+            if let Write::Put(put) = write {
+                self.later_puts.insert(hash_put(&put.key, &put.value));
+            }
+        }
+        // etcd 3.4 saves the applied index only with some requests, so the database may have the results of later ones.
+        self.names.extend(names(request).map(|(name, _)| (name, None)));
+    }
+
+    /// Takes the requests backwards, so the first one that is about something decides.
+    fn note(&mut self, request: &Request, is_admitted: bool) {
+        for (name, exists) in names(request) {
+            self.names.entry(name).or_insert(is_admitted.then_some(exists));
+        }
+        self.is_before_revoke |= request.lease_revoke.is_some();
+
+        let writes = request.operations();
+        let is_unconditional = request.txn.as_ref().is_none_or(|txn| txn.compare.is_empty() && txn.failure.is_empty());
+        let is_certain = is_admitted && is_unconditional;
+        let guard = request.txn.as_ref().filter(|_| is_admitted).and_then(guard);
+        if let Some((key, revision @ 1..)) = guard {
+            self.superseded.insert((hash(key), revision));
+        }
+
+        for write in writes.iter().rev() {
+            match write {
+                Write::Put(put) => self.note_put(put, is_certain, guard.filter(|(key, _)| *key == put.key)),
+                Write::Delete(range) if is_certain => self.deleted.add(&range.key, &range.end),
+                Write::Delete(range) => self.perhaps_deleted.add(&range.key, &range.end),
+            }
+        }
+        self.revisions += i64::from(is_certain && writes.iter().any(|write| matches!(write, Write::Put(_))));
+    }
+
+    fn note_put(&mut self, put: &Put, is_certain: bool, guard: Option<(&[u8], i64)>) {
+        let (value, required) = (hash_put(&put.key, &put.value), guard.map(|(_, revision)| revision));
+        if put.ignore_value {
+            self.touched.insert(hash(&put.key));
+        }
+        let is_origin = is_certain || required.is_some_and(|revision| revision > 0);
+        self.puts.entry(value).or_insert(Logged { is_origin, later_revisions: self.revisions });
+
+        if self.keys.contains_key(&put.key) || self.deleted.contains(&put.key) {
+            return;
+        }
+        // After a transaction that creates a key if it does not exist, it exists either way, but with any lease.
+        let may_expire = self.is_before_revoke && (put.lease != 0 || !is_certain);
+        let left = match required {
+            _ if may_expire || self.perhaps_deleted.contains(&put.key) => Key::Unknown,
+            _ if is_certain => Key::Value(value),
+            Some(0) => Key::Exists,
+            _ => Key::Unknown,
+        };
+        self.keys.insert(put.key.clone(), left);
+    }
+}
+
+/// The key and its required revision, of a transaction that changes that key if it has this revision, and nothing otherwise.
+fn guard(txn: &Txn) -> Option<(&[u8], i64)> {
+    let [compare] = txn.compare.as_slice() else { return None };
+    let changes_it = txn.success.iter().filter_map(Operation::write).any(|write| match write {
+        Write::Put(put) => put.key == compare.key,
+        Write::Delete(range) => range.key == compare.key && range.end.is_empty(),
+    });
+    let only_reads_otherwise = txn.failure.iter().all(|operation| operation.write().is_none());
+    compare.requires_revision().filter(|_| changes_it && only_reads_otherwise).map(|revision| (&*compare.key, revision))
+}
+
+/// The lease, user or role that a request adds or removes, and whether it exists afterwards.
+fn names(request: &Request) -> impl Iterator<Item = ((&'static str, Vec<u8>), bool)> {
+    let granted = request.lease_grant.as_ref().map(|grant| (grant.id, true));
+    let revoked = request.lease_revoke.as_ref().map(|revoke| (revoke.id, false));
+    let lease = granted.or(revoked).map(|(id, exists)| ((LEASES, id.to_be_bytes().to_vec()), exists));
+
+    let of_access = [
+        (USERS, &request.user_add, true),
+        (USERS, &request.user_delete, false),
+        (ROLES, &request.role_add, true),
+        (ROLES, &request.role_delete, false),
+    ];
+    let of_access = of_access.into_iter().filter_map(|(bucket, named, exists)| {
+        // etcd refuses an empty name, and keeps root while authentication is on.
+        let name = named.as_ref().map(|named| &named.name).filter(|name| !name.is_empty() && *name != b"root")?;
+        Some(((bucket, name.clone()), exists))
+    });
+    lease.into_iter().chain(of_access)
+}

@@ -1,0 +1,245 @@
+//! Chooses the base that gets furthest, makes the snapshot from it, and says how far that can be trusted.
+
+use crate::base::{Base, Database, Holder};
+use crate::digest::Digest;
+use crate::log::Log;
+use crate::remains::Remains;
+use crate::replay::Replay;
+use crate::report::{Doubts, Report, Verdict, counted, shown};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
+use itertools::Itertools;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, HashMap};
+use std::fs::File;
+use std::io;
+
+/// How the last snapshot was made.
+struct Made {
+    base: String,
+    applied: u64,
+    confirmed_by: Option<String>,
+    doubts: Option<Doubts>,
+}
+
+/// The bases, and what is known about them so far.
+pub(crate) struct Choice<'a> {
+    log: &'a Log,
+    replay: Replay<'a>,
+    /// The databases of the members that have not forked.
+    databases: Vec<&'a Database>,
+    /// The best one first.
+    bases: Vec<Base<'a>>,
+    /// The ID of the member in each directory.
+    owners: HashMap<usize, u64>,
+    /// For the bases that were checked: the revision, and whether it is sound.
+    checked: BTreeMap<usize, (i64, bool)>,
+    damage: Vec<String>,
+}
+
+impl<'a> Choice<'a> {
+    pub(crate) fn new(
+        replay: Replay<'a>,
+        databases: &'a [Database],
+        mut bases: Vec<Base<'a>>,
+        owners: HashMap<usize, u64>,
+        mut damage: Vec<String>,
+    ) -> Self {
+        let log = replay.log;
+        let has_forked = |database: &Database| database.directory().is_some_and(|number| log.has_forked(number));
+        bases.retain(|base| !base.database().is_some_and(has_forked));
+        let databases = databases.iter().filter(|found| found.directory().is_some() && !has_forked(found)).collect();
+
+        // Without its applied entry in the log, only its members show whether a state belongs to this cluster.
+        let members = log.member_ids();
+        let is_foreign = |base: &Base<'_>| match base.database().map(|database| database.holder) {
+            Some(Holder::Backup) => !members.is_empty() && !base.knows_any(&members),
+            _ => false,
+        };
+        damage.extend(
+            bases
+                .extract_if(.., |base| is_foreign(base))
+                .map(|base| format!("{base} has other members, and is not used")),
+        );
+
+        bases.extend(log.starts_empty().then(Base::default));
+        bases.sort_by_key(|base| {
+            (
+                is_detached(base, log),
+                Reverse(log.reach(base.applied())),
+                base.has_checksums(),
+                Reverse(base.applied()),
+                base.is_older,
+            )
+        });
+        damage.extend(log.damage());
+        Self { log, replay, databases, bases, owners, checked: BTreeMap::new(), damage }
+    }
+
+    /// Leaves the snapshot in the scratch directory.
+    pub(crate) fn make(mut self) -> Result<Report, Failure> {
+        let made = match self.best()? {
+            Some(best) => self.make_and_confirm(best)?,
+            None => self.make_from_remains()?,
+        };
+
+        let contents = etcd_database::read_file(&self.replay.result(), etcd_database::read_contents)?;
+        let last = self.log.reach(made.applied);
+        let mut missing = self.log.missing_after(last).map_err(unreadable)?;
+        missing.extend(self.later_revision(contents.revision)?);
+
+        let verdict = match &made.doubts {
+            Some(_) => Verdict::Partial,
+            None if missing.is_empty() && last >= self.log.end() => Verdict::Complete,
+            None => Verdict::Consistent,
+        };
+        let Made { base, applied, confirmed_by, doubts } = made;
+        let (revision, total_keys, replayed) = (contents.revision, contents.total_keys, last - applied);
+        Ok(Report { verdict, revision, total_keys, base, replayed, confirmed_by, missing, doubts, damage: self.damage })
+    }
+
+    /// The first sound base. A backup after the end of a damaged log is better, if it has a later revision.
+    fn best(&mut self) -> Result<Option<usize>, Failure> {
+        let Some(best) = self.first_sound(|_| true)? else { return Ok(None) };
+        let (log, last) = (self.log, self.log.reach(self.bases[best].applied()));
+        if log.is_closed() && last >= log.end() {
+            return Ok(Some(best));
+        }
+        let later = self.first_sound(|base| is_detached(base, log) && base.applied() > last)?;
+        Ok(later.filter(|later| self.checked[later].0 >= self.checked[&best].0).or(Some(best)))
+    }
+
+    fn first_sound(&mut self, is_wanted: impl Fn(&Base<'_>) -> bool) -> Result<Option<usize>, Failure> {
+        for position in self.bases.iter().positions(is_wanted).collect_vec() {
+            if self.check(position)?.1 {
+                return Ok(Some(position));
+            }
+        }
+        Ok(None)
+    }
+
+    fn check(&mut self, position: usize) -> Result<(i64, bool), Failure> {
+        if let Some(checked) = self.checked.get(&position) {
+            return Ok(*checked);
+        }
+        let base = &self.bases[position];
+        let owner = base.database().and_then(Database::directory).and_then(|number| self.owners.get(&number));
+        let (revision, flaws) = base.check(self.log, owner.copied()).map_err(unreadable)?;
+
+        self.damage.extend(flaws.cause.as_ref().map(|cause| format!("{base} cannot be used: {cause}")));
+        self.checked.insert(position, (revision, flaws.cause.is_none()));
+        Ok((revision, flaws.cause.is_none()))
+    }
+
+    /// No check finds every wrong page. So other files that get as far are used too, until two results agree.
+    fn make_and_confirm(&mut self, best: usize) -> Result<Made, Failure> {
+        let (log, last) = (self.log, self.log.reach(self.bases[best].applied()));
+        let mut results: Vec<(usize, Digest)> = Vec::new();
+        let mut current = best;
+        self.replay_base(best)?;
+
+        while !self.bases[current].has_checksums() {
+            let used = results.iter().map(|(position, _)| *position).chain([current]);
+            let used =
+                used.filter_map(|position| self.bases[position].database()).map(|found| &found.path).collect_vec();
+            let is_other = |base: &Base<'_>| base.database().is_none_or(|database| !used.contains(&&database.path));
+            let is_witness =
+                |base: &Base<'_>| log.reach(base.applied()) == last && is_other(base) && !is_detached(base, log);
+            let Some(next) = self.first_sound(is_witness)? else { break };
+
+            if results.is_empty() {
+                results.push((current, self.read_result(Digest::of)?));
+            }
+            current = next;
+            self.replay_base(current)?;
+            let digest = self.read_result(Digest::of)?;
+            if let Some((agreeing, _)) = results.iter().find(|(_, other)| *other == digest) {
+                return Ok(Made { confirmed_by: Some(self.bases[*agreeing].to_string()), ..self.made(current) });
+            }
+            results.push((current, digest));
+        }
+
+        let doubts = match results.as_slice() {
+            [(first, other), .., (_, own)] => Some(self.disagreement(own, other, &self.bases[*first])?),
+            _ => None,
+        };
+        Ok(Made { doubts, ..self.made(current) })
+    }
+
+    fn made(&self, position: usize) -> Made {
+        let base = &self.bases[position];
+        Made { base: base.to_string(), applied: base.applied(), confirmed_by: None, doubts: None }
+    }
+
+    fn disagreement(&self, own: &Digest, other: &Digest, other_base: &Base<'_>) -> Result<Doubts, Failure> {
+        let (keys, only_there) = self.read_result(|result| own.differences(result, other))?;
+        let only_there = counted(only_there as u64, "key", "keys");
+        Ok(Doubts {
+            revisions: Vec::new(),
+            deleted_keys_may_be_back: !keys.is_empty(),
+            keys: keys.iter().map(|key| shown(key)).collect(),
+            users_may_be_back: own.access != other.access,
+            notes: vec![format!(
+                "{other_base} passes all checks too, but gives another state, with {only_there} that this one lacks"
+            )],
+        })
+    }
+
+    fn replay_base(&self, position: usize) -> Result<(), Failure> {
+        let base = &self.bases[position];
+        self.replay.run(&base.buckets.tables, base.size(), |loader| base.copy_records(loader))
+    }
+
+    fn make_from_remains(&mut self) -> Result<Made, Failure> {
+        // The newest database leads, and the others fill its holes.
+        let of_members = self.bases.iter().filter(|base| !base.has_checksums());
+        let base = of_members.max_by_key(|base| (base.applied(), !base.is_older));
+        let mut databases = self.databases.clone();
+        databases.sort_by_key(|database| base.and_then(Base::database).is_none_or(|first| first.path != database.path));
+
+        let first = databases.first().map(|database| database.name.clone());
+        let remains =
+            first.as_ref().map(|_| Remains::gather(databases, base, self.log)).transpose().map_err(unreadable)?;
+        let Some((first, remains)) = first.zip(remains.flatten()) else {
+            return Err(refused!(NoData;
+                "no key can be read, and the log does not go back to the start of the cluster or to a backup: {}; add \
+                 the data directories of the other members, or a backup", self.damage.join("; ")));
+        };
+
+        self.replay.run(&remains.tables, remains.size(), |loader| remains.copy_records(loader))?;
+        let (_, flaws) = self.read_result(|result| result.check(self.log, None))?;
+        let (base, applied) = (format!("what is left of {first}"), remains.tables.applied());
+        Ok(Made { base, applied, confirmed_by: None, doubts: Some(remains.doubts(flaws)) })
+    }
+
+    /// Names a database or a backup that has a later revision than the result.
+    fn later_revision(&mut self, revision: i64) -> Result<Option<String>, Failure> {
+        let log = self.log;
+        self.first_sound(|base| is_detached(base, log) && base.applied() > log.end())?;
+
+        // A backup that does not fit the log belongs to another history.
+        let counts = |position: &usize, is_sound: bool| is_sound || !self.bases[*position].has_checksums();
+        let checked = self.checked.iter().filter(|(position, (_, is_sound))| counts(position, *is_sound));
+        let latest = checked.map(|(position, (found, _))| (*found, *position)).max();
+        let latest = latest.filter(|(found, _)| *found > revision);
+        Ok(latest.map(|(found, position)| format!("{} has revisions up to {found}", self.bases[position])))
+    }
+
+    fn read_result<T>(&self, read: impl FnOnce(&Base<'_>) -> io::Result<T>) -> Result<T, Failure> {
+        let path = self.replay.result();
+        let file = File::open(&path).map_err(unreadable)?;
+        let database = Database { name: path.display().to_string(), path, file, holder: Holder::Member(usize::MAX) };
+        let bases = Base::all_of(&database).map_err(|cause| unreadable(io::Error::other(cause)))?;
+        read(&bases[0]).map_err(unreadable)
+    }
+}
+
+/// Whether it is a backup that the log neither has nor continues. It may be from before a restore that kept the IDs.
+fn is_detached(base: &Base<'_>, log: &Log) -> bool {
+    let is_backup = base.database().is_some_and(|database| database.holder == Holder::Backup);
+    is_backup && log.term(base.applied()).is_none() && log.reach(base.applied()) == base.applied()
+}
+
+fn unreadable(error: io::Error) -> Failure {
+    Failure::io("read the data for the salvage", error)
+}

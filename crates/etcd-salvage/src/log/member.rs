@@ -1,0 +1,248 @@
+//! The log of one member, as runs of entries between which nothing was lost.
+
+use crate::Directory;
+use etcd_host::datadir;
+use etcd_wal::{ConfChange, Entry, Found, Metadata, Reader, Record, Rest, Snapshot};
+use prost::Message;
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io;
+use std::os::unix::fs::FileExt;
+use std::path::Path;
+
+/// Where the data of an entry is.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Place {
+    offset: u64,
+    pub(super) length: u32,
+    file: u32,
+}
+
+/// Consecutive entries, as they were at the end of an undamaged part of the log. Only the committed ones are final:
+/// the damaged part after it may have replaced the others.
+#[derive(Debug, Default)]
+pub(super) struct Run {
+    pub(super) first: u64,
+    places: Vec<Place>,
+    /// The term from each index on at which it changes.
+    terms: BTreeMap<u64, u64>,
+    pub(super) changes: BTreeMap<u64, ConfChange>,
+    /// Up to where the run itself shows that its entries are committed.
+    pub(super) commit: u64,
+}
+
+impl Run {
+    pub(super) fn last(&self) -> u64 {
+        self.first + self.places.len() as u64 - 1
+    }
+
+    /// The term and the index of the last entry. Raft elects the member that has the greatest.
+    pub(super) fn end(&self) -> (u64, u64) {
+        (self.term(self.last()), self.last())
+    }
+
+    pub(super) fn term(&self, index: u64) -> u64 {
+        self.terms.range(..=index).next_back().map_or(0, |(_, term)| *term)
+    }
+
+    pub(super) fn place(&self, index: u64) -> Place {
+        self.places[(index - self.first) as usize]
+    }
+
+    /// Each term with its first and last index.
+    pub(super) fn terms(&self) -> impl Iterator<Item = (u64, u64, u64)> {
+        let lasts = self.terms.keys().skip(1).map(|next| next - 1).chain([self.last()]);
+        self.terms.iter().zip(lasts).map(|((first, term), last)| (*term, *first, last))
+    }
+
+    fn append(&mut self, entry: &Entry, place: Place) {
+        if entry.index < self.first + self.places.len() as u64 {
+            self.places.truncate((entry.index - self.first) as usize);
+            self.terms.split_off(&entry.index);
+            self.changes.split_off(&entry.index);
+        }
+
+        self.places.push(place);
+        if self.terms.last_key_value().is_none_or(|(_, term)| *term != entry.term) {
+            self.terms.insert(entry.index, entry.term);
+        }
+        self.changes.extend(entry.conf_change().map(|change| (entry.index, change)));
+    }
+}
+
+/// What can be read of a member's log.
+#[derive(Debug, Default)]
+pub(crate) struct MemberLog {
+    /// The position of its directory in the request.
+    pub(crate) number: usize,
+    /// For messages.
+    pub(crate) name: String,
+    pub(crate) owner: Option<Metadata>,
+    pub(super) runs: Vec<Run>,
+    /// Those in the log, and those in `.snap` files.
+    pub(super) snapshots: Vec<Snapshot>,
+    pub(super) commit: u64,
+    /// How many entries the damage after the last readable one can hide. `None` for any number.
+    pub(super) hidden: Option<u64>,
+    /// A sentence for each damaged segment.
+    pub(crate) damage: Vec<String>,
+    has_lost: bool,
+    /// Whether there are entries after a damage.
+    is_broken: bool,
+    files: Vec<File>,
+    /// Whether the next entry follows the last run without damage between them.
+    continues: bool,
+}
+
+impl MemberLog {
+    /// Reads all segments. What cannot be read is damage.
+    pub(crate) fn read(number: usize, directory: &Directory) -> io::Result<Self> {
+        let path = datadir::wal(&directory.data_dir, directory.wal_dir.as_deref());
+        let segments = etcd_wal::segments(&path)?;
+        let mut log = Self { number, name: directory.name_of(&path), ..Self::default() };
+        if segments.is_empty() {
+            log.damage.push(format!("{} has no log", log.name));
+        }
+
+        let mut crc = None;
+        for (position, segment) in segments.iter().enumerate() {
+            let mut first_damage = None;
+            match log.read_segment(segment, crc, position + 1 == segments.len(), &mut first_damage) {
+                Ok(last) => crc = last,
+                Err(error) if error.kind() == io::ErrorKind::PermissionDenied => return Err(error),
+                Err(error) => {
+                    log.lose(None);
+                    log.damage.push(format!("{} cannot be read: {error}", directory.name_of(segment)));
+                    crc = None;
+                }
+            }
+            log.damage.extend(first_damage.map(|what| format!("{} {what}", directory.name_of(segment))));
+        }
+
+        log.snapshots.extend(etcd_wal::snap::read_all(&directory.data_dir.join("member/snap")));
+        Ok(log)
+    }
+
+    /// The highest index that the log has reached, by an entry or by a snapshot.
+    pub(super) fn last(&self) -> u64 {
+        self.runs.last().map_or(0, Run::last).max(self.last_snapshot())
+    }
+
+    /// The highest index of which it knows that it is committed.
+    pub(super) fn committed(&self) -> u64 {
+        self.commit.max(self.last_snapshot())
+    }
+
+    fn last_snapshot(&self) -> u64 {
+        self.snapshots.iter().map(|snapshot| snapshot.index).max().unwrap_or(0)
+    }
+
+    /// Why a start with this log and a database at that index would fail, or lose entries. etcd repairs a torn last write.
+    pub(crate) fn obstacle(&self, applied: u64) -> Option<String> {
+        let (name, last) = (&self.name, self.last());
+        if self.is_broken || (self.runs.is_empty() && !self.damage.is_empty()) {
+            self.damage.first().cloned()
+        } else if applied.max(self.commit) > last {
+            Some(format!("{name} ends with entry {last}, although entry {} was committed", applied.max(self.commit)))
+        } else {
+            // A snapshot counts only when the commit index has reached it.
+            let snapshot =
+                self.snapshots.iter().map(|found| found.index).filter(|index| *index <= self.commit).max()?;
+            (1..snapshot).contains(&applied).then(|| {
+                format!("its database has applied entry {applied}, and is older than its raft snapshot at {snapshot}")
+            })
+        }
+    }
+
+    /// Whether it shows that the cluster started without data. A restore writes a snapshot before the first election.
+    pub(super) fn starts_empty(&self) -> bool {
+        let is_restored = self.snapshots.iter().any(|snapshot| snapshot.index > 0 && snapshot.term == 1);
+        !is_restored && self.runs.first().is_some_and(|run| run.first == 1 && run.end().0 > 1)
+    }
+
+    pub(super) fn entry(&self, place: Place) -> io::Result<Entry> {
+        let mut data = vec![0; place.length as usize];
+        self.files[place.file as usize].read_exact_at(&mut data, place.offset)?;
+        Entry::decode(data.as_slice()).map_err(io::Error::other)
+    }
+
+    /// Returns the CRC at the end of the segment.
+    fn read_segment(
+        &mut self,
+        segment: &Path,
+        crc: Option<u32>,
+        is_last: bool,
+        first_damage: &mut Option<String>,
+    ) -> io::Result<Option<u32>> {
+        let file = crate::open(segment)?;
+        self.files.push(file.try_clone()?);
+        let mut reader = Reader::new(&file, crc)?;
+        loop {
+            let at = reader.offset();
+            let entries = match reader.read()? {
+                Some(Found::Record { record, offset, length }) => {
+                    self.add(record, Place { offset, length, file: self.files.len() as u32 - 1 });
+                    continue;
+                }
+                Some(Found::Damaged { entries }) => entries,
+                None => match reader.skip()? {
+                    Rest::Damage { entries } => entries,
+                    rest => {
+                        // The CRC of the next segment shows whether an earlier one has lost its end.
+                        let is_cut = at == 0 || (is_last && rest == Rest::Nothing);
+                        if is_cut {
+                            self.lose(None);
+                            first_damage.get_or_insert_with(|| format!("ends at byte {at}, and may have been longer"));
+                        }
+                        return Ok(reader.crc());
+                    }
+                },
+            };
+            self.lose(entries);
+            first_damage.get_or_insert_with(|| match at {
+                0 => "is damaged at its start, or does not continue the previous file".to_owned(),
+                _ => format!("is damaged at byte {at}"),
+            });
+        }
+    }
+
+    fn lose(&mut self, entries: Option<u64>) {
+        self.hidden = self.hidden.zip(entries).map(|(hidden, more)| hidden + more);
+        (self.continues, self.has_lost) = (false, true);
+    }
+
+    fn add(&mut self, record: Record, place: Place) {
+        let run = self.runs.last_mut().filter(|_| self.continues);
+        match record {
+            Record::Metadata(owner) => self.owner = Some(owner),
+            Record::Entry(entry) => {
+                match run.filter(|run| (run.first..=run.last() + 1).contains(&entry.index)) {
+                    Some(run) => run.append(&entry, place),
+                    None => {
+                        let mut run = Run { first: entry.index, ..Run::default() };
+                        run.append(&entry, place);
+                        self.runs.push(run);
+                    }
+                }
+                self.is_broken |= !self.continues && self.has_lost;
+                (self.hidden, self.continues) = (Some(0), true);
+            }
+            Record::State(state) => {
+                if let Some(run) = run {
+                    run.commit = run.commit.max(state.commit.min(run.last()));
+                }
+                self.commit = self.commit.max(state.commit);
+            }
+            Record::Snapshot(snapshot) => {
+                // The leader sends a snapshot to replace entries that are missing, or that differ from its own.
+                let Snapshot { index, term, .. } = snapshot;
+                self.continues =
+                    run.is_some_and(|run| index < run.first || (index <= run.last() && run.term(index) == term));
+                if self.runs.is_empty() && index == 0 {
+                    self.hidden = Some(0);
+                }
+                self.snapshots.push(snapshot);
+            }
+        }
+    }
+}

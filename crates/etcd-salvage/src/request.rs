@@ -1,0 +1,277 @@
+//! The requests in the entries of the log, as `etcdserverpb` defines them. Only what a salvage looks at is decoded.
+
+use etcd_wal::Entry;
+use prost::Message;
+
+/// The path under which etcd 3.4 and 3.5 set the cluster version.
+const V2_VERSION: &str = "/0/version";
+
+/// An `InternalRaftRequest`. It has one of its requests, or none that matters here.
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct Request {
+    #[prost(message, optional, tag = "100")]
+    pub(crate) header: Option<Header>,
+    #[prost(message, optional, tag = "2")]
+    pub(crate) v2: Option<V2>,
+    #[prost(message, optional, tag = "4")]
+    pub(crate) put: Option<Put>,
+    #[prost(message, optional, tag = "5")]
+    pub(crate) delete: Option<Range>,
+    #[prost(message, optional, tag = "6")]
+    pub(crate) txn: Option<Txn>,
+    #[prost(message, optional, tag = "8")]
+    pub(crate) lease_grant: Option<LeaseGrant>,
+    #[prost(message, optional, tag = "9")]
+    pub(crate) lease_revoke: Option<LeaseRevoke>,
+    #[prost(message, optional, tag = "10")]
+    pub(crate) alarm: Option<Alarm>,
+    #[prost(message, optional, tag = "1000")]
+    pub(crate) auth_enable: Option<()>,
+    #[prost(message, optional, tag = "1011")]
+    pub(crate) auth_disable: Option<()>,
+    #[prost(message, optional, tag = "1100")]
+    pub(crate) user_add: Option<Named>,
+    #[prost(message, optional, tag = "1101")]
+    pub(crate) user_delete: Option<Named>,
+    #[prost(message, optional, tag = "1103")]
+    pub(crate) user_change_password: Option<Named>,
+    #[prost(message, optional, tag = "1104")]
+    pub(crate) user_grant_role: Option<Named>,
+    #[prost(message, optional, tag = "1105")]
+    pub(crate) user_revoke_role: Option<Named>,
+    #[prost(message, optional, tag = "1200")]
+    pub(crate) role_add: Option<Named>,
+    #[prost(message, optional, tag = "1201")]
+    pub(crate) role_delete: Option<Named>,
+    #[prost(message, optional, tag = "1203")]
+    pub(crate) role_grant_permission: Option<Named>,
+    #[prost(message, optional, tag = "1204")]
+    pub(crate) role_revoke_permission: Option<Named>,
+    #[prost(message, optional, tag = "1300")]
+    pub(crate) cluster_version_set: Option<Named>,
+    #[prost(message, optional, tag = "1301")]
+    pub(crate) member_attributes_set: Option<()>,
+    #[prost(message, optional, tag = "1302")]
+    pub(crate) downgrade_info_set: Option<()>,
+}
+
+impl Request {
+    /// The request in an entry. Before 3.6, a request of the v2 API stands there by itself.
+    pub(crate) fn of(entry: &Entry) -> Self {
+        if entry.kind != Entry::NORMAL {
+            return Self::default();
+        }
+        let data = entry.data.as_slice();
+        Self::decode(data).unwrap_or_else(|_| Self { v2: V2::decode(data).ok(), ..Self::default() })
+    }
+
+    /// Whether a client asks for a change of keys, leases, users or roles. It may have been refused.
+    pub(crate) fn writes(&self) -> bool {
+        let changes_lease = self.lease_grant.is_some() || self.lease_revoke.is_some();
+        !self.operations().is_empty() || changes_lease || self.changes_access()
+    }
+
+    /// The puts and deletes that it can make, in any branch.
+    pub(crate) fn operations(&self) -> Vec<Write<'_>> {
+        let mut writes = Vec::from_iter(self.put.as_ref().map(Write::Put));
+        writes.extend(self.delete.as_ref().map(Write::Delete));
+        self.txn.iter().for_each(|txn| txn.collect_writes(&mut writes));
+        writes
+    }
+
+    pub(crate) fn changes_access(&self) -> bool {
+        let of_users = [&self.user_add, &self.user_delete, &self.user_change_password, &self.user_grant_role];
+        let of_roles = [&self.role_add, &self.role_delete, &self.role_grant_permission, &self.role_revoke_permission];
+        let is_named = of_users.into_iter().chain(of_roles).chain([&self.user_revoke_role]).any(Option::is_some);
+        is_named || self.switches_auth()
+    }
+
+    pub(crate) fn switches_auth(&self) -> bool {
+        self.auth_enable.is_some() || self.auth_disable.is_some()
+    }
+
+    pub(crate) fn changes_alarm(&self) -> bool {
+        self.alarm.as_ref().is_some_and(|alarm| alarm.action != Alarm::GET)
+    }
+
+    /// Whether it is about members, versions or the v2 store, none of which a scratch server has.
+    pub(crate) fn concerns_cluster(&self) -> bool {
+        let of_members = self.member_attributes_set.is_some() || self.downgrade_info_set.is_some();
+        self.v2.is_some() || self.cluster_version_set.is_some() || of_members
+    }
+
+    /// The cluster version that it sets.
+    pub(crate) fn cluster_version(&self) -> Option<&[u8]> {
+        let by_v2 = self.v2.as_ref().filter(|v2| v2.method == "PUT" && v2.path == V2_VERSION).map(|v2| &v2.value);
+        by_v2.or(self.cluster_version_set.as_ref().map(|set| &set.name)).map(Vec::as_slice)
+    }
+}
+
+/// Who has sent a request. It has no user without a login.
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct Header {
+    #[prost(uint64, tag = "1")]
+    pub(crate) id: u64,
+    #[prost(bytes = "vec", tag = "2")]
+    pub(crate) user: Vec<u8>,
+    /// etcd refuses the request if users or roles have changed since.
+    #[prost(uint64, tag = "3")]
+    pub(crate) auth_revision: u64,
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct V2 {
+    #[prost(string, tag = "2")]
+    method: String,
+    #[prost(string, tag = "3")]
+    path: String,
+    #[prost(bytes = "vec", tag = "4")]
+    value: Vec<u8>,
+}
+
+/// A change of keys.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Write<'a> {
+    Put(&'a Put),
+    Delete(&'a Range),
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct Put {
+    #[prost(bytes = "vec", tag = "1")]
+    pub(crate) key: Vec<u8>,
+    #[prost(bytes = "vec", tag = "2")]
+    pub(crate) value: Vec<u8>,
+    #[prost(int64, tag = "3")]
+    pub(crate) lease: i64,
+    #[prost(bool, tag = "5")]
+    pub(crate) ignore_value: bool,
+    #[prost(bool, tag = "6")]
+    pub(crate) ignore_lease: bool,
+}
+
+/// The keys of a read or a delete.
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct Range {
+    #[prost(bytes = "vec", tag = "1")]
+    pub(crate) key: Vec<u8>,
+    #[prost(bytes = "vec", tag = "2")]
+    pub(crate) end: Vec<u8>,
+    /// Of a read.
+    #[prost(int64, tag = "4")]
+    pub(crate) revision: i64,
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct Txn {
+    #[prost(message, repeated, tag = "1")]
+    pub(crate) compare: Vec<Compare>,
+    #[prost(message, repeated, tag = "2")]
+    pub(crate) success: Vec<Operation>,
+    #[prost(message, repeated, tag = "3")]
+    pub(crate) failure: Vec<Operation>,
+}
+
+impl Txn {
+    fn collect_writes<'a>(&'a self, writes: &mut Vec<Write<'a>>) {
+        for operation in self.success.iter().chain(&self.failure) {
+            writes.extend(operation.write());
+            operation.txn.iter().for_each(|txn| txn.collect_writes(writes));
+        }
+    }
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct Compare {
+    #[prost(int32, tag = "1")]
+    pub(crate) result: i32,
+    #[prost(int32, tag = "2")]
+    pub(crate) target: i32,
+    #[prost(bytes = "vec", tag = "3")]
+    pub(crate) key: Vec<u8>,
+    #[prost(int64, tag = "4")]
+    pub(crate) version: i64,
+    #[prost(int64, tag = "5")]
+    pub(crate) create_revision: i64,
+    #[prost(int64, tag = "6")]
+    pub(crate) mod_revision: i64,
+    #[prost(bytes = "vec", tag = "64")]
+    pub(crate) end: Vec<u8>,
+}
+
+impl Compare {
+    const EQUAL: i32 = 0;
+    const VERSION: i32 = 0;
+    const CREATE: i32 = 1;
+    pub(crate) const MOD: i32 = 2;
+
+    /// The revision at which one key must have been changed last. 0 if it must not exist.
+    pub(crate) fn requires_revision(&self) -> Option<i64> {
+        if self.result != Self::EQUAL || !self.end.is_empty() {
+            return None;
+        }
+        match self.target {
+            Self::MOD => Some(self.mod_revision),
+            Self::VERSION if self.version == 0 => Some(0),
+            Self::CREATE if self.create_revision == 0 => Some(0),
+            _ => None,
+        }
+    }
+}
+
+/// A `RequestOp`. It has one of these.
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct Operation {
+    #[prost(message, optional, tag = "1")]
+    pub(crate) read: Option<Range>,
+    #[prost(message, optional, tag = "2")]
+    pub(crate) put: Option<Put>,
+    #[prost(message, optional, tag = "3")]
+    pub(crate) delete: Option<Range>,
+    #[prost(message, optional, tag = "4")]
+    pub(crate) txn: Option<Txn>,
+}
+
+impl Operation {
+    pub(crate) fn write(&self) -> Option<Write<'_>> {
+        self.put.as_ref().map(Write::Put).or(self.delete.as_ref().map(Write::Delete))
+    }
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct LeaseGrant {
+    #[prost(int64, tag = "1")]
+    pub(crate) ttl: i64,
+    #[prost(int64, tag = "2")]
+    pub(crate) id: i64,
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct LeaseRevoke {
+    #[prost(int64, tag = "1")]
+    pub(crate) id: i64,
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct Alarm {
+    #[prost(int32, tag = "1")]
+    pub(crate) action: i32,
+    #[prost(uint64, tag = "2")]
+    pub(crate) member_id: u64,
+    #[prost(int32, tag = "3")]
+    pub(crate) kind: i32,
+}
+
+impl Alarm {
+    const GET: i32 = 0;
+    pub(crate) const ACTIVATE: i32 = 1;
+    pub(crate) const NOSPACE: i32 = 1;
+    pub(crate) const CORRUPT: i32 = 2;
+}
+
+/// A request whose first field is a name, or a version.
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct Named {
+    #[prost(bytes = "vec", tag = "1")]
+    pub(crate) name: Vec<u8>,
+}
