@@ -21,6 +21,8 @@ pub mod filled;
 pub mod process;
 /// The written, the acknowledged and the remaining keys.
 pub mod report;
+/// Damaged data directories, and their salvage.
+pub mod salvage;
 /// Sequences of changes and failures of a cluster and its hosts.
 pub mod sequence;
 /// Situations that hosts get into, and what refusals suggest to users.

@@ -24,6 +24,7 @@ fn main() -> Result<()> {
         .arg(number("keys", "100000").help("The number of keys in that snapshot"))
         .arg(Arg::new("password").long("password").num_args(1).help("The password of its user root"))
         .arg(Arg::new("usage").long("usage").action(ArgAction::SetTrue).help("Only measure etcd_usage, with --keys"))
+        .arg(Arg::new("salvage").long("salvage").action(ArgAction::SetTrue).help("Only measure etcd_salvage"))
         .get_matches();
     let number = |name: &str| matches.get_one::<u64>(name).copied().unwrap_or_default();
     let text = |name: &str| matches.get_one::<String>(name);
@@ -41,6 +42,9 @@ fn main() -> Result<()> {
     let cluster = Cluster::start(Version::V3_6, 1, Options { config, ..Options::default() });
     if matches.get_flag("usage") {
         return usage(&cluster, number("keys"), runs);
+    }
+    if matches.get_flag("salvage") {
+        return salvage(&cluster, number("megabytes") * 1_000_000, runs);
     }
     bulk(&cluster, number("megabytes") * 1_000_000, &mut Chance::new(1))?;
     // Write all data to disk first, so that it does not affect the measurement.
@@ -83,6 +87,42 @@ fn usage(cluster: &Cluster, keys: u64, runs: usize) -> Result<()> {
     }
     heading(&path, runs)?;
     row(&format!("what fills it, {keys} keys"), &usage, "our verification", &verify);
+    Ok(())
+}
+
+/// The salvage of a database that lacks the last seventh of all writes, in comparison with a restore of the result.
+fn salvage(cluster: &Cluster, bytes: u64, runs: usize) -> Result<()> {
+    let (dir, member) = (cluster.directory(), cluster.member(0));
+    let (db, older) = (member.data_dir().join("member/snap/db"), dir.join("older.db"));
+    bulk(cluster, bytes - bytes / 7, &mut Chance::new(1))?;
+    member.stop();
+    fs::copy(&db, &older)?;
+    member.start();
+    bulk(cluster, bytes / 7, &mut Chance::new(2))?;
+    member.kill();
+    fs::rename(older, db)?;
+    // etcd purges it at some time. With it, the whole log would be replayed too, to confirm the result.
+    remove(&member.data_dir().join("member/wal/0000000000000000-0000000000000000.wal"))?;
+    nix::unistd::sync();
+
+    let options =
+        json!({ "data_dir": member.data_dir(), "dest": dir.join("out"), "binary": Version::V3_6.executable("etcd") });
+    let result = succeed("etcd_salvage", &options)?;
+    anyhow::ensure!(result["salvage"]["verdict"] == "complete", "the salvage is not complete: {result}");
+    let snapshot = dir.join("salvaged.db");
+    fs::rename(result["etcd"]["path"].as_str().unwrap_or_default(), &snapshot)?;
+
+    let mut restore = std::process::Command::new(Version::V3_6.executable("etcdutl"));
+    restore.args(["snapshot", "restore"]).arg(&snapshot).arg("--data-dir").arg(dir.join("restored"));
+    let (mut ours, mut theirs) = (Vec::new(), Vec::new());
+    for _ in 0..runs {
+        ours.push(ours_of(dir, "etcd_salvage", &options)?);
+        fs::remove_dir_all(dir.join("out"))?;
+        theirs.push(measure(&restore)?);
+        fs::remove_dir_all(dir.join("restored"))?;
+    }
+    heading(&snapshot, runs)?;
+    row(&format!("salvage with {} MB from the log", bytes / 7_000_000), &ours, "etcdutl snapshot restore", &theirs);
     Ok(())
 }
 

@@ -38,6 +38,8 @@ mod recovering;
 mod restores;
 /// Restores of a whole cluster while controllers and hosts fail.
 mod restoring;
+/// Salvage of damaged data directories.
+mod salvaging;
 /// Saving and deleting snapshots, with kills.
 mod saves;
 /// Divides the points among the versions of etcd.
@@ -77,13 +79,14 @@ fn main() -> Result<()> {
                     "upgrade",
                     "corruption",
                     "snapshots",
+                    "salvage",
                     "power",
                 ])
                 .help("Only this one; all without"),
         )
         .arg(number("points").help(
             "How many of each: moments (20), sequences of members (60), situations of hosts (150), changes (200), times 60 \
-             damages to snapshots, kills of each kind on each version of etcd, power cuts in 100 writes to a disk",
+             damages to snapshots or 50 to data directories, kills of each kind on each version of etcd, power cuts in 100 writes to a disk",
         ))
         .arg(number("seed").help("Repeats the campaign that printed it, or the sequence"))
         .arg(
@@ -131,6 +134,10 @@ fn main() -> Result<()> {
     if wanted("snapshots") {
         let done = snapshots::run(moments, seed);
         kills += done.with_context(|| format!("again: {}", bed::again("snapshots", moments, seed)))?;
+    }
+    if wanted("salvage") {
+        salvaging::run(moments, seed, etcd)
+            .with_context(|| format!("again: {}", bed::again("salvage", moments, seed)))?;
     }
     let campaign = |etcd: &str| bed::Campaign::new(text("bed"), etcd.to_owned());
     let usual = etcd.unwrap_or("package");
