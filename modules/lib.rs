@@ -53,6 +53,8 @@ mod etcd_reboot;
 mod etcd_release;
 /// Resolves host names on a host.
 mod etcd_resolve;
+/// Makes a snapshot from the damaged data of members.
+mod etcd_salvage;
 /// The systemd unit of an etcd member, with etcd's meaning of done.
 mod etcd_service;
 /// Snapshots of an etcd cluster: saved, kept for a while, and verified.
@@ -65,7 +67,7 @@ mod etcd_usage;
 use ansible_protocol::module;
 use etcd_backup_program::module as backup;
 use etcd_consumers::control_plane;
-use etcd_operations::{data, firewall, maintenance, member, release, service};
+use etcd_operations::{data, firewall, maintenance, member, release, salvage, service};
 
 module!(Etcd3, etcd3::SPEC, etcd_keyspace::etcd3::Params, etcd_keyspace::etcd3::run);
 module!(EtcdAdopt, etcd_adopt::SPEC, etcd_adoption::Params, etcd_adoption::run);
@@ -93,6 +95,7 @@ module!(EtcdPreflight, etcd_preflight::SPEC, etcd_observed::preflight::Params, e
 module!(EtcdReboot, etcd_reboot::SPEC, service::reboot::Params, service::reboot::run);
 module!(EtcdRelease, etcd_release::SPEC, release::Params, release::run);
 module!(EtcdResolve, etcd_resolve::SPEC, etcd_observed::lookup::Params, etcd_observed::lookup::run);
+module!(EtcdSalvage, etcd_salvage::SPEC, salvage::Params, salvage::run);
 module!(EtcdService, etcd_service::SPEC, service::Params, service::run);
 module!(EtcdSnapshot, etcd_snapshot::SPEC, etcd_snapshots::Params, etcd_snapshots::run);
 module!(EtcdStorage, etcd_storage::SPEC, etcd_sources::storage::Params, etcd_sources::storage::run);

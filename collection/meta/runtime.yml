@@ -70,6 +70,8 @@ plugin_routing:
       action_plugin: quorum.etcd.native
     etcd_resolve:
       action_plugin: quorum.etcd.native
+    etcd_salvage:
+      action_plugin: quorum.etcd.native
     etcd_service:
       action_plugin: quorum.etcd.native
     etcd_snapshot:

@@ -135,6 +135,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
                 Ret::new("duration_seconds", "float", "How long saving took.")
                     .when("state=saved and not in check mode"),
             ]),
+        Ret::new("applied_index", "int", "The last entry of the log that the snapshot has; null if it does not say.").when("state=verified"),
         Ret::new("entries", "list", "Each C(key) with its C(size), C(mod_revision), whether it is C(leased), and on request its C(value). Bytes that cannot be printed are escaped.").when("state=listed"),
         Ret::new("differences", "list", "Each C(key) that differs, with the same fields in C(before) for O(path) and in C(after) for O(other). One is null if that file lacks the key.").when("state=compared"),
         Ret::new("deleted", "list", "The deleted older snapshots; in check mode, the predicted ones.")

@@ -72,6 +72,7 @@ def normalize:
         del(.invocation)
         | update("etcd"; facts($all))
         | update("snapshot"; fixed({sha256: ("0" * 64), size: 20512}))
+        | fixed({applied_index: 100})
         | update("msg"; text)))
     };
 

@@ -42,7 +42,7 @@ def tasks($password; $first):
       member: ["etcd_info", $member],
       usage: ["etcd_info", $member + {usage: true}],
       # etcd_recover/tasks/look.yml, compare.yml and pass.yml.
-      recover: ["etcd_info", $member + {log: true, logins: true}],
+      recover: ["etcd_info", $member + {log: true, examine: true, logins: true}],
       compare: ["etcd_info", $member + {hash: true}],
       start: ["etcd_service", $connection + {data_dir, wal_dir, host: .address, state: "started", keep_unit: true}],
       # etcd_adopt/tasks/inspect.yml

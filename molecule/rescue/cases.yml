@@ -187,24 +187,31 @@ without_quorum:
     unaudited: "{{ by_names }}"
     proves: "{{ is_audited }}"
 
-  - name: While all crash, the recovery names the restore
+  - name: While all crash, their data is salvaged
     prepare: |
       {{ tools }}
       ask 1 snapshot save {{ bed_dir }}/good.db
       cp {{ bed_dir }}/etcd.ledger {{ pki }}/ledger
-      ask 1 put /app/later lost
+      ask 1 put /app/later salvaged
       for n in 1 2 3; do halt $n; done
       for n in 1 2 3; do damage $n; crash $n; done
     playbook: etcd-recover.yml
     inventory: "{{ names }}"
     alone: true
-    args: "{{ quick }}"
-    fails: true
-    says: [is damaged, etcd_snapshot=FILE]
+    args: [-e, "etcd_snapshot={{ bed_dir }}/good.db", -e, etcd_force=salvage, --skip-tags, etcd_pause]
+    says: [is damaged, complete through revision]
     omits: [takeover]
+    unaudited: "{{ by_names }}"
+    proves: |
+      {{ is_audited }}
+      [[ $(ask 1 get --print-value-only /app/later) == salvaged ]]
 
   - name: A snapshot is restored under their own units
-    prepare: cp {{ pki }}/ledger {{ bed_dir }}/etcd.ledger
+    prepare: |
+      {{ tools }}
+      cp {{ pki }}/ledger {{ bed_dir }}/etcd.ledger
+      for n in 1 2 3; do halt $n; done
+      for n in 1 2 3; do damage $n; crash $n; done
     playbook: etcd-restore.yml
     inventory: "{{ names }}"
     alone: true

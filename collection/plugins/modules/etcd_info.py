@@ -85,6 +85,19 @@ options:
         be compared. Reads a file of up to 64 MB.
     type: bool
     default: false
+  examine:
+    description:
+      - >
+        If the member is down, read its database and its whole log, and report damage with which it must
+        not be started.
+    type: bool
+    default: false
+  writes_after:
+    description:
+      - >
+        Count the writes in the log after this entry, which M(quorum.etcd.etcd_snapshot) returns as
+        C(applied_index).
+    type: int
   usage:
     description:
       - >
@@ -260,7 +273,9 @@ etcd:
         started the member with C(force-new-cluster), and it has not served since. C(left_wal) is whether
         O(wal_dir) holds a log although the data is absent. C(unmounted) is where F(/etc/fstab) or a mount unit
         wants a file system, at the directories or above them, or the data was when it was last served from,
-        and none is mounted; null otherwise.
+        and none is mounted; null otherwise. With O(examine), C(damage) is there if the member must not be
+        started with this data. With O(writes_after), C(later_writes) has their C(count), and whether they
+        C(continue_it) without a gap.
       type: dict
       returned: success
     client_urls:
@@ -510,6 +525,13 @@ def main():
             "log": {
                 "type": "bool",
                 "default": False,
+            },
+            "examine": {
+                "type": "bool",
+                "default": False,
+            },
+            "writes_after": {
+                "type": "int",
             },
             "usage": {
                 "type": "bool",

@@ -536,6 +536,13 @@ options:
       - What M(quorum.etcd.etcd_service) returned for the members to start. With O(state=recover).
     type: dict
     default: {}
+  salvaged:
+    description:
+      - >
+        What M(quorum.etcd.etcd_salvage) returned on the host C(salvage) of RV(recovery). With
+        O(state=recover).
+    type: dict
+    default: {}
   compared:
     description:
       - >
@@ -926,8 +933,9 @@ targets:
 recovery:
   description: >
     The plan: whether it C(acts); C(compare), the clusters whose data is compared before anything else;
-    C(leaving), C(disarm) and C(space), with the hosts that change the clusters; the cluster to
-    C(restore); and the number of C(passes) so far. Pass all of it to the next call.
+    C(leaving), C(disarm) and C(space), with the hosts that change the clusters; the host on which to
+    C(salvage), or the C(salvaged) snapshot; the cluster to C(restore); and the number of C(passes) so far.
+    Pass all of it to the next call.
   type: dict
   returned: O(state=recover)
 report:
@@ -1412,6 +1420,10 @@ def main():
                 "default": "",
             },
             "started": {
+                "type": "dict",
+                "default": {},
+            },
+            "salvaged": {
                 "type": "dict",
                 "default": {},
             },

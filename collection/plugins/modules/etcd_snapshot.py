@@ -402,6 +402,10 @@ snapshot:
       description: How long saving took.
       type: float
       returned: state=saved and not in check mode
+applied_index:
+  description: The last entry of the log that the snapshot has; null if it does not say.
+  type: int
+  returned: state=verified
 entries:
   description: >
     Each C(key) with its C(size), C(mod_revision), whether it is C(leased), and on request its

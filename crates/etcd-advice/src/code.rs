@@ -366,6 +366,8 @@ codes! {
             "the cause is elsewhere; unless those members run, `-e etcd_force=replace` continues with the data of one";
         NoData: Conflict, "a cluster of which no inspected host has usable data, without `etcd_snapshot` or on new hosts",
             "restore a snapshot, or create the cluster";
+        SalvageIncomplete: Conflict, "a salvage that is only consistent or partial",
+            "you decide what is lost; the message says what is missing or in doubt, and `-e etcd_force=salvage` restores it";
         SplitCluster: Conflict, "hosts that belong to several clusters, running or by their data",
             "you decide which one to keep";
         SurvivorUnusable: Conflict, "`etcd_recover_from` with a host that has no usable data, log or etcd",

@@ -67,6 +67,9 @@ forces! {
     Damaged = "damaged",
         "`etcd_recover_from` although damaged data may be newer",
         "the newer writes are lost";
+    Salvage = "salvage",
+        "restoring a [salvage](../reference/salvage.md) that is not complete; with `etcd_snapshot`, a salvage that may start from that snapshot",
+        "writes may be missing; with a partial one, deleted keys or users may be back";
     Restore = "restore",
         "another snapshot or other hosts after an [interrupted restore](../guides/restore.md#after-an-interruption)",
         "the first restore is abandoned";

@@ -174,6 +174,12 @@ pub struct Data {
     pub alone: bool,
     /// A mount point of the data that should be mounted and is not. The directory below it does not hold the member's data.
     pub unmounted: Option<PathBuf>,
+    /// Why etcd must not be started with it. Only on request, and only for a member that is down.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub damage: Option<String>,
+    /// Only on request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub later_writes: Option<crate::LaterWrites>,
 }
 
 /// The position of a member's raft log, to compare the data of members that are down. The member with the higher known

@@ -57,6 +57,8 @@ mod preflight;
 pub mod reboot;
 /// The status of a recorder.
 pub mod recorder;
+/// What salvage finds.
+mod salvage;
 /// TLS and authentication.
 mod security;
 /// Which keys are meant.
@@ -104,6 +106,7 @@ pub use monitoring::{Monitor, Monitored};
 pub use opening::Opening;
 pub use paths::{Denied, ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};
+pub use salvage::{LaterWrites, Salvaged};
 pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
 pub use selection::KeySelection;
 pub use service::{Restart, Tried, stops_member};

@@ -2,6 +2,8 @@
 
 /// The contents of a cluster.
 mod contents;
+/// What only reading all of the member's data shows.
+mod examined;
 /// The etcd that the unit starts.
 mod executable;
 /// The keys of other etcd processes on the host.
@@ -65,6 +67,8 @@ pub struct Params {
     restore_file: PathBuf,
     backup_status_dir: PathBuf,
     log: bool,
+    examine: bool,
+    writes_after: Option<u64>,
     timers: bool,
     usage: bool,
     logins: bool,
@@ -132,6 +136,7 @@ pub fn observe(params: &mut Params) -> Result<Facts, Failure> {
         Ok(Said { running, learner: learner.unwrap_or(false), ..Said::default() })
     })?;
     let mut facts = host.facts(params, said);
+    examined::add(&mut facts, params);
     if !facts.serving && facts.host.unmanaged().is_some() {
         facts.connection_error = block_on(connect(&params.own_connection(&facts.client_urls))).err().map(trouble);
     }

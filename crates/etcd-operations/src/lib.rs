@@ -5,4 +5,5 @@ pub mod firewall;
 pub mod maintenance;
 pub mod member;
 pub mod release;
+pub mod salvage;
 pub mod service;

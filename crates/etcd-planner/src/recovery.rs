@@ -26,6 +26,8 @@ mod replace;
 mod request;
 /// Clusters that have a quorum.
 mod running;
+/// Clusters whose data is damaged.
+mod salvage;
 /// The steps on each host, and the report.
 mod tasks;
 
@@ -71,7 +73,7 @@ pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -
     if context.check_mode {
         let joining = steps.iter().filter(|(action, _)| action.joins());
         let joining: Vec<String> = joining.map(|(_, host)| host.to_owned()).collect();
-        steps.retain(|action| !action.joins());
+        steps.retain(|action| !action.joins() && action != Action::Salvage);
         steps.add_all(Action::PredictJoin, &joining);
     } else if !steps.is_empty() && recovery.passes == 0 {
         steps.add_all(Action::Pause, &asked.hosts);

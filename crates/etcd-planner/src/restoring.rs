@@ -13,6 +13,8 @@ mod control_plane;
 mod forward;
 /// Interrupted restores of earlier runs.
 mod interrupted;
+/// Writes after the snapshot.
+mod later;
 /// The record of a restore on a host.
 mod note;
 /// The check of a restored cluster.

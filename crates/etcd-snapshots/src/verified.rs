@@ -11,7 +11,7 @@ pub(crate) fn verify(path: &Path, without_hash: bool) -> Result<Outcome, Failure
     let found = etcd_database::verify(path, without_hash)?;
     let mut outcome = Outcome::new(false);
     describe(path, &found, &server_keys::read(path)?, &mut outcome);
-    Ok(outcome)
+    Ok(outcome.with("applied_index", etcd_database::member::applied(path)))
 }
 
 /// A file that was found whole, in the result.

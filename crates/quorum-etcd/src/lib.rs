@@ -33,6 +33,7 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_modules::EtcdReboot>(),
     Entry::of::<etcd_modules::EtcdRelease>(),
     Entry::of::<etcd_modules::EtcdResolve>(),
+    Entry::of::<etcd_modules::EtcdSalvage>(),
     Entry::of::<etcd_modules::EtcdService>(),
     Entry::of::<etcd_modules::EtcdSnapshot>(),
     Entry::of::<etcd_modules::EtcdStorage>(),

@@ -2,6 +2,7 @@
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
     log: true
+    examine: true
     logins: true
     copies: "{{ _etcd_member.copies }}"
   # Hosts that are down, or where nothing can be started, are part of the diagnosis.
@@ -13,4 +14,4 @@
 - name: Plan the repairs
   ansible.builtin.import_tasks: plan.yml
   vars:
-    _etcd_recover_reads: {observed: _etcd_info, started: _etcd_recover_started}
+    _etcd_recover_reads: {observed: _etcd_info, started: _etcd_recover_started, salvaged: _etcd_recover_salvaged}

@@ -6,3 +6,4 @@
   vars:
     # Unreachable hosts have no facts.
     _etcd_recovers: "{{ _etcd_recover_all.complete }}"
+    _etcd_salvaged: "{{ _etcd_recover_all.salvaged }}"

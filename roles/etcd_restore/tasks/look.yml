@@ -19,6 +19,7 @@
   quorum.etcd.etcd_info:
     usage: "{{ inventory_hostname == ansible_play_hosts[0] }}"
     log: true
+    writes_after: "{{ _etcd_restore_verified.applied_index | default(omit, true) }}"
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_restore_seen
@@ -42,7 +43,7 @@
     until_revision: "{{ _etcd_parsed_restore_until | default(omit, true) }}"
     key_prefix: "{{ _etcd_parsed_restore_prefix }}"
     namespace: "{{ _etcd_parsed_restore_namespace }}"
-    revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
+    revision: "{{ omit if _etcd_salvaged | default('') else _etcd_parsed_restore_revision | default(omit, true) }}"
     clusters: "{{ _etcd_inventory.clusters }}"
     hosts: "{{ ansible_play_hosts_all }}"
     rollback: "{{ _etcd_restore_mode == 'etcd_rollback' }}"

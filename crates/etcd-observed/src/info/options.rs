@@ -26,6 +26,9 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("backup_status_dir", Kind::Path, &["Where C(etcd-backup) notes its last runs."]).default(Default::Str("/var/lib/etcd-backup")),
         Opt::new("log", Kind::Bool, &["Report how far the log of the data directory goes, by which the data of members that do not run can be compared. Reads a file of up to 64 MB."])
             .default(Default::Bool(false)),
+        Opt::new("examine", Kind::Bool, &["If the member is down, read its database and its whole log, and report damage with which it must not be started."])
+            .default(Default::Bool(false)),
+        Opt::new("writes_after", Kind::Int, &["Count the writes in the log after this entry, which M(quorum.etcd.etcd_snapshot) returns as C(applied_index)."]),
         Opt::new("usage", Kind::Bool, &[include_str!("../../docs/usage.txt")])
             .default(Default::Bool(false)),
         Opt::new("logins", Kind::Bool, &["Check the logins on the host's own member: O(login_password) for root, and an empty password for each user. Each takes the member about 0.1 s, and it logs a warning for each that it rejects."])

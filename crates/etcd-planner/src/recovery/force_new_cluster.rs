@@ -45,9 +45,9 @@ impl ClusterRecovery<'_> {
         let damaged: Vec<_> = remains.damaged.iter().copied().filter(|(_, seen)| may_be_newer(seen)).collect();
         if !damaged.is_empty() && !self.cluster.is_forced(Force::Damaged) && !self.cluster.is_forced(Force::Replace) {
             problems.push(refusal!(DamagedDataNewer, name,
-                restore = Playbook::Recover.run().set("etcd_snapshot", "HOST:DATA_DIR/member/snap/db").force(Force::Unhashed),
+                salvage = self.salvaging(),
                 force = Force::Damaged;
-                "the data of {} is damaged, and may be newer than that of {} ({}): repair it, or restore its database: {restore}; to continue without it: {force}",
+                "the data of {} is damaged, and may be newer than that of {} ({}): to take what the data of all members gives: {salvage}; to continue without it: {force}",
                 with_logs(&damaged), from.host, own.log()));
         }
         let alive = self.alive_elsewhere();
@@ -86,9 +86,9 @@ impl ClusterRecovery<'_> {
     }
 
     fn unusable(&self, from: &Member, remains: &Remains<'_>) -> Refusal {
-        let why = match (self.seen(from), self.tried(from).filter(|tried| tried.damaged)) {
+        let why = match (self.seen(from), self.seen(from).and_then(|seen| self.damage((from, seen)))) {
             (None, _) => self.why_unseen(&from.host),
-            (Some(_), Some(tried)) => format!("has damaged data ({})", tried.msg),
+            (Some(_), Some(damage)) => format!("has damaged data ({damage})"),
             (Some(seen), None) => format!("has no data of the cluster ({})", seen.data.state),
         };
         let hosts = remains.whole.iter().map(|(member, _)| member.host.as_str()).join(" or ");

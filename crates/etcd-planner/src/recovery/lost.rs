@@ -17,6 +17,9 @@ impl ClusterRecovery<'_> {
     /// Returns the problems that prevent any action.
     pub(super) fn lost(&self, recovery: &mut Recovery) -> Vec<Refusal> {
         let name = &self.cluster.name;
+        if let Some(problems) = self.after_salvage(recovery) {
+            return problems;
+        }
         // Starting members would only fail, with errors that look like damage.
         if let Some(problem) = Moved::of(self.cluster, &self.seen).all().filter(|_| self.request.snapshot.is_empty()) {
             return vec![problem];
@@ -62,13 +65,16 @@ impl ClusterRecovery<'_> {
         if !first.is_empty() {
             return first;
         }
-        if remains.whole.is_empty() {
+        if remains.whole.is_empty() && !self.wants_salvage(&remains) {
             return self.no_data(&remains, recovery);
         }
         let voters = self.voters(&remains);
         let finishing = self.wants_data_of().filter(|_| finishes);
         if let Some(problem) = self.has_enough(&remains, voters, finishing) {
             return vec![problem];
+        }
+        if self.wants_salvage(&remains) {
+            return self.salvage(&remains, recovery);
         }
         let mut found = format!(
             "cluster {name} has lost its quorum: of {voters} members, data is left on {}",
@@ -166,7 +172,10 @@ impl ClusterRecovery<'_> {
                  empty: {converge}")];
         }
         let mut found = match &away {
-            None => format!("all data of cluster {name} is lost: no host has usable data"),
+            None if remains.damaged.is_empty() => {
+                format!("all data of cluster {name} is lost: no host has usable data")
+            }
+            None => format!("no member of cluster {name} can start with its data"),
             Some(away) => {
                 format!("cluster {name} does not serve, none of the inspected hosts has data of it, and {away}")
             }
@@ -189,9 +198,8 @@ impl ClusterRecovery<'_> {
             refusal!(NoData, name, restore = restore, converge = Playbook::Etcd.run().force(Force::Bootstrap);
                 "{found}; restore a snapshot: {restore}; to create a new, empty cluster: {converge}")
         } else {
-            refusal!(NoData, name, restore = restore,
-                database = Command::again().set("etcd_snapshot", "HOST:DATA_DIR/member/snap/db").force(Force::Unhashed);
-                "{found}; restore a snapshot: {restore}; without one, try the database of a damaged member: {database}")
+            refusal!(NoData, name, restore = restore, salvage = self.salvaging();
+                "{found}; restore a snapshot: {restore}; to take what the damaged data still gives: {salvage}")
         }]
     }
 
@@ -242,6 +250,13 @@ impl ClusterRecovery<'_> {
             restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
             "{found}; {back}to continue with the data of {newest}, which may lack the newest writes: {recover_from}; \
              to restore a snapshot, which lacks all that was written after it: {restore}");
+        let can_salvage = !remains.damaged.is_empty() && self.away().is_none();
+        let purpose = "to take what the damaged data gives too:";
+        self.or_recording(if can_salvage { refusal.or(purpose, self.salvaging()) } else { refusal })
+    }
+
+    /// Adds the restore of the recording as a remedy, if there is one.
+    pub(super) fn or_recording(&self, refusal: Refusal) -> Refusal {
         self.recorded().into_iter().fold(refusal, |refusal, (purpose, latest)| refusal.or(&purpose, latest))
     }
 

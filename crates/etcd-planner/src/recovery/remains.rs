@@ -33,7 +33,7 @@ impl ClusterRecovery<'_> {
         let mut remains = Remains { id, ..Remains::default() };
         for (member, seen) in self.members_seen() {
             let found = (member, seen);
-            let damaged = self.tried(member).is_some_and(|tried| tried.damaged);
+            let damaged = self.damage(found).is_some();
             // Without the disk, the directory does not contain the member's data.
             if seen.data.unmounted.is_some() {
                 continue;
@@ -46,6 +46,12 @@ impl ClusterRecovery<'_> {
             }
         }
         Ok(remains)
+    }
+
+    /// What is wrong with a member's data, by its files or by the log of a failed start.
+    pub(super) fn damage<'b>(&'b self, (member, seen): Found<'b>) -> Option<&'b str> {
+        let failed = self.tried(member).filter(|tried| tried.damaged).map(|tried| tried.msg.trim_end_matches('.'));
+        seen.data.damage.as_deref().or(failed).or(seen.data.reason.as_deref())
     }
 
     pub(super) fn members_seen(&self) -> impl Iterator<Item = Found<'_>> {

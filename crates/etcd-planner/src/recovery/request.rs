@@ -3,7 +3,7 @@
 use crate::answers::{Answers, Loops};
 use crate::steps::Delegation;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Force, Hashes, Tried};
+use etcd_facts::{Cluster, Force, Hashes, Salvaged, Tried};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,6 +23,8 @@ pub struct Request {
     pub(super) hosts: Vec<String>,
     /// The results of `etcd_service` for members that were started.
     started: BTreeMap<String, Tried>,
+    /// The result of `etcd_salvage`.
+    pub(super) salvaged: Answers<Salvaged>,
     /// The results of `etcd_info` for clusters whose hashes were queried. They are the same on each host.
     compared: Loops<OfCluster>,
     /// The previous plan. `None` in the first pass.
@@ -30,7 +32,8 @@ pub struct Request {
 }
 
 /// Values of `etcd_force` that may apply to only one cluster or member.
-const FOR_ONE: [Force; 5] = [Force::Replace, Force::Unreachable, Force::Remove, Force::Damaged, Force::RootPassword];
+const FOR_ONE: [Force; 6] =
+    [Force::Replace, Force::Unreachable, Force::Remove, Force::Damaged, Force::Salvage, Force::RootPassword];
 
 impl Request {
     /// Refuses options that conflict, or may apply to only one cluster.
@@ -64,6 +67,11 @@ impl Request {
             Some(kind) => format!("the recording up to the {kind} {}", self.snapshot),
             None => format!("the snapshot {}", self.snapshot),
         }
+    }
+
+    /// The host on which the last pass has salvaged.
+    pub(super) fn salvaged_on(&self) -> Option<&str> {
+        self.recovery.as_ref().map(|last| last.salvage.as_str()).filter(|host| !host.is_empty())
     }
 
     /// Whether the run is past its first pass.
@@ -112,6 +120,8 @@ pub(super) struct Last {
     /// Results for other hosts are still registered from an earlier pass.
     #[serde(default)]
     start: BTreeSet<String>,
+    #[serde(default)]
+    salvage: String,
     /// The clusters whose logins an earlier pass has tried to repair.
     #[serde(default)]
     pub(super) logins_tried: BTreeSet<String>,

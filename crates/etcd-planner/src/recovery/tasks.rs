@@ -33,6 +33,8 @@ pub(super) enum Action {
     Start,
     StopControlPlane,
     Stop,
+    /// Make a snapshot from the data of the stopped members.
+    Salvage,
     /// The member has to serve before the data of any other one is changed.
     ForceNewCluster,
     RenameData,
@@ -89,6 +91,10 @@ pub(crate) struct Recovery {
     pub(super) disks: BTreeMap<String, Spaces>,
     /// The cluster that role `etcd_restore` restores from the snapshot. Empty if there is none.
     pub(super) restore: String,
+    /// The host on which this pass salvages. Empty if it does not.
+    pub(super) salvage: String,
+    /// The result of a salvage as `HOST:FILE`, if that is the snapshot to restore.
+    pub(super) salvaged: String,
     /// Whether all hosts of the run were inspected.
     pub(super) complete: bool,
 }

@@ -41,6 +41,7 @@ impl ClusterRestore<'_> {
         findings.problems.extend(members_seen(self.cluster, &self.seen).filter_map(unconfigured));
         if !matches!(continuation, Continuation::Continue(_)) {
             findings.problems.extend(self.unknown_members());
+            findings.warnings.extend(self.later_writes(snapshot));
             match self.foreign(snapshot) {
                 Some(refusal) => findings.problems.push(refusal),
                 None => findings.warnings.extend(self.unrelated(snapshot)),

@@ -1,20 +1,21 @@
 ---
 # Derived variables, not to be set.
 
-# What `etcd_inventory` needs to locate `etcd_snapshot`.
+# What `etcd_inventory` needs to locate `etcd_snapshot`. The result of a salvage takes the place of any source that it has started from.
 _etcd_snapshot_names:  # noqa: var-naming[no-role-prefix]
-  named: "{{ _etcd_parsed_snapshot | expanduser }}"
+  named: "{{ _etcd_salvaged | default('') or _etcd_parsed_snapshot | expanduser }}"
   # Where Ansible leaves the words of `-e` that belong to no variable.
   stray: "{{ _raw_params | default('') | string }}"
   hosts: "{{ groups.all }}"
   directory: "{{ lookup('ansible.builtin.env', 'PWD') }}"
 # The same where a time or a revision in a recording can stand for a snapshot; the variable that is set, and its value.
 _etcd_source_names: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_snapshot_names | combine({'time': _etcd_parsed_restore_time | default('', true) | string, 'revision': _etcd_parsed_restore_revision}) }}
+  {{ _etcd_snapshot_names if _etcd_salvaged | default('') else
+  _etcd_snapshot_names | combine({'time': _etcd_parsed_restore_time | default('', true) | string, 'revision': _etcd_parsed_restore_revision}) }}
 _etcd_source_variable: >-  # noqa: var-naming[no-role-prefix]
   {{ 'etcd_restore_time' if _etcd_parsed_restore_time else 'etcd_restore_revision' if _etcd_parsed_restore_revision else 'etcd_snapshot' }}
 _etcd_source_value: >-  # noqa: var-naming[no-role-prefix]
-  {{ (_etcd_parsed_restore_time or _etcd_parsed_restore_revision or _etcd_parsed_snapshot or '') | string }}
+  {{ (_etcd_salvaged | default('') or _etcd_parsed_restore_time or _etcd_parsed_restore_revision or _etcd_parsed_snapshot or '') | string }}
 # Where it is. A caller that obtains another snapshot overrides this.
 _etcd_located: "{{ _etcd_inventory.file }}"  # noqa: var-naming[no-role-prefix]
 # Whether the catalogue has to choose what that stands for; its plan if so; and the snapshot or the part of a recording to read.

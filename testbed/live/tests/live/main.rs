@@ -18,6 +18,7 @@ mod etcd_maintenance;
 mod etcd_member;
 mod etcd_perf;
 mod etcd_release;
+mod etcd_salvage;
 mod etcd_service;
 mod etcd_snapshot;
 mod etcd_snapshots;

@@ -12,6 +12,8 @@ mod passes;
 mod properties;
 /// Clusters that have a quorum.
 mod running;
+/// Damaged data.
+mod salvage;
 /// A cluster, and its facts.
 mod scene;
 /// Several clusters, and what a run is asked for.

@@ -89,7 +89,10 @@ fn one_survivor_continues_and_the_others_join() {
 #[test]
 fn members_that_crash_are_restored_without_a_file_of_ours_beside_their_unit() {
     let run = situation("theirs_damaged");
-    run.recover().refused(&[Code::NoData], &["is damaged", "etcd_snapshot=FILE"]);
+    says(
+        &run.recover().accepted()["report"],
+        &["the data of 192.0.2.12 is damaged", "does not start with a bbolt database"],
+    );
 
     let plan = restore(&run).accepted();
     assert!(steps(&plan).contains("record:123 stop:123 restore:123 allow_start:123 start:123"), "{plan}");

@@ -142,3 +142,20 @@ fn only_a_restore_continues_after_an_interrupted_one() {
     run.restore("good").accepted();
     run.restore_with("good", json!({ "rollback": true, "verified": { "skipped": true } })).accepted();
 }
+
+#[test_case("healthy", true, "the cluster has them, and ./etcd-restore.yml -t etcd_rollback brings it back")]
+#[test_case("stopped", true, "to keep them, run ./etcd-recover.yml -e etcd_snapshot=")]
+#[test_case("stopped", false, "run ./etcd-recover.yml -e etcd_force=salvage instead")]
+fn later_writes_in_the_logs_are_named(situation: &str, continue_it: bool, way: &str) {
+    let with = |count: u64| {
+        Run::on(situation).edit(move |host, facts| {
+            facts["data"]["later_writes"] =
+                json!({ "count": if host == THIRD { count } else { 0 }, "continue_it": continue_it });
+        })
+    };
+    says(
+        &with(60).restore("good").accepted()["warnings"],
+        &["the log of 192.0.2.13 has 60 writes after snapshot", way],
+    );
+    assert!(!with(0).restore("good").accepted().to_string().contains("writes after"));
+}

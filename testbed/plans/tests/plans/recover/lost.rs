@@ -235,8 +235,6 @@ fn without_a_quorum_etcd_snapshot_is_restored() {
     all_lost
         .refused(&[Code::NoData], &["all data of cluster etcd is lost", "./etcd-recover.yml -e etcd_snapshot=FILE"]);
     assert_eq!(all_lost.ask("snapshot", "/b/x.db").plan()["restore"], "etcd");
-    Scene::new(&[Member { tried: Some(true), ..DOWN }; 3])
-        .refused(&[Code::NoData], &["10.0.0.2 (term 2, index 10)", "is damaged", "etcd_force=unhashed"]);
     // Members with data are started first.
     let plan = Scene::new(&[DOWN, DOWN, LOST]).ask("snapshot", "/b/x.db").plan();
     assert_eq!((&plan["restore"], &hosts_of(&plan, "start")), (&json!(""), &json!(["10.0.0.1", "10.0.0.2"])));

@@ -68,6 +68,7 @@ fn member(run: f64) -> impl Strategy<Value = Member> {
                 loading: false,
                 pending: false,
                 tried,
+                damage: None,
                 hash,
                 revision,
                 shut_out,

@@ -43,6 +43,8 @@ pub(crate) struct Member {
     pub(crate) restoring: Option<&'static str>,
     /// The result of starting it, if that was tried: whether its log reports damaged data.
     pub(crate) tried: Option<bool>,
+    /// What its files show.
+    pub(crate) damage: Option<&'static str>,
     /// Whether it was still loading its data then.
     pub(crate) loading: bool,
     /// Whether it runs with an older configuration.
@@ -75,6 +77,7 @@ pub(crate) const MEMBER: Member = Member {
     alone: false,
     restoring: None,
     tried: None,
+    damage: None,
     loading: false,
     pending: false,
     hash: 7,
@@ -217,6 +220,7 @@ impl Scene {
             Data::Unreadable => json!({ "state": "unreadable", "reason": "no log" }),
         };
         data["alone"] = (member.alone && member.data == Data::Whole).into();
+        data["damage"] = member.damage.into();
         data["unmounted"] = member.unmounted.then_some("/data").into();
         let restore = member.restoring.map(|phase| {
             json!({ "cluster": self.name, "phase": phase, "token": "t", "cluster_id": "cc", "initial_cluster": "",
@@ -319,6 +323,7 @@ impl Scene {
             "from": text("from"), "snapshot": text("snapshot"),
             "recovery": if request["first"] == true { Value::Null } else { request["recovery"].as_object().cloned().map_or(last, Value::from) },
             "started": request["started"].as_object().cloned().unwrap_or_default(),
+            "salvaged": request["salvaged"].as_object().cloned().unwrap_or_default(),
             "compared": { "x": { "results": results.collect::<Vec<_>>() } },
         });
         // Moved, because `json!` would copy them in each of the thousands of cases of a property.

@@ -1,0 +1,21 @@
+//! What only reading all of the member's data shows.
+
+use crate::info::Params;
+use etcd_facts::{DataState, Facts, LaterWrites};
+use etcd_salvage::Directory;
+
+/// Adds the facts that the parameters ask for.
+pub(super) fn add(facts: &mut Facts, params: &Params) {
+    if facts.data.state == DataState::Absent {
+        return;
+    }
+    let directory = Directory { data_dir: params.data_dir.clone(), wal_dir: params.wal_dir.clone(), host: None };
+
+    // Before its first leader, a member has nothing to lose, and may have no database yet.
+    let has_data = facts.data.had_leader || facts.data.state == DataState::Unreadable;
+    if params.examine && has_data && !facts.serving {
+        facts.data.damage = directory.damage();
+    }
+    let later = params.writes_after.and_then(|applied| directory.later_writes(applied));
+    facts.data.later_writes = later.map(|later| LaterWrites { count: later.count, continue_it: later.continue_it });
+}

@@ -1,0 +1,130 @@
+//! The work of the module `etcd_salvage`: brings the data of stopped members to one host, and salvages it there.
+
+/// The archive of a member's data.
+mod archive;
+
+use ansible_protocol::{Context, Failure, Fault, Outcome, clock};
+use etcd_facts::Salvaged;
+use etcd_host::datadir;
+use etcd_host::files::{self, unwritten};
+use etcd_host::scratch::Scratch;
+use etcd_lineage::Lineage;
+use etcd_lineage::series::Series;
+use etcd_salvage::{Backup, Directory, Salvage, Verdict};
+use itertools::Itertools;
+use serde::Deserialize;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+/// The first part of the name of a result.
+const PREFIX: &str = "salvaged";
+/// How many of this host's own backups are tried. Each other host sends one.
+const OWN_BACKUPS: usize = 3;
+
+/// The options.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    state: State,
+    data_dir: PathBuf,
+    wal_dir: Option<PathBuf>,
+    host: Option<String>,
+    backup_dir: Option<PathBuf>,
+    dest: PathBuf,
+    archives: BTreeMap<String, PathBuf>,
+    backups: BTreeMap<String, PathBuf>,
+    binary: String,
+}
+
+/// The option `state`.
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum State {
+    Exported,
+    Salvaged,
+}
+
+/// Does what the parameters ask for. Check mode reads nothing.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let own =
+        Directory { data_dir: params.data_dir.clone(), wal_dir: params.wal_dir.clone(), host: params.host.clone() };
+    match params.state {
+        _ if context.check_mode => Ok(Outcome::new(true)),
+        State::Exported => export(&params, &own),
+        State::Salvaged => salvage(&params, own),
+    }
+}
+
+fn export(params: &Params, own: &Directory) -> Result<Outcome, Failure> {
+    let dest = &params.dest;
+    archive::write(own, params.newest_backups(cluster_id(own)).first(), dest)?;
+    let found =
+        etcd_stores::digest(dest).map_err(|error| Failure::io(format_args!("read {}", dest.display()), error))?;
+    Ok(Outcome::new(true).with("size", found.size).with("sha256", found.sha256))
+}
+
+fn salvage(params: &Params, own: Directory) -> Result<Outcome, Failure> {
+    let etcd = etcd_supervisor::of_data(&params.data_dir).etcd(&params.binary)?.ok_or_else(|| {
+        let msg = format!(
+            "this host has no {} to apply the log with: install the release that its member had",
+            params.binary
+        );
+        Failure::new(Fault::Io, msg)
+    })?;
+    let scratch = Scratch::create(&params.dest, "gathering", None)?;
+    let named = params.backups.iter().map(|(name, path)| Backup { name: name.clone(), path: path.clone() });
+    let mut salvage = Salvage { directories: vec![own], backups: named.collect(), etcd };
+
+    for (number, (host, path)) in params.archives.iter().enumerate() {
+        let (directory, backup) = archive::extract(path, host, &scratch.path().join(number.to_string()))?;
+        salvage.directories.push(directory);
+        salvage.backups.extend(backup);
+    }
+    let id = salvage.directories.iter().find_map(cluster_id);
+    salvage.backups.extend(params.newest_backups(id).into_iter().take(OWN_BACKUPS).map(Backup::from));
+
+    let unnamed = scratch.path().join("snapshot.db");
+    let report = salvage.write(&unnamed)?;
+    let path = keep(&unnamed, &params.dest, id, report.revision)?;
+    scratch.remove()?;
+
+    let lines = report.to_string().lines().map(str::to_owned).collect();
+    let salvaged = Salvaged { path, is_complete: report.verdict == Verdict::Complete, lines };
+    Ok(Outcome::new(true).with("etcd", salvaged).with("salvage", report))
+}
+
+/// Gives the result the name of a snapshot of its cluster, from which a restore takes its history. It replaces earlier
+/// results for that cluster ID.
+fn keep(unnamed: &Path, dir: &Path, cluster_id: Option<u64>, revision: i64) -> Result<PathBuf, Failure> {
+    let series = Series::new(PREFIX, &cluster_id.map_or_else(|| "unknown".to_owned(), |id| format!("{id:016x}")));
+    let earlier = files::entries(dir).filter(|entry| series.entry(&entry.file_name().to_string_lossy()).is_some());
+    let earlier = earlier.map(|entry| entry.path()).collect_vec();
+
+    let path = dir.join(series.name(clock::now(), revision));
+    std::fs::rename(unnamed, &path).and_then(|()| files::sync_dir(dir)).map_err(|error| unwritten(&path, error))?;
+    for earlier in earlier.iter().filter(|earlier| **earlier != path && cluster_id.is_some()) {
+        files::remove(earlier).map_err(|error| Failure::io(format_args!("remove {}", earlier.display()), error))?;
+    }
+    Ok(path)
+}
+
+fn cluster_id(directory: &Directory) -> Option<u64> {
+    Some(datadir::observe(&directory.data_dir, directory.wal_dir.as_deref()).identity()?.cluster_id)
+}
+
+impl Params {
+    /// The plain snapshots with this cluster ID in the directory of backups, the newest one first. Without an ID, nothing
+    /// shows which of them belong to the data.
+    fn newest_backups(&self, cluster_id: Option<u64>) -> Vec<PathBuf> {
+        let own = Lineage::of(cluster_id.map(|id| format!("{id:016x}")));
+        let revision = |path: &PathBuf| {
+            let (_, lineage, entry) = Lineage::split(path.file_name()?.to_str()?)?;
+            (entry.name.ends_with(".db") && lineage.id() == own.id()).then_some(entry.revision)
+        };
+        let paths = self.backup_dir.iter().flat_map(files::entries).map(|entry| entry.path());
+        paths.filter(|path| path.is_file() && revision(path).is_some()).sorted_by_key(revision).rev().collect()
+    }
+}

@@ -1,0 +1,8 @@
+---
+# The data of all three members is damaged, in a cluster with authentication whose log does not go back to its start.
+ansible:
+  playbooks:
+    converge: ../shared/journey.yml
+scenario:
+  name: salvage
+  test_sequence: [converge, destroy]

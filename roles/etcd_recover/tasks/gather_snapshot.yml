@@ -1,0 +1,19 @@
+---
+- name: Locate the snapshot
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/inventory.yml
+  vars:
+    _etcd_role: etcd_recover
+    _etcd_reads: "{{ _etcd_source_names }}"
+
+- name: Obtain the snapshot
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/obtain_snapshot.yml
+  vars:
+    _etcd_snapshot_purpose: restore
+    _etcd_usable_on: ['']
+
+- name: Send it to the host that salvages
+  quorum.etcd.etcd_send:
+    src: "{{ _etcd_obtained.file.path }}"
+    dest: "{{ _etcd_lent }}"
+  when: inventory_hostname == _etcd_recover_all.salvage
+  changed_when: false
