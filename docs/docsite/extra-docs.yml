@@ -54,6 +54,7 @@ sections:
       - connections
       - snapshots
       - segments
+      - salvage
       - sandbox
       - metrics
       - thresholds
