@@ -15,11 +15,13 @@ impl ClusterRecovery<'_> {
     /// Whether a cluster without a quorum is salvaged. Unasked, that is done only if it may be complete, or if no member
     /// could continue anyway, because it stops the members that still run.
     pub(super) fn wants_salvage(&self, remains: &Remains<'_>) -> bool {
-        let with_data = remains.whole.len() + remains.damaged.len();
-        if with_data == 0 || !self.request.from.is_empty() {
+        let with_data = remains.whole.iter().chain(&remains.damaged).collect_vec();
+        if with_data.is_empty() || !self.request.from.is_empty() {
             return false;
         }
-        let is_promising = remains.whole.is_empty() || with_data >= quorum(self.voters(remains));
+
+        let voting = with_data.iter().filter(|found| self.votes(remains, ***found)).count();
+        let is_promising = remains.whole.is_empty() || voting >= quorum(self.voters(remains));
         let can_restore =
             self.request.clusters.len() == 1 && self.away().is_none() && self.alive_elsewhere().is_empty();
         self.cluster.is_forced(Force::Salvage)

@@ -32,7 +32,13 @@ fn the_data_of_a_learner_is_restored_from_its_database() {
     });
     let restore = ["-e etcd_snapshot=192.0.2.11:/data/etcd/member/snap/db", "-e etcd_force=unhashed"];
 
-    assert!(!run.recover().refused(&[Code::NoQuorum], &restore).contains("etcd_recover_from"));
+    // Damaged data of the other voter would be salvaged.
+    let lost = run.edit(|_, facts| {
+        if facts["data"]["state"] == "unreadable" {
+            facts["data"]["state"] = "absent".into();
+        }
+    });
+    assert!(!lost.recover().refused(&[Code::NoQuorum], &restore).contains("etcd_recover_from"));
     run.set(json!({ "etcd_recover_from": FIRST })).recover().refused(&[Code::SurvivorUnusable], &restore);
     run.set(json!({ "etcd_recover_from": THIRD })).force("damaged").recover().refused(&[Code::NewerData], &restore);
 }
