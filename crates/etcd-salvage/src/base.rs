@@ -2,6 +2,7 @@
 
 use crate::check::{Check, Flaws};
 use crate::log::Log;
+use crate::newest::Newest;
 use crate::request::Alarm;
 use crate::tables::{Buckets, MEMBERS, REMOVED};
 use etcd_database::Loader;
@@ -136,7 +137,34 @@ impl<'a> Base<'a> {
 
         let (revision, found) = check.finish();
         flaws.merge(found);
+        if flaws.cause.is_none() && !self.has_checksums() && log.term(self.applied()).is_none() {
+            self.check_without_log(database, revision, &mut flaws)?;
+        }
         Ok((revision, flaws))
+    }
+
+    /// A page that has lost its last write puts the keys at another moment than the leases and users. Without the entries
+    /// that were applied last, only the pages that bbolt has freed show that: the one before the lost write is among them.
+    fn check_without_log(&self, database: &Database, revision: i64, flaws: &mut Flaws) -> io::Result<()> {
+        if self.is_older {
+            flaws.add("the log lacks the entries that would confirm it");
+            return Ok(());
+        }
+
+        let latest = Newest::of(&database.file)?.revision;
+        if latest > revision {
+            flaws.add(format_args!("it ends at revision {revision}, although one of its pages has {latest}"));
+        }
+
+        // Free pages may be from before a restore, which counts the entries from 0 again.
+        let applied = Base::all_of(database).unwrap_or_default().iter().map(Base::applied).max();
+        if let Some(applied) = applied.filter(|applied| *applied > self.applied()) {
+            flaws.add(format_args!(
+                "it has applied entry {}, although its older meta page has {applied}",
+                self.applied()
+            ));
+        }
+        Ok(())
     }
 }
 

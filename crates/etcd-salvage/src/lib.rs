@@ -19,6 +19,8 @@ mod examine;
 mod inputs;
 /// The log of the cluster.
 mod log;
+/// The newest pages of a file.
+mod newest;
 /// The records of keys.
 mod record;
 /// A state from damaged databases.

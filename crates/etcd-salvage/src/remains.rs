@@ -6,13 +6,14 @@
 use crate::base::{Base, Database};
 use crate::check::{Check, DEPTH, Flaws};
 use crate::log::Log;
+use crate::newest::Newest;
 use crate::record::{Name, Record, hash, hash_put};
 use crate::report::{Doubts, Revisions, shown};
 use crate::request::Write;
-use crate::tables::{AUTH, Buckets, KEYS, LEASES, META, ROLES, Tables, USERS, fits};
+use crate::tables::{AUTH, Buckets, LEASES, META, ROLES, Tables, USERS, fits};
 use etcd_database::Loader;
 use etcd_database::draft::FALLBACK_TTL;
-use etcd_database::remains::{self, Element, Hole, Survey};
+use etcd_database::remains::{self, Element, Hole};
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::io;
 use std::os::unix::fs::FileExt;
@@ -50,7 +51,7 @@ impl<'a> Remains<'a> {
         let base = base.filter(|base| base.buckets.holes_in(META).next().is_none());
         let buckets = match base {
             Some(base) => base.buckets.clone(),
-            None => newest_root(databases[0])?,
+            None => Newest::of(&databases[0].file)?.buckets,
         };
         let (tables, flaws) = (buckets.tables.clone(), Flaws::default());
         let mut remains = Self { databases, tables, records: Vec::new(), flaws, notes: Vec::new(), rewound: None };
@@ -87,6 +88,10 @@ impl<'a> Remains<'a> {
     /// The doubts, with the flaws that the result has when it is checked against the log.
     pub(crate) fn doubts(mut self, of_result: Flaws) -> Doubts {
         self.flaws.merge(of_result);
+        if self.flaws.cause.is_none() && self.rewound.is_none() {
+            self.notes.push("its leases, users and roles may be those of another moment than its keys".to_owned());
+            self.flaws.buckets.insert(AUTH.to_owned());
+        }
         let Flaws { mut revisions, keys, buckets, .. } = self.flaws;
         let deleted_keys_may_be_back = !revisions.is_empty() || !keys.is_empty() || buckets.contains(LEASES);
         revisions.extend(self.rewound.map(|first| Revisions { first, last: None }));
@@ -267,24 +272,6 @@ fn fill_tables(tables: &mut Tables, buckets: &Buckets, leaf: &[Element<'_>]) {
             tables.get_mut(bucket).entry(element.name.to_vec()).or_insert_with(|| element.value.to_vec());
         }
     }
-}
-
-/// The buckets of the newest among the old root pages of a file. Their tree of keys has been overwritten since.
-fn newest_root(database: &Database) -> io::Result<Buckets> {
-    let Some(pages) = remains::pages(&database.file)? else { return Ok(Buckets::default()) };
-    let mut newest = (0, Vec::new());
-    remains::scan(&pages, &mut |leaf| {
-        let buckets: Vec<_> =
-            leaf.iter().filter_map(Element::bucket).filter(|found| found.name != KEYS.as_bytes()).collect();
-        if let Some(meta) = buckets.iter().find(|bucket| bucket.name == META.as_bytes() && bucket.is_inline()) {
-            let applied = Buckets::of(&mut Survey::new(&pages), vec![meta.clone()])?.tables.applied();
-            if applied > newest.0 {
-                newest = (applied, buckets);
-            }
-        }
-        Ok(())
-    })?;
-    Buckets::of(&mut Survey::new(&pages), newest.1)
 }
 
 /// For each put near the applied index, the only entry that can have made it, or `None` if there are several.

@@ -75,6 +75,11 @@ impl Content {
         self.trim();
     }
 
+    /// Makes the file at least so long.
+    pub fn grow(&mut self, length: usize) {
+        self.length = self.length.max(length as u64);
+    }
+
     /// Shortens the file.
     pub fn truncate(&mut self, length: usize) {
         self.length = self.length.min(length as u64);
