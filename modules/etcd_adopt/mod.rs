@@ -20,6 +20,11 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
                 "Options to fill with what a task registered on the hosts of the batch: the option's name, and that of the variable.",
             ],
         ),
+        Opt::new(
+            "data_dir",
+            Kind::Path,
+            &["With O(state=inspected), the only directory to consider for RV(data_dirs)."],
+        ),
         Opt::new("observed", Kind::Dict, &["The result of O(state=inspected) on each host."])
             .default(Default::EmptyDict),
         Opt::new("connections", Kind::Dict, &["For each host, the variables with which Ansible connects to it."])
@@ -39,11 +44,21 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             "dict",
             "With O(state=inspected), the C(kind) and the C(path) of a static pod of etcd, or of the data of k3s; otherwise null.",
         ),
+        Ret::new(
+            "data_dirs",
+            "list",
+            "With O(state=inspected), the data directories that a unit names, and those in the usual places and in the volumes of containers.",
+        ),
+        Ret::new(
+            "unsupervised",
+            "bool",
+            "With O(state=found), true if all members are down, and only their data was found, as for containers.",
+        ),
         Ret::new("own_unit", "bool", "With O(state=inspected), whether the host has the unit of this collection."),
         Ret::new(
             "variables",
             "dict",
-            "With O(state=found), the variables of each host. Empty if the members are ours, or cannot be repaired as they are.",
+            "With O(state=found), the variables of each host. Empty if the members are ours, or serve and cannot be repaired as they are.",
         ),
         Ret::new("inventory", "str", "With O(state=described), the content of O(dest)."),
         Ret::new(

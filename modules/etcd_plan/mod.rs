@@ -126,6 +126,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("sent", Kind::Dict, &["The result of sending the snapshot to each host. With O(state=restore_ready)."]).default(Default::EmptyDict),
         Opt::new("from", Kind::Str, &["The host with whose data a cluster without quorum continues. With O(state=recover)."]).default(Default::Str("")),
         Opt::new("started", Kind::Dict, &["What M(quorum.etcd.etcd_service) returned for the members to start. With O(state=recover)."]).default(Default::EmptyDict),
+        Opt::new("unsupervised", Kind::Bool, &["RV(quorum.etcd.etcd_adopt#module:unsupervised). With O(state=recover)."]).default(Default::Bool(false)),
         Opt::new("salvaged", Kind::Dict, &["What M(quorum.etcd.etcd_salvage) returned on the host C(salvage) of RV(recovery). With O(state=recover)."]).default(Default::EmptyDict),
         Opt::new("compared", Kind::Dict, &["What M(quorum.etcd.etcd_info) returned in a loop over C(compare) of RV(recovery). With O(state=recover)."]).default(Default::EmptyDict),
         Opt::new("recovery", Kind::Dict, &["RV(recovery) of the last call in this run; unset in the first call. With O(state=recover)."]),

@@ -23,7 +23,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("dest", Kind::Path, &["Where to write. It needs room for the database and three times the log, and for what O(archives) contain."]).required(),
         Opt::new("archives", Kind::Dict, &["The files that O(state=exported) has written for the other members, by the names of their hosts. A complete result needs the logs of a majority."])
             .default(Default::EmptyDict),
-        Opt::new("backup_dir", Kind::Path, &["The directory of this host's scheduled backups. The newest ones with the cluster's ID are used."]),
+        Opt::new("backup_dir", Kind::Path, &["The directory of this host's scheduled backups. The newest ones with the cluster's ID are used, and the last base of its recording."]),
         Opt::new("backups", Kind::Dict, &["Further plain snapshots of the cluster on this host, by their names in messages."])
             .default(Default::EmptyDict),
         Opt::new("binary", Kind::Str, &["The etcd executable that applies the log: the member's, or a newer one."]).default(Default::Str("etcd")),
@@ -35,7 +35,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     notes: &["In check mode, it reads nothing, and predicts a change.", "The scratch server listens on no port, and calls no member."],
     examples: include_str!("docs/examples.yml"),
     returns: &[
-        Ret::new("etcd", "dict", "The C(path) of the snapshot, whether it C(is_complete), and the report in C(lines).").when("O(state=salvaged)"),
+        Ret::new("etcd", "dict", "The C(path), the C(revision) and the C(members) of the snapshot, whether it C(is_complete), and the report in C(lines).").when("O(state=salvaged)"),
         Ret::new("salvage", "dict", "The report.").when("O(state=salvaged)").contains(&[
             Ret::new("verdict", "str", "V(complete), V(consistent) or V(partial)."),
             Ret::new("revision", "int", "The revision of the snapshot."),

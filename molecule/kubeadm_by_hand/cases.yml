@@ -24,8 +24,18 @@ steps:
         sed -i 's/${new%.*}.21/$new/g' /root/kubeadm.yaml /etc/hosts manifests/*.yaml *.conf
         mv pki/apiserver.* pki/etcd/server.* pki/etcd/peer.* /root
         kubeadm init phase certs all --config /root/kubeadm.yaml && systemctl restart kubelet"
-      read -ra update < <(printed | grep -o 'member update [^ ]* --peer-urls=https://NEW:2380' | sed "s/NEW/$new/")
-      patience=300 await etcdctl etcd-1 "${update[@]}"
+
+  - name: After these steps, a recovery changes the peer URL
+    prepare: |
+      {{ tools }}
+      patience=300 await etcdctl etcd-1 endpoint health
+    playbook: etcd-recover.yml
+    args: [--skip-tags, etcd_pause]
+    says: ["change the peer URL of its member to https://{{ addresses[0] }}:2380"]
+    unaudited: the API server needs time, so the step's own commands run it
+    proves: |
+      {{ tools }}
+      etcdctl etcd-1 member list | grep -F ', https://{{ addresses[0] }}:2380,'
       patience=300 await are_ready
       manifests >{{ bed_dir }}/manifests
       has saved

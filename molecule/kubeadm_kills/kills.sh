@@ -11,20 +11,6 @@ report=$root/target/molecule/kubeadm_kills.txt
 mkdir -p "${report%/*}"
 echo "SEED=$seed" | tee "$report"
 
-# kill_in TASK TENTHS
-kill_in() {
-    local playing rc=0
-    rm -f "$dir/killed.log"
-    setsid "$root/molecule/shared/play" "$bed" "${restoring[@]}" >"$dir/killed.log" 2>&1 &
-    playing=$!
-    patience=300 pause=0.05 await grep -qE "$1|PLAY RECAP" "$dir/killed.log"
-    sleep "$2e-1"
-    kill_run $playing
-    wait $playing || rc=$?
-    ((rc == 137)) || { cat "$dir/killed.log" && return 1; }
-    sed -n '/^TASK/s/ [*]*$//p' "$dir/killed.log" | tail -1 | tee -a "$report"
-}
-
 # All nodes on which the kubelet would start etcd have data, and have had the same restores.
 is_consistent() {
     local states
@@ -42,7 +28,7 @@ state=saved
 for task in "${tasks[@]}"; do
     [[ $state == spoiled ]] || spoil
     all sh -c 'rm -rf /var/lib/etcd.*'
-    kill_in "$task" $((RANDOM % 12))
+    kill_during "$task" $((RANDOM % 12)) "$root/molecule/shared/play" "$bed" "${restoring[@]}" | tee -a "$report"
     if ((RANDOM % 5 < 2)); then
         echo '  with a power cut' | tee -a "$report"
         hosts power-cut "${nodes[@]}"

@@ -79,6 +79,15 @@ steps:
       {{ is_kept }}
       has /old first && has /new after-the-backup
 
+  - name: The same command finishes a salvage that was killed, ten times
+    prepare: |
+      {{ tools }}
+      bed={{ bed }} root={{ root }}
+      . {{ root }}/molecule/salvage/kills.sh
+    playbook: etcd-recover.yml
+    recap: 0
+    says: [no problems found]
+
   - name: With one log of three, the result is only consistent, and is not restored unasked
     prepare: |
       {{ tools }}
@@ -108,3 +117,20 @@ steps:
     args: [-e, etcd_force=salvage, --skip-tags, etcd_pause]
     says: [consistent at revision, cluster etcd is restored]
     proves: "{{ tools }} has /old first"
+
+  - name: A recording is set up
+    prepare: setting etcd_recording true
+    playbook: etcd-backup.yml
+
+  - name: Without any database or backup, the logs continue the base of the recording
+    prepare: |
+      {{ tools }}
+      await all sh -c 'ls /var/backups/etcd/recording/*.db.zst'
+      etcdctl etcd-1 put /new after-the-base
+      cut_power
+      all sh -c 'rm -f /var/backups/etcd/*.db'
+      for n in 1 2 3; do lose_database $n; done
+    playbook: etcd-recover.yml
+    args: "{{ quick }}"
+    says: [complete through revision, .db.zst]
+    proves: "{{ tools }} has /new after-the-base"

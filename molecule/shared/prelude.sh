@@ -61,6 +61,21 @@ kill_run() {
   # shellcheck disable=SC2046 # One word for each process.
   kill -KILL -- "-$1" $(pgrep -P "$(pgrep -d, -g "$1")" 2>/dev/null) 2>/dev/null || :
 }
+
+# kill_during TASK TENTHS COMMAND...: kills a run so long after this task has begun, and prints the task that was hit.
+kill_during() {
+  local playing rc=0 log=$BED_DIR/killed.log
+  rm -f "$log"
+  setsid "${@:3}" >"$log" 2>&1 &
+  playing=$!
+  patience=300 pause=0.05 await grep -qE "$1|PLAY RECAP" "$log"
+  sleep "$2e-1"
+  kill_run $playing
+  wait $playing || rc=$?
+  ((rc == 137)) || { cat "$log" >&2 && return 1; }
+  sed -n '/^TASK/s/ [*]*$//p' "$log" | tail -1
+}
+
 fake_etcd() { on "$1" sh -c 'printf "#!/bin/sh\necho etcd Version: $1\n" >/usr/local/bin/etcd-fake; chmod +x /usr/local/bin/etcd-fake' fake "$2"; }
 
 # Creates a certificate authority in the directory's ca. Further arguments are for openssl.

@@ -7,6 +7,7 @@ minor_changes:
     returns variables without writing an inventory.
   - etcd_service - the option ``keep_unit`` uses the unit of another installer as it is.
   - etcd_info - ``host.supervised`` also describes the unit of another installer, and has the ``failure`` in the log of a member that is down.
+  - etcd_recover - it changes the peer URL of a static pod, or of another installer's member, whose host has a new address.
 bugfixes:
   - Expired certificates of another installer are named with their files, subjects, names and issuers.
   - etcd - no cluster is created in the emptied data directory of another installer's ``etcd.service``.

@@ -36,6 +36,10 @@ options:
         Options to fill with what a task registered on the hosts of the batch: the option's name, and that
         of the variable.
     type: dict
+  data_dir:
+    description:
+      - With O(state=inspected), the only directory to consider for RV(data_dirs).
+    type: path
   observed:
     description:
       - The result of O(state=inspected) on each host.
@@ -93,14 +97,25 @@ installer:
     k3s; otherwise null.
   type: dict
   returned: success
+data_dirs:
+  description: >
+    With O(state=inspected), the data directories that a unit names, and those in the usual places and
+    in the volumes of containers.
+  type: list
+  returned: success
+  elements: str
+unsupervised:
+  description: With O(state=found), true if all members are down, and only their data was found, as for containers.
+  type: bool
+  returned: success
 own_unit:
   description: With O(state=inspected), whether the host has the unit of this collection.
   type: bool
   returned: success
 variables:
   description: >
-    With O(state=found), the variables of each host. Empty if the members are ours, or cannot be
-    repaired as they are.
+    With O(state=found), the variables of each host. Empty if the members are ours, or serve and cannot
+    be repaired as they are.
   type: dict
   returned: success
 inventory:
@@ -129,6 +144,9 @@ def main():
             },
             "read": {
                 "type": "dict",
+            },
+            "data_dir": {
+                "type": "path",
             },
             "observed": {
                 "type": "dict",

@@ -536,6 +536,11 @@ options:
       - What M(quorum.etcd.etcd_service) returned for the members to start. With O(state=recover).
     type: dict
     default: {}
+  unsupervised:
+    description:
+      - RV(quorum.etcd.etcd_adopt#module:unsupervised). With O(state=recover).
+    type: bool
+    default: false
   salvaged:
     description:
       - >
@@ -1422,6 +1427,10 @@ def main():
             "started": {
                 "type": "dict",
                 "default": {},
+            },
+            "unsupervised": {
+                "type": "bool",
+                "default": False,
             },
             "salvaged": {
                 "type": "dict",

@@ -61,7 +61,9 @@ options:
     default: {}
   backup_dir:
     description:
-      - The directory of this host's scheduled backups. The newest ones with the cluster's ID are used.
+      - >
+        The directory of this host's scheduled backups. The newest ones with the cluster's ID are used, and
+        the last base of its recording.
     type: path
   backups:
     description:
@@ -104,7 +106,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 etcd:
-  description: The C(path) of the snapshot, whether it C(is_complete), and the report in C(lines).
+  description: >
+    The C(path), the C(revision) and the C(members) of the snapshot, whether it C(is_complete), and the
+    report in C(lines).
   type: dict
   returned: O(state=salvaged)
 salvage:

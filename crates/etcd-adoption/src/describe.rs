@@ -24,11 +24,19 @@ pub struct Request {
 #[derive(Debug, Deserialize)]
 pub(crate) struct Inspected {
     etcd: Option<Vec<Instance>>,
-    installer: Option<Installer>,
+    #[serde(default)]
+    pub(crate) data_dirs: Vec<PathBuf>,
+    pub(crate) installer: Option<Installer>,
     #[serde(default)]
     pub(crate) own_unit: bool,
     #[serde(default)]
     pub(crate) msg: String,
+}
+
+impl Inspected {
+    pub(crate) fn instances(&self) -> impl Iterator<Item = &Instance> {
+        self.etcd.iter().flatten()
+    }
 }
 
 pub(crate) const EXTRA: &str = "etcd_config_extra";
@@ -139,7 +147,7 @@ pub(crate) fn clusters<'a>(
 ) -> Vec<(String, Members<'a>)> {
     let mut found: Vec<Members<'a>> = Vec::new();
     for (host, inspected) in observed {
-        let mut instances: Vec<&Instance> = inspected.etcd.iter().flatten().collect();
+        let mut instances: Vec<&Instance> = inspected.instances().collect();
         let is_usual =
             |instance: &Instance| instance.urls("advertise-client-urls").iter().any(|url| url.ends_with(":2379"));
         instances.sort_by_key(|instance| {

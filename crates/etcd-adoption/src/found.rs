@@ -1,6 +1,7 @@
 //! The variables of the members that a repair finds on hosts which the inventory only names. They last for one run, and no file has them.
 
 use crate::describe::{EXTRA, Inspected, Members, clusters, stands_for, variables_of};
+use crate::unsupervised;
 use ansible_protocol::{Failure, Object, Outcome, listed};
 use etcd_advice::{Findings, Playbook, Progress, Refusal, refusal};
 use etcd_cluster::membership::address::parts;
@@ -28,6 +29,10 @@ pub(crate) fn run(request: &Request) -> Result<Outcome, Failure> {
 
     // The inventory may rely on the defaults for our own members. Of any others, the planner says why it cannot repair them.
     let has_own = observed.values().any(|host| host.own_unit);
+    let has_repairable = found.iter().any(|(_, members)| members.values().any(is_repairable));
+    if let Some(outcome) = (!has_own && !has_repairable).then(|| unsupervised::found(observed)).flatten() {
+        return outcome;
+    }
     if has_own || found.is_empty() || !found.iter().all(|(_, members)| members.values().all(is_repairable)) {
         return Ok(Outcome::new(false).with("variables", json!({})).with("report", json!([])));
     }

@@ -10,19 +10,25 @@ mod found;
 mod inspect;
 /// The settings that hosts which are added get.
 mod shared;
+/// Members of which only the data is found.
+mod unsupervised;
 /// The variables that describe a member.
 mod variables;
 
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_host::facts::installer;
 use serde::Deserialize;
+use std::path::PathBuf;
 
 /// The parameters, with a variant for each `state`.
 #[derive(Debug, Deserialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
 pub enum Params {
     /// On a host.
-    Inspected {},
+    Inspected {
+        /// Where the user says that the data is.
+        data_dir: Option<PathBuf>,
+    },
     /// On the controller.
     Described(describe::Request),
     /// On the controller.
@@ -36,8 +42,9 @@ pub enum Params {
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     match params {
-        Params::Inspected {} => Ok(Outcome::new(false)
+        Params::Inspected { data_dir } => Ok(Outcome::new(false)
             .with("etcd", inspect::instances()?)
+            .with("data_dirs", unsupervised::data_dirs(data_dir))
             .with("installer", installer::kubernetes())
             .with("own_unit", installer::is_own())),
         Params::Found(request) => found::run(&request),

@@ -18,3 +18,6 @@ pub use expiry::{expired, oldest};
 pub use piece::{Kind, Piece};
 pub use span::{Point, Span, Target, gaps};
 pub use timeline::Timeline;
+
+/// The subdirectory of a place that has its recording.
+pub const DIRECTORY: &str = "recording";

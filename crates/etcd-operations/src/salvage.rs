@@ -2,22 +2,21 @@
 
 /// The archive of a member's data.
 mod archive;
+/// The backups on a host.
+mod backups;
 
 use ansible_protocol::{Context, Failure, Fault, Outcome, clock};
-use etcd_facts::Salvaged;
+use etcd_facts::{Listed, Salvaged};
 use etcd_host::datadir;
 use etcd_host::files::{self, unwritten};
 use etcd_host::scratch::Scratch;
-use etcd_lineage::Lineage;
 use etcd_lineage::series::Series;
-use etcd_salvage::{Backup, Directory, Salvage, Verdict};
+use etcd_salvage::{Backup, Directory, Report, Salvage, Verdict};
 use itertools::Itertools;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-/// The first part of the name of a result.
-const PREFIX: &str = "salvaged";
 /// How many of this host's own backups are tried. Each other host sends one.
 const OWN_BACKUPS: usize = 3;
 
@@ -87,19 +86,40 @@ fn salvage(params: &Params, own: Directory) -> Result<Outcome, Failure> {
     salvage.backups.extend(params.newest_backups(id).into_iter().take(OWN_BACKUPS).map(Backup::from));
 
     let unnamed = scratch.path().join("snapshot.db");
-    let report = salvage.write(&unnamed)?;
+    let report = write_best(salvage, &unnamed)?;
     let path = keep(&unnamed, &params.dest, id, report.revision)?;
     scratch.remove()?;
 
     let lines = report.to_string().lines().map(str::to_owned).collect();
-    let salvaged = Salvaged { path, is_complete: report.verdict == Verdict::Complete, lines };
+    let members = etcd_database::read_file(&path, etcd_database::read_members)?.iter().map(Listed::from).collect();
+    let (revision, is_complete) = (report.revision, report.verdict == Verdict::Complete);
+    let salvaged = Salvaged { path, revision, members, is_complete, lines };
     Ok(Outcome::new(true).with("etcd", salvaged).with("salvage", report))
+}
+
+/// Packed backups take time and room, so they are used only if the result is not complete without them.
+fn write_best(mut salvage: Salvage, target: &Path) -> Result<Report, Failure> {
+    let packed = salvage.backups.extract_if(.., |backup| backups::is_packed(backup)).collect_vec();
+    let first = salvage.write(target);
+    if packed.is_empty() || first.as_ref().is_ok_and(|report| report.verdict == Verdict::Complete) {
+        return first;
+    }
+
+    files::existing(files::remove(target)).map_err(|error| unwritten(target, error))?;
+    let unpack = |(number, backup)| backups::unpack(backup, target.with_file_name(format!("unpacked-{number}.db")));
+    let (plain, failures): (Vec<_>, Vec<_>) = packed.iter().enumerate().map(unpack).partition_result();
+    salvage.backups.extend(plain);
+
+    let mut report = salvage.write(target)?;
+    report.damage.extend(failures.into_iter().map(|failure| failure.msg));
+    Ok(report)
 }
 
 /// Gives the result the name of a snapshot of its cluster, from which a restore takes its history. It replaces earlier
 /// results for that cluster ID.
 fn keep(unnamed: &Path, dir: &Path, cluster_id: Option<u64>, revision: i64) -> Result<PathBuf, Failure> {
-    let series = Series::new(PREFIX, &cluster_id.map_or_else(|| "unknown".to_owned(), |id| format!("{id:016x}")));
+    let series =
+        Series::new(Salvaged::PREFIX, &cluster_id.map_or_else(|| "unknown".to_owned(), |id| format!("{id:016x}")));
     let earlier = files::entries(dir).filter(|entry| series.entry(&entry.file_name().to_string_lossy()).is_some());
     let earlier = earlier.map(|entry| entry.path()).collect_vec();
 
@@ -116,15 +136,7 @@ fn cluster_id(directory: &Directory) -> Option<u64> {
 }
 
 impl Params {
-    /// The plain snapshots with this cluster ID in the directory of backups, the newest one first. Without an ID, nothing
-    /// shows which of them belong to the data.
     fn newest_backups(&self, cluster_id: Option<u64>) -> Vec<PathBuf> {
-        let own = Lineage::of(cluster_id.map(|id| format!("{id:016x}")));
-        let revision = |path: &PathBuf| {
-            let (_, lineage, entry) = Lineage::split(path.file_name()?.to_str()?)?;
-            (entry.name.ends_with(".db") && lineage.id() == own.id()).then_some(entry.revision)
-        };
-        let paths = self.backup_dir.iter().flat_map(files::entries).map(|entry| entry.path());
-        paths.filter(|path| path.is_file() && revision(path).is_some()).sorted_by_key(revision).rev().collect()
+        self.backup_dir.iter().flat_map(|dir| backups::newest(dir, cluster_id)).collect()
     }
 }

@@ -26,7 +26,7 @@ mod stopped;
 /// Members that another tool configures.
 mod supervised;
 
-pub(crate) use by_hand::JOIN;
+pub(crate) use by_hand::{JOIN, RESTORE};
 pub(crate) use certificates::expired_files;
 pub(crate) use executable::{other_release, replaced_release};
 pub(crate) use foreign::replaced;

@@ -2,7 +2,7 @@
 
 use crate::observed::{Observed, members_seen};
 use ansible_protocol::listed;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_advice::{Manual, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::{self, same_url};
 use etcd_config::version::Version;
 use etcd_facts::kubernetes::{Obstacle, Pod};
@@ -91,13 +91,12 @@ pub(crate) fn expired(observed: &BTreeMap<&str, Observed>) -> Option<Refusal> {
 /// Refuses a pod whose node no longer has the address in its manifest. That and the certificates are kubeadm's, so a person moves it.
 pub(crate) fn lost_address(host: &str, facts: &Observed) -> Option<Refusal> {
     let url = facts.pod()?.settings.listen_peer_urls.iter().find(|url| facts.lacks_address_of(url))?;
-    let (old, id) = (address::host(url)?, facts.data.member_id.as_deref().unwrap_or("ID"));
-    Some(refusal!(AddressChanged, host;
+    let old = address::host(url)?;
+    Some(refusal!(AddressChanged, host, recover = Playbook::Recover.run().after(Manual::RepairHost);
         "the pod of etcd on {host} listens on {old}, which no interface of that node has: bring that address back; or \
-         replace it in etcd_address, in your configuration FILE of kubeadm, and in manifests/*.yaml and *.conf of \
-         /etc/kubernetes, move pki/apiserver.*, pki/etcd/server.* and pki/etcd/peer.* away there, run kubeadm init \
-         phase certs all --config FILE && systemctl restart kubelet, and in a pod of etcd that serves: etcdctl member \
-         update {id} --peer-urls={}", url.replace(&old, "NEW")))
+         replace it in any etcd_address, in your configuration FILE of kubeadm, and in manifests/*.yaml and *.conf of \
+         /etc/kubernetes, move pki/apiserver.*, pki/etcd/server.* and pki/etcd/peer.* away there, and run kubeadm init \
+         phase certs all --config FILE && systemctl restart kubelet; then {recover} changes the member's peer URL"))
 }
 
 pub(crate) fn obstructed(host: &str, obstacle: &Obstacle) -> Refusal {

@@ -12,6 +12,8 @@ mod foreign;
 mod logins;
 /// Clusters without a quorum.
 mod lost;
+/// Members whose host has another address.
+mod moved;
 /// What each host of a running cluster needs.
 mod need;
 /// Static pods, and the control plane beside them.
@@ -30,6 +32,8 @@ mod running;
 mod salvage;
 /// The steps on each host, and the report.
 mod tasks;
+/// Members in containers, or of scripts.
+mod unsupervised;
 
 use crate::hosts::{self, Purpose};
 use crate::report::Row;
@@ -178,8 +182,11 @@ fn repair(
         Ok(planner) => planner,
         Err(problem) => return vec![problem],
     };
+    if request.unsupervised {
+        return planner.unsupervised(recovery);
+    }
     let of_hosts = hosts::problems(cluster, &planner.seen, Purpose::Repair);
-    if !of_hosts.is_empty() {
+    if !of_hosts.is_empty() || planner.finishes_salvage(recovery) {
         return of_hosts;
     }
 

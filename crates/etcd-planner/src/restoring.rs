@@ -32,7 +32,7 @@ pub(crate) use checks::without;
 use etcd_advice::{Findings, Playbook, refusal};
 use itertools::Itertools;
 use note::Note;
-pub(crate) use note::{is_in_progress, is_unchecked, restored_at, under_way, unfinished};
+pub(crate) use note::{is_in_progress, is_unchecked, restored_at, salvage_under_way, under_way, unfinished};
 pub(crate) use proof::{Moved, prove};
 pub(crate) use ready::{Replies, ready};
 pub(crate) use request::Request;

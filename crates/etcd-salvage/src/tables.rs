@@ -200,12 +200,15 @@ impl Tables {
         self.get(bucket).keys().filter_map(|name| parse_id(&String::from_utf8_lossy(name))).collect()
     }
 
-    /// Adds or removes a member. A restore replaces the members, so their other changes do not matter.
+    /// Adds, moves or removes a member. A restore replaces the members, so their other changes do not matter.
     pub(crate) fn change_members(&mut self, change: &ConfChange) {
         let id = hex(change.node_id).into_bytes();
         match change.kind {
             ConfChange::ADD_VOTER | ConfChange::ADD_LEARNER if !self.get(REMOVED).contains_key(&id) => {
                 self.get_mut(MEMBERS).entry(id).or_insert_with(|| change.context.clone());
+            }
+            ConfChange::UPDATE => {
+                self.get_mut(MEMBERS).entry(id).and_modify(|member| member.clone_from(&change.context));
             }
             ConfChange::REMOVE => {
                 self.get_mut(MEMBERS).remove(&id);

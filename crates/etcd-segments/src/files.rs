@@ -4,6 +4,7 @@ use crate::unfinished::{UNFINISHED, Unfinished};
 use ansible_protocol::Failure;
 use etcd_host::disk;
 use etcd_host::files::existing;
+pub use etcd_lineage::recording::DIRECTORY;
 use etcd_lineage::recording::{Piece, Timeline};
 use etcd_stores::{Access, Content, Directory, Packing, Place, Store};
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,9 +12,6 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 use std::time::Duration;
-
-/// The subdirectory of a place that has its recording.
-pub const DIRECTORY: &str = "recording";
 
 /// How many files one call deletes.
 const BATCH: usize = 200;

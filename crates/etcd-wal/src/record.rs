@@ -105,6 +105,8 @@ impl ConfChange {
     pub const ADD_VOTER: i32 = 0;
     /// Removes a member.
     pub const REMOVE: i32 = 1;
+    /// Changes the peer URLs of a member.
+    pub const UPDATE: i32 = 2;
     /// Adds a learner.
     pub const ADD_LEARNER: i32 = 3;
 }

@@ -3,6 +3,7 @@
 - name: Look for members
   quorum.etcd.etcd_adopt:
     state: inspected
+    data_dir: "{{ hostvars[inventory_hostname].etcd_data | default(omit, true) }}"
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_instances  # noqa: var-naming[no-role-prefix]

@@ -11,9 +11,9 @@
     _etcd_snapshot_purpose: restore
     _etcd_usable_on: ['']
 
-- name: Send it to the host that salvages
+- name: Send it to the hosts that use it
   quorum.etcd.etcd_send:
     src: "{{ _etcd_obtained.file.path }}"
     dest: "{{ _etcd_lent }}"
-  when: inventory_hostname == _etcd_recover_all.salvage
+  when: inventory_hostname == _etcd_recover_all.salvage or inventory_hostname in _etcd_recover_all.repaired
   changed_when: false

@@ -7,6 +7,7 @@
     from: "{{ _etcd_parsed_recover_from }}"
     snapshot: "{{ _etcd_source_value }}"
     source_variable: "{{ _etcd_source_variable }}"
+    unsupervised: "{{ _etcd_names_only_hosts and _etcd_found.unsupervised | default(false) }}"
     recovery: "{{ _etcd_recover_last | default(omit, true) }}"
     read: "{{ _etcd_recover_reads }}"
   delegate_to: localhost

@@ -15,6 +15,9 @@ const K3S_DATA: &str = "var/lib/rancher/k3s/server/db/etcd";
 /// The data directories of kubeadm and Kubespray, of Debian's package, and of the rpms.
 const USUAL_DATA: [&str; 3] = ["var/lib/etcd", "var/lib/etcd/default", "var/lib/etcd/default.etcd"];
 
+/// Where Docker and Podman have their volumes.
+const VOLUMES: [&str; 2] = ["var/lib/docker/volumes", "var/lib/containers/storage/volumes"];
+
 /// Larger files are no scripts or settings.
 const LARGEST: u64 = 256 << 10;
 
@@ -99,6 +102,14 @@ pub fn data_directories(root: &Path) -> Vec<(PathBuf, Option<String>)> {
     let named = data_of_units(root).map(|(path, unit)| (path, Some(unit)));
     let usual = USUAL_DATA.iter().map(|path| root.join(path)).filter(|path| has_member(path));
     named.chain(usual.map(|path| (resolved(&path), None))).unique_by(|(path, _)| path.clone()).collect()
+}
+
+/// The data directories in the volumes of containers, or one level below.
+#[must_use]
+pub fn in_volumes(root: &Path) -> Vec<PathBuf> {
+    let volumes =
+        VOLUMES.iter().flat_map(|directory| entries(&root.join(directory))).map(|volume| volume.join("_data"));
+    volumes.flat_map(|volume| entries(&volume).into_iter().chain([volume])).filter(|path| has_member(path)).collect()
 }
 
 fn has_member(data_dir: &Path) -> bool {
@@ -292,6 +303,18 @@ mod tests {
 
         std::fs::write(root.join(UNIT), unit_file::HEADER).unwrap();
         assert_eq!(data_directories(&root), []);
+    }
+
+    #[test]
+    fn data_is_found_in_volumes() {
+        let root = tempfile::tempdir().unwrap();
+        let found = ["var/lib/docker/volumes/kv/_data", "var/lib/containers/storage/volumes/kv/_data/data"];
+        let found = found.map(|path| root.path().join(path));
+        for directory in found.iter().map(|path| path.join("member")).chain([found[0].join("../../other/_data/base")]) {
+            std::fs::create_dir_all(directory).unwrap();
+        }
+
+        assert_eq!(in_volumes(root.path()), found);
     }
 
     #[test_case("kv.service", true, "one.etcd", true; "enabled")]

@@ -9,7 +9,7 @@ use etcd_facts::{AlarmKind, Cluster, DataState, Member};
 use std::collections::BTreeMap;
 
 /// How a snapshot takes the place of a member's data.
-pub(super) const RESTORE: &str = "stop all members, copy one snapshot to all, and on each: move its data directory \
+pub(crate) const RESTORE: &str = "stop all members, copy one snapshot to all, and on each: move its data directory \
     away, run etcdutl snapshot restore FILE with the --data-dir, --name, --initial-cluster and \
     --initial-advertise-peer-urls of its settings (from etcd 3.5.10 on, add --bump-revision 1000000000 \
     --mark-compacted, so that watchers notice), and give the result the old owner; then start all at once";
@@ -17,6 +17,13 @@ pub(super) const RESTORE: &str = "stop all members, copy one snapshot to all, an
 /// How a host becomes a member. With the state `new`, several such hosts would found an empty cluster of their own.
 pub(crate) const JOIN: &str = "run etcdctl member add NAME --peer-urls URL, give the host the initial-cluster that this \
     prints and initial-cluster-state existing, and only then start it, with an empty data directory";
+
+/// Adds the way to new data directories, for members that a container or a script runs.
+pub(super) fn or_salvage(refusal: Refusal) -> Refusal {
+    let purpose = "to get repaired data if most is damaged or lost, stop all members, and run this with only the names of \
+                   their hosts as the inventory:";
+    refusal.or(purpose, Playbook::Recover.run().after(Manual::EditInventory))
+}
 
 /// The steps for a cluster of another installer that has running members, and does not work. `None` for any other.
 pub(super) fn repair_by_hand(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {

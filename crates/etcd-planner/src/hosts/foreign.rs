@@ -47,9 +47,9 @@ pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
         }
         Installer::Unit { name: unit } => {
             let takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover").after(Manual::RepairHost);
-            refusal!(NotTakenOver, subject, takeover = takeover;
+            by_hand::or_salvage(refusal!(NotTakenOver, subject, takeover = takeover;
                 "another installer has set up {installer} on {hosts}, which is down: {}; all but {WITHOUT_TAKEOVER} \
-                 then needs a takeover: {takeover}", by_hand::reviving(unit, checks))
+                 then needs a takeover: {takeover}", by_hand::reviving(unit, checks)))
         }
     })
 }

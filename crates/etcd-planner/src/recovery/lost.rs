@@ -17,8 +17,8 @@ impl ClusterRecovery<'_> {
     /// Returns the problems that prevent any action.
     pub(super) fn lost(&self, recovery: &mut Recovery) -> Vec<Refusal> {
         let name = &self.cluster.name;
-        if let Some(problems) = self.after_salvage(recovery) {
-            return problems;
+        if let Some(result) = self.salvaged() {
+            return Vec::from_iter(result.map(|accepted| self.restore_salvaged(accepted, recovery)).err());
         }
         // Starting members would only fail, with errors that look like damage.
         if let Some(problem) = Moved::of(self.cluster, &self.seen).all().filter(|_| self.request.snapshot.is_empty()) {
@@ -42,10 +42,11 @@ impl ClusterRecovery<'_> {
             self.wants_data_of().and_then(|member| self.seen(member)).is_some_and(Observed::may_be_own_cluster);
         // Start all members with data before the quorum counts as lost, because the inventory may have hosts that never were members.
         let idle: Vec<&Found<'_>> = remains.whole.iter().filter(|found| !finishes && self.is_idle(**found)).collect();
-        if !idle.is_empty() {
+        let hopeless = remains.whole.len() + self.alive_elsewhere().len() < quorum(self.voters(&remains));
+        // A salvage takes the data as it is.
+        if !(idle.is_empty() || hopeless && self.wants_salvage(&remains)) {
             // Members that cannot reach a quorum take minutes to fail, and then hosts that are away prevent the restore.
             let absent: Vec<&str> = hosts_unseen(self.cluster, &self.seen).collect();
-            let hopeless = remains.whole.len() + self.alive_elsewhere().len() < quorum(self.voters(&remains));
             let restores = hopeless && !self.request.snapshot.is_empty();
             if let Some(problem) = restoring::without(&absent).filter(|_| restores) {
                 return vec![problem];
@@ -69,6 +70,9 @@ impl ClusterRecovery<'_> {
             return self.no_data(&remains, recovery);
         }
         let voters = self.voters(&remains);
+        if let Some(problems) = self.all_moved(&remains, voters, recovery) {
+            return problems;
+        }
         let finishing = self.wants_data_of().filter(|_| finishes);
         if let Some(problem) = self.has_enough(&remains, voters, finishing) {
             return vec![problem];

@@ -21,6 +21,8 @@ pub struct Request {
     pub(super) source_variable: String,
     /// The hosts of the run.
     pub(super) hosts: Vec<String>,
+    /// Whether only the data of the members was found, and nothing with which a run could start them.
+    pub(super) unsupervised: bool,
     /// The results of `etcd_service` for members that were started.
     started: BTreeMap<String, Tried>,
     /// The result of `etcd_salvage`.

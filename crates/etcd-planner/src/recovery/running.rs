@@ -28,6 +28,9 @@ impl ClusterRecovery<'_> {
         if let Some(problem) = self.started_afresh(live) {
             return Err(problem);
         }
+        if self.moves_members(live, recovery) {
+            return Ok(());
+        }
         let mut left = Vec::new();
         let mut needs = self.needs(live, &mut left);
         if let Some(problem) = self.has_a_quorum(live, !needs.joins.is_empty()) {

@@ -8,8 +8,17 @@ use crate::observed::hosts_unseen;
 use crate::restoring;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
-use etcd_facts::Force;
+use etcd_facts::{Force, Listed};
 use itertools::Itertools;
+
+/// A result that is complete, or that the user wants anyway.
+pub(super) struct Accepted<'a> {
+    /// As `HOST:FILE`.
+    pub(super) file: String,
+    /// The verdict, and then what is missing, in doubt or damaged.
+    pub(super) lines: Vec<String>,
+    pub(super) members: &'a [Listed],
+}
 
 impl ClusterRecovery<'_> {
     /// Whether a cluster without a quorum is salvaged. Unasked, that is done only if it may be complete, or if no member
@@ -49,7 +58,9 @@ impl ClusterRecovery<'_> {
         recovery.found.extend(remains.damaged.iter().map(|found| self.damage_of(*found)));
 
         for (member, _) in &with_data {
-            recovery.stop(&member.host);
+            if !self.request.unsupervised {
+                recovery.stop(&member.host);
+            }
             recovery.steps.add(Action::Salvage, &member.host);
         }
         recovery.salvage.clone_from(&worker.host);
@@ -57,8 +68,8 @@ impl ClusterRecovery<'_> {
         Vec::new()
     }
 
-    /// Restores the result of the last pass, or refuses it. `None` if that pass has not salvaged.
-    pub(super) fn after_salvage(&self, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
+    /// The result of the last pass, or why it is not used. `None` if that pass has not salvaged.
+    pub(super) fn salvaged(&self) -> Option<Result<Accepted<'_>, Refusal>> {
         let (name, host) = (&self.cluster.name, self.request.salvaged_on()?);
         let stopped = "its members stay stopped, and their data is as it was";
         let other = Playbook::Recover.run().set("etcd_snapshot", "FILE");
@@ -70,25 +81,59 @@ impl ClusterRecovery<'_> {
             let refusal = refusal!(NoData, name, restore = other, salvage = with_logs;
                 "cluster {name} could not be salvaged on {host} ({cause}); {stopped}; to restore a snapshot: {restore}; to add \
                  the later writes in the logs to it: {salvage}");
-            return Some(vec![self.or_recording(refusal)]);
+            return Some(Err(self.or_recording(refusal)));
         };
 
         let file = format!("{host}:{}", salvaged.path.display());
-        if !salvaged.is_complete && !self.cluster.is_forced(Force::Salvage) {
-            let refusal = refusal!(SalvageIncomplete, name, anyway = Command::again().force(Force::Salvage), salvage = with_logs;
-                "the salvage of cluster {name}, {file}, is {}; {stopped}; to restore it: {anyway}; if you have a backup \
-                 elsewhere, the logs may continue it: {salvage}", salvaged.lines.join("; "));
-            return Some(vec![self.or_recording(refusal)]);
+        let (later, is_forced) = (self.recorded_after(salvaged.revision), self.cluster.is_forced(Force::Salvage));
+        let lines = salvaged.lines.iter().cloned().chain(later.clone()).collect_vec();
+        if is_forced || salvaged.is_complete && later.is_none() {
+            return Some(Ok(Accepted { file, lines, members: &salvaged.members }));
         }
 
-        let verdict = salvaged.lines.first().map(|verdict| format!("the salvage of cluster {name} is {verdict}"));
-        recovery.found.extend(verdict.into_iter().chain(salvaged.lines.iter().skip(1).cloned()));
+        let refusal = refusal!(SalvageIncomplete, name, anyway = Command::again().force(Force::Salvage), salvage = with_logs;
+            "the salvage of cluster {name}, {file}, is {}; {stopped}; to restore it: {anyway}; if you have a backup \
+             elsewhere, the logs may continue it: {salvage}", lines.join("; "));
+        Some(Err(self.or_recording(refusal)))
+    }
+
+    /// A recording also shows that the end of a log has vanished, which the log itself cannot.
+    fn recorded_after(&self, revision: i64) -> Option<String> {
+        let recorders = self.seen.iter().filter_map(|(host, seen)| Some((seen.recorder()?.revision, host)));
+        let (last, host) = recorders.max().filter(|(last, _)| *last > revision)?;
+        Some(format!("missing: the recording on {host} has revisions up to {last}"))
+    }
+
+    pub(super) fn restore_salvaged(&self, Accepted { file, mut lines, .. }: Accepted<'_>, recovery: &mut Recovery) {
+        if let Some(verdict) = lines.first_mut() {
+            *verdict = format!("the salvage of cluster {} is {verdict}", self.cluster.name);
+        }
+        recovery.found.extend(lines);
+        self.restore_file(file, recovery);
+    }
+
+    /// Lets the same command finish a restore of its salvage. The members no longer have the data to repeat that from.
+    pub(super) fn finishes_salvage(&self, recovery: &mut Recovery) -> bool {
+        let request = self.request;
+        let names_other =
+            !request.from.is_empty() || !request.snapshot.is_empty() && !self.cluster.is_forced(Force::Salvage);
+        let is_possible = !names_other && request.clusters.len() == 1;
+        let Some(file) = restoring::salvage_under_way(self.cluster, &self.seen).filter(|_| is_possible) else {
+            return false;
+        };
+
+        recovery.found.push(format!("the restore of a salvage of cluster {} was interrupted", self.cluster.name));
+        self.restore_file(file, recovery);
+        true
+    }
+
+    fn restore_file(&self, file: String, recovery: &mut Recovery) {
+        let name = &self.cluster.name;
         recovery
             .intends
             .push(format!("cluster {name}: restore {file} on all hosts; the current data is kept under another name"));
         recovery.restore.clone_from(name);
         recovery.salvaged = file;
-        Some(Vec::new())
     }
 
     /// The command that salvages this cluster, whatever the result is.
@@ -97,7 +142,7 @@ impl ClusterRecovery<'_> {
         if self.request.clusters.len() > 1 { command.limit(&self.cluster.name) } else { command }
     }
 
-    fn damage_of(&self, found @ (member, _): Found<'_>) -> String {
+    pub(super) fn damage_of(&self, found @ (member, _): Found<'_>) -> String {
         format!("the data of {} is damaged: {}", member.host, self.damage(found).unwrap_or("it cannot be read"))
     }
 
@@ -106,9 +151,13 @@ impl ClusterRecovery<'_> {
         let named =
             if self.request.snapshot.is_empty() { String::new() } else { format!(", and {}", self.request.source()) };
         let condition = if self.cluster.is_forced(Force::Salvage) { "" } else { ", if it is complete" };
+        let (first, last) = match self.request.unsupervised {
+            true => ("", "make new data directories from it beside them"),
+            false => ("stop the members, and ", "restore it on all hosts"),
+        };
         format!(
-            "cluster {}: stop the members, and make a snapshot on {worker} from the databases, logs and backups of \
-             {hosts}{named}, which stay as they are; restore it on all hosts{condition}",
+            "cluster {}: {first}make a snapshot on {worker} from the databases, logs and backups of {hosts}{named}, which \
+             stay as they are; {last}{condition}",
             self.cluster.name
         )
     }

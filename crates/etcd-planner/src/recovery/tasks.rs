@@ -1,6 +1,7 @@
 //! The steps of role `etcd_recover`, and the report.
 
 use super::request::Request;
+use super::unsupervised::Repaired;
 use crate::kubernetes::Release;
 use crate::leaving::Leaving;
 use crate::room::Spaces;
@@ -21,6 +22,7 @@ pub(super) enum Action {
     Pause,
     RepairLogins,
     ResetPassword,
+    MoveMember,
     /// Before the API servers start, because nothing would show an interrupted run that it is still due afterwards.
     RestartKubelets,
     StartControlPlane,
@@ -49,6 +51,8 @@ pub(super) enum Action {
     /// Inspect, and plan the next pass.
     PlanAgain,
     Restore,
+    /// Make new data directories for members that no run can start.
+    HandOver,
     /// Fail with the problems that only the user can solve.
     GiveUp,
 }
@@ -95,6 +99,8 @@ pub(crate) struct Recovery {
     pub(super) salvage: String,
     /// The result of a salvage as `HOST:FILE`, if that is the snapshot to restore.
     pub(super) salvaged: String,
+    /// The options of `etcd_snapshot` for each host that gets a new data directory beside its old one.
+    pub(super) repaired: BTreeMap<String, Repaired>,
     /// Whether all hosts of the run were inspected.
     pub(super) complete: bool,
 }
@@ -132,6 +138,7 @@ impl Recovery {
         let mut tasks = self.steps.tasks(check_mode);
         if self.steps.is_empty() || check_mode {
             tasks.extend((!self.restore.is_empty()).then(|| Task::of_run(Action::Restore)));
+            tasks.extend((!self.repaired.is_empty()).then(|| Task::of_run(Action::HandOver)));
             tasks.extend((!self.left.is_empty()).then(|| Task::of_run(Action::GiveUp)));
         } else {
             tasks.push(Task::of_run(Action::PlanAgain));
@@ -144,7 +151,7 @@ impl Recovery {
         if !self.compare.is_empty() {
             return Vec::new();
         }
-        if !self.steps.is_empty() || !self.restore.is_empty() {
+        if !self.steps.is_empty() || !self.restore.is_empty() || !self.salvage.is_empty() {
             let found = self
                 .found
                 .iter()

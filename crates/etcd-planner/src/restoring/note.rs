@@ -4,7 +4,7 @@ use crate::observed::Observed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_facts::timelines::Recipe;
-use etcd_facts::{Cluster, DataState, Force, Phase};
+use etcd_facts::{Cluster, DataState, Force, Phase, Salvaged};
 use etcd_lineage::Lineage;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -144,6 +144,17 @@ pub(crate) fn unfinished(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> 
     let is_current = note.initial_cluster == cluster.initial_cluster
         && seen.values().all(|facts| facts.data.cluster_id.as_ref() == Some(&note.cluster_id));
     is_current.then(|| Command { playbook: Some(Playbook::Restore), ..note.same_again(cluster, seen) })
+}
+
+/// The result of a salvage, as `HOST:FILE`, if its restore was interrupted, and can go on.
+pub(crate) fn salvage_under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
+    let notes = seen.values().filter_map(|observed| read(observed.restore.as_ref()).ok()?);
+    let note =
+        notes.filter(|note| note.phase != Phase::Restored).max_by_key(|note| (note.token.clone(), note.fenced()))?;
+    let is_sound = || seen.values().all(|observed| observed.data.damage.is_none());
+    let can_go_on =
+        note.phase == Phase::Restoring || !note.fenced() && unfinished(cluster, seen).is_some() && is_sound();
+    (can_go_on && Salvaged::is_at(&note.snapshot)).then_some(note.snapshot)
 }
 
 /// Refuses while a restore is in progress on any host, because no other run may start the members.

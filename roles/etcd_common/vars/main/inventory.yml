@@ -10,7 +10,7 @@ _etcd_inventory: "{{ undef(hint=_etcd_not_inspected) }}"  # noqa: var-naming[no-
 # Whether no host of the run has a variable that says which member it has. `contains` renders none of them.
 _etcd_names_only_hosts: >-  # noqa: var-naming[no-role-prefix]
   {{ 'etcd_seq' not in hostvars[inventory_hostname] and ansible_play_hosts_all | map('extract', hostvars) | reject('contains', 'etcd_seq')
-  | reject('contains', 'etcd_name') | reject('contains', 'etcd_data') | list | length == ansible_play_hosts_all | length }}
+  | reject('contains', 'etcd_name') | list | length == ansible_play_hosts_all | length }}
 
 # What the hosts have answered about names. Each reading of the inventory passes it on to the next.
 _etcd_resolved: "{{ _etcd_inventory.resolved }}"  # noqa: var-naming[no-role-prefix]

@@ -18,3 +18,4 @@ mod salvage;
 mod scene;
 /// Several clusters, and what a run is asked for.
 mod several;
+mod unsupervised;

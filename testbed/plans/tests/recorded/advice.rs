@@ -300,7 +300,7 @@ fn a_cluster_that_is_down_is_no_reason_to_delete_its_inventory() {
 }
 
 /// No run moves a static pod, or removes it.
-#[test_case::test_case("new_address", "--peer-urls=https://NEW:2380", "./etcd.yml")]
+#[test_case::test_case("new_address", "./etcd-recover.yml changes the member's peer URL", "./etcd.yml")]
 #[test_case::test_case("other_directory", "has its data in /var/lib/restored", "./etcd-rm.yml")]
 fn the_status_of_a_changed_node_names_the_change(name: &str, change: &str, refused: &str) {
     let report = situation(&format!("kubeadm/{name}")).status().unwrap().values["report"].to_string();

@@ -56,3 +56,35 @@ fn a_database_with_the_former_peer_url_does_not_hold_up_a_member_that_has_moved(
     assert_eq!(run.converge().accepted()["steps"], json!([]));
     run.tags(&["etcd_conf"]).converge().accepted();
 }
+
+/// The text of these facts with other addresses in the peer URLs of these hosts.
+fn with_old_urls(facts: &Value, hosts: &[&str]) -> Value {
+    let moved =
+        |text: String, host: &&str| text.replace(&format!("{host}:2380"), &format!("{}:2380", new_address(host)));
+    serde_json::from_str(&hosts.iter().fold(facts.to_string(), moved)).unwrap()
+}
+
+#[test]
+fn a_recovery_changes_the_peer_url_of_a_pod_whose_node_has_moved() {
+    let run = crate::advice::situation("kubeadm/healthy")
+        .edit(|_, facts| facts["cluster"] = with_old_urls(&facts["cluster"], &[FIRST]));
+
+    let plan = run.recover().accepted();
+    assert_eq!(crate::steps::in_role("etcd_recover", &plan["steps"], FIRST), ["pause", "move_member"]);
+    says(&plan["report"], &["has the peer URL https://198.51.100.11:2380", "no longer has that address"]);
+}
+
+#[test]
+fn pods_that_have_all_moved_are_salvaged() {
+    let run = crate::advice::situation("kubeadm/healthy").edit(|_, facts| {
+        (facts["serving"], facts["cluster"]) = (json!(false), Value::Null);
+        facts["cluster_error"] = json!({ "kind": "no_leader", "reason": "no leader" });
+        facts["host"]["members"] = with_old_urls(&facts["host"]["members"], &HOSTS);
+    });
+
+    run.recover().refused(&[Code::AddressChanged], &["look for each other", "-e etcd_force=salvage"]);
+    assert!(
+        crate::steps::in_role("etcd_recover", &run.force("salvage").recover().accepted()["steps"], FIRST)
+            .contains(&"salvage")
+    );
+}

@@ -143,6 +143,19 @@ fn only_a_restore_continues_after_an_interrupted_one() {
     run.restore_with("good", json!({ "rollback": true, "verified": { "skipped": true } })).accepted();
 }
 
+#[test]
+fn a_recovery_finishes_the_restore_of_its_own_salvage() {
+    let (plan, file) = (Run::on("healthy").restore("good").accepted(), "192.0.2.11:/b/salvaged/salvaged-1-2-3.db");
+    let run = Run::on("stopped").edit(|host, facts| {
+        let record = plan["hosts"][host]["files"]["stop"][0]["content"].as_str().unwrap();
+        facts["restore"] = serde_json::from_str(record).unwrap();
+        facts["restore"]["snapshot"] = file.into();
+    });
+
+    let recovery = &run.recover().accepted()["recovery"];
+    assert_eq!((&recovery["restore"], &recovery["salvaged"]), (&json!("etcd"), &json!(file)));
+}
+
 #[test_case("healthy", true, "the cluster has them, and ./etcd-restore.yml -t etcd_rollback brings it back")]
 #[test_case("stopped", true, "to keep them, run ./etcd-recover.yml -e etcd_snapshot=")]
 #[test_case("stopped", false, "run ./etcd-recover.yml -e etcd_force=salvage instead")]
@@ -158,4 +171,18 @@ fn later_writes_in_the_logs_are_named(situation: &str, continue_it: bool, way: &
         &["the log of 192.0.2.13 has 60 writes after snapshot", way],
     );
     assert!(!with(0).restore("good").accepted().to_string().contains("writes after"));
+}
+
+#[test]
+fn the_revisions_of_a_recording_are_not_later_writes() {
+    let base = "etcd-0123abcd-0123abcd-20260102T091407Z-10-10-00000000.db";
+    let options = json!({ "revision": 50, "rebuilt": { "timeline": "0123abcd", "base": base, "revision": 50 } });
+    let with = |count: u64| {
+        let later = json!({ "count": count, "continue_it": true });
+        let run = Run::on("stopped").edit(move |_, facts| facts["data"]["later_writes"] = later.clone());
+        run.restore_with("good", options.clone()).accepted()["warnings"].take()
+    };
+
+    says(&with(43), &["has up to 3 writes after", "run ./etcd-recover.yml -e etcd_force=salvage instead"]);
+    assert!(!with(40).to_string().contains("writes after"));
 }

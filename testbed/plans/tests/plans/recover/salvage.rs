@@ -2,22 +2,26 @@
 
 use super::scene::{DOWN, LOST, MEMBER, Member, Scene, TRIED, leaves, says};
 use etcd_advice::Code;
+use etcd_facts::Backups;
+use etcd_facts::recorder::RecorderStatus;
 use etcd_plans::{acts, hosts_of};
 use serde_json::{Value, json};
 
 /// Its files show the damage, so it was not started.
-const DAMAGED: Member = Member { damage: Some("page 7 is zeroed"), ..DOWN };
-const NEWEST: Member = Member { log: (3, 20, Some(20), None), ..DAMAGED };
+pub(super) const DAMAGED: Member = Member { damage: Some("page 7 is zeroed"), ..DOWN };
+pub(super) const NEWEST: Member = Member { log: (3, 20, Some(20), None), ..DAMAGED };
 const FILE: &str = "10.0.0.2:/b/salvaged.db";
 
 /// The pass after the salvage, which has returned this.
-fn after(scene: &Scene, result: Value) -> Value {
+pub(super) fn after(scene: &Scene, result: Value) -> Value {
     let last = scene.outcome()["recovery"].take();
     scene.clone().ask("recovery", last).ask("salvaged", json!({ "10.0.0.2": result })).plan()
 }
 
-fn salvaged(is_complete: bool, lines: &[&str]) -> Value {
-    json!({ "etcd": { "path": "/b/salvaged.db", "is_complete": is_complete, "lines": lines } })
+pub(super) fn salvaged(is_complete: bool, lines: &[&str]) -> Value {
+    let members =
+        [1, 2, 3].map(|n| json!({ "id": n.to_string(), "name": "", "peer_urls": [format!("http://kv{n}:2380")] }));
+    json!({ "etcd": { "path": "/b/salvaged.db", "revision": 9, "members": members, "is_complete": is_complete, "lines": lines } })
 }
 
 #[test]
@@ -32,6 +36,12 @@ fn damaged_members_are_stopped_and_never_started() {
 
     // Only a failed start shows some damage.
     assert_eq!(Scene::new(&[Member { tried: Some(true), ..DOWN }]).plan()["salvage"], "10.0.0.1");
+}
+
+#[test]
+fn a_sound_minority_is_not_started_before_a_salvage() {
+    let plan = Scene::new(&[DOWN, NEWEST, DAMAGED]).plan();
+    assert_eq!((hosts_of(&plan, "start"), &plan["salvage"]), (json!([]), &json!("10.0.0.2")));
 }
 
 #[test]
@@ -60,6 +70,19 @@ fn only_a_complete_result_is_restored_unasked() {
     let plan = after(&scene.set("etcd_force", "salvage"), incomplete);
     assert_eq!(plan["salvaged"], FILE);
     says(&plan, "found", &["missing: 2 entries"]);
+}
+
+#[test]
+fn a_recording_with_later_revisions_stops_a_complete_result() {
+    let recorded_up_to = |revision| {
+        let recorder = Some(RecorderStatus { revision, ..RecorderStatus::default() });
+        let mut scene = Scene::new(&[DAMAGED, NEWEST, DAMAGED]);
+        scene.backups = Some(Backups { recorder, ..Backups::default() });
+        after(&scene, salvaged(true, &["complete through revision 9"]))
+    };
+
+    assert_eq!(recorded_up_to(9)["salvaged"], FILE);
+    leaves(&recorded_up_to(10), Code::SalvageIncomplete, &["has revisions up to 10", "-e etcd_snapshot=latest"]);
 }
 
 #[test]

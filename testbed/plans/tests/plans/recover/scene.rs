@@ -322,6 +322,7 @@ impl Scene {
             "hosts": if request["hosts"].is_null() { json!(names) } else { request["hosts"].clone() },
             "from": text("from"), "snapshot": text("snapshot"),
             "recovery": if request["first"] == true { Value::Null } else { request["recovery"].as_object().cloned().map_or(last, Value::from) },
+            "unsupervised": request["unsupervised"] == true,
             "started": request["started"].as_object().cloned().unwrap_or_default(),
             "salvaged": request["salvaged"].as_object().cloned().unwrap_or_default(),
             "compared": { "x": { "results": results.collect::<Vec<_>>() } },
