@@ -163,6 +163,19 @@ with_quorum:
     proves: "{{ is_audited }}"
 
 without_quorum:
+  - name: Data that belongs to root is given back to the user of the unit
+    prepare: |
+      {{ tools }}
+      for n in 1 2 3; do halt $n; done
+      all chown -R root: {{ data }}/member
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    args: "{{ quick }}"
+    omits: [default root password]
+    unaudited: "{{ by_names }}"
+    proves: "{{ is_audited }}"
+
   - name: Two members that have lost their data create an empty cluster, which does not replace the third
     prepare: |
       {{ tools }}
@@ -173,9 +186,9 @@ without_quorum:
     playbook: etcd-recover.yml
     fails: true
     recap: 0
-    says: [have started again without it, "etcd_recover_from={{ addresses[0] }}"]
+    says: [have started again without it, "run on {{ addresses[1] }}, {{ addresses[2] }}", "etcd_recover_from={{ addresses[0] }}"]
     proves: |
-      steps=$(printed | sed -n 's/.*run there: \(mkdir .*\.old\); and then.*/\1/p' | head -1)
+      steps=$(printed | sed -n 's/.*{{ addresses[2] }}: \(mkdir .*\.old\); and then.*/\1/p' | head -1)
       for n in 2 3; do on etcd-$n sh -ec "${steps:?}"; done
 
   - name: The cluster continues with the data of that member
@@ -184,6 +197,35 @@ without_quorum:
     alone: true
     args: "{{ from_first }}"
     says: [force-new-cluster]
+    unaudited: "{{ by_names }}"
+    proves: "{{ is_audited }}"
+
+  - name: A member that was restored alone does not replace the data of the others
+    prepare: |
+      {{ tools }}
+      ask 1 snapshot save {{ bed_dir }}/alone.db
+      for n in 1 2 3; do halt $n; done
+      on etcd-1 sh -c 'cat >/root/alone.db' <{{ bed_dir }}/alone.db
+      on etcd-1 sh -ec 'owner=$(stat -c %U: $0/member); rm -r $0; /proc/self/fd/3 snapshot restore /root/alone.db --data-dir $0; chown -R $owner $0' \
+        {{ data }} 3<"$("{{ root }}/testbed/etcd/build" 3.5)/etcdutl"
+      launch 1
+      await ask 1 endpoint health
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    fails: true
+    recap: 0
+    says: [that does not serve, "if it does not, on {{ addresses[0] }}"]
+    proves: |
+      steps=$(printed | sed -n 's/.*if it does not, [^(]*(\(mkdir .*\)), then move it: \(mv [^;]*\); then run .*if it does,.*/\1; \2/p' | head -1)
+      on etcd-1 sh -ec "${steps:?}"
+
+  - name: After the printed steps, it joins them again
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    args: "{{ quick }}"
+    says: [join as a new member]
     unaudited: "{{ by_names }}"
     proves: "{{ is_audited }}"
 

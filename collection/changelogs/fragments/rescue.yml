@@ -14,3 +14,7 @@ bugfixes:
   - etcd_adopt - the unused member that a package starts is no longer described in place of the real one.
   - A suggested restore repeats the ``-e etcd_backup_identity`` of the run.
   - etcd_diagnose - a damaged database names the recovery instead of an upgrade, and "bad certificate" no longer has to mean another CA.
+  - etcd_recover - it no longer takes a cluster that a single host has started for the right one, while the others have other data.
+  - etcd_recover - a member that serves on a full disk is reported, and force-new-cluster is not offered for errors of the host.
+  - etcd_recover - the default of ``etcd_root_password`` never replaces the password of another installer's cluster.
+  - A suggested restore or recovery repeats ``-e etcd_data`` and ``-e etcd_binary``, and has a placeholder for ``-e etcd_root_password``.

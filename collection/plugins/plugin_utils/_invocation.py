@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -18,6 +19,8 @@ from ansible.template import Templar
 GROUP = "etcd"
 PATTERN = "etcd_host_pattern"
 IDENTITY = "etcd_backup_identity"
+# Each with the word that stands for its value, if that is a secret.
+REPAIRING = {"etcd_root_password": "PASSWORD", "etcd_data": "", "etcd_binary": ""}
 FLAGS = {"ask_vault_pass": "-J", "ask_pass": "-k", "become_ask_pass": "-K"}
 # By Ansible's names: the option, and the setting that is its default.
 VALUES = {
@@ -40,13 +43,23 @@ def of_play(task: Any, loader: Any, variables: Mapping[str, Any]) -> dict[str, o
         extra_vars.append(f"{PATTERN}={pattern}")
 
     return {"limit": context.CLIARGS.get("subset"), "playbook_dir": _playbook_dir(loader, variables), "own_playbook": _own_playbook(task),
-            "access": list(_access()), "extra_vars": extra_vars, **_identity(variables)}
+            "access": list(_access()), "extra_vars": extra_vars, **_identity(variables), **_repairing(variables)}
 
 
 def _identity(variables: Mapping[str, Any]) -> dict[str, str]:
     """The file of the private key for backups, if the command line names it."""
-    is_given = any(IDENTITY in word for word in context.CLIARGS.get("extra_vars") or ())
-    return {"identity": str(variables[IDENTITY])} if is_given and variables.get(IDENTITY) else {}
+    return {"identity": str(variables[IDENTITY])} if _is_given(IDENTITY, variables) else {}
+
+
+def _repairing(variables: Mapping[str, Any]) -> dict[str, dict[str, str]]:
+    """What the command line says in place of an inventory, which the next restore or recovery needs too."""
+    given = {name: placeholder or str(variables[name]) for name, placeholder in REPAIRING.items() if _is_given(name, variables)}
+    return {"repairing": given} if given else {}
+
+
+def _is_given(name: str, variables: Mapping[str, Any]) -> bool:
+    words = context.CLIARGS.get("extra_vars") or ()
+    return bool(variables.get(name)) and any(re.search(rf"\b{name}[\"']?\s*[=:]", word) for word in words)
 
 
 def host_pattern(play: Any, variables: Mapping[str, Any]) -> str:

@@ -23,7 +23,7 @@ pub struct Request {
 /// What a host has registered.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Inspected {
-    etcd: Option<Vec<Instance>>,
+    pub(crate) etcd: Option<Vec<Instance>>,
     #[serde(default)]
     pub(crate) data_dirs: Vec<PathBuf>,
     pub(crate) installer: Option<Installer>,
@@ -148,6 +148,14 @@ pub(crate) fn clusters<'a>(
     let mut found: Vec<Members<'a>> = Vec::new();
     for (host, inspected) in observed {
         let mut instances: Vec<&Instance> = inspected.instances().collect();
+        // The unit of a package that has no data is a member only if its host is the whole inventory.
+        instances.retain(|instance| {
+            observed.len() == 1
+                || !(instance.is_standalone()
+                    && instance.down
+                    && instance.members.is_empty()
+                    && instance.cluster_id.is_empty())
+        });
         let is_usual =
             |instance: &Instance| instance.urls("advertise-client-urls").iter().any(|url| url.ends_with(":2379"));
         instances.sort_by_key(|instance| {
@@ -213,7 +221,11 @@ fn belong_together(one: &Instance, other: &Instance) -> bool {
 fn known_peers(instance: &Instance) -> impl Iterator<Item = &str> {
     let initial = instance.urls("initial-cluster").into_iter().filter_map(|entry| Some(entry.split_once('=')?.1));
     let listed = instance.members.iter().flat_map(|member| &member.peer_urls).map(String::as_str);
-    initial.chain(listed).filter(|url| !url.contains("//127.") && !url.contains("//localhost:"))
+    initial.chain(listed).filter(|url| !is_loopback(url))
+}
+
+pub(crate) fn is_loopback(url: &str) -> bool {
+    url.contains("//127.") || url.contains("//localhost:")
 }
 
 /// The variables that describe each member.

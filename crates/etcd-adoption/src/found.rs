@@ -1,11 +1,11 @@
 //! The variables of the members that a repair finds on hosts which the inventory only names. They last for one run, and no file has them.
 
-use crate::describe::{EXTRA, Inspected, Members, clusters, stands_for, variables_of};
+use crate::describe::{EXTRA, Inspected, Members, clusters, is_loopback, stands_for, variables_of};
 use crate::unsupervised;
 use ansible_protocol::{Failure, Object, Outcome, listed};
 use etcd_advice::{Findings, Playbook, Progress, Refusal, refusal};
 use etcd_cluster::membership::address::parts;
-use etcd_facts::{Instance, Listed};
+use etcd_facts::{DEFAULT_PEER_URL, Instance, Listed};
 use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -20,9 +20,10 @@ pub struct Request {
 /// Variables that describe one member, and no other one of its cluster.
 const OWN: [&str; 4] = ["etcd_name", "etcd_address", "etcd_peer_address", "etcd_learner"];
 
-pub(crate) fn run(request: &Request) -> Result<Outcome, Failure> {
+pub(crate) fn run(mut request: Request) -> Result<Outcome, Failure> {
+    request.observed.values_mut().flat_map(|seen| seen.etcd.iter_mut().flatten()).for_each(forget_default_url);
     let observed = &request.observed;
-    let mut found = clusters(observed, &mut Vec::new());
+    let mut found = with_strays(clusters(observed, &mut Vec::new()));
     // A package starts such a member on each host that gets it.
     found.retain(|(_, members)| observed.len() == 1 || !members.values().all(|instance| instance.is_standalone()));
     let is_repairable = |instance: &&Instance| instance.repairable || instance.tool.is_some();
@@ -47,6 +48,37 @@ pub(crate) fn run(request: &Request) -> Result<Outcome, Failure> {
     };
     findings.report()?;
     Ok(Outcome::new(false).with("variables", variables).with("report", report))
+}
+
+/// A restore by hand without options leaves localhost in the data. The unit still says which member it is meant to be.
+fn forget_default_url(instance: &mut Instance) {
+    let is_configured = instance.urls("initial-advertise-peer-urls").iter().any(|url| *url != DEFAULT_PEER_URL);
+    if instance.repairable && instance.is_standalone() && is_configured {
+        instance.members.clear();
+    }
+}
+
+/// Joins clusters of which one lists the peer URL of a member of the other. That was emptied or restored alone, and the
+/// planner says what to do about it.
+fn with_strays(clusters: Vec<(String, Members<'_>)>) -> Vec<(String, Members<'_>)> {
+    let lists = |one: &Members<'_>, other: &Members<'_>| {
+        let mut listed = one.values().flat_map(|instance| &instance.members);
+        listed.any(|member| other.values().any(|instance| is_at(instance, member)))
+    };
+
+    let mut joined: Vec<(String, Members<'_>)> = Vec::new();
+    for (name, mut members) in clusters {
+        let related =
+            joined.extract_if(.., |(_, other)| lists(other, &members) || lists(&members, other)).collect_vec();
+        members.extend(related.into_iter().flat_map(|(_, other)| other));
+        joined.push((name, members));
+    }
+    joined
+}
+
+/// Whether it has that member's peer URL, which is not one on loopback, where any cluster can be.
+fn is_at(instance: &Instance, member: &Listed) -> bool {
+    instance.peer_urls() == member.peer_urls && !member.peer_urls.iter().all(|url| is_loopback(url))
 }
 
 fn several_clusters(clusters: &[(String, Members<'_>)]) -> Refusal {
@@ -112,7 +144,9 @@ fn line(host: &str, instance: &Instance) -> String {
 fn missing<'a>(members: &Members<'a>) -> Vec<&'a Listed> {
     let longest = members.values().map(|instance| &instance.members).max_by_key(|list| list.len());
     let listed = longest.into_iter().flatten().filter(|member| !member.name.is_empty());
-    listed.filter(|member| !members.values().any(|instance| stands_for(instance, member))).collect()
+    listed
+        .filter(|member| !members.values().any(|instance| stands_for(instance, member) || is_at(instance, member)))
+        .collect()
 }
 
 /// Whether the host has the name or the address of the member.

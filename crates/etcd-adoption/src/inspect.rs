@@ -8,7 +8,7 @@ use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, hex};
 use etcd_config::flags;
 use etcd_config::version::Version;
-use etcd_database::{Damage, member, read_contents};
+use etcd_database::{Damage, member, read_authentication};
 use etcd_facts::{Fact, Holds, Installer, Instance, Listed, Settings, Supervised};
 use etcd_host::access::{User, named};
 use etcd_host::facts::{self, Running, installer};
@@ -51,6 +51,10 @@ fn add_unit(all: &mut Vec<Instance>, supervisor: &dyn Supervisor) -> Result<(), 
     all.retain(|instance| member.runs || !is_own(instance));
 
     if let Some(instance) = all.iter_mut().find(|instance| is_own(instance) || instance.data_dir == data_dir) {
+        // A member without a quorum cannot say.
+        if let (None, stored @ Fact::Known(_)) = (instance.authentication.known(), stored_authentication(&data_dir)) {
+            instance.authentication = stored;
+        }
         instance.repairable |= is_own(instance) || instance.unit.is_none() && member.runs;
         return Ok(());
     }
@@ -67,10 +71,14 @@ fn add_unit(all: &mut Vec<Instance>, supervisor: &dyn Supervisor) -> Result<(), 
     instance
         .drop_ins
         .retain(|path| !std::fs::read_to_string(path).is_ok_and(|text| text.starts_with(unit_file::HEADER)));
-    let database = std::fs::File::open(data_dir.join("member/snap/db")).map_err(Damage::from);
-    instance.authentication = database.and_then(|file| read_contents(&file)).map(|stored| stored.auth).into();
+    instance.authentication = stored_authentication(&data_dir);
     all.push(instance);
     Ok(())
+}
+
+fn stored_authentication(data_dir: &Path) -> Fact<bool> {
+    let database = std::fs::File::open(data_dir.join("member/snap/db")).map_err(Damage::from);
+    database.and_then(|file| read_authentication(&file)).into()
 }
 
 /// What the definition and the data say. Needs no process, so that a cluster can be described when it is down and needs a restore.

@@ -47,7 +47,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             .with("data_dirs", unsupervised::data_dirs(data_dir))
             .with("installer", installer::kubernetes())
             .with("own_unit", installer::is_own())),
-        Params::Found(request) => found::run(&request),
+        Params::Found(request) => found::run(request),
         Params::Described(request) => describe::run(&request, context),
     }
 }

@@ -236,9 +236,21 @@ impl Command {
 
     /// Whether it is a new command line that reads a backup, and names no key for that.
     fn needs_identity(&self) -> bool {
-        let has = |name: &str| self.variables.iter().any(|(given, _)| given == name);
-        let reads = ["etcd_snapshot", "etcd_restore_time", "etcd_restore_revision"].into_iter().any(has);
-        self.playbook.is_some() && reads && !has(IDENTITY)
+        let reads =
+            ["etcd_snapshot", "etcd_restore_time", "etcd_restore_revision"].into_iter().any(|name| self.sets(name));
+        self.playbook.is_some() && reads && !self.sets(IDENTITY)
+    }
+
+    fn sets(&self, name: &str) -> bool {
+        self.variables.iter().any(|(given, _)| given == name)
+    }
+
+    /// The variables of the last command that this one repeats.
+    fn repeated<'a>(&self, invocation: &'a Invocation) -> impl Iterator<Item = (&'a str, &'a String)> {
+        let repairs = matches!(self.playbook, Some(Playbook::Recover | Playbook::Restore));
+        let repairing = invocation.repairing.iter().filter(move |(name, _)| repairs && !self.sets(name));
+        let identity = invocation.identity.iter().filter(|_| self.needs_identity()).map(|path| (IDENTITY, path));
+        identity.chain(repairing.map(|(name, value)| (name.as_str(), value)))
     }
 
     fn options(&self, invocation: &Invocation) -> Vec<String> {
@@ -247,8 +259,8 @@ impl Command {
         let tags = (!self.tags.is_empty()).then(|| ("-t", self.tags.join(",")));
         let variables = self.variables.iter().map(|(name, value)| ("-e", assignment(name, value)));
         let force = (!force.is_empty()).then(|| ("-e", format!("etcd_force={}", force.join(","))));
-        let identity = invocation.identity.as_ref().filter(|_| self.needs_identity());
-        let force = force.into_iter().chain(identity.map(|path| ("-e", assignment(IDENTITY, &path.as_str().into()))));
+        let repeated = self.repeated(invocation).map(|(name, value)| ("-e", assignment(name, &value.as_str().into())));
+        let force = force.into_iter().chain(repeated);
         let inventories = if self.inventory.is_some() { self.inventory.as_slice() } else { &invocation.inventories };
         let inventories = inventories.iter().filter(|_| self.playbook.is_some() || self.member.is_some());
         let options =
@@ -338,6 +350,22 @@ mod tests {
         assert_eq!(restore.render(&invocation), expected);
         assert_eq!(restore.set(IDENTITY, "key.txt").render(&invocation).matches(IDENTITY).count(), 1);
         assert_eq!(Playbook::Recover.run().render(&invocation), "./etcd-recover.yml");
+    }
+
+    #[test]
+    fn a_repair_gets_what_stood_in_for_an_inventory() {
+        let repairing = [("etcd_root_password".to_owned(), "PASSWORD".to_owned())].into();
+        let invocation = Invocation { repairing, ..Invocation::default() };
+
+        assert_eq!(Playbook::Recover.run().render(&invocation), "./etcd-recover.yml -e etcd_root_password=PASSWORD");
+        assert!(
+            Playbook::Recover
+                .run()
+                .set("etcd_root_password", "NEW")
+                .render(&invocation)
+                .ends_with("yml -e etcd_root_password=NEW")
+        );
+        assert_eq!(Playbook::Etcd.run().render(&invocation), "./etcd.yml");
     }
 
     #[test]

@@ -46,6 +46,9 @@ pub struct Invocation {
     pub extra_vars: Vec<String>,
     /// The value of `-e etcd_backup_identity`.
     pub identity: Option<String>,
+    /// The variables of `-e` that a restore or a recovery needs again. A placeholder stands for a secret.
+    #[serde(default)]
+    pub repairing: BTreeMap<String, String>,
     /// The options of the module, for a task on which the variables of the roles have no effect. Otherwise none.
     #[serde(skip)]
     pub options: Vec<&'static str>,

@@ -167,6 +167,12 @@ pub fn read_members(file: &File) -> Result<Vec<SavedMember>, Damage> {
     read_running(file, |bolt| entries(bolt, b"members", SavedMember::read))
 }
 
+/// The same for whether authentication is on.
+pub fn read_authentication(file: &File) -> Result<bool, Damage> {
+    let is_on = |name: &[u8], value: &[u8]| Some(name == b"authEnabled" && value == [1]);
+    read_running(file, |bolt| Ok(entries(bolt, b"auth", is_on)?.contains(&true)))
+}
+
 /// The same for the number of its present and removed members.
 pub fn count_members_ever(file: &File) -> Result<usize, Damage> {
     let count = |bolt: &Bolt<'_>, bucket: &[u8]| entries(bolt, bucket, |_, _| Some(())).map(|found| found.len());

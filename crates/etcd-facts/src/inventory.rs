@@ -185,6 +185,9 @@ pub struct Member {
     pub clean: Option<bool>,
     /// Whether `etcd_safeguard` protects its data.
     pub safeguard: bool,
+    /// Whether `etcd_root_password` is the default, which everybody knows.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_default_password: bool,
     /// The directory of the CA on the controller.
     pub ca_dir: String,
     /// The CA in that directory. `None` if it has not been created yet.

@@ -40,6 +40,9 @@ pub struct ForeignUnit {
     pub status: String,
     /// Whether its settings have `force-new-cluster`.
     pub forces_new_cluster: bool,
+    /// Whether files of its data belong to another user than the unit's, as after a restore by root.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_wrong_owners: bool,
     /// The certificates in its settings that have expired.
     pub expired: Vec<ExpiredCertificate>,
 }

@@ -10,7 +10,7 @@ mod drop_ins;
 /// The traces of other installers.
 pub mod installer;
 /// The owners of the member's files.
-mod owners;
+pub mod owners;
 /// Running etcd processes.
 mod processes;
 /// The settings of a member.

@@ -222,6 +222,12 @@ pub fn explain<S: AsRef<str>>(lines: &[S], host: &str) -> Option<String> {
     })
 }
 
+/// Whether a message about a failed start has an error of the host, with which no other data would start either.
+#[must_use]
+pub fn blames_host(message: &str) -> bool {
+    MACHINE.iter().chain(&["permission denied"]).any(|mark| message.contains(mark))
+}
+
 /// Ignores errors that do not prevent a start, such as rejected client requests.
 fn is_grave(line: &str) -> bool {
     (!line.contains("\"level\":\"info\"") || line.contains(LOCKED)) && !line.contains("etcdserver: permission denied")

@@ -151,3 +151,10 @@ impl Problem {
         }
     }
 }
+
+/// What to do if another installer's cluster rejects root. Its password is not in an inventory, and no run would have set it.
+pub(crate) fn unknown_password(cluster: &str) -> Refusal {
+    let with = |password: &str| Playbook::Recover.run().limit(cluster).set("etcd_root_password", password);
+    refusal!(AccessDenied, cluster, known = with("PASSWORD"), lost = with("NEW_PASSWORD").force(Force::RootPassword);
+        "{}: name root's password: {known}; if that is lost, choose another one: {lost}", Problem::Rejected.cause(cluster))
+}

@@ -26,6 +26,8 @@ mod remains;
 mod replace;
 /// The request.
 mod request;
+/// Two clusters on the hosts of one.
+mod rivals;
 /// Clusters that have a quorum.
 mod running;
 /// Clusters whose data is damaged.

@@ -61,7 +61,13 @@ impl Observed {
             Some(unit) => format!("{} is {}", unit.name, unit.status),
             None => format!("its {} {}", own.kind, if own.runs { "runs" } else { "does not run" }),
         };
-        state + &self.logged_failure()
+        let has_wrong_owners = own.unit.as_ref().is_some_and(|unit| unit.has_wrong_owners);
+        let owners = if has_wrong_owners {
+            "; its data has another owner than the unit's user, which its start corrects"
+        } else {
+            ""
+        };
+        format!("{state}{}{owners}", self.logged_failure())
     }
 
     /// Whether a run or a person has seen to it that no boot starts the member.

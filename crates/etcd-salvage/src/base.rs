@@ -67,7 +67,14 @@ impl<'a> Base<'a> {
             let buckets = Buckets::read(&mut Survey::new(&bolt)).map_err(|error| error.to_string())?;
             Ok(Self { source: Some((database, bolt)), is_older: age > 0, buckets })
         });
-        bases.collect()
+        let mut bases = bases.collect::<Result<Vec<Self>, String>>()?;
+
+        // A restore counts the entries from 0 again, with one for each member. The state before it belongs to another log.
+        let is_restored = bases[0].applied() <= bases[0].buckets.tables.get(MEMBERS).len() as u64;
+        if is_restored && bases[0].buckets.holes.is_empty() && bases[0].applied() > 0 {
+            bases.truncate(1);
+        }
+        Ok(bases)
     }
 
     pub(crate) fn database(&self) -> Option<&'a Database> {

@@ -215,8 +215,9 @@ impl Log {
         self.merged = Merged::new(&self.members, None);
         if end > self.end() {
             let entries = counted(end - self.end(), "entry", "entries");
-            self.open_ends
-                .push(format!("{entries} at the end of the log may never have been committed, and are not used"));
+            self.open_ends.push(format!(
+                "{entries} at the end of the log may never have been committed, and the result ends before"
+            ));
         }
     }
 }

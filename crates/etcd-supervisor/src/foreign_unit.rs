@@ -10,7 +10,7 @@ use ansible_protocol::{Failure, Object, clock};
 use async_trait::async_trait;
 use etcd_advice::{quoted, refused};
 use etcd_facts::{ForeignUnit, Supervised, Unit};
-use etcd_host::facts::{installer, settings};
+use etcd_host::facts::{installer, owners, settings};
 use etcd_host::systemd::{self, UNITS, property};
 use etcd_host::{files, programs, unit_file};
 use std::cell::OnceCell;
@@ -60,10 +60,10 @@ impl Foreign {
         })
     }
 
-    /// Without data, it is a member only if it would start, and is more than the default of a package.
+    /// Without data, it is a member only if it would start.
     fn is_member(&self) -> bool {
         let would_start = self.unit.is_enabled() || self.unit.is_running();
-        self.launch.data_dir.join("member").is_dir() || self.is_fenced() || would_start && self.is_configured()
+        self.launch.data_dir.join("member").is_dir() || self.is_fenced() || would_start
     }
 
     fn is_configured(&self) -> bool {
@@ -110,6 +110,33 @@ impl Foreign {
              etcd_data, and run the same command again", data_dir.display()))
     }
 
+    /// `member`, and a separate directory of the log.
+    fn trees(&self) -> Vec<PathBuf> {
+        let wal_dir = settings::of_config(&self.launch.config).wal_dir;
+        [self.launch.data_dir.join("member")].into_iter().chain(wal_dir).filter(|tree| tree.is_dir()).collect()
+    }
+
+    /// The unit's user and group, if that is not root, and files of its data belong to somebody else.
+    fn rightful_owner(&self) -> Option<(u32, u32)> {
+        let has_others = |user| owners::of_others(self.trees().into_iter(), user).is_ok_and(|others| others.count > 0);
+        self.owner().filter(|(user, _)| *user != 0 && has_others(*user))
+    }
+
+    /// chown follows no link, which the unit's user could have made. A data directory with other contents keeps its owner.
+    fn correct_owners(&self) -> Result<(), Failure> {
+        let Some((user, group)) = self.rightful_owner() else { return Ok(()) };
+        let data_dir = &self.launch.data_dir;
+        let is_only_etcds = files::entries(data_dir).all(|entry| entry.file_name() == "member");
+
+        let mut chown = programs::command("chown");
+        chown.args(["-R", "-h", "-P", &format!("{user}:{group}"), "--"]).args(self.trees());
+        chown.args(is_only_etcds.then_some(data_dir));
+        let outcome = programs::run(&mut chown).map_err(|error| error.to_string()).flatten();
+        outcome
+            .map(drop)
+            .map_err(|error| Failure::io(format_args!("change the owner of {}", data_dir.display()), error))
+    }
+
     /// A unit of the type `simple` is active from each start until the next crash.
     fn stays_up(unit: &Unit) -> bool {
         let age = clock::now().as_second() - (unit.started_at / 1_000_000).cast_signed();
@@ -139,6 +166,7 @@ impl Foreign {
                 name: unit.name.clone(),
                 status: unit.active_state.clone(),
                 forces_new_cluster: self.launch.forces_new_cluster(),
+                has_wrong_owners: self.rightful_owner().is_some(),
                 expired: Vec::new(),
             }),
         }
@@ -185,6 +213,7 @@ impl Supervisor for Foreign {
     }
 
     async fn start(&self, _state: &State) -> Result<(), Failure> {
+        self.correct_owners()?;
         if self.is_fenced() || self.unit.need_daemon_reload {
             self.remove_fence()?;
             self.reload_unchanged()?;

@@ -18,12 +18,13 @@
   run_once: true
   register: _etcd_found  # noqa: var-naming[no-role-prefix]
 
+# The defaults have the variables, because a loop would print a line for each. The task needs one of its own.
 - name: Use that description in this run
-  ansible.builtin.set_fact:  # noqa: var-naming[no-jinja]
-    "{{ item.key }}": "{{ item.value }}"
-  loop: "{{ _etcd_found.variables[inventory_hostname] | default({}) | dict2items | rejectattr('key', 'in', hostvars[inventory_hostname]) | list }}"
-  loop_control:
-    label: "{{ item.key }}"
+  ansible.builtin.set_fact:
+    _etcd_is_described: true  # noqa: var-naming[no-role-prefix]
+  module_defaults:
+    ansible.builtin.set_fact: >-
+      {{ _etcd_found.variables[inventory_hostname] | default({}) | dict2items | rejectattr('key', 'in', hostvars[inventory_hostname]) | items2dict }}
 
 - name: Report the members
   ansible.builtin.debug:

@@ -20,6 +20,15 @@ const NAMED: usize = 3;
 /// Fails if a file or directory cannot be read.
 pub(super) fn observe(trees: impl Iterator<Item = PathBuf>) -> io::Result<Owners> {
     let Ok((uid, _)) = files::resolve_owner(USER, USER) else { return Ok(Owners::default()) };
+    of_others(trees, uid)
+}
+
+/// The files in these directories that do not belong to this user.
+///
+/// # Errors
+///
+/// Fails if a file or directory cannot be read.
+pub fn of_others(trees: impl Iterator<Item = PathBuf>, uid: u32) -> io::Result<Owners> {
     let mut owners = Owners::default();
     // The root of a tree may be a symbolic link, which is followed.
     let mut open: Vec<PathBuf> = trees.map(|tree| tree.canonicalize().unwrap_or(tree)).collect();

@@ -4,6 +4,8 @@ use serde_json::Value;
 
 /// Markers of fatal errors: in JSON, and in the format of etcd 3.4.
 const FATAL: &[&str] = &["\"level\":\"fatal\"", "\"level\":\"panic\"", "panic:", " C | "];
+/// etcd logs this as a warning, and then fails with an error that says nothing.
+const REMOVED: &[&str] = &["permanently removed"];
 /// Markers of other relevant lines, the most severe first.
 const GRAVE: &[&[&str]] =
     &[&["\"level\":\"error\"", " E | ", "error verifying"], &["Failed"], &["\"level\":\"warn\"", " W | "]];
@@ -20,7 +22,7 @@ pub fn complaint<S: AsRef<str>>(lines: &[S]) -> Option<String> {
     let lines: Vec<&str> = lines.iter().map(AsRef::as_ref).filter(|line| !line.trim().is_empty()).collect();
     let has = |marks: &'static [&str]| move |line: &&&str| marks.iter().any(|mark| line.contains(mark));
     // The first match counts, because a stack trace may follow.
-    let fatal = lines.iter().find(has(FATAL));
+    let fatal = lines.iter().find(has(REMOVED)).or_else(|| lines.iter().find(has(FATAL)));
     let grave = || GRAVE.iter().find_map(|marks| lines.iter().rfind(has(marks)));
     fatal.or_else(grave).or(lines.last()).map(|line| sentence(line))
 }
@@ -56,6 +58,10 @@ mod tests {
     #[test_case("{\"level\":\"error\",\"msg\":\"a\"}\n{\"level\":\"info\",\"msg\":\"b\"}\n", Some("a"); "an error")]
     #[test_case("{\"level\":\"warn\",\"msg\":\"a\"}\n{\"level\":\"warn\",\"msg\":\"b\"}\nc", Some("b"); "the last warning")]
     #[test_case("2026-11-21 C | etcdmain: x\nmore", Some("2026-11-21 C | etcdmain: x"); "as 3.4 writes")]
+    #[test_case(
+        "{\"level\":\"warn\",\"msg\":\"it has been permanently removed\"}\n{\"level\":\"fatal\",\"msg\":\"listener failed\"}\n",
+        Some("it has been permanently removed"); "a removal"
+    )]
     fn the_reason_is_found(log: &str, wanted: Option<&str>) {
         assert_eq!(complaint(&log.lines().collect::<Vec<_>>()).as_deref(), wanted);
     }

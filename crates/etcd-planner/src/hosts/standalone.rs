@@ -9,6 +9,8 @@ use etcd_facts::{Cluster, DEFAULT_PEER_URL as PEER_URL, Member};
 pub(crate) fn standalone(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<Refusal> {
     // Before 3.5.20, the database keeps a peer URL that was changed, so it says nothing about a member with our record.
     let is_default = seen.note().is_none() && matches!(seen.listed(), [only] if only.peer_urls == [PEER_URL]);
+    // A recovery deals with the unit of a member that was restored by hand.
+    let is_default = is_default && seen.supervised_as(member).is_none();
     let Member { host, data_dir, .. } = member;
     (is_default && cluster.members.len() > 1 && !seen.is_at(PEER_URL) && seen.is_configurable()).then(|| {
         refusal!(ForeignData, host, adopt = Playbook::Adopt.run().limit(host);

@@ -38,7 +38,7 @@ impl ClusterRecovery<'_> {
         let recover = Playbook::Recover.run().set("etcd_recover_from", &member.host).after(Manual::RepairHost);
         Some(refusal!(SplitCluster, self.cluster.name, recover = recover;
             "{} has committed more ({}) than cluster {} has on {}, so these have lost their data, and have started again without \
-             it: to continue with the data of {0}, run there: {stop}; mv {4} {4}.old; and then {recover}; to keep what they serve, \
+             it: to continue with the data of {0}, run on {3}: {stop}; mv {4} {4}.old; and then {recover}; to keep what they serve, \
              run the same on {0} instead, and repeat this command",
             member.host, seen.log(), self.cluster.name, listed(&hosts), member.data_dir))
     }

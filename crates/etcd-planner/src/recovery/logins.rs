@@ -2,8 +2,9 @@
 
 use super::cluster::ClusterRecovery;
 use super::tasks::{Action, Recovery};
-use crate::logins::{Problem, problems};
+use crate::logins::{Problem, problems, unknown_password};
 use crate::observed::{Observed, runs};
+use crate::supervision::are_supervised;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Fact, Force, Member};
 use itertools::Itertools;
@@ -13,11 +14,18 @@ impl ClusterRecovery<'_> {
     pub(super) fn logins(&self, recovery: &mut Recovery, findings: &mut Findings) -> Option<Vec<Refusal>> {
         let name = &self.cluster.name;
         let tried = recovery.logins_tried.contains(name);
+        let is_theirs = are_supervised(self.cluster, &self.seen);
+        let has_default = self.cluster.members.iter().any(|member| member.has_default_password);
         let mut repairs = Vec::new();
         for problem in problems(self.cluster, &self.seen) {
             match &problem {
+                // The default must not replace a password that somebody has chosen.
+                Problem::Rejected if is_theirs && (has_default || !self.cluster.is_forced(Force::RootPassword)) => {
+                    return Some(vec![unknown_password(name)]);
+                }
                 Problem::Rejected if self.cluster.is_forced(Force::RootPassword) && !tried => return Some(self.reset(recovery)),
                 Problem::Rejected => return Some(vec![problem.refusal(name)]),
+                Problem::NotSetUp if is_theirs => {}
                 // Enabling it would lock out clients that never had a login.
                 Problem::NotSetUp | Problem::Unchecked { .. } => findings.warnings.push(problem.refusal(name).message),
                 Problem::PartlyDisabled(_) => recovery.left.push(problem.refusal(name)),

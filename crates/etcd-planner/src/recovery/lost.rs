@@ -11,6 +11,7 @@ use crate::{force_new_cluster, restoring};
 use etcd_advice::{Command, Manual, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_facts::{Force, Member};
+use etcd_host::startup;
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
@@ -148,18 +149,35 @@ impl ClusterRecovery<'_> {
                 "cluster {name} has no leader, although {running} of its {voters} members run with their data, which is a quorum: check the network, certificates and clocks between them, because a recovery would not help ({})",
                 reasons()));
         }
-        (voting.len() >= quorum(voters) && !self.cluster.is_forced(Force::Replace)).then(|| {
+        let is_overridden = self.cluster.is_forced(Force::Replace) || self.wants_salvage_anyway();
+        (voting.len() >= quorum(voters) && !is_overridden).then(|| {
             if let Some(from) = finishing {
                 return refusal!(QuorumOfData, name, recover_from = Command::again().set("etcd_recover_from", "HOST"),
                     option = Command::again().force(Force::Replace).set("etcd_recover_from", &from.host);
                     "force-new-cluster was interrupted on {}, but {} have their data, which is a quorum of cluster {name} without it: to start these, and continue with one of them if they do not serve: {recover_from} with one of them; to continue with {0} anyway: {option}",
                     from.host, with_logs(&voting));
             }
-            refusal!(QuorumOfData, name, recover = Playbook::Recover.run().after(Manual::RepairHost),
-                recover_from = Command::again().force(Force::Replace).set("etcd_recover_from", "HOST");
-                "cluster {name} does not serve, although {} of its {voters} members have their data, which is a quorum, and no log reports damaged data: correct what keeps them from starting ({}), then run {recover} again; to continue with the data of one of them anyway: {recover_from}",
-                voting.len(), reasons())
+            let reasons = reasons();
+            let refusal = refusal!(QuorumOfData, name, recover = Playbook::Recover.run().after(Manual::RepairHost);
+                "cluster {name} does not serve, although {} of its {voters} members have their data, which is a quorum, and no log reports damaged data: correct what keeps them from starting ({reasons}), then run {recover} again",
+                voting.len());
+            if startup::blames_host(&reasons) { refusal } else { self.or_without_them(refusal) }
         })
+    }
+
+    /// Adds the ways to give up a quorum of data.
+    fn or_without_them(&self, refusal: Refusal) -> Refusal {
+        let refusal = refusal.or("to make a new cluster from their data:", self.salvaging());
+        let replace = Command::again().force(Force::Replace);
+        if self.request.snapshot.is_empty() {
+            refusal.or("to continue with the data of one of them anyway:", replace.set("etcd_recover_from", "HOST"))
+        } else {
+            refusal.or("to restore the snapshot anyway:", replace)
+        }
+    }
+
+    fn wants_salvage_anyway(&self) -> bool {
+        self.cluster.is_forced(Force::Salvage) && self.request.from.is_empty()
     }
 
     fn no_data(&self, remains: &Remains<'_>, recovery: &mut Recovery) -> Vec<Refusal> {
@@ -225,7 +243,8 @@ impl ClusterRecovery<'_> {
             self.cluster.name,
             with_logs(&remains.whole)
         ));
-        let failed = idle.iter().filter(|(_, seen)| seen.is_supervised());
+        recovery.found.extend(remains.damaged.iter().map(|found| self.damage_of(*found)));
+        let failed = idle.iter().copied().chain(&remains.damaged).filter(|(_, seen)| seen.is_supervised());
         recovery.found.extend(failed.map(|(member, seen)| format!("on {}, {}", member.host, seen.activity())));
         let then = match (self.request.snapshot.as_str(), self.request.from.as_str()) {
             ("", "") => "without a quorum, report the options".to_owned(),

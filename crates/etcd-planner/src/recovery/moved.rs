@@ -9,7 +9,7 @@ use crate::observed::Live;
 use etcd_advice::{Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
-use etcd_facts::Force;
+use etcd_facts::{DEFAULT_PEER_URL, Force};
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
@@ -17,13 +17,21 @@ impl ClusterRecovery<'_> {
     pub(super) fn moves_members(&self, live: &Live, recovery: &mut Recovery) -> bool {
         let listed =
             self.members_seen().filter_map(|found| Some((found, live.by_id(found.1.data.member_id.as_deref())?)));
-        let moved = listed.filter(|(found, listed)| has_moved(*found, &listed.peer_urls)).collect_vec();
+        // A restore by hand without options leaves the default, at which no other member could join.
+        let is_default = |(member, seen): Found<'_>, urls: &[String]| {
+            urls == [DEFAULT_PEER_URL]
+                && member.peer_url != DEFAULT_PEER_URL
+                && seen.is_supervised()
+                && self.seen.len() > 1
+        };
+        let is_wrong = |found, urls| has_moved(found, urls) || is_default(found, urls);
+        let moved = listed.filter(|(found, listed)| is_wrong(*found, &listed.peer_urls)).collect_vec();
 
         for ((member, _), listed) in &moved {
             let (host, old, new) = (&member.host, listed.peer_urls.join(","), &member.peer_url);
             recovery
                 .found
-                .push(format!("{} has the peer URL {old}, and {host} no longer has that address", listed.label()));
+                .push(format!("{} has the peer URL {old}, at which no other host reaches {host}", listed.label()));
             recovery.intends.push(format!("{host}: change the peer URL of its member to {new}"));
             recovery.add(Action::MoveMember, host, "change its peer URL");
         }

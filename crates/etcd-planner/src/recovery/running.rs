@@ -12,6 +12,9 @@ use crate::{openings, releases, room};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Force, Member, Part};
 
+/// Below so many free bytes, a disk is a fault, and not only a risk for the status to report.
+const FULL: u64 = 16 << 20;
+
 /// The repairs that the members need.
 #[derive(Default)]
 struct Needs<'a> {
@@ -25,7 +28,7 @@ struct Needs<'a> {
 impl ClusterRecovery<'_> {
     /// Fails with the problem that prevents any action.
     pub(super) fn running(&self, live: &Live, recovery: &mut Recovery) -> Result<(), Refusal> {
-        if let Some(problem) = self.started_afresh(live) {
+        if let Some(problem) = self.started_afresh(live).or_else(|| self.rivalled(live)) {
             return Err(problem);
         }
         if self.moves_members(live, recovery) {
@@ -39,6 +42,7 @@ impl ClusterRecovery<'_> {
         let mut waits = !left.is_empty();
         recovery.left.extend(left);
         recovery.left.extend(self.unknown_members(live));
+        recovery.left.extend(self.full_disks());
 
         let (mut acts, mut planned) = (true, Ok(()));
         if needs.start.is_empty() {
@@ -165,6 +169,15 @@ impl ClusterRecovery<'_> {
                 "cluster {name} has a quorum, led by {leader}, and needs no snapshot to recover: run {recover} without {}; to restore the snapshot anyway: {restore}",
                 self.request.source_variable)
         })
+    }
+
+    /// Reports members that serve only until their next write needs room.
+    fn full_disks(&self) -> Vec<Refusal> {
+        let serving = self.members_seen().filter(|(_, seen)| seen.serving);
+        let disks = serving
+            .flat_map(|(member, seen)| room::nearly_full(member, seen).into_iter().map(move |disk| (member, disk)));
+        let full = disks.filter(|(_, (bytes, _))| *bytes < FULL);
+        full.map(|(member, (_, message))| refusal!(NoSpace, member.host; "{message}")).collect()
     }
 
     /// Reports members that are down and not in the inventory.

@@ -57,6 +57,9 @@ impl ClusterRecovery<'_> {
         recovery.found.push(format!("cluster {name} has no quorum of members with sound data"));
         recovery.found.extend(remains.damaged.iter().map(|found| self.damage_of(*found)));
 
+        let failed = with_data.iter().filter(|(_, seen)| !seen.logged_failure().is_empty());
+        recovery.found.extend(failed.map(|(member, seen)| format!("on {}, {}", member.host, seen.activity())));
+
         for (member, _) in &with_data {
             if !self.request.unsupervised {
                 recovery.stop(&member.host);
@@ -92,7 +95,7 @@ impl ClusterRecovery<'_> {
         }
 
         let refusal = refusal!(SalvageIncomplete, name, anyway = Command::again().force(Force::Salvage), salvage = with_logs;
-            "the salvage of cluster {name}, {file}, is {}; {stopped}; to restore it: {anyway}; if you have a backup \
+            "the salvage of cluster {name}, {file}, is {}; {stopped}; to restore it, repeat the command with {anyway}; if you have a backup \
              elsewhere, the logs may continue it: {salvage}", lines.join("; "));
         Some(Err(self.or_recording(refusal)))
     }

@@ -3,7 +3,9 @@
 use super::{Plan, Snapshot};
 use crate::answers::Answers;
 use crate::jobs;
+use crate::logins::unknown_password;
 use crate::observed::{Contents, Live, Observed, read};
+use crate::supervision::are_supervised;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::{Findings, Playbook, refusal};
 use etcd_facts::{AuthState, Cluster, Force, Job, Member};
@@ -109,7 +111,11 @@ impl<'a> RestoredCluster<'a> {
     /// A restore installs no jobs, so hosts that replace lost ones have none.
     fn without_backups(&self) -> Option<String> {
         let has_none = self.seen.values().all(|seen| seen.backups.is_none()) && !self.cluster.turns_off(Job::Backup);
-        (has_none && !self.plan.rollback).then(|| jobs::without_backups(self.cluster))
+        let message = (has_none && !self.plan.rollback).then(|| jobs::without_backups(self.cluster))?;
+        if !are_supervised(self.cluster, &self.seen) {
+            return Some(message);
+        }
+        Some(format!("{message}; if the inventory only names hosts, first have one written: {}", Playbook::Adopt))
     }
 
     /// Checks the facts of each host.
@@ -141,7 +147,12 @@ impl<'a> RestoredCluster<'a> {
             .seen
             .values()
             .any(|seen| seen.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Auth));
-        if wrong && hashes.is_none() {
+        if wrong && hashes.is_none() && are_supervised(self.cluster, &self.seen) {
+            self.warnings.push(format!(
+                "cluster {name} serves, but its data could not be compared, because {}",
+                unknown_password(name)
+            ));
+        } else if wrong && hashes.is_none() {
             self.warnings.push(format!(
                 "cluster {name} serves, but its root password is that of the snapshot, not that of the inventory, so its data could not be compared. \
                  To set the inventory's password: {converge}; \
@@ -237,7 +248,7 @@ impl<'a> RestoredCluster<'a> {
         let mut other = Vec::new();
         if live.auth.is_some_and(|auth| (auth == AuthState::On) != snapshot.auth) {
             other.push(format!("authentication is not {wanted} as in the snapshot"));
-        } else if !snapshot.auth && self.cluster.authenticates() {
+        } else if !snapshot.auth && self.cluster.authenticates() && !are_supervised(self.cluster, &self.seen) {
             self.warnings.push(format!(
                 "authentication is off in cluster {name}, as in the snapshot: to enable it: {converge}",
                 converge = Playbook::Etcd

@@ -3,10 +3,10 @@
 use super::ClusterStatus;
 use crate::observed::{Observed, members_seen};
 use crate::report::{Finding, Urgency};
-use crate::room::{self, at_least, free};
+use crate::room::{self, at_least};
 use etcd_advice::{Playbook, Refusal};
 use etcd_facts::{DataState, Member};
-use etcd_host::space::{self, WAL_FILE, WAL_RESERVE};
+use etcd_host::space::{self, WAL_FILE};
 
 impl ClusterStatus<'_> {
     /// The findings about the disks of all members.
@@ -41,28 +41,10 @@ impl ClusterStatus<'_> {
     }
 }
 
-/// The member's file systems on which etcd cannot go on for long.
 fn nearly_full(member: &Member, seen: &Observed) -> Vec<Finding> {
-    let Some(space) = seen.space else { return Vec::new() };
-    let finding = |directory: &str, bytes: u64, file: &str| {
-        (bytes < WAL_RESERVE).then(|| Finding {
-            urgency: if bytes < WAL_FILE { Urgency::Critical } else { Urgency::Warning },
-            message: format!(
-                "the disk of {directory} on {} has only {} free, and {} exits when it has no space for {file}: free at least {} there, or enlarge the disk",
-                member.host,
-                free(bytes),
-                member.name,
-                at_least(WAL_RESERVE - bytes)
-            ),
-        })
+    let finding = |(bytes, message)| Finding {
+        urgency: if bytes < WAL_FILE { Urgency::Critical } else { Urgency::Warning },
+        message,
     };
-    let wal = format!("its next WAL file of {}", free(WAL_FILE));
-    let findings = match space.wal {
-        None => [finding(&member.data_dir, space.data, &wal), None],
-        Some(bytes) => [
-            finding(&member.data_dir, space.data, "its database"),
-            finding(member.wal_dir.as_ref().unwrap_or(&member.data_dir), bytes, &wal),
-        ],
-    };
-    findings.into_iter().flatten().collect()
+    room::nearly_full(member, seen).into_iter().map(finding).collect()
 }

@@ -3,11 +3,11 @@
 mod refused;
 mod runs;
 
-use etcd_salvage::{Report, Verdict};
-use etcd_testbed::Version;
+use etcd_salvage::{Directory, Report, Verdict};
+use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::salvage::damage::{PAGE, frames};
 use etcd_trial::salvage::image::{Content, DB, Image};
-use etcd_trial::salvage::judge::Judge;
+use etcd_trial::salvage::judge::{Judge, restore};
 use etcd_trial::salvage::scene::{Scene, Start};
 use etcd_trial::salvage::{self, Outcomes, Sample};
 use std::path::Path;
@@ -165,6 +165,17 @@ fn without_a_log_the_freed_pages_show_a_tree_that_lags() {
         Verdict::Partial,
         &["although one of its pages has", "the log lacks the entries that would confirm it"],
     );
+}
+
+#[test]
+fn a_restore_that_was_never_started_is_sound() {
+    let scene = Scene::play(Version::Debian, 1, Start::Created, 1).unwrap();
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    cluster.member(0).stop();
+    restore(&scene.backups[0], cluster.member(0), &cluster).unwrap();
+
+    let directory = Directory { data_dir: cluster.member(0).data_dir(), wal_dir: None, host: None };
+    assert_eq!(directory.damage(), None);
 }
 
 #[test]

@@ -71,7 +71,7 @@ fn a_recovery_changes_the_peer_url_of_a_pod_whose_node_has_moved() {
 
     let plan = run.recover().accepted();
     assert_eq!(crate::steps::in_role("etcd_recover", &plan["steps"], FIRST), ["pause", "move_member"]);
-    says(&plan["report"], &["has the peer URL https://198.51.100.11:2380", "no longer has that address"]);
+    says(&plan["report"], &["has the peer URL https://198.51.100.11:2380", "no other host reaches"]);
 }
 
 #[test]

@@ -154,3 +154,22 @@ fn from(run: &Run, host: &str) -> Run {
 fn with_snapshot(run: &Run) -> Run {
     run.set(json!({ "etcd_snapshot": "/good.db" }))
 }
+
+#[test]
+fn a_member_that_serves_on_a_full_disk_is_a_problem() {
+    let run = Run::on("healthy").edit(|host, facts| {
+        facts["space"] = json!({ "data": if host == THIRD { 0 } else { 1_u64 << 40 }, "wal": null });
+    });
+    run.recover().refused(&[Code::NoSpace], &["on 192.0.2.13 has only 0", "free at least"]);
+}
+
+#[test]
+fn the_default_never_replaces_the_password_of_another_installer() {
+    let rejected = json!({ "known": { "enabled": true, "has_root": true, "accepted": false, "empty_password": [] } });
+    let run = crate::advice::situation("kubeadm/healthy").edit(|_, facts| facts["logins"] = rejected.clone());
+    let run = run.set(json!({ "etcd_authentication": true })).force("root_password");
+
+    run.recover().refused(&[Code::AccessDenied], &["-e etcd_root_password=NEW_PASSWORD -e etcd_force=root_password"]);
+    let plan = run.set(json!({ "etcd_root_password": "Chosen.Password" })).recover().accepted();
+    says(&plan["report"], &["set root's password"]);
+}

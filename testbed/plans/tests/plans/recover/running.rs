@@ -294,3 +294,15 @@ fn space_is_freed_only_while_all_members_serve() {
     assert_eq!((&plan["space"], &json!(acts(&plan))), (&json!([]), &json!(false)));
     leaves(&plan, Code::RepairIncomplete, &["rejects writes", "only freed while all members serve"]);
 }
+
+#[test]
+fn a_cluster_on_one_host_does_not_outweigh_the_data_of_two() {
+    let other = Member { of: "c2", listed: false, ..DOWN };
+    let parts = [
+        "the data on 10.0.0.2",
+        "(c2) that does not serve",
+        "another one (c1) serves on 10.0.0.1",
+        "if it does not, on 10.0.0.1",
+    ];
+    Scene::new(&[MEMBER, other, other]).refused(&[Code::SplitCluster], &parts);
+}
