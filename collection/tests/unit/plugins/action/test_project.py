@@ -64,7 +64,7 @@ def test_advice_repeats_the_project_but_no_secret_or_request(start):
     extra_vars = ["@settings.yml", "@request.yml", "etcd_root_password=secret"]
     invocation = plugin_util("_invocation").of_play(*start("site.yml", files, extra_vars=extra_vars, remote_user="admin", ask_vault_pass=True))
     assert invocation == {"limit": None, "playbook_dir": ".", "own_playbook": None, "access": ["-J", "-u", "admin"],
-                          "extra_vars": ["@settings.yml", "etcd_host_pattern=dcs"]}
+                          "extra_vars": ["@settings.yml", "etcd_host_pattern=dcs"], "repairing": {"etcd_root_password": "PASSWORD"}}
 
 
 def test_advice_names_a_file_of_variables_that_a_template_has_chosen(start):
