@@ -167,7 +167,7 @@ without_quorum:
     prepare: |
       {{ tools }}
       for n in 1 2 3; do halt $n; done
-      all chown -R root: {{ data }}/member
+      all chown -R root: {{ data }}
     playbook: etcd-recover.yml
     inventory: "{{ names }}"
     alone: true

@@ -43,7 +43,7 @@ def of_play(task: Any, loader: Any, variables: Mapping[str, Any]) -> dict[str, o
         extra_vars.append(f"{PATTERN}={pattern}")
 
     return {"limit": context.CLIARGS.get("subset"), "playbook_dir": _playbook_dir(loader, variables), "own_playbook": _own_playbook(task),
-            "access": list(_access()), "extra_vars": extra_vars, **_identity(variables), **_repairing(variables)}
+            "access": list(_access()), "extra_vars": extra_vars, **_identity(variables), **_repairing(variables), **_names_only(variables)}
 
 
 def _identity(variables: Mapping[str, Any]) -> dict[str, str]:
@@ -55,6 +55,11 @@ def _repairing(variables: Mapping[str, Any]) -> dict[str, dict[str, str]]:
     """What the command line says in place of an inventory, which the next restore or recovery needs too."""
     given = {name: placeholder or str(variables[name]) for name, placeholder in REPAIRING.items() if _is_given(name, variables)}
     return {"repairing": given} if given else {}
+
+
+def _names_only(variables: Mapping[str, Any]) -> dict[str, bool]:
+    """Whether this run has found the members, which the inventory does not describe."""
+    return {"names_only": True} if variables.get("_etcd_found", {}).get("variables") else {}
 
 
 def _is_given(name: str, variables: Mapping[str, Any]) -> bool:

@@ -149,13 +149,7 @@ pub(crate) fn clusters<'a>(
     for (host, inspected) in observed {
         let mut instances: Vec<&Instance> = inspected.instances().collect();
         // The unit of a package that has no data is a member only if its host is the whole inventory.
-        instances.retain(|instance| {
-            observed.len() == 1
-                || !(instance.is_standalone()
-                    && instance.down
-                    && instance.members.is_empty()
-                    && instance.cluster_id.is_empty())
-        });
+        instances.retain(|instance| observed.len() == 1 || !is_empty_default(instance));
         let is_usual =
             |instance: &Instance| instance.urls("advertise-client-urls").iter().any(|url| url.ends_with(":2379"));
         instances.sort_by_key(|instance| {
@@ -207,6 +201,10 @@ pub(crate) fn clusters<'a>(
         (if is_alone { "etcd".to_owned() } else { format!("etcd_{}", id.unwrap_or(number.to_string())) }, members)
     });
     named.sorted_by(|one, other| one.0.cmp(&other.0)).collect()
+}
+
+fn is_empty_default(instance: &Instance) -> bool {
+    instance.is_standalone() && instance.down && instance.members.is_empty() && instance.cluster_id.is_empty()
 }
 
 /// Members that need no process may have lost their data, or have been restored one by one. The data or the definition of another one may still name them.

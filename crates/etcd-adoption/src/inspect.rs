@@ -14,6 +14,7 @@ use etcd_host::access::{User, named};
 use etcd_host::facts::{self, Running, installer};
 use etcd_host::instance::{connect, given, make_absolute};
 use etcd_host::kubernetes::MemberPod;
+use etcd_host::process::file_id;
 use etcd_host::{datadir, programs, systemd, unit_file};
 use etcd_supervisor::Supervisor;
 use itertools::Itertools;
@@ -22,7 +23,8 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
+/// `data_dirs` are those in which the member may be.
+pub(crate) fn instances(data_dirs: &[PathBuf]) -> Result<Vec<Instance>, Failure> {
     if std::fs::metadata("/proc/self").is_ok_and(|own| own.uid() != 0) {
         return Err(refused!(NotRoot; "only root can read the settings of a process: use become"));
     }
@@ -36,10 +38,17 @@ pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
     let mut all: Vec<Instance> =
         supervised.into_iter().chain(others.filter_map(|running| instance(running).transpose())).try_collect()?;
 
-    for unit in etcd_supervisor::foreign_units() {
+    for unit in etcd_supervisor::foreign_units().iter().filter(|unit| !is_left_over(unit.as_ref(), data_dirs)) {
         add_unit(&mut all, unit.as_ref())?;
     }
     Ok(all)
+}
+
+/// Whether the unit is disabled and down, beside other data. Starting it could serve keys that were replaced long ago.
+fn is_left_over(supervisor: &dyn Supervisor, data_dirs: &[PathBuf]) -> bool {
+    let Some(member) = supervisor.supervised().filter(|member| !member.runs && !member.stopped) else { return false };
+    let has_other_data = data_dirs.iter().any(|path| file_id(path) != file_id(&member.settings.data_dir));
+    has_other_data && supervisor.disabled_units().is_ok_and(|disabled| !disabled.is_empty())
 }
 
 /// Marks the process of another installer's unit, or adds what the unit would start.

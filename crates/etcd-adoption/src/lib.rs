@@ -42,11 +42,14 @@ pub enum Params {
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     match params {
-        Params::Inspected { data_dir } => Ok(Outcome::new(false)
-            .with("etcd", inspect::instances()?)
-            .with("data_dirs", unsupervised::data_dirs(data_dir))
-            .with("installer", installer::kubernetes())
-            .with("own_unit", installer::is_own())),
+        Params::Inspected { data_dir } => {
+            let data_dirs = unsupervised::data_dirs(data_dir);
+            Ok(Outcome::new(false)
+                .with("etcd", inspect::instances(&data_dirs)?)
+                .with("data_dirs", data_dirs)
+                .with("installer", installer::kubernetes())
+                .with("own_unit", installer::is_own()))
+        }
         Params::Found(request) => found::run(request),
         Params::Described(request) => describe::run(&request, context),
     }

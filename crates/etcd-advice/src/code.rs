@@ -232,7 +232,7 @@ codes! {
             "without a quorum, nothing can be changed safely; the message says how to bring the cluster back";
         CertificateExpired: Conflict, "maintaining a cluster whose certificates or authority have expired",
             "members accept no new connections; the message names the command that renews them";
-        NoSpace: Conflict, "a disk without room for a second copy of the data in use",
+        NoSpace: Conflict, "a disk that is full, or has no room for a second copy of the data in use",
             "the member could crash; the message says how much to free, as for a snapshot or a new member that would leave no room for the WAL";
         BackupImpossible: Conflict, "backups on hosts without a member, or of a cluster that is stopped or uses http",
             "their timers could only fail, and are not installed";
@@ -363,7 +363,7 @@ codes! {
         NoQuorum: Conflict, "a cluster without quorum, and neither of the two parameters",
             "you decide what is lost; the message names the survivor with the newest data";
         QuorumOfData: Conflict, "a cluster that does not serve although a quorum of its members has its data",
-            "the cause is elsewhere; unless those members run, `-e etcd_force=replace` continues with the data of one";
+            "the cause is elsewhere; unless those members run, `-e etcd_force=salvage` makes a new cluster from their data, and `-e etcd_force=replace` continues with that of one";
         NoData: Conflict, "a cluster of which no inspected host has usable data, without `etcd_snapshot` or on new hosts",
             "restore a snapshot, or create the cluster";
         SalvageIncomplete: Conflict, "a salvage that is only consistent or partial",

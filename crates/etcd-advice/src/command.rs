@@ -195,6 +195,11 @@ impl Command {
             return options;
         }
 
+        if invocation.names_only && self.needs_description() {
+            let described = self.clone().inventory(ADOPTED);
+            return format!("{} && {}", Playbook::Adopt.run().render(invocation), described.render(invocation));
+        }
+
         let program = self.program(invocation);
         // Another inventory has other groups and variables.
         let inherits = program.is_some() && self.inventory.is_none();
@@ -241,6 +246,16 @@ impl Command {
         self.playbook.is_some() && reads && !self.sets(IDENTITY)
     }
 
+    /// Whether it works only with an inventory that describes the members, and names none.
+    fn needs_description(&self) -> bool {
+        let finds_them = match self.playbook {
+            None | Some(Playbook::Recover | Playbook::Restore) => true,
+            Some(Playbook::Adopt) => self.tags.is_empty(),
+            Some(_) => false,
+        };
+        !finds_them && self.inventory.is_none()
+    }
+
     fn sets(&self, name: &str) -> bool {
         self.variables.iter().any(|(given, _)| given == name)
     }
@@ -269,6 +284,9 @@ impl Command {
     }
 }
 
+/// The default of `etcd_adopt_inventory`.
+const ADOPTED: &str = "etcd-adopted.yml";
+
 /// The variable with the file of the private key for backups.
 const IDENTITY: &str = "etcd_backup_identity";
 
@@ -286,7 +304,8 @@ fn assignment(name: &str, value: &Value) -> String {
 #[must_use]
 pub fn quoted(word: &str) -> String {
     let is_plain = |character: char| character.is_ascii_alphanumeric() || "_-+=.,:/@%".contains(character);
-    if !word.is_empty() && word.replace("{version}", "").chars().all(is_plain) {
+    // A last comma, as in an inventory of one host, would look like a part of the sentence.
+    if !word.is_empty() && !word.ends_with(',') && word.replace("{version}", "").chars().all(is_plain) {
         return word.to_owned();
     }
     format!("'{}'", word.replace('\'', r"'\''"))
@@ -366,6 +385,15 @@ mod tests {
                 .ends_with("yml -e etcd_root_password=NEW")
         );
         assert_eq!(Playbook::Etcd.run().render(&invocation), "./etcd.yml");
+    }
+
+    #[test]
+    fn other_playbooks_get_an_inventory_in_place_of_host_names() {
+        let invocation = Invocation { names_only: true, inventories: vec!["a,".into()], ..Invocation::default() };
+
+        let expected = "./etcd-adopt.yml -i 'a,' && ./etcd-backup.yml -i etcd-adopted.yml";
+        assert_eq!(Playbook::Backup.run().render(&invocation), expected);
+        assert_eq!(Playbook::Recover.run().render(&invocation), "./etcd-recover.yml -i 'a,'");
     }
 
     #[test]

@@ -49,6 +49,9 @@ pub struct Invocation {
     /// The variables of `-e` that a restore or a recovery needs again. A placeholder stands for a secret.
     #[serde(default)]
     pub repairing: BTreeMap<String, String>,
+    /// Whether the inventory only names the hosts of another installer, with which only a restore and a recovery work.
+    #[serde(default)]
+    pub names_only: bool,
     /// The options of the module, for a task on which the variables of the roles have no effect. Otherwise none.
     #[serde(skip)]
     pub options: Vec<&'static str>,
@@ -83,7 +86,8 @@ impl Invocation {
         UNGROUPED.set(ungrouped.map(|cluster| (cluster.name.clone(), cluster.hosts.join(","))).collect());
     }
 
-    pub(crate) fn current() -> &'static Self {
+    /// That of this process.
+    pub fn current() -> &'static Self {
         CURRENT.get_or_init(Self::default)
     }
 }

@@ -15,6 +15,7 @@ use etcd_host::systemd::{self, UNITS, property};
 use etcd_host::{files, programs, unit_file};
 use std::cell::OnceCell;
 use std::cmp::Reverse;
+use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 
 /// The name of that drop-in.
@@ -116,25 +117,33 @@ impl Foreign {
         [self.launch.data_dir.join("member")].into_iter().chain(wal_dir).filter(|tree| tree.is_dir()).collect()
     }
 
-    /// The unit's user and group, if that is not root, and files of its data belong to somebody else.
-    fn rightful_owner(&self) -> Option<(u32, u32)> {
-        let has_others = |user| owners::of_others(self.trees().into_iter(), user).is_ok_and(|others| others.count > 0);
-        self.owner().filter(|(user, _)| *user != 0 && has_others(*user))
+    /// Whether only another user can write to the data directory itself, which etcd needs to.
+    fn is_closed_to(&self, user: u32) -> bool {
+        let metadata = self.launch.data_dir.symlink_metadata();
+        metadata.is_ok_and(|found| found.is_dir() && found.uid() != user && found.mode() & 0o022 == 0)
     }
 
-    /// chown follows no link, which the unit's user could have made. A data directory with other contents keeps its owner.
+    /// The unit's user and group, if that is not root, and a part of its data belongs to somebody else.
+    fn rightful_owner(&self) -> Option<(u32, u32)> {
+        let has_others = |user| owners::of_others(self.trees().into_iter(), user).is_ok_and(|others| others.count > 0);
+        let trees = self.trees();
+        self.owner()
+            .filter(|(user, _)| *user != 0 && !trees.is_empty() && (has_others(*user) || self.is_closed_to(*user)))
+    }
+
+    /// It follows no link, which the unit's user could have made. Other contents of the data directory keep their owners.
     fn correct_owners(&self) -> Result<(), Failure> {
         let Some((user, group)) = self.rightful_owner() else { return Ok(()) };
         let data_dir = &self.launch.data_dir;
-        let is_only_etcds = files::entries(data_dir).all(|entry| entry.file_name() == "member");
+        let failed = |error: String| Failure::io(format_args!("change the owner of {}", data_dir.display()), error);
 
         let mut chown = programs::command("chown");
         chown.args(["-R", "-h", "-P", &format!("{user}:{group}"), "--"]).args(self.trees());
-        chown.args(is_only_etcds.then_some(data_dir));
-        let outcome = programs::run(&mut chown).map_err(|error| error.to_string()).flatten();
-        outcome
-            .map(drop)
-            .map_err(|error| Failure::io(format_args!("change the owner of {}", data_dir.display()), error))
+        programs::run(&mut chown).map_err(|error| error.to_string()).flatten().map_err(failed)?;
+        if self.is_closed_to(user) {
+            lchown(data_dir, Some(user), Some(group)).map_err(|error| failed(error.to_string()))?;
+        }
+        Ok(())
     }
 
     /// A unit of the type `simple` is active from each start until the next crash.

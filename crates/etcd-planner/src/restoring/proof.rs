@@ -111,11 +111,7 @@ impl<'a> RestoredCluster<'a> {
     /// A restore installs no jobs, so hosts that replace lost ones have none.
     fn without_backups(&self) -> Option<String> {
         let has_none = self.seen.values().all(|seen| seen.backups.is_none()) && !self.cluster.turns_off(Job::Backup);
-        let message = (has_none && !self.plan.rollback).then(|| jobs::without_backups(self.cluster))?;
-        if !are_supervised(self.cluster, &self.seen) {
-            return Some(message);
-        }
-        Some(format!("{message}; if the inventory only names hosts, first have one written: {}", Playbook::Adopt))
+        (has_none && !self.plan.rollback).then(|| jobs::without_backups(self.cluster))
     }
 
     /// Checks the facts of each host.
