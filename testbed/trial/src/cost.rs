@@ -6,7 +6,7 @@ use serde_json::Value;
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// Seconds, and the maximum memory in kilobytes.
 #[derive(Clone, Copy, Debug)]
@@ -17,9 +17,31 @@ pub struct Cost {
 
 /// A call of the module with its arguments in a file, as Ansible does it.
 pub fn ours_of(dir: &Path, module: &str, arguments: &Value) -> Result<Cost> {
-    let file = dir.join("arguments.json");
+    measure(&call(dir, module, arguments)?)
+}
+
+/// The same with the memory of the module's own process. `time` would report that of a server which it starts.
+pub fn ours_alone(dir: &Path, module: &str, arguments: &Value) -> Result<Cost> {
+    let (mut command, begin, mut kilobytes) = (call(dir, module, arguments)?, Instant::now(), 0);
+    let mut child = command.stdin(Stdio::null()).stdout(Stdio::null()).spawn()?;
+    let status = loop {
+        let facts = fs::read_to_string(format!("/proc/{}/status", child.id())).unwrap_or_default();
+        let peak = facts.lines().find_map(|line| line.strip_prefix("VmHWM:")?.split_whitespace().next()?.parse().ok());
+        kilobytes = peak.unwrap_or(kilobytes);
+        match child.try_wait()? {
+            Some(status) => break status,
+            None => std::thread::sleep(Duration::from_millis(5)),
+        }
+    };
+    ensure!(status.success(), "{command:?} failed");
+    Ok(Cost { seconds: begin.elapsed().as_secs_f64(), kilobytes })
+}
+
+fn call(dir: &Path, module: &str, arguments: &Value) -> Result<Command> {
+    let (file, mut command) = (dir.join("arguments.json"), Command::new(path()?));
     fs::write(&file, arguments.to_string())?;
-    measure(Command::new(path()?).arg(module).arg(file))
+    command.arg(module).arg(file);
+    Ok(command)
 }
 
 /// The cost of a command, measured by `time`; it must succeed.

@@ -5,7 +5,7 @@ use anyhow::Result;
 use clap::{Arg, ArgAction, Command, value_parser};
 use etcd_testbed::{Cluster, Options, Store, Version};
 use etcd_trial::chance::Chance;
-use etcd_trial::cost::{Cost, measure, median, megabytes, ours_of};
+use etcd_trial::cost::{Cost, measure, median, megabytes, ours_alone, ours_of};
 use etcd_trial::executable::{arguments, path, succeed};
 use etcd_trial::filled::{bulk, pods, small};
 use serde_json::json;
@@ -116,7 +116,7 @@ fn salvage(cluster: &Cluster, bytes: u64, runs: usize) -> Result<()> {
     restore.args(["snapshot", "restore"]).arg(&snapshot).arg("--data-dir").arg(dir.join("restored"));
     let (mut ours, mut theirs) = (Vec::new(), Vec::new());
     for _ in 0..runs {
-        ours.push(ours_of(dir, "etcd_salvage", &options)?);
+        ours.push(ours_alone(dir, "etcd_salvage", &options)?);
         fs::remove_dir_all(dir.join("out"))?;
         theirs.push(measure(&restore)?);
         fs::remove_dir_all(dir.join("restored"))?;
