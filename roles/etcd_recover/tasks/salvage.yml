@@ -24,6 +24,7 @@
         backups: "{{ {_etcd_source_value: _etcd_lent} if _etcd_source_value != '' else {} }}"
         binary: "{{ _etcd_parsed_binary }}"
       when: inventory_hostname == _etcd_recover_all.salvage
+      # The next plan reports a failure, with what else can be done.
       ignore_errors: true
       register: _etcd_recover_salvaged
   always:

@@ -75,6 +75,15 @@ pub(crate) fn trace(
     let options = Options::PTRACE_O_TRACESYSGOOD | Options::PTRACE_O_TRACECLONE | Options::PTRACE_O_EXITKILL;
     ptrace::seize(process, options).context("trace the process")?;
     ptrace::interrupt(process)?;
+    // Only threads that start from now on are traced by themselves, and the harness of a test may have started one already.
+    for entry in std::fs::read_dir(format!("/proc/{process}/task"))? {
+        let thread = Pid::from_raw(entry?.file_name().to_string_lossy().parse()?);
+        match ptrace::seize(thread, options) {
+            // It is traced already.
+            Err(nix::errno::Errno::EPERM) => {}
+            seized => seized.and_then(|()| ptrace::interrupt(thread)).context("trace a thread")?,
+        }
+    }
     begin(child)?;
     loop {
         // Only threads that this thread traces, not servers that other threads have started.

@@ -119,7 +119,7 @@ impl Writer {
         Ok(Self { journal: vec![now.clone()], now, rng: Rng::with_seed(seed), root, limited: None, compacted: 0 })
     }
 
-    /// Connects anew, because logins do not outlast a restart.
+    /// Connects again, because logins do not outlast a restart.
     pub async fn reconnect(&mut self, url: &str) -> Result<()> {
         self.root = log_in(url, self.now.auth.then_some("root")).await?;
         if self.now.auth {
