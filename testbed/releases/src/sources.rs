@@ -6,8 +6,29 @@ use serde_json::Value;
 use std::path::Path;
 use std::process::Command;
 
-/// The programs of the executable that people and units call.
-const PROGRAMS: [&str; 5] = ["etcd-add", "etcd-backup", "etcd-check", "etcd-rm", "etcd-status"];
+/// The programs and commands of the executable that people and units call.
+const PROGRAMS: &[&str] = &[
+    "etcd-add",
+    "etcd-backup",
+    "etcd-check",
+    "etcd-rm",
+    "etcd-status",
+    "status",
+    "ls",
+    "get",
+    "usage",
+    "diff",
+    "history",
+    "backups",
+    "verify",
+    "export",
+    "salvage",
+    "backup",
+    "record",
+    "put-back",
+    "completions",
+    "modules",
+];
 
 /// The parts of a collection.
 #[derive(Clone, Copy, Debug)]
