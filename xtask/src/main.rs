@@ -12,6 +12,8 @@ mod docs;
 mod docsite;
 /// What must hold of the executables in the tarball.
 mod executable;
+/// The table of the fields of Kubernetes.
+mod kubernetes;
 /// The licences of what others wrote.
 mod licences;
 /// The crates in the executable.
@@ -40,6 +42,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                    (--quick, for tests: in target/quick, with only the executable of `stage`)
   docs             write the generated files
   docs --check     fail when a generated file is stale
+  kubernetes       write the table of the fields of Kubernetes from its sources, which Go downloads
   check            formatting, lints, licences, generated files, documentation
   check --release  whether this commit can be published";
 
@@ -52,6 +55,7 @@ fn main() -> Result<()> {
         ["dist", "--quick"] => release::build(false),
         ["docs"] => docs::write(),
         ["docs", "--check"] => docs::check(),
+        ["kubernetes"] => kubernetes::write(),
         ["check"] => check::all(),
         ["check", "--release"] => release::check(),
         _ => bail!("{USAGE}"),
