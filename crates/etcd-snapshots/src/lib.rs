@@ -4,6 +4,8 @@
 //! the member ([`choose`]) and of expired snapshots ([`etcd_lineage`]) is pure. A restored data directory gets its final name
 //! only after it is complete ([`restore`]).
 
+/// Snapshots in the archives of other tools.
+mod archive;
 /// Chooses the member to save from.
 mod choose;
 /// The member to save from, with a connection.

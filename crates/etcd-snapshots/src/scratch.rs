@@ -4,7 +4,7 @@ use crate::save::SILENCE;
 use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::snapshot::{Patience, Sink, stream};
-use etcd_host::disk;
+use etcd_host::{disk, progress};
 use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
@@ -15,10 +15,13 @@ const WHAT: &str = "write a temporary snapshot";
 struct Scratch<'a> {
     directories: &'a [PathBuf],
     file: Result<File, Failure>,
+    received: u64,
+    size: u64,
 }
 
 impl Sink for Scratch<'_> {
     fn expect(&mut self, size: u64) -> Result<(), Failure> {
+        self.size = size;
         for directory in self.directories {
             let room = disk::check_room(directory, size, "a temporary snapshot", "");
             self.file = room.and_then(|()| {
@@ -33,6 +36,8 @@ impl Sink for Scratch<'_> {
     }
 
     fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
+        self.received += bytes.len() as u64;
+        progress::report("received", self.received, Some(self.size));
         self.file.as_ref().map_err(Failure::clone)?.write_all(bytes).map_err(|error| Failure::io(WHAT, error))
     }
 }
@@ -43,7 +48,8 @@ impl Sink for Scratch<'_> {
 ///
 /// Kind `io` if none has; those of the member.
 pub async fn save(client: &MemberClient, directories: &[PathBuf], deadline: Instant) -> Result<File, Failure> {
-    let mut scratch = Scratch { directories, file: Err(Failure::io(WHAT, "there is no directory for it")) };
+    let mut scratch =
+        Scratch { directories, file: Err(Failure::io(WHAT, "there is no directory for it")), received: 0, size: 0 };
     stream(client, Patience { deadline, silence: SILENCE }, &mut scratch).await?;
     scratch.file
 }

@@ -1,12 +1,15 @@
 //! Makes a plain, verified snapshot of a copy.
 
+use crate::archive;
 use ansible_protocol::Failure;
 use etcd_advice::refused;
+use etcd_database::bolt::Bolt;
 use etcd_host::part::{Part, sweep};
 use etcd_host::space::FileSystem;
-use etcd_host::{disk, files};
+use etcd_host::{disk, files, progress};
 use etcd_stores::{BUFFER, damaged, layers};
 use secrecy::SecretString;
+use std::fs::File;
 use std::io::{self, BufWriter, Read, Write};
 use std::path::Path;
 
@@ -44,22 +47,22 @@ impl Unpacking<'_> {
         let part =
             Part::create(directory, &dest.file_name().unwrap_or_default().to_string_lossy()).map_err(unwritable)?;
 
-        let mut input = layers(Box::new(input), self.identity).map_err(unreadable)?;
+        let input = layers(Box::new(input), self.identity).map_err(unreadable)?;
+        let mut input = archive::snapshot_in(input, self.max_size).map_err(unreadable)?;
         let (mut output, mut buffer, mut size) = (BufWriter::with_capacity(BUFFER, part.file()), vec![0; BUFFER], 0);
         let mut allowed = 0;
         loop {
             let count = input.read(&mut buffer).map_err(|error| unreadable(damaged(&error)))?;
             size += count as u64;
             if size > self.max_size {
-                return Err(unreadable(format!(
-                    "it has more than {} bytes; if the database is that large, raise etcd_backup_max_size",
-                    self.max_size
-                )));
+                return Err(unreadable(archive::too_large(self.max_size)));
             }
-            if count == 0 {
+            // The rest of a file that does not begin like a database would change nothing about the result.
+            if count == 0 || size > allowed && allowed == STEP && !begins_like_database(part.file()) {
                 break;
             }
             if size > allowed {
+                progress::report("unpacked", size, None);
                 let what = format!("the next part of {origin}");
                 // Only etcd's reserve has to stay free, but finding that is slow, and the usual one is never smaller.
                 disk::check_room(directory, STEP, &what, "")
@@ -74,6 +77,10 @@ impl Unpacking<'_> {
         let found = etcd_database::verify_as(part.path(), origin, self.without_hash)?;
         Ok((part, found))
     }
+}
+
+fn begins_like_database(file: &File) -> bool {
+    !matches!(Bolt::open(file), Ok(None))
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use std::path::Path;
 
 /// An item of `etcd_backup_credentials`.
-#[derive(Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Credentials {
     /// The destination, or the start of those that it applies to.
@@ -18,6 +18,12 @@ pub struct Credentials {
 }
 
 impl Credentials {
+    /// Keys for all buckets.
+    #[must_use]
+    pub fn new(access_key_id: String, secret_access_key: SecretString, session_token: Option<SecretString>) -> Self {
+        Self { path: None, access_key_id, secret_access_key, session_token }
+    }
+
     /// Reads the list in a file; empty without one.
     ///
     /// # Errors

@@ -1,6 +1,7 @@
 //! Decrypts and decompresses a copy. Its content decides how, not its name.
 
 use age::DecryptError;
+use etcd_advice::Setting;
 use secrecy::{ExposeSecret, SecretString};
 use std::io::{Cursor, Read};
 
@@ -36,18 +37,18 @@ fn peek<'a>(mut input: Box<dyn Read + 'a>) -> Result<(Vec<u8>, Box<dyn Read + 'a
 
 fn decrypt<'a>(input: Box<dyn Read + 'a>, identity: Option<&SecretString>) -> Result<Box<dyn Read + 'a>, String> {
     let text = identity.map(ExposeSecret::expose_secret).filter(|text| !text.is_empty());
+    let setting = Setting::Identity;
     let text =
-        text.ok_or("it is encrypted: set etcd_backup_identity to the path of a readable file with the private key")?;
+        text.ok_or(format!("it is encrypted: set {setting} to the path of a readable file with the private key"))?;
     let identities = age::IdentityFile::from_buffer(text.as_bytes()).ok().and_then(|file| file.into_identities().ok());
-    let identities = identities
-        .ok_or("the file in etcd_backup_identity must have private keys of age, as age-keygen writes them")?;
+    let identities =
+        identities.ok_or(format!("the file in {setting} must have private keys of age, as age-keygen writes them"))?;
     let decrypted = age::Decryptor::new(input)
         .and_then(|decryptor| decryptor.decrypt(identities.iter().map(|identity| identity.as_ref() as _)));
     match decrypted {
         Ok(decrypted) => Ok(Box::new(decrypted)),
         Err(DecryptError::NoMatchingKeys) => {
-            Err("it is encrypted for other keys than those in etcd_backup_identity: add the key that fits to that file"
-                .into())
+            Err(format!("it is encrypted for other keys than those in {setting}: add the key that fits to that file"))
         }
         Err(DecryptError::Io(error)) => Err(damaged(&error)),
         Err(_) => Err(damaged(&"its header is invalid")),

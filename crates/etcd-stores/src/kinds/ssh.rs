@@ -5,6 +5,7 @@ use crate::pack::{BUFFER, Digest};
 use crate::place::Place;
 use crate::store::{Access, Kind, Page, Store};
 use ansible_protocol::Failure;
+use etcd_advice::Setting;
 use etcd_host::programs::quoted;
 use itertools::Itertools;
 use std::io::{self, BufRead, BufReader, Read};
@@ -168,7 +169,7 @@ impl Script<'_> {
         let cause = match (String::from_utf8_lossy(&output.stderr).trim(), output.status.code()) {
             (_, Some(0)) => return Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
             (_, Some(124)) => {
-                format!("not finished within the remaining {} s; increase etcd_backup_timeout", self.seconds)
+                format!("not finished within the remaining {} s; increase {}", self.seconds, Setting::BackupTimeout)
             }
             ("", _) => output.status.to_string(),
             (said, code) => said.lines().join("; ") + &next_step(self.host, said, code).unwrap_or_default(),

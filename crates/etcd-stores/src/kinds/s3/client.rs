@@ -6,6 +6,7 @@ use crate::credentials::Credentials;
 use crate::place::Place;
 use crate::store::Access;
 use ansible_protocol::{Failure, Fault};
+use etcd_advice::Setting;
 use futures_util::TryStreamExt;
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::path::Path as Key;
@@ -67,7 +68,9 @@ impl Client {
                 .with_secret_access_key(keys.secret_access_key.expose_secret().trim());
         } else if !place.has_instance_credentials() {
             return Err(Failure::invalid_option(format!(
-                "there are no keys for {bucket}: set etcd_backup_credentials, or give the destination instance_credentials: true"
+                "there are no keys for {bucket}: set {}, or give the destination {}",
+                Setting::Credentials,
+                Setting::InstanceCredentials
             )));
         }
         if url::Url::parse(&bucket.url()).is_err() || !bucket.region().bytes().all(|byte| byte.is_ascii_graphic()) {
@@ -128,7 +131,7 @@ impl Client {
 
     fn lateness(&self) -> String {
         let fault = self.transport.last_fault().map(|fault| format!(" (last error: {fault})")).unwrap_or_default();
-        format!("the store has not finished in time{fault}; check it, or increase etcd_backup_timeout")
+        format!("the store has not finished in time{fault}; check it, or increase {}", Setting::BackupTimeout)
     }
 
     /// The content of an object, or of one of its versions, as it arrives.
@@ -162,7 +165,7 @@ impl Client {
         };
         let next = match code {
             "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "ExpiredToken" | "InvalidToken" | "AccessDenied" => {
-                "; check etcd_backup_credentials, and what those keys may do"
+                &format!("; check {}, and what those keys may do", Setting::Credentials)
             }
             "InvalidRequest" | "MissingContentMD5" if text.contains("MD5") => {
                 "; a bucket with object lock needs checksum: true in its destination"
