@@ -17,7 +17,9 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 pub struct Contents {
     /// The revision that a restored cluster starts with.
     pub revision: i64,
-    /// The number of keys at that revision.
+    /// The revision up to which earlier versions of keys may be gone.
+    pub compacted: i64,
+    /// The number of keys at its last revision.
     pub total_keys: u64,
     /// The cluster version, such as `3.6.0`. `None` if the members had not agreed on one yet.
     pub cluster_version: Option<String>,
@@ -83,6 +85,15 @@ impl Contents {
     /// Reads the whole database, which also checks its structure. Keys are only counted on request, because that needs
     /// memory during a compaction, which is also the state after a restore.
     pub(crate) fn read(bolt: &Bolt<'_>, counts: bool) -> Result<Self, Damage> {
+        Self::read_visiting(bolt, counts, &mut |_, _| Ok(()))
+    }
+
+    /// The same, and passes on each record of the bucket `key`.
+    pub(crate) fn read_visiting(
+        bolt: &Bolt<'_>,
+        counts: bool,
+        visit: &mut crate::tree::Visit<'_>,
+    ) -> Result<Self, Damage> {
         let mut walk = Walk::new(bolt);
         let buckets = walk.buckets()?;
         let find = |name: &[u8]| buckets.iter().find(|bucket| bucket.name == name);
@@ -91,8 +102,9 @@ impl Contents {
         };
         let compaction = compaction(&mut walk, meta)?;
         let mut count = Count { counts, compaction, last: 1, live: 0, unsettled: HashSet::new() };
-        walk.entries(keys, &mut |name, value| count.add(name, value))?;
-        let mut found = Self { revision: count.last.max(compaction.revision()), ..Self::default() };
+        walk.entries(keys, &mut |name, value| count.add(name, value).and_then(|()| visit(name, value)))?;
+        let compacted = compaction.revision();
+        let mut found = Self { revision: count.last.max(compacted), compacted, ..Self::default() };
         let name = |key: &[u8]| String::from_utf8_lossy(key).into_owned();
         for bucket in buckets.iter().filter(|bucket| !matches!(bucket.name.as_slice(), b"meta" | b"key")) {
             walk.entries(bucket, &mut |key, value| {

@@ -1,6 +1,6 @@
 //! Reads the keys of a snapshot, as of its revision.
 
-use crate::contents::{Compaction, KeyValue, key_value, records};
+use crate::contents::{Compaction, KeyValue, Record, key_value, records};
 use crate::damage::Damage;
 use etcd_keyspace::{Keys, Stored};
 use std::fs::File;
@@ -41,11 +41,17 @@ pub fn read_compacted(file: &File) -> Result<i64, Damage> {
 ///
 /// Fails if the file is not a valid etcd database.
 pub fn walk_changes(file: &File, mut visit: impl FnMut(i64, &[u8], Option<&KeyValue<'_>>)) -> Result<(), Damage> {
-    records(&super::verify::open(file)?, &mut |record, _, message| {
-        let found = key_value(message)?;
-        if !found.key.is_empty() {
-            visit(record.revision, found.key, (!record.deletes).then_some(&found));
-        }
-        Ok(())
-    })
+    records(&super::verify::open(file)?, &mut |record, _, message| pass_change(record, message, &mut visit))
+}
+
+pub(crate) fn pass_change(
+    record: Record,
+    message: &[u8],
+    visit: &mut impl FnMut(i64, &[u8], Option<&KeyValue<'_>>),
+) -> Result<(), Damage> {
+    let found = key_value(message)?;
+    if !found.key.is_empty() {
+        visit(record.revision, found.key, (!record.deletes).then_some(&found));
+    }
+    Ok(())
 }

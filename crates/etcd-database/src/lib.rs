@@ -34,5 +34,5 @@ pub use keys::{read_compacted, read_keys, read_parts, walk_changes};
 pub use load::Loader;
 pub use verify::{
     Snapshot, Trouble, count_members_ever, is_other_file, read_applied, read_authentication, read_cluster_version,
-    read_contents, read_members, read_revision, verify, verify_as, verify_with,
+    read_contents, read_members, read_revision, verify, verify_as, verify_changes, verify_with,
 };

@@ -1,11 +1,13 @@
 //! Verifies that a file is a complete and undamaged snapshot.
 
 use crate::bolt::Bolt;
-use crate::contents::{Contents, SavedMember, entries};
+use crate::contents::{Contents, KeyValue, Record, SavedMember, entries};
 use crate::damage::Damage;
+use crate::keys::pass_change;
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_cluster::snapshot::{SEAL_LENGTH, Seal};
+use etcd_host::progress;
 use serde::Serialize;
 use std::fs::File;
 use std::io;
@@ -59,6 +61,18 @@ pub fn verify(path: &Path, without_hash: bool) -> Result<Snapshot, Failure> {
 /// Like [`verify`] for a temporary file, which messages call `name`.
 pub fn verify_as(path: &Path, name: &str, without_hash: bool) -> Result<Snapshot, Failure> {
     verify_with(path, name, without_hash, |bolt| Contents::read(bolt, true))
+}
+
+/// Like [`verify_as`], and passes on each change in the same pass, like [`crate::walk_changes`]. They count only if it succeeds.
+pub fn verify_changes(
+    path: &Path,
+    name: &str,
+    without_hash: bool,
+    mut visit: impl FnMut(i64, &[u8], Option<&KeyValue<'_>>) + Send,
+) -> Result<Snapshot, Failure> {
+    verify_with(path, name, without_hash, |bolt| {
+        Contents::read_visiting(bolt, true, &mut |name, message| pass_change(Record::of(name)?, message, &mut visit))
+    })
 }
 
 /// Like [`verify_as`] with another reader, which has to visit all buckets.
@@ -265,6 +279,7 @@ fn hash(file: &File, body: u64, size: u64) -> io::Result<Hashed> {
         fits |= at == body && seal.fits(chunk);
         seal.update(chunk);
         at += step as u64;
+        progress::report("verified", at, Some(size));
     }
     Ok(Hashed { fits, hex: seal.hex() })
 }

@@ -22,6 +22,12 @@ pub struct Query {
     pub since: Option<i64>,
     /// Its end.
     pub until: Option<i64>,
+    /// The revision before the period.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<i64>,
+    /// Its last revision.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last: Option<i64>,
     /// The number of rows.
     pub limit: usize,
     /// Whether rows have values.
@@ -60,7 +66,7 @@ pub struct LaterDeletions {
 pub struct Interval {
     /// Not before this; 0 if that is not known.
     pub earliest: i64,
-    /// Not after this.
+    /// Not after this; 0 if the source has no times.
     pub latest: i64,
 }
 
@@ -77,6 +83,9 @@ pub struct Event {
     pub size: Option<usize>,
     /// The value of a put, on request.
     pub value: Option<String>,
+    /// Instead of that, an object of Kubernetes: its YAML, or how that differs from the previous row of its key.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub object: Vec<String>,
     /// What to put back. `None` if the key is new, or has a lease.
     pub scope: Option<Scope>,
     /// Its timeline, if the revisions were used again since.
@@ -154,10 +163,22 @@ impl Namespace {
 }
 
 impl Query {
+    /// How many rows there are by default.
+    #[must_use]
+    pub fn usual_limit(selection: &KeySelection) -> usize {
+        if selection.is_unset() { 10 } else { 50 }
+    }
+
     /// Whether it asks for the largest deletions.
     #[must_use]
     pub fn is_for_deletions(&self) -> bool {
         self.selection.is_unset()
+    }
+
+    /// Those of the revisions after one and up to another that are in the period.
+    #[must_use]
+    pub fn within(&self, after: i64, last: i64) -> (i64, i64) {
+        (self.after.map_or(after, |own| own.max(after)), self.last.map_or(last, |own| own.min(last)))
     }
 
     /// Whether a part of the interval is in the period.

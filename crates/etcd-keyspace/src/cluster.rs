@@ -3,7 +3,7 @@
 use crate::keys::{Keys, Stored, named};
 use crate::write::{OPERATIONS, is_too_large};
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::refused;
+use etcd_advice::{Invocation, refused};
 use etcd_client::{Client, GetOptions, GetResponse, KeyValue, ResponseHeader, Txn, TxnOp, TxnOpResponse};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
@@ -12,7 +12,10 @@ use etcd_cluster::view::{self, ClusterView};
 use std::time::Duration;
 use tokio::time::Instant;
 
+/// The keys of a page. Their number grows while a page has few bytes.
 const PAGE: i64 = 500;
+const LONGEST_PAGE: i64 = 4000;
+const SMALL_PAGE: usize = 8 << 20;
 
 /// A connection to it. Its methods fail as the calls to etcd do.
 pub struct Live {
@@ -86,18 +89,34 @@ impl Live {
     }
 
     /// The keys with the prefix at one revision; 0 stands for the current one.
-    pub async fn read(&self, prefix: &str, mut revision: i64) -> Result<Keys, Failure> {
-        let (mut keys, mut from, mut end) = (Keys::new(), prefix.as_bytes().to_vec(), range_end(prefix));
+    pub async fn read(&self, prefix: &str, revision: i64) -> Result<Keys, Failure> {
+        let mut keys = Keys::new();
+        self.visit(prefix, revision, &mut |key, stored| drop(keys.insert(key, stored))).await?;
+        Ok(keys)
+    }
+
+    /// The same without keeping them.
+    pub async fn visit(
+        &self,
+        prefix: &str,
+        mut revision: i64,
+        visit: &mut impl FnMut(Vec<u8>, Stored),
+    ) -> Result<(), Failure> {
+        let (mut limit, mut from, mut end) = (PAGE, prefix.as_bytes().to_vec(), range_end(prefix));
         if prefix.is_empty() {
             // For etcd, that range has all keys.
             (from, end) = (vec![0], vec![0]);
         }
         loop {
-            let page = self.get(&from, GetOptions::new().with_range(end.clone()).with_limit(PAGE), revision).await?;
-            keys.extend(page.kvs().iter().map(entry));
-            let Some(last) = page.kvs().last().filter(|_| page.more()) else { return Ok(keys) };
+            let page = self.get(&from, GetOptions::new().with_range(end.clone()).with_limit(limit), revision).await?;
+            page.kvs().iter().map(entry).for_each(|(key, stored)| visit(key, stored));
+            let Some(last) = page.kvs().last().filter(|_| page.more()) else { return Ok(()) };
             from = [last.key(), &[0]].concat();
             revision = read_at(&page, revision);
+
+            // For each page, etcd counts all keys that are left.
+            let is_small = page.kvs().iter().map(|found| found.value().len()).sum::<usize>() < SMALL_PAGE;
+            limit = if is_small { limit * 2 } else { limit / 2 }.clamp(PAGE, LONGEST_PAGE);
         }
     }
 
@@ -153,6 +172,9 @@ impl Live {
         let (what, client) = ("read the keys", self.client());
         Box::pin(client.ask(what, get)).await?.map_err(|status| {
             let cause = match status.message() {
+                said if said.contains("has been compacted") && Invocation::current().program.is_some() => {
+                    "has compacted it away: name a snapshot or a recording with --from"
+                }
                 said if said.contains("has been compacted") => "has compacted it away: use a snapshot, such as latest",
                 said if said.contains("future revision") => {
                     "has not reached it: etcdctl endpoint status --write-out=fields shows the current one"

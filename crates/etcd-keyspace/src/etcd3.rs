@@ -42,11 +42,11 @@ impl Params {
             ca_cert: self.ca_cert.clone(),
             client_cert: self.client_cert.clone(),
             client_key: self.client_key.clone(),
-            fallback_files: None,
             login_user: self.user.clone(),
             login_password: self.password.clone(),
             timeout: self.timeout,
             dial_timeout: 3,
+            ..Connection::default()
         })
     }
 }

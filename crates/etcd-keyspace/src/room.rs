@@ -4,6 +4,7 @@
 //! then the cluster rejects the writes of all clients.
 
 use crate::keys::Difference;
+use etcd_advice::Setting;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::hex;
 use etcd_cluster::quota::Quotas;
@@ -59,8 +60,8 @@ pub(crate) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision
     let (apply, command) = etcd_supervisor::applying_quota();
     let refused = refusal!(NoRoomForKeys, subject;
         "the keys take up to {growth} bytes, and the database of {} has {size} of its quota of {quota}, beyond which the cluster rejects \
-         the writes of all clients{keep}: raise etcd_quota_backend_bytes to {enough} or more, and {apply}",
-        member.label()).suggesting(command);
+         the writes of all clients{keep}: raise {} to {enough} or more, and {apply}",
+        member.label(), Setting::Quota).suggesting(command);
     let fits_without_unused = quotas.sizes(view).all(|(member, _, quota)| {
         let in_use = member.status.as_ref().map_or(0, |status| status.db_size_in_use.unsigned_abs());
         in_use + growth < quota

@@ -1,7 +1,7 @@
 //! The history of keys and the largest deletions, as tables.
 
 use crate::text::columns;
-use etcd_advice::Command;
+use etcd_advice::{Command, Setting};
 use etcd_facts::KeySelection;
 use etcd_facts::changes::{Changes, Deletion, Event, Interval, Query, Scope};
 use jiff::Timestamp;
@@ -21,13 +21,22 @@ pub fn lines(changes: &Changes, query: &Query, restore: &Command) -> Vec<String>
     lines
 }
 
+/// How to see the rows that are left out.
+#[must_use]
+pub fn more(changes: &Changes) -> Option<String> {
+    let (limit, since, until) = (Setting::HistoryLimit, Setting::Since, Setting::Until);
+    (changes.left_out > 0).then(|| format!("to see others, raise {limit}, or set {since} and {until}"))
+}
+
 /// The command that puts exactly its keys back.
 #[must_use]
 pub fn undo(deletion: &Deletion, restore: &Command) -> Command {
     putting_back(restore, deletion.timeline.as_deref(), deletion.before, &deletion.scope.selection(deletion.last))
 }
 
-fn undo_event(event: &Event, restore: &Command) -> Option<Command> {
+/// The same for one change. `None` if it has created its key, or that has a lease.
+#[must_use]
+pub fn undo_event(event: &Event, restore: &Command) -> Option<Command> {
     let selection = event.scope.as_ref()?.selection(event.revision);
     let command = putting_back(restore, event.timeline.as_deref(), event.revision - 1, &selection);
     Some(if event.size.is_some() { command.set("etcd_restore_overwrite", true) } else { command })
@@ -48,7 +57,7 @@ fn events(changes: &Changes, query: &Query, restore: &Command) -> Vec<String> {
         let rows = events.iter().map(|event| {
             let value = event.value.as_ref().map(|value| format!("value: {value}"));
             let undo = undo_event(event, restore).map(|command| format!("undo: {command}"));
-            (event_cells(event), value.into_iter().chain(undo).collect())
+            (event_cells(event), value.into_iter().chain(event.object.clone()).chain(undo).collect())
         });
         lines = table(&["TIME", "REVISION", "CHANGE", "BYTES", "KEY"], rows);
     }
@@ -114,6 +123,7 @@ fn is_wide(time: Interval) -> bool {
 
 fn time(time: Interval) -> String {
     match time.earliest {
+        0 if time.latest == 0 => "-".into(),
         0 => format!("before {}", second(time.latest)),
         earliest if is_wide(time) => format!("{} to {}", second(earliest), second(time.latest)),
         _ => second(time.latest),

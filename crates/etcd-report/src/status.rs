@@ -78,7 +78,7 @@ pub fn report(clusters: &BTreeMap<String, Status>) -> Vec<String> {
     let mut lines = Vec::new();
     for (name, status) in clusters {
         lines.push(status.summary(name));
-        lines.extend(with_heading(&HEADING, status.members.iter().map(|row| row.cells().to_vec())));
+        lines.extend(status.table());
         lines.push(status.safety());
         lines.extend(status.findings.iter().map(ToString::to_string));
     }
@@ -90,7 +90,9 @@ pub(crate) const HEADING: [&str; 9] =
     ["MEMBER", "HOST", "ROLE", "VERSION", "BEHIND", "DATABASE", "IN USE", "QUOTA", "CERTIFICATE"];
 
 impl Status {
-    pub(crate) fn summary(&self, name: &str) -> String {
+    /// Whether it serves, in one line.
+    #[must_use]
+    pub fn summary(&self, name: &str) -> String {
         let serving = self.members.iter().filter(|row| !matches!(row.role, Role::Down | Role::Unknown)).count();
         match self.serves {
             Some(true) => format!("cluster {name} serves, with {serving} of {} members", self.members.len()),
@@ -99,8 +101,15 @@ impl Status {
         }
     }
 
+    /// Its members, with a heading.
+    #[must_use]
+    pub fn table(&self) -> Vec<String> {
+        with_heading(&HEADING, self.members.iter().map(|row| row.cells().to_vec()))
+    }
+
     /// When its data was last saved, and when that was last proved to be of use.
-    pub(crate) fn safety(&self) -> String {
+    #[must_use]
+    pub fn safety(&self) -> String {
         let time = |time: &Option<String>| time.clone().unwrap_or_else(|| "never".to_owned());
         let copies = self.drilled_copies.iter().map(|(destination, at)| format!(", from {destination}: {}", time(at)));
         format!(

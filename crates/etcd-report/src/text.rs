@@ -41,9 +41,10 @@ pub fn with_heading(heading: &[impl ToString], rows: impl Iterator<Item = Vec<St
 #[must_use]
 pub fn columns(rows: &[Vec<String>]) -> Vec<String> {
     let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.chars().count()).max();
+    let widths = Vec::from_iter((0..).map_while(width));
     let line = |row: &Vec<String>| {
         let cells = row.iter().enumerate().map(|(column, cell)| {
-            let width = width(column).filter(|_| column + 1 < row.len()).unwrap_or_default();
+            let width = if column + 1 < row.len() { widths[column] } else { 0 };
             format!("{cell:width$}")
         });
         cells.collect::<Vec<_>>().join("  ")

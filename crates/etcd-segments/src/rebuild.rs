@@ -17,7 +17,7 @@ use crate::Recording;
 use ansible_protocol::Failure;
 use attempt::{Attempt, not_recorded};
 use collect::{Collected, collect};
-use etcd_advice::refused;
+use etcd_advice::{Setting, refused};
 use etcd_database::draft::{Checked, Draft, Verdict};
 use etcd_host::disk;
 use etcd_host::files::parent;
@@ -83,8 +83,8 @@ impl Attempt<'_> {
         let snapshot = written.verify(part.path())?;
         if snapshot.size > self.max_size {
             return Err(refused!(InvalidSnapshot;
-                "the snapshot of revision {} has {} bytes, more than {}: raise etcd_backup_max_size",
-                reached.revision, snapshot.size, self.max_size));
+                "the snapshot of revision {} has {} bytes, more than {}: raise {}",
+                reached.revision, snapshot.size, self.max_size, Setting::MaxSize));
         }
         part.replace(self.dest).map_err(|error| self.failure(error))?;
         Ok(Rebuilt::new(&self.base, reached, snapshot, &checked, &written, warnings))

@@ -2,6 +2,8 @@
 
 /// What makes rows of revisions.
 mod collector;
+/// The changes that a database still has.
+mod database;
 /// The largest deletions.
 mod deletions;
 /// The changes of some keys.
@@ -20,6 +22,7 @@ mod text;
 use crate::selector::Selector;
 use ansible_protocol::Failure;
 use collector::{Collector, Revision};
+pub(crate) use database::of_database;
 use deletions::{Deletions, LONGEST};
 use etcd_advice::refused;
 use etcd_database::{key_value, walk_changes};
@@ -55,6 +58,7 @@ pub fn scan(
     // Names have whole seconds.
     let earlier = recording.timeline().segments().filter(|segment| segment.time.as_second() < since / 1000);
     let after = earlier.map(|segment| segment.last).chain(query.selection.until_revision).fold(after, i64::max);
+    let (after, last) = query.within(after, last);
     if after >= last {
         return Ok(Changes::default());
     }

@@ -5,13 +5,14 @@
 
 use crate::breakdown;
 use crate::scope::Scope;
-use crate::source::{Saved, Source};
+use crate::snapshot::Snapshot;
+use crate::source::{Saved, Source, Visit};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::{Setting, refused};
 use etcd_cluster::block_on;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_database::{Census, Keys};
+use etcd_database::Census;
 use etcd_facts::usage::Breakdown;
 use etcd_host::files::{parent, unwritten};
 use etcd_keyspace::Live;
@@ -21,31 +22,34 @@ use std::fs::File;
 use std::io::Seek;
 use std::path::Path;
 
+const NAME: &str = "the cluster";
+
 /// A cluster at one revision.
 #[derive(Debug)]
 pub struct Cluster<'a> {
     /// How to reach it.
     pub connection: &'a Connection,
-    /// A revision that is not compacted yet. `None` for the current one.
+    /// A revision that is not compacted yet. `None` for the current one, which a walk then fixes for later reads.
     pub revision: Option<i64>,
 }
 
 impl Cluster<'_> {
     /// A member that answers, and its snapshot in a file without a name.
-    async fn snapshot(&self, session: &Session, scratch: &Path) -> Result<(MemberClient, File), Failure> {
-        if self.revision.is_some() {
-            return Err(
-                refused!(NotRecorded; "a cluster saves only its current revision: take {} from its recording", self.name()),
-            );
-        }
+    async fn stream(&self, session: &Session, scratch: &Path) -> Result<(MemberClient, File), Failure> {
         let client = session.connect_any().await?;
         let file = Box::pin(scratch::save(&client, &[scratch.to_owned()], session.deadline())).await?;
         Ok((client, file))
     }
 
+    fn save_current(&self, dest: &Path) -> Result<Saved, Failure> {
+        let (_, mut file) = block_on(async { self.stream(&Session::new(self.connection)?, parent(dest)).await })?;
+        file.rewind().map_err(|error| unwritten(dest, error))?;
+        Saved::unpack(&Unpacking { origin: NAME, identity: None, max_size: u64::MAX, without_hash: false }, file, dest)
+    }
+
     async fn breakdown(&self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
         let session = Session::new(self.connection)?;
-        let (client, file) = self.snapshot(&session, scratch).await.map_err(|mut failure| {
+        let (client, file) = self.stream(&session, scratch).await.map_err(|mut failure| {
             if failure.kind == ErrorKind::Io && failure.msg.contains("temporary snapshot") {
                 failure.msg += &format!("; or set {} to a directory that has room for the database", Setting::UsageDir);
             }
@@ -63,31 +67,32 @@ impl Cluster<'_> {
 
 impl Source for Cluster<'_> {
     fn name(&self) -> String {
-        self.revision.map_or_else(|| "the cluster".to_owned(), |revision| format!("revision {revision}"))
+        self.revision.map_or_else(|| NAME.to_owned(), |revision| format!("revision {revision}"))
     }
 
     fn save(&mut self, dest: &Path) -> Result<Saved, Failure> {
-        let (_, mut file) = block_on(async { self.snapshot(&Session::new(self.connection)?, parent(dest)).await })?;
-        file.rewind().map_err(|error| unwritten(dest, error))?;
-        Saved::unpack(
-            &Unpacking { origin: &self.name(), identity: None, max_size: u64::MAX, without_hash: false },
-            file,
-            dest,
-        )
+        if self.revision.is_some() { self.snapshot(parent(dest))?.save(dest) } else { self.save_current(dest) }
     }
 
-    fn keys(&mut self, scope: &Scope<'_>, _scratch: &Path) -> Result<(i64, Keys), Failure> {
+    fn snapshot(&mut self, scratch: &Path) -> Result<Snapshot, Failure> {
+        Ok(Snapshot::saved(NAME.to_owned(), scratch, |path| self.save_current(path))?.at(self.revision))
+    }
+
+    fn walk(&mut self, scope: &Scope<'_>, _scratch: &Path, visit: &mut Visit<'_>) -> Result<i64, Failure> {
         block_on(Box::pin(async {
             let live = Live::connect(self.connection).await?;
             let revision = match self.revision {
                 Some(revision) => revision,
-                None => live.revision(b"/").await?,
+                None => *self.revision.insert(live.revision(scope.first_key().as_bytes()).await?),
             };
-            Ok((revision, scope.read(&live, revision).await?))
+            scope.visit(&live, revision, &mut |key, stored| visit(&key, Some(stored))).await.map(|()| revision)
         }))
     }
 
     fn usage(&mut self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
+        if self.revision.is_some() {
+            return self.snapshot(scratch)?.usage(top, scratch);
+        }
         block_on(Box::pin(self.breakdown(top, scratch)))
     }
 }

@@ -35,6 +35,22 @@ pub struct Search {
 }
 
 impl Search {
+    /// That of the command line: directories, and the destinations in the settings. `status_file` is that of this host's backups.
+    #[must_use]
+    pub fn new(settings: Settings, dirs: Vec<PathBuf>, status_file: Option<PathBuf>) -> Self {
+        Self { settings, dirs, data_dir: None, wal_dir: None, status_file, dest: None }
+    }
+
+    /// What all places have, and warnings.
+    ///
+    /// # Errors
+    ///
+    /// If a destination is invalid. Those that do not answer are problems of the index.
+    pub fn everywhere(&self) -> Result<(Index, Vec<String>), Failure> {
+        let restored = self.status_file.iter().flat_map(|_| origin::last_restore().ids().to_vec()).collect();
+        self.list(Index { last: self.last_backup(), restored, ..Index::default() }, |_| true)
+    }
+
     /// What only this host reaches, and what it knows of its cluster's past.
     pub(crate) fn on_host(&self) -> Result<Outcome, Failure> {
         let disk = self.dirs.first().and_then(|dir| FileSystem::of(dir).ok().flatten());
@@ -47,15 +63,15 @@ impl Search {
             rolled_back: origin::rolled_back(),
             ..Index::default()
         };
-        self.list(index, |place| !place.is_bucket())
+        self.list(index, |place| !place.is_bucket()).map(outcome)
     }
 
     /// What the controller reaches itself.
     pub(crate) fn in_buckets(&self) -> Result<Outcome, Failure> {
-        self.list(Index::default(), Place::is_bucket)
+        self.list(Index::default(), Place::is_bucket).map(outcome)
     }
 
-    fn list(&self, mut index: Index, is_meant: fn(&Place) -> bool) -> Result<Outcome, Failure> {
+    fn list(&self, mut index: Index, is_meant: fn(&Place) -> bool) -> Result<(Index, Vec<String>), Failure> {
         let destinations = destinations(&self.settings.copy_to)?;
         index.read_only = destinations
             .iter()
@@ -74,7 +90,7 @@ impl Search {
         }
 
         // The member's own directory comes last, so that a recording that goes on reaches furthest there.
-        let (mut outcome, mut members) = (Outcome::new(false), Members::new(&self.settings, self.dest.as_deref()));
+        let (mut warnings, mut members) = (Vec::new(), Members::new(&self.settings, self.dest.as_deref()));
         for place in answered.iter().rev() {
             let mut files =
                 RecordingFiles::new(&self.settings.cluster_in(&place.to_string()), place, self.settings.access())?;
@@ -82,13 +98,13 @@ impl Search {
             match timelines::add(&mut index, &mut files, place, self.database_size()) {
                 Ok(timelines) => members.add(files, &timelines),
                 // Keys may be limited to the snapshots. No recorder works with those, and `latest` has to.
-                Err(failure) if files.was_denied() => outcome.warn(failure.msg),
+                Err(failure) if files.was_denied() => warnings.push(failure.msg),
                 Err(failure) => index.problems.push(failure.msg),
             }
         }
 
         index.peer_urls = members.peer_urls(&index.snapshots, &answered);
-        Ok(outcome.with("etcd", index))
+        Ok((index, warnings))
     }
 
     fn add_snapshots(&self, index: &mut Index, place: &Place) -> Result<(), Failure> {
@@ -121,4 +137,8 @@ impl Search {
     fn database_size(&self) -> u64 {
         self.data_dir.as_ref().and_then(|dir| dir.join("member/snap/db").metadata().ok()).map_or(0, |found| found.len())
     }
+}
+
+fn outcome((index, warnings): (Index, Vec<String>)) -> Outcome {
+    Outcome { warnings, ..Outcome::new(false) }.with("etcd", index)
 }

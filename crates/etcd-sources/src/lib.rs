@@ -13,6 +13,8 @@ pub mod changes;
 mod cluster;
 /// What the stores have.
 mod index;
+/// The keys of a source without their values.
+pub mod listing;
 /// A namespace of Kubernetes.
 mod namespace;
 /// Chooses the kind of a source.
@@ -29,6 +31,8 @@ mod scope;
 pub mod selector;
 /// What reading takes.
 mod settings;
+/// A database on this machine.
+mod snapshot;
 /// The interface.
 mod source;
 /// The work of the module `etcd_storage`.
@@ -39,7 +43,9 @@ mod stored;
 pub mod usage;
 
 pub use cluster::Cluster;
+pub use index::Search;
 pub use open::{open, open_carried};
 pub use scope::Scope;
 pub use settings::Settings;
-pub use source::{Saved, Scan, Source};
+pub use snapshot::Snapshot;
+pub use source::{Saved, Scan, Source, Visit};

@@ -1,13 +1,9 @@
 //! A snapshot that is not packed, or the database in the data directory of a stopped member. It is read where it is.
 
-use crate::breakdown;
-use crate::scope::Scope;
 use crate::settings::Settings;
+use crate::snapshot::Snapshot;
 use crate::source::{Saved, Source};
 use ansible_protocol::Failure;
-use etcd_database::Keys;
-use etcd_facts::usage::Breakdown;
-use etcd_snapshots::keys;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
@@ -39,11 +35,7 @@ impl Source for Plain<'_> {
         Ok(self.path.clone())
     }
 
-    fn keys(&mut self, scope: &Scope<'_>, _scratch: &Path) -> Result<(i64, Keys), Failure> {
-        keys::read(&self.path, &|key| scope.has(key), self.settings.without_hash)
-    }
-
-    fn usage(&mut self, top: usize, _scratch: &Path) -> Result<Breakdown, Failure> {
-        breakdown::of_file(&self.path, self.name(), self.settings.without_hash, top)
+    fn snapshot(&mut self, _scratch: &Path) -> Result<Snapshot, Failure> {
+        Ok(Snapshot::of_file(self.path.clone(), self.name(), self.settings.without_hash))
     }
 }

@@ -1,161 +1,180 @@
 //! Puts keys back into a running cluster, from a snapshot or from an earlier revision.
 
+/// The work of the module `etcd_keys`.
+mod module;
 /// What becomes of each key.
 mod report;
 /// The changes after `until_revision`.
 mod undo;
 
-use crate::cluster::Cluster;
-use crate::plain::Plain;
 use crate::scope::Scope;
-use crate::settings::Settings;
 use crate::source::Source;
-use ansible_protocol::{Context, Failure, Outcome};
+use ansible_protocol::Failure;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use etcd_database::Keys;
-use etcd_facts::KeySelection;
 use etcd_facts::changes::Changes;
-use etcd_keyspace::{Live, Unwritten, Writer, differences};
-use report::{Allowed, Fate, Fates};
-use serde::Deserialize;
-use std::path::{Path, PathBuf};
+use etcd_keyspace::{Left, Live, Unwritten, Writer, differences};
+pub use module::{Params, run};
+use report::Fates;
+pub use report::{Allowed, Fate, Report};
+use std::path::Path;
 
 /// The collection's own keys describe the runs of their time.
 const OWN: &[u8] = etcd_cluster::claim::PREFIX.as_bytes();
 
-/// The parameters.
-#[derive(Debug, Deserialize)]
-pub struct Params {
-    #[serde(flatten)]
-    connection: Connection,
-    #[serde(flatten)]
-    selection: KeySelection,
-    path: Option<PathBuf>,
-    until_path: Option<PathBuf>,
-    recorded: Vec<Changes>,
-    origin: Option<String>,
-    revision: Option<i64>,
-    #[serde(flatten)]
-    allowed: Allowed,
-    show_values: bool,
-    without_hash: bool,
-    quota: u64,
-    same_history: bool,
+/// Which keys to put where.
+pub struct PutBack<'a> {
+    /// How to reach the cluster.
+    pub connection: &'a Connection,
+    /// The keys.
+    pub scope: &'a Scope<'a>,
+    /// What a recording knows of the deletions after [`Past::until`].
+    pub recorded: &'a [Changes],
+    /// What may be written besides missing keys.
+    pub allowed: Allowed,
+    /// Whether the report has values.
+    pub show_values: bool,
+    /// The quota of members that report none.
+    pub quota: u64,
 }
 
-/// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report. Keys that were written before it stay, and the same call writes the rest.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let scope = Scope::new(&params.selection)?;
-    if params.revision.is_some_and(|revision| revision < 1) {
-        return Err(Failure::invalid_option("revision must be 1 or more"));
-    }
-    if let Some(path) = params.path.as_ref().filter(|_| params.same_history) {
-        etcd_snapshots::origin::refuse_foreign(
-            &params.connection,
-            path,
-            params.origin.as_deref().unwrap_or(&path.to_string_lossy()),
-        )?;
-    }
-
-    let (revision, keys) = params.read(&scope, params.path.as_deref(), params.revision)?;
-    let at_until = match params.selection.until_revision {
-        Some(until) if until <= revision => {
-            return Err(Failure::invalid_option(format!(
-                "the changes to undo end at revision {until}, which is not after the source, revision {revision}: use \
-                 an earlier source"
-            )));
-        }
-        Some(until) => Some(params.read(&scope, params.until_path.as_deref(), Some(until))?.1),
-        None => None,
-    };
-
-    let past = Past { source: params.described(revision), keys, at_until };
-    block_on(Box::pin(put_back(&params, &scope, past, context.check_mode)))
-}
-
-impl Params {
-    /// The revision and the keys of a file, or without one of the cluster itself.
-    fn read(&self, scope: &Scope<'_>, path: Option<&Path>, revision: Option<i64>) -> Result<(i64, Keys), Failure> {
-        let settings = Settings { without_hash: self.without_hash, ..Settings::default() };
-        let source: &mut dyn Source = match path {
-            Some(path) => &mut Plain::new(path, None, &settings),
-            None => &mut Cluster { connection: &self.connection, revision },
-        };
-        source.keys(scope, &std::env::temp_dir())
-    }
-
-    fn described(&self, revision: i64) -> String {
-        match self.path.as_ref().map(|path| path.to_string_lossy()) {
-            Some(path) => format!("{} (revision {revision})", self.origin.as_deref().unwrap_or(&path)),
-            None => format!("revision {revision}"),
-        }
-    }
+/// Whether keys are written.
+pub enum Mode<'a> {
+    /// They are not.
+    Predict,
+    /// They are.
+    Write,
+    /// If there are any, and this function agrees to the prediction. Those that change meanwhile are left as they are.
+    Ask(&'a mut dyn FnMut(&Report) -> Result<bool, Failure>),
 }
 
 /// What was read from the sources.
-struct Past {
-    /// Its name in messages.
-    source: String,
+pub struct Past {
+    /// The name of the source. `None` if it is the cluster's own history.
+    origin: Option<String>,
+    revision: i64,
     keys: Keys,
-    /// The keys at `until_revision`, if that is set.
-    at_until: Option<Keys>,
+    /// The revision with which the changes to undo end, and its keys.
+    pub until: Option<(i64, Keys)>,
 }
 
-async fn put_back(params: &Params, scope: &Scope<'_>, past: Past, check_mode: bool) -> Result<Outcome, Failure> {
-    let Past { source, keys: mut then, at_until } = past;
-    let live = Live::connect(&params.connection).await?;
-    let mut now = scope.read(&live, 0).await?;
-    for keys in [&mut then, &mut now] {
-        keys.retain(|key, _| !key.starts_with(OWN));
-    }
-    scope.check(&source, &then, &now)?;
-
-    // A scope also has the keys that only the checks need.
-    then.retain(|key, _| scope.selector.has(key));
-    let mut differences = differences(&then, &now);
-    differences.retain(|one| scope.selector.has(one.key));
-
-    let (selection, same) =
-        (&params.selection, then.len() - differences.iter().filter(|one| one.then.is_some()).count());
-    let mut report = vec![format!(
-        "{source} has {} keys {selection}; the cluster has {same} of them with the same value",
-        then.len()
-    )];
-    if let Some((later, until)) = at_until.zip(selection.until_revision) {
-        report.extend(Box::pin(undo::leave_later(&live, until, &later, &params.recorded, &mut differences)).await);
+impl Past {
+    /// Reads the keys to put back.
+    ///
+    /// # Errors
+    ///
+    /// Those of the source.
+    pub fn read(
+        source: &mut dyn Source,
+        origin: Option<String>,
+        scope: &Scope<'_>,
+        scratch: &Path,
+    ) -> Result<Self, Failure> {
+        let (revision, keys) = source.keys(scope, scratch)?;
+        Ok(Self { origin, revision, keys, until: None })
     }
 
-    let mut due = Vec::from_iter(differences.iter().filter(|one| Fate::of(one, params.allowed).writes()));
-    let mut notes = Vec::new();
-    if let Some(namespace) = &scope.namespace {
-        namespace.check_claims(&due)?;
-        namespace.order(&mut due);
-        notes = namespace.notes(&live, &due, &now).await?;
+    /// Checks a revision for [`Self::until`].
+    ///
+    /// # Errors
+    ///
+    /// If it is not after the source.
+    pub fn check_until(&self, until: i64) -> Result<(), Failure> {
+        if until > self.revision {
+            return Ok(());
+        }
+        Err(Failure::invalid_option(format!(
+            "the changes to undo end at revision {until}, which is not after the source, revision {}: use an earlier source",
+            self.revision
+        )))
     }
 
-    let writer = Box::pin(Writer::check(&live, &due, params.quota, params.revision)).await?;
-    let before = match due.first() {
-        Some(one) => live.revision(one.key).await?,
-        None => 0,
-    };
-    let left = if check_mode { Box::pin(writer.predict()).await? } else { Box::pin(writer.write()).await? };
-
-    let fates = Fates::new(&differences, |one| match left.get(one.key) {
-        Some(Unwritten::Conflicting) => Fate::Conflicting,
-        Some(Unwritten::TooLarge) => Fate::TooLarge,
-        None => Fate::of(one, params.allowed),
-    });
-    report.extend(fates.lines(check_mode, params.show_values));
-    report.extend(notes.iter().map(|note| format!("NOTE: {note}")));
-    if !check_mode && fates.replace_values() {
-        report.push(format!(
-            "until the cluster is compacted, revision {before} has the values that this run has replaced"
-        ));
+    fn described(&self) -> String {
+        let revision = self.revision;
+        self.origin
+            .as_ref()
+            .map_or_else(|| format!("revision {revision}"), |origin| format!("{origin} (revision {revision})"))
     }
-    fates.outcome(report, check_mode)
+}
+
+impl PutBack<'_> {
+    /// Compares the past with the cluster, and writes what is allowed.
+    ///
+    /// # Errors
+    ///
+    /// Keys that were written before it stay, and the same call writes the rest.
+    pub fn run(&self, past: Past, mode: Mode<'_>) -> Result<Report, Failure> {
+        block_on(Box::pin(self.put_back(past, mode)))
+    }
+
+    async fn put_back(&self, past: Past, mode: Mode<'_>) -> Result<Report, Failure> {
+        let (scope, source, own_revision) =
+            (self.scope, past.described(), past.origin.is_none().then_some(past.revision));
+        let live = Live::connect(self.connection).await?;
+        let (mut then, mut now) = (past.keys, scope.read(&live, 0).await?);
+        for keys in [&mut then, &mut now] {
+            keys.retain(|key, _| !key.starts_with(OWN));
+        }
+        scope.check(&source, &then, &now)?;
+
+        // A scope also has the keys that only the checks need.
+        then.retain(|key, _| scope.selector.has(key));
+        let mut differences = differences(&then, &now);
+        differences.retain(|one| scope.selector.has(one.key));
+
+        let (selection, same) =
+            (scope.selector.selection, then.len() - differences.iter().filter(|one| one.then.is_some()).count());
+        let mut intro = vec![format!(
+            "{source} has {} keys {selection}; the cluster has {same} of them with the same value",
+            then.len()
+        )];
+        if let Some((until, later)) = &past.until {
+            intro.extend(Box::pin(undo::leave_later(&live, *until, later, self.recorded, &mut differences)).await);
+        }
+
+        let mut due = Vec::from_iter(differences.iter().filter(|one| Fate::of(one, self.allowed).writes()));
+        let mut notes = Vec::new();
+        if let Some(namespace) = &scope.namespace {
+            namespace.check_claims(&due)?;
+            namespace.order(&mut due);
+            notes = namespace.notes(&live, &due, &now).await?;
+        }
+
+        let report = |left: &Left<'_>, is_predicted: bool| {
+            let fates = Fates::new(&differences, |one| match left.get(one.key) {
+                Some(Unwritten::Conflicting) => Fate::Conflicting,
+                Some(Unwritten::TooLarge) => Fate::TooLarge,
+                None => Fate::of(one, self.allowed),
+            });
+            let notes = notes.iter().map(|note| format!("NOTE: {note}"));
+            fates.report(
+                intro.iter().cloned().chain(fates.lines(is_predicted, self.show_values)).chain(notes).collect(),
+                is_predicted,
+            )
+        };
+        let writer = Box::pin(Writer::check(&live, &due, self.quota, own_revision)).await?;
+        match mode {
+            Mode::Predict => return Ok(report(&Box::pin(writer.predict()).await?, true)),
+            Mode::Ask(agrees) if !due.is_empty() => {
+                let predicted = report(&Box::pin(writer.predict()).await?, true);
+                if !agrees(&predicted)? {
+                    return Ok(Report { changed: false, ..predicted });
+                }
+            }
+            Mode::Ask(_) | Mode::Write => {}
+        }
+
+        let before = match due.first() {
+            Some(one) => live.revision(one.key).await?,
+            None => 0,
+        };
+        let mut written = report(&Box::pin(writer.write()).await?, false);
+        if written.replaces_values() {
+            written.lines.push(format!(
+                "until the cluster is compacted, revision {before} has the values that this run has replaced"
+            ));
+        }
+        Ok(written)
+    }
 }

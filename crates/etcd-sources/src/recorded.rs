@@ -4,7 +4,7 @@ use crate::settings::Settings;
 use crate::source::{Rebuild, Saved, Scan, Source};
 use crate::{archive, changes};
 use ansible_protocol::Failure;
-use etcd_advice::{Code, Playbook, refused};
+use etcd_advice::{Code, Playbook, Setting, refused};
 use etcd_facts::changes::Query;
 use etcd_facts::timelines::{Extent, Recipe, Selection};
 use etcd_host::disk;
@@ -73,13 +73,22 @@ impl<'a> Recorded<'a> {
         archive::write(recording.files(), &pieces, dest)
     }
 
-    /// Names the files that cannot be used, so that the run can plan without them. None if that is none, or all, as with a wrong key.
-    fn damage(&self, recording: &mut Recording, scratch: &Path) -> Option<Scan> {
-        let mut damaged = recording.damaged_segments().ok()?;
+    /// Reads all files, and returns those that fail, each with the cause.
+    fn unreadable(&self, recording: &mut Recording, scratch: &Path) -> Result<Vec<(String, Failure)>, Failure> {
+        let mut unreadable = recording.damaged_segments()?;
         for base in Vec::from_iter(recording.timeline().bases().cloned()) {
             let failure = recording.unpack_base(&base, &scratch.join("base.db"), self.settings.max_size).err();
-            damaged.extend(failure.filter(|failure| failure.code.is_some()).map(|failure| (base.name, failure)));
+            unreadable.extend(failure.map(|failure| (base.name, failure)));
         }
+        Ok(unreadable)
+    }
+
+    /// Names the files that cannot be used, so that the run can plan without them. None if that is none, or all, as with a wrong key.
+    fn damage(&self, recording: &mut Recording, scratch: &Path) -> Option<Scan> {
+        let mut damaged = self.unreadable(recording, scratch).ok()?;
+        damaged.retain(|(name, failure)| {
+            failure.code.is_some() || recording.timeline().bases().all(|base| base.name != *name)
+        });
 
         let (names, failures): (Vec<_>, Vec<_>) = damaged.into_iter().unzip();
         let warning = format!(
@@ -143,7 +152,7 @@ impl Source for Recorded<'_> {
             Err(failure) if failure.code.is_some() => {
                 return self
                     .damage(&mut recording, scratch)
-                    .ok_or_else(|| advised(failure, "choose another period with etcd_history_since"));
+                    .ok_or_else(|| advised(failure, &format!("choose another period with {}", Setting::Since)));
             }
             scanned => scanned?,
         };
@@ -152,6 +161,15 @@ impl Source for Recorded<'_> {
         changes.deletions.iter_mut().for_each(|deletion| deletion.timeline.clone_from(&timeline));
         changes.events.iter_mut().for_each(|event| event.timeline.clone_from(&timeline));
         Ok(Scan::Changes(changes))
+    }
+
+    fn verify(&mut self, scratch: &Path) -> Result<etcd_database::Snapshot, Failure> {
+        let failures =
+            Vec::from_iter(self.unreadable(&mut self.recording()?, scratch)?.into_iter().map(|(_, failure)| failure));
+        match failures.first() {
+            Some(first) => Err(Failure { msg: abridged(&failures), ..first.clone() }),
+            None => self.snapshot(scratch)?.verify(scratch),
+        }
     }
 }
 
@@ -162,7 +180,8 @@ fn advised(failure: Failure, first: &str) -> Failure {
     }
     let list = Playbook::Backup.run().tag("etcd_list");
     let msg = format!(
-        "{failure}; {first}, or set etcd_restore_timeline to another timeline of those that this shows: {list}"
+        "{failure}; {first}, or set {} to another timeline of those that this shows: {list}",
+        Setting::Timeline
     );
     Failure { msg, ..failure }
 }

@@ -3,8 +3,8 @@
 use crate::namespace::{Namespace, directories};
 use crate::selector::Selector;
 use ansible_protocol::Failure;
-use etcd_advice::refused;
-use etcd_database::Keys;
+use etcd_advice::{Setting, refused};
+use etcd_database::{Keys, Stored};
 use etcd_facts::KeySelection;
 use etcd_keyspace::Live;
 
@@ -19,21 +19,42 @@ impl<'a> Scope<'a> {
     ///
     /// # Errors
     ///
-    /// If it is empty, or has an invalid name.
+    /// If it has an invalid name.
     pub fn new(selection: &'a KeySelection) -> Result<Self, Failure> {
         let selector = Selector::new(selection)?;
-        if selection.is_unset() {
-            return Err(Failure::invalid_option(
-                "prefix is empty: name the start of the keys to put back, such as /app/",
-            ));
-        }
-
         let namespace = selection.namespace.as_deref().map(|name| Namespace::new(&selection.prefix, name));
         Ok(Self { selector, namespace })
     }
 
     pub(crate) fn has(&self, key: &[u8]) -> bool {
         self.namespace.as_ref().map_or_else(|| self.selector.has(key), |namespace| namespace.has(key))
+    }
+
+    /// Whether the user means this key.
+    #[must_use]
+    pub fn selects(&self, key: &[u8]) -> bool {
+        self.selector.has(key)
+    }
+
+    /// A key that a user who may read the scope may read too.
+    pub(crate) fn first_key(&self) -> &str {
+        let selection = self.selector.selection;
+        selection.keys.iter().chain([&selection.prefix]).find(|key| !key.is_empty()).map_or("/", String::as_str)
+    }
+
+    /// Like [`Self::read`]. Those of a prefix are not kept.
+    pub(crate) async fn visit(
+        &self,
+        live: &Live,
+        revision: i64,
+        visit: &mut impl FnMut(Vec<u8>, Stored),
+    ) -> Result<(), Failure> {
+        let Selector { selection, object, .. } = &self.selector;
+        if self.namespace.is_none() && object.is_none() && selection.keys.is_empty() {
+            return live.visit(&selection.prefix, revision, visit).await;
+        }
+        self.read(live, revision).await?.into_iter().for_each(|(key, stored)| visit(key, stored));
+        Ok(())
     }
 
     /// Its keys in the cluster at one revision; 0 stands for the current one.
@@ -77,7 +98,8 @@ impl<'a> Scope<'a> {
             _ if then.keys().any(|key| has(key)) => return Ok(()),
             (None, Some(_)) => {
                 format!(
-                    "no key {selection}: correct its name or etcd_restore_namespace, add the group of a custom resource"
+                    "no key {selection}: correct its name or {}, add the group of a custom resource",
+                    Setting::Namespace
                 )
             }
             (None, None) => format!("no key that begins with {}: correct the prefix", selection.prefix),

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// The settings.
-#[derive(Debug, Default, Deserialize)]
+#[derive(Clone, Debug, Default, Deserialize)]
 pub struct Settings {
     /// The name of the cluster.
     pub cluster: String,
@@ -30,7 +30,9 @@ pub struct Settings {
 }
 
 impl Settings {
-    pub(crate) fn access(&self) -> Access<'_> {
+    /// How to use stores.
+    #[must_use]
+    pub fn access(&self) -> Access<'_> {
         Access::new(&self.credentials, Duration::from_secs(self.timeout))
     }
 

@@ -1,21 +1,19 @@
 //! What every source can do. A kind only has to save a snapshot, and overrides what it can do without one.
 
-use crate::breakdown;
 use crate::scope::Scope;
+use crate::snapshot::Snapshot;
 use ansible_protocol::Failure;
-use etcd_advice::refused;
-use etcd_database::Keys;
+use etcd_database::{Keys, Stored};
 use etcd_facts::changes::{Changes, Query};
 use etcd_facts::timelines::Recipe;
 use etcd_facts::usage::Breakdown;
 use etcd_host::files;
 use etcd_segments::rebuild::Rebuilt;
+use etcd_snapshots::target;
 use etcd_snapshots::unpack::Unpacking;
-use etcd_snapshots::{keys, target};
 use serde::Serialize;
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use tempfile::TempPath;
 
 /// Keys at one revision, and the changes that have led there. Reading changes no source. `scratch` is a directory for temporary files.
 pub trait Source {
@@ -31,28 +29,44 @@ pub trait Source {
         self.save(dest).map(|_| dest.to_owned())
     }
 
+    /// The source as a database on this machine.
+    fn snapshot(&mut self, scratch: &Path) -> Result<Snapshot, Failure> {
+        Snapshot::saved(self.name(), scratch, |path| self.save(path))
+    }
+
+    /// Passes on puts and deletes that lead to its keys within a scope, and returns its revision. They count only if it succeeds.
+    fn walk(&mut self, scope: &Scope<'_>, scratch: &Path, visit: &mut Visit<'_>) -> Result<i64, Failure> {
+        self.snapshot(scratch)?.walk(scope, scratch, visit)
+    }
+
     /// Its revision, and its keys within a scope.
     fn keys(&mut self, scope: &Scope<'_>, scratch: &Path) -> Result<(i64, Keys), Failure> {
-        keys::read(&saved_in(self, scratch)?, &|key| scope.has(key), true)
+        let mut keys = Keys::new();
+        let revision = self.walk(scope, scratch, &mut |key, stored| match stored {
+            Some(stored) => drop(keys.insert(key.to_vec(), stored)),
+            None => drop(keys.remove(key)),
+        })?;
+        Ok((revision, keys))
     }
 
     /// What fills it, with the `top` largest of each kind.
     fn usage(&mut self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
-        breakdown::of_file(&saved_in(self, scratch)?, self.name(), true, top)
+        self.snapshot(scratch)?.usage(top, scratch)
     }
 
-    /// The changes that a query asks for, with their times.
-    fn changes(&mut self, _query: &Query, _scratch: &Path) -> Result<Scan, Failure> {
-        Err(refused!(NotRecorded; "{} is no recording, and only a recording has the times of changes", self.name()))
+    /// The changes that a query asks for. Only a recording has their times, and those that were compacted.
+    fn changes(&mut self, query: &Query, scratch: &Path) -> Result<Scan, Failure> {
+        self.snapshot(scratch)?.changes(query, scratch)
+    }
+
+    /// Reads and checks all that belongs to it, and returns what it contains.
+    fn verify(&mut self, scratch: &Path) -> Result<etcd_database::Snapshot, Failure> {
+        self.snapshot(scratch)?.verify(scratch)
     }
 }
 
-/// The source as a verified snapshot, which is deleted when the result is dropped.
-fn saved_in(source: &mut (impl Source + ?Sized), scratch: &Path) -> Result<TempPath, Failure> {
-    let unused = tempfile::Builder::new().prefix(".quorum-source-").make_in(scratch, |_| Ok(()));
-    let path = unused.map_err(|error| files::unwritten(scratch, error))?.into_temp_path();
-    source.save(&path).map(|_| path)
-}
+/// A callback for a key, and what it was given. `None` stands for a delete.
+pub type Visit<'v> = dyn FnMut(&[u8], Option<Stored>) + Send + 'v;
 
 /// The result of reading a part of a recording.
 #[derive(Debug)]
@@ -103,7 +117,11 @@ impl Saved {
             part.replace(dest).map_err(|error| files::unwritten(dest, error))?;
         }
 
+        Ok(Self { is_unchanged, ..Self::of(found) })
+    }
+
+    pub(crate) fn of(found: etcd_database::Snapshot) -> Self {
         let (revision, total_keys) = (found.contents.revision, found.contents.total_keys);
-        Ok(Self { size: found.size, sha256: found.sha256, revision, total_keys, is_unchanged, ..Self::default() })
+        Self { size: found.size, sha256: found.sha256, revision, total_keys, ..Self::default() }
     }
 }

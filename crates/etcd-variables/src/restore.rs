@@ -101,7 +101,7 @@ pub(crate) const ROLE: Role = Role {
         HISTORY_LIMIT,
         Variable::new("etcd_restore_overwrite", Kind::Bool, &["With C(-t etcd_keys), whether keys that have another value now get the earlier one."]).default(Default::Bool(false)),
         Variable::new("etcd_restore_delete", Kind::Bool, &["With C(-t etcd_keys), whether keys with the prefix that did not exist then are deleted."]).default(Default::Bool(false)),
-        Variable::new("etcd_restore_show_values", Kind::Bool, &["With C(-t etcd_keys) and C(-t etcd_history), whether the run shows values too. They may be secrets."]).default(Default::Bool(false)),
+        Variable::new("etcd_restore_show_values", Kind::Bool, &["With C(-t etcd_keys) and C(-t etcd_history), whether the run shows values too, and objects of Kubernetes as YAML. They may be secrets."]).default(Default::Bool(false)),
         Variable::new("etcd_restore_dir", Kind::Path, &["The directory on each host for the copy of the snapshot, which is deleted at the end."]).default(Default::Str("/var/lib/etcd-restore")),
         WORKERS,
     ],

@@ -118,7 +118,9 @@ argument_specs:
         default: false
       etcd_restore_show_values:
         description:
-          - With C(-t etcd_keys) and C(-t etcd_history), whether the run shows values too. They may be secrets.
+          - >
+            With C(-t etcd_keys) and C(-t etcd_history), whether the run shows values too, and objects of
+            Kubernetes as YAML. They may be secrets.
         type: bool
         default: false
       etcd_restore_dir:

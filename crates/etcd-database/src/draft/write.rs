@@ -65,10 +65,19 @@ impl History {
     ///
     /// Fails if a file cannot be read or written.
     pub fn write(&mut self, checked: &Checked, file: &File) -> Result<Written, Damage> {
+        self.write_as(checked, checked.revision, file)
+    }
+
+    /// The same with a revision that may be higher, as after etcdutl's `--bump-revision` and `--mark-compacted`.
+    ///
+    /// # Errors
+    ///
+    /// Like [`Self::write`].
+    pub fn write_as(&mut self, checked: &Checked, revision: i64, file: &File) -> Result<Written, Damage> {
         let base = self.base.try_clone()?;
         let bolt = open(&base)?;
         let (mut walk, mut loader, mut leases) = (Walk::new(&bolt), Loader::new(file)?, Leases::default());
-        let mut written = Written { revision: checked.revision, ..Written::default() };
+        let mut written = Written { revision, ..Written::default() };
         let buckets = walk.buckets()?;
         if !buckets.iter().any(|bucket| bucket.name == b"lease") {
             return Err(Damage::structure("it has no bucket of leases"));
@@ -86,7 +95,7 @@ impl History {
                     written.unknown_leases =
                         take(&mut leases).write(&mut self.grants, checked.revision, &mut loader)?;
                 }
-                b"meta" => write_meta(&mut walk, bucket, checked.revision, &mut loader)?,
+                b"meta" => write_meta(&mut walk, bucket, revision, &mut loader)?,
                 _ => walk.entries(bucket, &mut |key, value| Ok(loader.put(key, value)?))?,
             }
             loader.end_bucket(&bucket.name)?;
@@ -112,14 +121,14 @@ impl History {
                 last = row.revision;
                 sum.add(row.name, row.value);
                 loader.put(row.name, row.value)?;
-            } else if row.deletes && row.revision == revision && deletion.is_none() {
+            } else if row.deletes && row.revision == revision && revision == written.revision && deletion.is_none() {
                 deletion = Some((row.name.to_vec(), row.value.to_vec()));
             }
             Ok(())
         })?;
         // `--bump-revision` counts from the last record, so the revision needs one even if it only deletes.
-        if last < revision {
-            let (name, value) = deletion.unwrap_or_else(|| stand_in(revision));
+        if last < written.revision {
+            let (name, value) = deletion.unwrap_or_else(|| stand_in(written.revision));
             sum.add(&name, &value);
             loader.put(&name, &value)?;
         }
@@ -128,7 +137,7 @@ impl History {
     }
 }
 
-/// The deletion of a key that never exists, for a base whose last record an old release has compacted away.
+/// The deletion of a key that never exists, for a bumped revision, or a base whose last record an old release has compacted away.
 fn stand_in(revision: i64) -> (Vec<u8>, Vec<u8>) {
     ([&name_of(revision, 0)[..], b"t"].concat(), tombstone(b"/quorum.etcd/rebuilt"))
 }

@@ -4,6 +4,7 @@
 //! members. A restore is meant to leave a mistake out, so it never includes a revision that is dated after the target.
 
 use crate::segment::PROMPT;
+use etcd_advice::Setting;
 use etcd_lineage::recording::{Point, Target};
 use jiff::Timestamp;
 
@@ -58,8 +59,9 @@ impl Search {
         let (Target::Time(time), Some(last)) = (self.target, self.doubtful) else { return None };
         Some(format!(
             "revisions {} to {last} are left out, but may have been written before {time}: the recorder was catching \
-             up, or clocks differed; to include some, set etcd_restore_revision instead",
-            self.reached.revision + 1
+             up, or clocks differed; to include some, set {} instead",
+            self.reached.revision + 1,
+            Setting::Revision
         ))
     }
 }

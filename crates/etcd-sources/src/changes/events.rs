@@ -6,7 +6,11 @@ use crate::selector::Selector;
 use ansible_protocol::Failure;
 use etcd_database::KeyValue;
 use etcd_facts::changes::{Changes, Event, Query};
-use std::collections::VecDeque;
+use etcd_objects::Content;
+use std::collections::{HashMap, VecDeque};
+
+/// How many lines of an object are shown.
+const LINES: usize = 500;
 
 pub(super) struct Events<'a> {
     query: &'a Query,
@@ -20,7 +24,7 @@ struct Row {
     revision: Revision,
     key: Excerpt,
     size: Option<usize>,
-    value: Option<Excerpt>,
+    value: Option<Vec<u8>>,
     can_be_undone: bool,
 }
 
@@ -53,7 +57,7 @@ impl<'a> Events<'a> {
                 revision,
                 key: Excerpt::of(key),
                 size: value.map(<[u8]>::len),
-                value: value.filter(|_| self.query.show_values).map(Excerpt::of),
+                value: value.filter(|_| self.query.show_values).map(<[u8]>::to_vec),
                 can_be_undone: put.is_none_or(|put| put.version > 1 && put.lease == 0) && !key.starts_with(OWN),
             }),
         }
@@ -74,15 +78,36 @@ impl Collector for Events<'_> {
     }
 
     fn finish(self) -> Changes {
-        let events = self.rows.into_iter().map(|row| Event {
-            time: row.revision.time,
-            revision: row.revision.number,
-            key: row.key.shown(),
-            size: row.size,
-            value: row.value.as_ref().map(Excerpt::shown),
-            scope: row.can_be_undone.then(|| row.key.scope()),
-            timeline: None,
-        });
-        Changes { events: events.collect(), ..self.counts }
+        let (mut events, mut objects) = (Vec::new(), HashMap::new());
+        for Row { revision, key, size, value, can_be_undone } in self.rows {
+            let (name, previous) = (key.shown(), objects.remove(&key.shown()));
+            let (value, object) = match value {
+                Some(value) if Content::of(&value) != Content::Other => {
+                    let lines = object_lines(previous.as_deref(), &value);
+                    objects.insert(name.clone(), value);
+                    (None, lines)
+                }
+                value => (value.map(|value| Excerpt::of(&value).shown()), Vec::new()),
+            };
+            let scope = can_be_undone.then(|| key.scope());
+            events.push(Event {
+                time: revision.time,
+                revision: revision.number,
+                key: name,
+                size,
+                value,
+                object,
+                scope,
+                timeline: None,
+            });
+        }
+        Changes { events, ..self.counts }
     }
+}
+
+fn object_lines(previous: Option<&[u8]>, value: &[u8]) -> Vec<String> {
+    let lines =
+        if previous.is_some() { etcd_objects::difference(previous, Some(value)) } else { etcd_objects::lines(value) };
+    let more = (lines.len() > LINES).then(|| format!("... ({} more lines)", lines.len() - LINES));
+    lines.iter().take(LINES).map(|line| Excerpt::of(line.as_bytes()).shown()).chain(more).collect()
 }

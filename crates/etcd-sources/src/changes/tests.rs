@@ -270,6 +270,24 @@ fn the_table_has_the_newest_changes_as_inert_text() {
 }
 
 #[test]
+fn the_table_has_an_object_as_yaml_and_then_its_differences() {
+    let mut script = Script::default();
+    script.fill("/other/*", 2);
+    for (manager, size) in [("helm", "1"), ("kubectl", "{{ 2 }}")] {
+        let metadata = serde_json::json!({ "managedFields": [{ "manager": manager }] });
+        let object =
+            serde_json::json!({ "apiVersion": "a.io/v1", "kind": "Widget", "metadata": metadata, "size": size });
+        script.put("/registry/a.io/widgets/w", object.to_string().as_bytes());
+    }
+    script.put("/registry/secrets/shop/s", b"k8s:enc:aescbc:v1:key1:\xff");
+
+    let table = script.table(&Query { show_values: true, ..query("/registry/") });
+    assert_eq!(table[2..6], ["  apiVersion: a.io/v1", "  kind: Widget", "  metadata: {}", r#"  size: "1""#]);
+    assert_eq!(table[10..12], [r#"  - size: "1""#, r#"  + size: "{\x7b 2 }}""#]);
+    assert_eq!(table[14], "  # the value is encrypted by the API server, with aescbc:v1:key1 (24 bytes)");
+}
+
+#[test]
 fn the_table_of_a_namespace_has_its_objects_without_events() {
     let mut script = Script::default();
     for path in ["pods/shop/web", "pods/shop2/web", "events/shop/started"] {

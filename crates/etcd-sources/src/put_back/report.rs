@@ -1,8 +1,10 @@
 //! What becomes of each key, and the lines that say so.
 
-use ansible_protocol::{Failure, Outcome, grouped};
+use ansible_protocol::{Failure, grouped};
+use etcd_advice::Setting;
 use etcd_database::Stored;
 use etcd_keyspace::{Difference, shown, too_large};
+use etcd_objects::Content;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use strum::{EnumIter, IntoEnumIterator};
@@ -12,25 +14,58 @@ const NAMED: usize = 50;
 
 /// What may be written besides missing keys.
 #[derive(Clone, Copy, Debug, Deserialize)]
-pub(super) struct Allowed {
-    overwrite: bool,
-    delete: bool,
+pub struct Allowed {
+    /// Whether changed keys get their earlier value.
+    pub overwrite: bool,
+    /// Whether new keys are deleted.
+    pub delete: bool,
 }
 
 /// What becomes of a key that differs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, EnumIter)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Fate {
+pub enum Fate {
+    /// It was missing.
     Created,
+    /// It had another value.
     Overwritten,
+    /// It was new.
     Deleted,
     /// Another client has written it since it was read.
     Conflicting,
     /// No member accepts a request of its size.
     TooLarge,
+    /// It has or had a lease.
     Leased,
+    /// It has another value, and stays.
     Differing,
+    /// It is new, and stays.
     Extra,
+}
+
+/// What has become of the keys, or would.
+#[derive(Debug)]
+pub struct Report {
+    /// The same as text.
+    pub lines: Vec<String>,
+    /// The names of the keys that differ.
+    pub differences: BTreeMap<Fate, Vec<String>>,
+    /// Whether any is written.
+    pub changed: bool,
+    /// The failure for those that no member accepts.
+    pub too_large: Option<Failure>,
+}
+
+impl Report {
+    /// How many keys are written.
+    #[must_use]
+    pub fn written(&self) -> usize {
+        self.differences.iter().filter(|(fate, _)| fate.writes()).map(|(_, keys)| keys.len()).sum()
+    }
+
+    pub(super) fn replaces_values(&self) -> bool {
+        !self.differences[&Fate::Overwritten].is_empty() || !self.differences[&Fate::Deleted].is_empty()
+    }
 }
 
 impl Fate {
@@ -59,8 +94,8 @@ impl Fate {
             Self::Conflicting => "written by another client meanwhile, and left as they are".into(),
             Self::TooLarge => "larger than the members accept, and left as they are".into(),
             Self::Leased => "with a lease, and left to their clients".into(),
-            Self::Differing => "changed, and left as they are without etcd_restore_overwrite".into(),
-            Self::Extra => "new, and left as they are without etcd_restore_delete".into(),
+            Self::Differing => format!("changed, and left as they are without {}", Setting::Overwrite),
+            Self::Extra => format!("new, and left as they are without {}", Setting::Delete),
         }
     }
 }
@@ -81,22 +116,11 @@ impl<'a> Fates<'a> {
             .flat_map(move |(fate, all)| listing(&fate.heading(check_mode), all.iter().map(|one| line(one, values))))
     }
 
-    pub(super) fn replace_values(&self) -> bool {
-        !self.0[&Fate::Overwritten].is_empty() || !self.0[&Fate::Deleted].is_empty()
-    }
-
-    /// The result of the module, which fails if a key was too large.
-    pub(super) fn outcome(&self, report: Vec<String>, check_mode: bool) -> Result<Outcome, Failure> {
+    pub(super) fn report(&self, lines: Vec<String>, check_mode: bool) -> Report {
         let changed = self.0.iter().any(|(fate, all)| fate.writes() && !all.is_empty());
-        let names = BTreeMap::from_iter(
-            self.0.iter().map(|(fate, all)| (fate, Vec::from_iter(all.iter().map(|one| shown(one.key))))),
-        );
-
+        let names = self.0.iter().map(|(fate, all)| (*fate, all.iter().map(|one| shown(one.key)).collect()));
         let others = if check_mode { "all other keys would be written" } else { "all other keys were written" };
-        match too_large(&self.0[&Fate::TooLarge], others) {
-            Some(failure) => Err(failure.with("changed", changed).with("differences", names).with("report", report)),
-            None => Ok(Outcome::new(changed).with("differences", names).with("report", report)),
-        }
+        Report { lines, differences: names.collect(), changed, too_large: too_large(&self.0[&Fate::TooLarge], others) }
     }
 }
 
@@ -105,10 +129,19 @@ pub(super) fn listing(heading: &str, lines: impl ExactSizeIterator<Item = String
     let count = lines.len();
     let heading = (count > 0).then(|| format!("{count} {heading}:"));
     let more = (count > NAMED).then(|| format!("  and {} more", count - NAMED));
-    heading.into_iter().chain(lines.take(NAMED)).chain(more).collect()
+    let lines = lines.take(NAMED).flat_map(|text| Vec::from_iter(text.lines().map(str::to_owned)));
+    heading.into_iter().chain(lines).chain(more).collect()
 }
 
 pub(super) fn line(one: &Difference<'_>, values: bool) -> String {
+    let [then, now] = [one.then, one.now].map(|stored| stored.map(|stored| stored.value.as_slice()));
+    if values && then.or(now).is_some_and(|value| Content::of(value) != Content::Other) {
+        let lines = etcd_objects::difference(now, then);
+        return lines
+            .iter()
+            .fold(format!("  {}", shown(one.key)), |text, line| format!("{text}\n    {}", shown(line.as_bytes())));
+    }
+
     let value = |when: &str, stored: Option<&Stored>| {
         stored.filter(|_| values).map(|stored| format!("  {when}: {}", shown(&stored.value))).unwrap_or_default()
     };

@@ -1,0 +1,114 @@
+//! The keys of a selection without their values, so that those of two large databases fit into memory.
+
+use crate::scope::Scope;
+use crate::source::Source;
+use ansible_protocol::Failure;
+use etcd_database::Stored;
+use foldhash::quality::RandomState;
+use itertools::Itertools;
+use std::collections::BTreeMap;
+use std::hash::BuildHasher;
+use std::path::Path;
+use std::sync::LazyLock;
+
+/// Its seed is random, so that no client can choose two values with one digest.
+static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::default);
+
+/// Keys at one revision.
+#[derive(Debug)]
+pub struct Listing {
+    /// That revision.
+    pub revision: i64,
+    /// The keys, in their order.
+    pub keys: BTreeMap<Box<[u8]>, Entry>,
+}
+
+/// What is kept of a key.
+#[derive(Clone, Copy, Debug)]
+pub struct Entry {
+    /// The bytes of its value.
+    pub size: u32,
+    /// The revision of its last change.
+    pub mod_revision: i64,
+    /// Whether it ends with a lease.
+    pub has_lease: bool,
+    digest: u64,
+}
+
+/// A key that is not the same in two listings. At least one has it.
+#[derive(Clone, Copy, Debug)]
+pub struct Change<'a> {
+    /// The key.
+    pub key: &'a [u8],
+    /// What the first one has.
+    pub before: Option<&'a Entry>,
+    /// What the second one has.
+    pub after: Option<&'a Entry>,
+}
+
+impl Entry {
+    fn of(stored: &Stored) -> Self {
+        let size = stored.value.len().try_into().unwrap_or(u32::MAX);
+        Self {
+            size,
+            mod_revision: stored.mod_revision,
+            has_lease: stored.has_lease,
+            digest: HASHER.hash_one(&stored.value),
+        }
+    }
+}
+
+impl Listing {
+    /// Reads a source once.
+    ///
+    /// # Errors
+    ///
+    /// Those of the source.
+    pub fn read(source: &mut dyn Source, scope: &Scope<'_>, scratch: &Path) -> Result<Self, Failure> {
+        let mut keys = BTreeMap::new();
+        let revision =
+            source.walk(scope, scratch, &mut |key, stored| match stored.filter(|_| scope.selector.has(key)) {
+                Some(stored) => drop(keys.insert(key.into(), Entry::of(&stored))),
+                None => drop(keys.remove(key)),
+            })?;
+        Ok(Self { revision, keys })
+    }
+
+    /// Reads its source again, and passes on the value of each of its keys, in no order.
+    ///
+    /// # Errors
+    ///
+    /// Those of the source.
+    pub fn values(
+        &self,
+        source: &mut dyn Source,
+        scope: &Scope<'_>,
+        scratch: &Path,
+        mut visit: impl FnMut(&[u8], Stored) + Send,
+    ) -> Result<(), Failure> {
+        // One revision may put a key twice.
+        let is_listed = |key: &[u8], stored: &Stored| {
+            self.keys.get(key).is_some_and(|entry| {
+                entry.mod_revision == stored.mod_revision && entry.digest == Entry::of(stored).digest
+            })
+        };
+        let walked = source.walk(scope, scratch, &mut |key, stored| {
+            stored.filter(|stored| is_listed(key, stored)).into_iter().for_each(|stored| visit(key, stored));
+        });
+        walked.map(drop)
+    }
+
+    /// The keys whose existence or value differs in a later listing, in their order.
+    pub fn changes<'a>(&'a self, later: &'a Self) -> impl Iterator<Item = Change<'a>> {
+        self.keys.iter().merge_join_by(&later.keys, |(one, _), (other, _)| one.cmp(other)).filter_map(|pair| {
+            let (before, after) = pair.left_and_right();
+            let key = before.or(after)?.0;
+            let [before, after] = [before, after].map(|side| side.map(|(_, entry)| entry));
+            (before.map(|entry| entry.digest) != after.map(|entry| entry.digest)).then_some(Change {
+                key,
+                before,
+                after,
+            })
+        })
+    }
+}

@@ -1,0 +1,89 @@
+//! The work of the module `etcd_keys`: its options, and its result.
+
+use super::{Allowed, Mode, Past, PutBack, Report};
+use crate::cluster::Cluster;
+use crate::plain::Plain;
+use crate::settings::Settings;
+use crate::source::Source;
+use ansible_protocol::{Context, Failure, Outcome};
+use etcd_cluster::connection::Connection;
+use etcd_facts::KeySelection;
+use etcd_facts::changes::Changes;
+use serde::Deserialize;
+use std::path::{Path, PathBuf};
+
+/// The parameters.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    #[serde(flatten)]
+    connection: Connection,
+    #[serde(flatten)]
+    selection: KeySelection,
+    path: Option<PathBuf>,
+    until_path: Option<PathBuf>,
+    recorded: Vec<Changes>,
+    origin: Option<String>,
+    revision: Option<i64>,
+    #[serde(flatten)]
+    allowed: Allowed,
+    show_values: bool,
+    without_hash: bool,
+    quota: u64,
+    same_history: bool,
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report. Keys that were written before it stay, and the same call writes the rest.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let Params { connection, selection, recorded, revision, allowed, show_values, quota, .. } = &params;
+    let scope = crate::Scope::new(selection)?;
+    if selection.is_unset() {
+        return Err(Failure::invalid_option("prefix is empty: name the start of the keys to put back, such as /app/"));
+    }
+    if revision.is_some_and(|revision| revision < 1) {
+        return Err(Failure::invalid_option("revision must be 1 or more"));
+    }
+    let origin = params.path.as_ref().map(|path| params.origin.clone().unwrap_or_else(|| path.display().to_string()));
+    if let Some((path, origin)) = params.path.as_ref().zip(origin.as_ref()).filter(|_| params.same_history) {
+        etcd_snapshots::origin::refuse_foreign(connection, path, origin)?;
+    }
+
+    let (settings, scratch) =
+        (Settings { without_hash: params.without_hash, ..Settings::default() }, std::env::temp_dir());
+    let mut past =
+        Past::read(params.source(params.path.as_deref(), *revision, &settings).as_mut(), origin, &scope, &scratch)?;
+    if let Some(until) = selection.until_revision {
+        past.check_until(until)?;
+        past.until = Some((
+            until,
+            params.source(params.until_path.as_deref(), Some(until), &settings).keys(&scope, &scratch)?.1,
+        ));
+    }
+
+    let put_back =
+        PutBack { connection, scope: &scope, recorded, allowed: *allowed, show_values: *show_values, quota: *quota };
+    let Report { lines, differences, changed, too_large } =
+        put_back.run(past, if context.check_mode { Mode::Predict } else { Mode::Write })?;
+    match too_large {
+        Some(failure) => Err(failure.with("changed", changed).with("differences", differences).with("report", lines)),
+        None => Ok(Outcome::new(changed).with("differences", differences).with("report", lines)),
+    }
+}
+
+impl Params {
+    /// A file, or without one the cluster itself.
+    fn source<'a>(
+        &'a self,
+        path: Option<&Path>,
+        revision: Option<i64>,
+        settings: &'a Settings,
+    ) -> Box<dyn Source + 'a> {
+        match path {
+            Some(path) => Box::new(Plain::new(path, None, settings)),
+            None => Box::new(Cluster { connection: &self.connection, revision }),
+        }
+    }
+}

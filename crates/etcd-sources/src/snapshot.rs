@@ -1,0 +1,165 @@
+//! A database on this machine, which every source can become: at its last revision, or at an earlier one that it has not compacted.
+
+use crate::scope::Scope;
+use crate::source::{Saved, Scan, Source, Visit};
+use crate::{breakdown, changes};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
+use etcd_database::draft::Draft;
+use etcd_database::{Contents, KeyValue, Stored, is_other_file, read_compacted, read_file, verify_as, verify_changes};
+use etcd_facts::changes::Query;
+use etcd_facts::usage::Breakdown;
+use etcd_host::disk;
+use etcd_host::files::{parent, unwritten};
+use etcd_host::part::{Part, sweep};
+use etcd_snapshots::target;
+use etcd_snapshots::unpack::Unpacking;
+use std::fs::File;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use tempfile::TempPath;
+
+/// A plain snapshot, or the database of a stopped member. It is verified whenever it is read.
+#[derive(Clone, Debug)]
+pub struct Snapshot {
+    path: PathBuf,
+    name: String,
+    without_hash: bool,
+    /// `None` for its last one.
+    revision: Option<i64>,
+    /// Deletes a temporary file after its last use.
+    _temporary: Option<Rc<TempPath>>,
+    /// What the user should know about it.
+    pub warnings: Vec<String>,
+}
+
+impl Snapshot {
+    /// A file that is read where it is.
+    pub(crate) fn of_file(path: PathBuf, name: String, without_hash: bool) -> Self {
+        Self { path, name, without_hash, revision: None, _temporary: None, warnings: Vec::new() }
+    }
+
+    /// A temporary file that `save` writes.
+    pub(crate) fn saved(
+        name: String,
+        scratch: &Path,
+        save: impl FnOnce(&Path) -> Result<Saved, Failure>,
+    ) -> Result<Self, Failure> {
+        let unused = tempfile::Builder::new().prefix(".quorum-source-").make_in(scratch, |_| Ok(()));
+        let path = unused.map_err(|error| unwritten(scratch, error))?.into_temp_path();
+        let Saved { warnings, .. } = save(&path)?;
+
+        let file = Self::of_file(path.to_path_buf(), name, true);
+        Ok(Self { _temporary: Some(Rc::new(path)), warnings, ..file })
+    }
+
+    /// The same at this revision, or without one at its last.
+    #[must_use]
+    pub fn at(self, revision: Option<i64>) -> Self {
+        Self { revision, ..self }
+    }
+
+    /// Its file, with all revisions.
+    #[must_use]
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// Whether its file is a whole database, without a SHA-256 after it.
+    #[must_use]
+    pub fn lacks_hash(&self) -> bool {
+        is_other_file(&self.path).unwrap_or(false) && read_file(&self.path, read_compacted).is_ok()
+    }
+
+    /// Writes a snapshot that has no earlier revisions, and whose own one is higher by `bump`. `dest` appears only when it is verified.
+    ///
+    /// # Errors
+    ///
+    /// If the database is damaged or lacks the revision; kind `io` if `dest` cannot be written.
+    pub fn rewrite(&self, dest: &Path, bump: i64) -> Result<Saved, Failure> {
+        let revision = self.revision_in(&verify_as(&self.path, &self.name, self.without_hash)?.contents)?;
+        let bumped = revision
+            .checked_add(bump)
+            .ok_or_else(|| Failure::invalid_option(format!("no revision is as high as {revision} and {bump}")))?;
+        let directory = parent(dest);
+        target::check_file(dest)?;
+        disk::make_dir(directory, 0o700)?;
+        sweep(directory);
+
+        let mut history = read_file(&self.path, |file| Draft::new(file.try_clone()?, directory)?.finish())?;
+        let checked = history.check(revision, &[]).map_err(|damage| unwritten(dest, damage))?;
+        disk::check_room(directory, checked.size, "the snapshot", "")?;
+
+        let part = Part::create(directory, "rewritten").map_err(|error| unwritten(dest, error))?;
+        let written = history.write_as(&checked, bumped, part.file()).map_err(|damage| unwritten(dest, damage))?;
+        part.complete(0o600).map_err(|error| unwritten(dest, error))?;
+        let found = written.verify(part.path())?;
+        part.replace(dest).map_err(|error| unwritten(dest, error))?;
+        Ok(Saved::of(found))
+    }
+
+    /// Refuses a revision that it does not have.
+    fn revision_in(&self, Contents { revision: last, compacted, .. }: &Contents) -> Result<i64, Failure> {
+        let (revision, first) = (self.revision.unwrap_or(*last), (*compacted).max(1));
+        if (first..=*last).contains(&revision) {
+            return Ok(revision);
+        }
+        let other = if revision < first { "an earlier snapshot" } else { "a later snapshot" };
+        Err(
+            refused!(KeysNotFound; "{} has revisions {first} to {last}, and not {revision}: choose one of those, or {other}", self.name),
+        )
+    }
+}
+
+impl Source for Snapshot {
+    fn name(&self) -> String {
+        self.name.clone()
+    }
+
+    fn save(&mut self, dest: &Path) -> Result<Saved, Failure> {
+        if self.revision.is_some() || self.lacks_hash() {
+            return self.rewrite(dest, 0);
+        }
+        let file = File::open(&self.path).map_err(|error| Failure::io(format_args!("read {}", self.name), error))?;
+        Saved::unpack(
+            &Unpacking { origin: &self.name, identity: None, max_size: u64::MAX, without_hash: false },
+            file,
+            dest,
+        )
+    }
+
+    fn snapshot(&mut self, _scratch: &Path) -> Result<Self, Failure> {
+        Ok(self.clone())
+    }
+
+    fn walk(&mut self, scope: &Scope<'_>, _scratch: &Path, visit: &mut Visit<'_>) -> Result<i64, Failure> {
+        let last = self.revision.unwrap_or(i64::MAX);
+        let found = verify_changes(&self.path, &self.name, self.without_hash, |revision, key, put| {
+            if revision <= last && scope.has(key) {
+                visit(key, put.map(|put| stored(put, revision)));
+            }
+        })?;
+        self.revision_in(&found.contents)
+    }
+
+    fn usage(&mut self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
+        if self.revision.is_some() {
+            return Self::saved(self.name(), scratch, |path| self.rewrite(path, 0))?.usage(top, scratch);
+        }
+        breakdown::of_file(&self.path, self.name(), self.without_hash, top)
+    }
+
+    fn changes(&mut self, query: &Query, scratch: &Path) -> Result<Scan, Failure> {
+        let contents = self.verify(scratch)?.contents;
+        changes::of_database(&self.path, contents.compacted, self.revision_in(&contents)?, query).map(Scan::Changes)
+    }
+
+    fn verify(&mut self, _scratch: &Path) -> Result<etcd_database::Snapshot, Failure> {
+        let found = verify_as(&self.path, &self.name, self.without_hash)?;
+        self.revision_in(&found.contents).map(|_| found)
+    }
+}
+
+fn stored(put: &KeyValue<'_>, mod_revision: i64) -> Stored {
+    Stored { value: put.value.to_vec(), create_revision: put.create_revision, mod_revision, has_lease: put.lease != 0 }
+}
