@@ -55,7 +55,8 @@ impl Entry {
 }
 
 /// The module of a file name. Ansible adds a prefix to the names of binary modules on the target.
-fn module_of(word: &OsStr) -> Option<&OsStr> {
+#[must_use]
+pub fn module_of(word: &OsStr) -> Option<&OsStr> {
     let name = Path::new(word).file_stem()?;
     Some(name.to_str().and_then(|name| name.strip_prefix("AnsiballZ_")).map_or(name, OsStr::new))
 }

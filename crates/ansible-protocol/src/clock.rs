@@ -1,8 +1,8 @@
 //! The time, also in the format of file names.
 
-use jiff::Timestamp;
-use jiff::civil::DateTime;
-use jiff::tz::Offset;
+use jiff::civil::{Date, DateTime};
+use jiff::tz::{Offset, TimeZone};
+use jiff::{Span, SpanRelativeTo, Timestamp};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 const COMPACT: &str = "%Y%m%dT%H%M%SZ";
@@ -32,6 +32,35 @@ pub fn read_compact(text: &str) -> Option<Timestamp> {
 #[must_use]
 pub fn read(text: &str) -> Option<Timestamp> {
     text.parse().ok()
+}
+
+/// A time as people write it: in UTC unless it has an offset, or an age. A date stands for its end.
+#[must_use]
+pub fn read_written(text: &str) -> Option<Timestamp> {
+    if let Some(time) = text.parse().ok().or_else(|| ago(text)) {
+        return Some(time);
+    }
+    // jiff accepts more than a type holds: it would drop the time of a date, and the zone in brackets of a time.
+    let civil = match text {
+        _ if text.contains('[') => return None,
+        _ if text.contains(['T', 't', ' ']) => text.parse::<DateTime>().ok()?,
+        _ => text.parse::<Date>().ok()?.at(23, 59, 59, 0),
+    };
+    TimeZone::UTC.to_timestamp(civil).ok()
+}
+
+fn ago(text: &str) -> Option<Timestamp> {
+    // jiff would take 09:00:00 for nine hours.
+    let age = text.parse::<Span>().ok().filter(|_| !text.contains(':'))?;
+    now().checked_sub(age.abs().to_duration(SpanRelativeTo::days_are_24_hours()).ok()?).ok()
+}
+
+/// The start of a period that begins with this time. It includes all of a day.
+#[must_use]
+pub fn start_of(text: &str, time: Timestamp) -> Timestamp {
+    let is_date = text.chars().all(|letter| letter.is_ascii_digit() || letter == '-');
+    let midnight = time.to_zoned(TimeZone::UTC).start_of_day().ok().filter(|_| is_date);
+    midnight.map_or(time, |midnight| midnight.timestamp())
 }
 
 #[cfg(test)]

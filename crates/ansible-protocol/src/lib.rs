@@ -37,7 +37,7 @@ mod task;
 mod yaml;
 
 pub use args::{Arguments, misspelt, nearest, read_arguments};
-pub use cli::{Hooks, main};
+pub use cli::{Hooks, main, module_of};
 pub use coerce::boolean;
 pub use doc::paragraphs;
 pub use listing::{grouped, listed};

@@ -1,5 +1,6 @@
 //! How the user has started the run, which decides how a suggested command or setting is written.
 
+use crate::Program;
 use ansible_protocol::{ModuleSpec, Object};
 use etcd_facts::Cluster;
 use serde::Deserialize;
@@ -55,6 +56,9 @@ pub struct Invocation {
     /// The options of the module, for a task on which the variables of the roles have no effect. Otherwise none.
     #[serde(skip)]
     pub options: Vec<&'static str>,
+    /// How the user has called `quorum-etcd`, if that is what runs.
+    #[serde(skip)]
+    pub program: Option<Program>,
 }
 
 impl Invocation {

@@ -6,6 +6,8 @@ mod code;
 mod command;
 /// How the user has started the run.
 mod invocation;
+/// Commands and settings for the command line.
+mod program;
 /// What a run has changed before a refusal.
 mod progress;
 /// Refusals as values, and their report.
@@ -18,6 +20,7 @@ mod unloaded;
 pub use code::Code;
 pub use command::{Command, Manual, Playbook, quoted};
 pub use invocation::Invocation;
+pub use program::Program;
 pub use progress::Progress;
 pub use refusal::{Findings, Refusal, Work};
 pub use setting::Setting;

@@ -1,6 +1,7 @@
-//! What a message asks the user to set: a variable of the roles, or, in a task outside of them, the option of its module.
+//! What a message asks the user to set: a variable of the roles, the option of its module in a task outside of them, or a
+//! flag of the command line.
 
-use crate::Invocation;
+use crate::{Invocation, program};
 use etcd_facts::Force;
 use std::fmt::{self, Display, Formatter};
 
@@ -43,6 +44,27 @@ settings! {
     HeartbeatInterval: "etcd_heartbeat_interval", [("config_state", "heartbeat-interval")];
     ElectionTimeout: "etcd_election_timeout", [("config_state", "election-timeout")];
     Quota: "etcd_quota_backend_bytes", [("config_state", "quota-backend-bytes")];
+    CaCert: "ca_cert", [];
+    ClientFiles: "client_cert and client_key", [];
+    Cluster: "etcd_cluster", [];
+    Snapshot: "etcd_snapshot", [];
+    ClusterId: "etcd_snapshot_cluster_id", [];
+    Time: "etcd_restore_time", [];
+    Revision: "etcd_restore_revision", [];
+    Timeline: "etcd_restore_timeline", [];
+    Namespace: "etcd_restore_namespace", [];
+    Overwrite: "etcd_restore_overwrite", [];
+    Delete: "etcd_restore_delete", [];
+    Since: "etcd_history_since", [];
+    Until: "etcd_history_until", [];
+    HistoryLimit: "etcd_history_limit", [];
+    Identity: "etcd_backup_identity", [];
+    MaxSize: "etcd_backup_max_size", [];
+    BackupDir: "etcd_backup_dir", [];
+    CopyTo: "etcd_backup_copy_to", [];
+    Credentials: "etcd_backup_credentials", [];
+    InstanceCredentials: "instance_credentials: true", [];
+    BackupTimeout: "etcd_backup_timeout", [];
 }
 
 const fn option(name: &'static str) -> Wording {
@@ -54,7 +76,8 @@ impl Setting {
     #[must_use]
     pub fn render(self, invocation: &Invocation) -> &'static str {
         let (variable, options) = Self::WORDS[self as usize];
-        choose(options, invocation).unwrap_or(variable)
+        let flag = invocation.program.as_ref().and_then(|_| program::flag(variable));
+        flag.or_else(|| choose(options, invocation)).unwrap_or(variable)
     }
 }
 

@@ -4,9 +4,7 @@ use ansible_protocol::clock;
 use etcd_advice::{Command, Refusal, refusal};
 use etcd_facts::Location;
 use etcd_facts::backup::Form;
-use jiff::civil::{Date, DateTime};
-use jiff::tz::TimeZone;
-use jiff::{Span, SpanRelativeTo, Timestamp};
+use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;
 use std::path::PathBuf;
@@ -36,26 +34,6 @@ pub(crate) struct Named {
     revision: Value,
 }
 
-/// A time in UTC unless it has an offset, or an age. A date stands for its end.
-fn time(text: &str) -> Option<Timestamp> {
-    if let Some(time) = text.parse().ok().or_else(|| ago(text)) {
-        return Some(time);
-    }
-    // jiff accepts more than a type holds: it would drop the time of a date, and the zone in brackets of a time.
-    let civil = match text {
-        _ if text.contains('[') => return None,
-        _ if text.contains(['T', 't', ' ']) => text.parse::<DateTime>().ok()?,
-        _ => text.parse::<Date>().ok()?.at(23, 59, 59, 0),
-    };
-    TimeZone::UTC.to_timestamp(civil).ok()
-}
-
-fn ago(text: &str) -> Option<Timestamp> {
-    // jiff would take 09:00:00 for nine hours.
-    let age = text.parse::<Span>().ok().filter(|_| !text.contains(':'))?;
-    clock::now().checked_sub(age.abs().to_duration(SpanRelativeTo::days_are_24_hours()).ok()?).ok()
-}
-
 /// Whether it begins like a date, and does not look like a file.
 fn resembles_time(text: &str) -> bool {
     let is_dated = text.chars().take_while(|letter| letter.is_ascii_digit() || *letter == '-').count() >= 8;
@@ -68,7 +46,7 @@ fn resembles_time(text: &str) -> bool {
 ///
 /// If it is no time, or only the first word of one.
 pub fn time_in(variable: &str, text: &str, stray: &str) -> Result<Timestamp, Refusal> {
-    match time(text) {
+    match clock::read_written(text) {
         Some(_) if !stray.is_empty() => Err(split(variable, text, stray)),
         Some(time) => Ok(time),
         None => Err(refusal!(SnapshotLocation, "";
@@ -80,7 +58,7 @@ pub fn time_in(variable: &str, text: &str, stray: &str) -> Result<Timestamp, Ref
 /// Refuses the first word of a time.
 fn split(variable: &str, named: &str, stray: &str) -> Refusal {
     let whole = [format!("{named}T{}", stray.replace(' ', "")), format!("{named}{stray}")];
-    let whole = whole.into_iter().find(|whole| time(whole).is_some());
+    let whole = whole.into_iter().find(|whole| clock::read_written(whole).is_some());
     refusal!(SnapshotLocation, "", option = Command::again().set(variable, whole.as_deref().unwrap_or("2026-01-02T09:00+01:00"));
             "Ansible splits -e at spaces, so {variable} is only {named}, and {stray} belongs to no variable: write the time as one word, as in {option}")
 }
@@ -118,7 +96,11 @@ impl Named {
                 "{named} is a temporary copy of an earlier restore, which the next one deletes: rename it first"));
         }
         let form = Form::of(named);
-        let until = if named == "latest" { Some(String::new()) } else { time(named).map(|time| time.to_string()) };
+        let until = if named == "latest" {
+            Some(String::new())
+        } else {
+            clock::read_written(named).map(|time| time.to_string())
+        };
         let is_file = self.directory.join(named).exists();
         match until {
             _ if is_file => {}

@@ -44,6 +44,8 @@ pub mod patching;
 pub mod process;
 /// Executables on the host.
 pub mod programs;
+/// How far long work has come.
+pub mod progress;
 /// The releases of etcd.
 pub mod release;
 /// Changes that a restart would apply.
