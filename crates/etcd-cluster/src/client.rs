@@ -62,6 +62,11 @@ impl Session {
     /// Fails with kind `unreachable`, `tls` or `timeout`. The message contains the endpoint and the cause.
     pub async fn connect(&self, endpoint: &str) -> Result<MemberClient, Failure> {
         let endpoint = normalise(endpoint)?;
+        if self.only_endpoints && !self.endpoints().contains(&endpoint) {
+            return Err(
+                etcd_advice::refused!(MemberNotReady; "{endpoint} is not among the endpoints, and was not asked"),
+            );
+        }
         // Boxed, so that the future does not take up stack space in all callers.
         Box::pin(MemberClient::connect(&endpoint, self)).await
     }

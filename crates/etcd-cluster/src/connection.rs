@@ -64,6 +64,18 @@ pub struct Connection {
     pub timeout: u64,
     /// The timeout for connecting to one endpoint, in seconds.
     pub dial_timeout: u64,
+    /// What only the command line asks for.
+    #[serde(skip)]
+    pub policy: Policy,
+}
+
+/// Which servers a session talks to.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Policy {
+    /// Whether it connects to nothing but its endpoints, whatever the members advertise.
+    pub only_endpoints: bool,
+    /// Whether it accepts any certificate of a server.
+    pub skips_verification: bool,
 }
 
 impl Connection {
@@ -103,6 +115,7 @@ pub struct Session {
     pub(crate) token: TokenCell,
     /// The configuration of this host's member, as it was started and as it is now. It may name listeners for HTTP.
     pub(crate) config_files: Vec<PathBuf>,
+    pub(crate) only_endpoints: bool,
     dial_timeout: Duration,
     deadline: Instant,
 }
@@ -129,6 +142,7 @@ impl Session {
             login: login.map(|(user, password)| Arc::new(Login { user, password })),
             token: TokenCell::default(),
             config_files: vec!["/run/etcd/etcd.conf".into(), "/etc/etcd/etcd.conf".into()],
+            only_endpoints: connection.policy.only_endpoints,
             dial_timeout: Duration::from_secs(connection.dial_timeout.max(1)),
             deadline: Instant::now() + Duration::from_secs(connection.timeout.max(1)),
         })
@@ -253,17 +267,7 @@ mod tests {
     #[test]
     fn what_is_avoided_is_tried_last() {
         let endpoints = ["10.0.0.1:2379", "10.0.0.2:2379", "10.0.0.3:2379"];
-        let connection = Connection {
-            endpoints: endpoints.map(str::to_owned).to_vec(),
-            ca_cert: None,
-            client_cert: None,
-            client_key: None,
-            login_user: None,
-            login_password: None,
-            timeout: 1,
-            dial_timeout: 1,
-            fallback_files: None,
-        };
+        let connection = Connection { endpoints: endpoints.map(str::to_owned).to_vec(), ..Connection::default() };
         let session = Session::new(&connection).unwrap().avoiding(&["https://10.0.0.1:2379/".to_owned()]);
         assert_eq!(session.endpoints(), ["https://10.0.0.2:2379", "https://10.0.0.3:2379", "https://10.0.0.1:2379"]);
     }

@@ -3,7 +3,7 @@
 use crate::password;
 use crate::tls::Tls;
 use ansible_protocol::{Failure, Fault};
-use etcd_advice::{Playbook, Setting, refused};
+use etcd_advice::{Invocation, Playbook, Setting, refused};
 use etcd_client::Error;
 use tonic::{Code, Status};
 
@@ -122,11 +122,17 @@ pub(crate) fn transport_failure(endpoint: &str, tls: Option<&Tls>, error: &dyn s
         return closed_by(endpoint, tls.map_or("it rejects the client certificate", |tls| &tls.rejection));
     }
     if has("UnknownIssuer") && tls.is_some_and(|tls| !tls.has_ca) {
-        return Failure::new(Fault::Tls, format!("cannot verify the certificate of {endpoint}: set ca_cert"));
+        return Failure::new(
+            Fault::Tls,
+            format!("cannot verify the certificate of {endpoint}: set {}", Setting::CaCert),
+        );
     }
     let renew = Playbook::Etcd.run().tag("etcd_cert");
     let (kind, cause) = if has("UnknownIssuer") || has("BadSignature") {
-        (Fault::Tls, "its certificate was issued by an authority that ca_cert lacks".to_owned())
+        (Fault::Tls, format!("its certificate was issued by an authority that {} lacks", Setting::CaCert))
+    } else if has("invalid peer certificate") && Invocation::current().program.is_some() {
+        // It has the valid names or times, and no playbook may manage this etcd.
+        (Fault::Tls, root.to_owned())
     } else if has("certificate expired") || has("Expired") {
         (Fault::Tls, format!("a certificate has expired: renew it with {renew}"))
     } else if has("NotValidForName") || has("not valid for name") {

@@ -47,17 +47,21 @@ impl Tls {
         };
         let rejection = match &identity {
             Some(identity) => identity.rejection(),
-            None => "it requires a client certificate: set client_cert and client_key".to_owned(),
+            None => format!("it requires a client certificate: set {}", Setting::ClientFiles),
         };
-        Ok(Self { config: config(ca.as_ref(), identity.as_ref()).map(Arc::new), rejection, has_ca: ca.is_some() })
+        let config = config(ca.as_ref(), identity.as_ref(), connection.policy.skips_verification).map(Arc::new);
+        Ok(Self { config, rejection, has_ca: ca.is_some() })
     }
 }
 
-fn config(ca: Option<&Pem>, identity: Option<&Identity>) -> Result<ClientConfig, String> {
+fn config(ca: Option<&Pem>, identity: Option<&Identity>, skips_verification: bool) -> Result<ClientConfig, String> {
     let provider = Arc::new(crypto::provider());
     let builder = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
     let builder = builder.map_err(|error| error.to_string())?;
     let builder = match ca {
+        _ if skips_verification => builder
+            .dangerous()
+            .with_custom_certificate_verifier(trust::any_server(provider.signature_verification_algorithms)),
         Some(ca) => {
             let verifier = trust::verifier(&ca.certificates()).map_err(|_| ca.damaged())?;
             builder.dangerous().with_custom_certificate_verifier(verifier)

@@ -28,7 +28,7 @@ pub fn verifier(roots: &[CertificateDer<'static>]) -> Result<Arc<dyn ServerCertV
     Ok(Arc::new(Verifier { trust: Trust::Roots { strict, roots: roots.to_vec() }, algorithms }))
 }
 
-/// A verifier that accepts every certificate. Only for requests without a secret.
+/// A verifier that accepts every certificate. Only for requests without a secret, or if the user asks for it.
 #[must_use]
 pub fn any_server(algorithms: WebPkiSupportedAlgorithms) -> Arc<dyn ServerCertVerifier> {
     Arc::new(Verifier { trust: Trust::AnyServer, algorithms })

@@ -13,6 +13,8 @@ pub(crate) mod history;
 mod latest;
 /// All snapshots and timelines of a cluster.
 mod listing;
+/// The catalogue of the command line.
+pub(crate) mod places;
 /// The recordings of a cluster, and their table.
 mod recordings;
 /// Descendants and parents of the cluster.
@@ -29,13 +31,16 @@ mod targets;
 mod timelines;
 
 use ansible_protocol::{Failure, Outcome};
+use choosing::Chosen;
 use etcd_advice::{Command, Findings, Refusal, refusal};
 use etcd_facts::Job;
 use etcd_facts::backup::Form;
 use etcd_facts::location::Location;
+use etcd_lineage::Lineage;
 use listing::{Catalogue, Planned, location};
 use request::Purpose;
 pub(crate) use request::Request;
+use targets::Reach;
 use timelines::Recorded;
 
 pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failure> {
@@ -55,7 +60,7 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
         let catalogue = Catalogue::of(cluster, request, &timelines);
         let planned = match (&request.inquiry, &request.file) {
             (Some(inquiry), _) => catalogue.scans(inquiry, findings),
-            (None, None) => Ok(catalogue.list(findings)),
+            (None, None) => Ok((catalogue.list(findings), Outcome::new(false))),
             (None, Some(file)) => catalogue.source(file, findings),
         };
         match planned {
@@ -71,16 +76,27 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
     Ok(outcome.with("table", table))
 }
 
-impl Catalogue<'_> {
-    fn list(&self, findings: &mut Findings) -> Planned {
+/// What `latest`, a time or a revision stands for.
+struct Choice<'a> {
+    /// What the run says about it.
+    lines: Vec<String>,
+    location: Location,
+    history: Lineage,
+    /// The snapshot; with a recording, the newest one if `latest` was asked for.
+    snapshot: Option<Chosen<'a>>,
+    reach: Option<Reach<'a>>,
+}
+
+impl<'a> Catalogue<'a> {
+    fn list(&self, findings: &mut Findings) -> Vec<String> {
         findings.warnings.extend(self.histories.newest().into_iter().filter_map(|one| self.clock(one)));
-        ([self.table(), self.other_names(), self.recordings(), self.other_recordings()].concat(), Outcome::new(false))
+        [self.table(), self.other_names(), self.recordings(), self.other_recordings()].concat()
     }
 
-    /// Chooses what `file` stands for, unless it is a file.
-    fn source(&self, file: &Location, findings: &mut Findings) -> Result<Planned, Refusal> {
+    /// Chooses for a `file` that is a time or a revision.
+    fn choice(&'a self, file: &'a Location, findings: &mut Findings) -> Result<Choice<'a>, Refusal> {
         let restores = self.request.purpose == Purpose::Restore;
-        if restores && matches!(file.form, Form::Time | Form::Recorded) {
+        if restores {
             self.check_sources()?;
         }
         if file.form == Form::Time {
@@ -91,10 +107,9 @@ impl Catalogue<'_> {
         }
 
         let reach = match file.form {
-            Form::Plain | Form::Packed => return Ok((Vec::new(), Outcome::new(false))),
-            Form::Time if !file.path.is_empty() => None,
-            Form::Time => self.latest()?,
             Form::Recorded => Some(self.reach(&file.path)?),
+            _ if file.path.is_empty() => self.latest()?,
+            _ => None,
         };
         let (lines, location, history, snapshot) = if let Some(reach) = &reach {
             findings.warnings.extend(self.other_histories(&reach.lineage));
@@ -109,6 +124,15 @@ impl Catalogue<'_> {
         if restores {
             findings.warnings.extend(history.id().and_then(|id| self.beside_parent(id)));
         }
+        Ok(Choice { lines, location, history, snapshot, reach })
+    }
+
+    /// Chooses what `file` stands for, unless it is a file.
+    fn source(&'a self, file: &'a Location, findings: &mut Findings) -> Result<Planned, Refusal> {
+        if matches!(file.form, Form::Plain | Form::Packed) {
+            return Ok((Vec::new(), Outcome::new(false)));
+        }
+        let Choice { lines, location, history, snapshot, reach } = self.choice(file, findings)?;
 
         let mut outcome = Outcome::new(false).with("chosen", location).with("history", history.ids());
         if self.request.purpose == Purpose::Drill {

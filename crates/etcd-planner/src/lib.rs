@@ -89,11 +89,14 @@ mod worker;
 mod zones;
 
 use ansible_protocol::{Context, Failure, Outcome, clock};
+pub use catalogue::places::{Answer, Places};
 use etcd_advice::{Findings, Invocation, Refusal};
 use etcd_report::text as report;
 pub use params::Params;
 use params::Restored;
 use restoring::Progress;
+pub use status::endpoints;
+pub use usage::of_database as usage_of;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///

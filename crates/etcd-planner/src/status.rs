@@ -8,6 +8,8 @@ mod certificates;
 mod differences;
 /// Free space.
 mod disks;
+/// A cluster that is known only by its endpoints.
+pub mod endpoints;
 /// What helps a full database.
 mod fullness;
 /// What a cluster needs.

@@ -95,18 +95,23 @@ impl Request {
         })
     }
 
-    fn usage(&self, cluster: &Cluster, mut database: Breakdown) -> Usage {
-        let earlier = self.databases.earlier_file.as_ref();
-        let growth = earlier.map(|earlier| growth::between(earlier, &database, self.top));
-        let all = database.prefixes.largest.clone();
-        database.prefixes.largest.retain(|prefix| !all.iter().any(|longer| repeats(prefix, longer)));
-        let mut findings = vec![advice::finding(&cluster.name, &database)];
-        findings.extend(growth.as_ref().and_then(growth::reversed));
-        for groups in [&mut database.prefixes, &mut database.resources, &mut database.namespaces] {
-            groups.keep(self.top);
-        }
-        Usage { database, growth, findings }
+    fn usage(&self, cluster: &Cluster, database: Breakdown) -> Usage {
+        of_database(Some(&cluster.name), database, self.databases.earlier_file.as_ref(), self.top)
     }
+}
+
+/// The report on one database, with the `top` largest of each kind. Only a `cluster` of the inventory gets playbooks as the next step.
+#[must_use]
+pub fn of_database(cluster: Option<&str>, mut database: Breakdown, earlier: Option<&Breakdown>, top: usize) -> Usage {
+    let growth = earlier.map(|earlier| growth::between(earlier, &database, top));
+    let all = database.prefixes.largest.clone();
+    database.prefixes.largest.retain(|prefix| !all.iter().any(|longer| repeats(prefix, longer)));
+    let mut findings = vec![advice::finding(cluster, &database)];
+    findings.extend(growth.as_ref().and_then(growth::reversed));
+    for groups in [&mut database.prefixes, &mut database.resources, &mut database.namespaces] {
+        groups.keep(top);
+    }
+    Usage { database, growth, findings }
 }
 
 /// Whether a prefix has nothing but what a longer one has.

@@ -1,6 +1,7 @@
 //! The HTTP endpoints of etcd, which need no login: version, health and metrics.
 
 use super::MemberClient;
+use crate::membership::parse_id;
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_config::version::Version;
@@ -112,6 +113,21 @@ impl MemberClient {
     /// Fails if the member does not answer, or its metrics lack the value.
     pub async fn watchers(&self) -> Result<u64, Failure> {
         self.metric("etcd_debugging_mvcc_watcher_total", "read the number of watchers").await.map(whole)
+    }
+
+    /// The IDs of the members to which this one has a connection, by its metrics. Needs no login.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer, or serves no metrics there.
+    pub async fn active_peers(&self) -> Result<Vec<u64>, Failure> {
+        let what = "read the connections to other members";
+        let metrics = Some(self.text(what).await?).filter(|text| text.contains("etcd_server_has_leader"));
+        let metrics = metrics.ok_or_else(|| self.strange(what, &"it has no metrics"))?;
+
+        let active =
+            metrics.lines().filter(|line| line.starts_with("etcd_network_active_peers{") && line.ends_with("} 1"));
+        Ok(active.filter_map(|line| parse_id(line.split_once("Remote=\"")?.1.split('"').next()?)).collect())
     }
 
     /// Whether the member serves the v2 API, and has keys there or does not show them without a login of that API.

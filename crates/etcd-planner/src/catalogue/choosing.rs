@@ -3,7 +3,7 @@
 use super::listing::{Catalogue, Found, address, is_remote};
 use super::request::Purpose;
 use ansible_protocol::clock;
-use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
+use etcd_advice::{Code, Command, Playbook, Refusal, Setting, refusal};
 use etcd_facts::backup::Indexed;
 use etcd_lineage::series::Entry;
 use etcd_lineage::{Lineage, Query, Saved, Undecided};
@@ -55,8 +55,8 @@ impl<'a> Catalogue<'a> {
         let name = self.name;
         if !self.unlisted_buckets.is_empty() {
             return Err(refusal!(NoBackup, name, list = self.list_command();
-                "the newest snapshot of cluster {name} is unknown ({}): correct that, or set etcd_snapshot to one of those that this shows: {list}",
-                self.unlisted_buckets.join("; ")));
+                "the newest snapshot of cluster {name} is unknown ({}): correct that, or set {} to one of those that this shows: {list}",
+                self.unlisted_buckets.join("; "), Setting::Snapshot));
         }
         Ok(())
     }
@@ -90,7 +90,8 @@ impl<'a> Catalogue<'a> {
         })?;
         let snapshot = choice.snapshot;
         self.check_reached(snapshot)?;
-        if is_remote(snapshot.item.1) && self.request.purpose != Purpose::Drill {
+        let (host, indexed) = snapshot.item;
+        if is_remote(indexed) && !host.is_empty() && self.request.purpose != Purpose::Drill {
             return Err(refusal!(NoBackup, name;
                 "the snapshot of cluster {name} is only at {}: copy it to this machine, and set etcd_snapshot to that file",
                 address(snapshot)));
@@ -105,11 +106,11 @@ impl<'a> Catalogue<'a> {
             Undecided::Nothing => refusal!(NoBackup, name;
                 "no snapshot of cluster {name} was found in etcd_backup_dir on its hosts, or in etcd_backup_copy_to: check these and etcd_cluster, or set etcd_snapshot to a file{renamed}"),
             Undecided::TooEarly(oldest) => refusal!(NoBackup, name, list = self.list_command();
-                "the oldest snapshot that was found in the history of cluster {name} was taken at {}: choose a later time, or set etcd_snapshot to a file; this shows all with that name: {list}{renamed}",
-                oldest.entry.taken),
+                "the oldest snapshot that was found in the history of cluster {name} was taken at {}: choose a later time, or set {} to a file; this shows all with that name: {list}{renamed}",
+                oldest.entry.taken, Setting::Snapshot),
             Undecided::Foreign(newest) => {
                 let cause = match query.named {
-                    Some(id) => format!("no snapshot of cluster {name} has the ID {id} of {VARIABLE}"),
+                    Some(id) => format!("no snapshot of cluster {name} has the ID {id} of {}", Setting::ClusterId),
                     None => format!(
                         "cluster {name} has the ID {}, and its history has no snapshot; those with its name are from another site, from before a restore by hand, or from a cluster that was lost",
                         query.own.unwrap_or_default()
@@ -185,7 +186,8 @@ impl<'a> Catalogue<'a> {
             .iter()
             .filter(|one| (&one.entry.taken, &one.entry.revision) == (taken, revision) && one.entry.name != *name);
         let places: Vec<String> = same.filter(|one| !is_remote(one.item.1)).map(address).collect();
-        (!places.is_empty()).then(|| format!("if it is damaged, set etcd_snapshot to a copy: {}", places.join(", ")))
+        (!places.is_empty())
+            .then(|| format!("if it is damaged, set {} to a copy: {}", Setting::Snapshot, places.join(", ")))
     }
 
     /// What may make it the wrong one: a clock that disagrees, and the cluster IDs that were left out.
@@ -219,8 +221,10 @@ impl<'a> Catalogue<'a> {
         });
         let (path, Saved { entry, .. }) = later.max_by_key(|(_, last)| last.entry.revision)?;
         Some(format!(
-            "the hosts have recorded a later backup, which was not found: {path}, taken at {} at revision {}; it is deleted, out of reach, or has another etcd_cluster in its name",
-            entry.taken, entry.revision
+            "the hosts have recorded a later backup, which was not found: {path}, taken at {} at revision {}; it is deleted, out of reach, or has another {} in its name",
+            entry.taken,
+            entry.revision,
+            Setting::Cluster
         ))
     }
 }

@@ -2,11 +2,11 @@
 
 use super::eras::eras;
 use super::listing::{Catalogue, Planned};
-use super::request::{Inquiry, SINCE, UNTIL};
+use super::request::Inquiry;
 use super::targets::TIMELINE;
 use super::timelines::{Recorded, described_gaps};
 use ansible_protocol::Outcome;
-use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_advice::{Findings, Playbook, Refusal, Setting, refusal};
 use etcd_facts::Cluster;
 use etcd_facts::changes::{Changes, Query};
 use etcd_facts::location::Location;
@@ -51,38 +51,45 @@ fn cover<'a>(spans: &[(&'a Recorded<'a>, Span)]) -> Vec<Part<'a>> {
 impl<'a> Catalogue<'a> {
     pub(super) fn scans(&'a self, inquiry: &Inquiry, findings: &mut Findings) -> Result<Planned, Refusal> {
         let query = inquiry.query()?;
-        let (lineage, timelines) = self.eligible()?;
-        let all = timelines.iter().flat_map(|one| &one.spans);
-        if !all.clone().any(|span| overlaps(span, &query)) {
-            let ends = all.flat_map(|span| [span.from, span.to]).minmax_by_key(|point| point.time).into_option();
-            let ends = ends.map(|(from, to)| format!(", and goes from {from} to {to}"));
-            return Err(refusal!(NotRecorded, self.name, list = self.list_command();
-                "the recording of cluster {} has nothing of that period{}: change {SINCE} or {UNTIL}; this shows all \
-                 recordings: {list}", self.name, ends.unwrap_or_default()));
-        }
-        findings.warnings.extend(self.other_histories(&lineage));
-        let other_names = self.other_recordings();
-        let is_renamed = !other_names.is_empty();
-        findings.warnings.extend(other_names);
-        let mut parts = Vec::new();
-        for id in lineage.ids().iter().rev() {
-            let own = timelines.iter().copied().filter(|one| one.id() == id).collect_vec();
-            parts.extend(parts_of(&own, &query, &mut findings.warnings));
-        }
-        let (locked, parts): (Vec<_>, Vec<_>) = parts.into_iter().partition(|part| part.recorded.is_locked);
-        let locked = locked.iter().map(|part| {
-            refusal!(NotRecorded, self.name;
-                "{} are encrypted, and not shown: set etcd_backup_identity to the file with the private key",
-                part.described())
-        });
-        findings.refuse_if(parts.is_empty(), locked);
-        let scans = parts.iter().map(Part::location).collect_vec();
+        let (scans, lines) = self.parts(&query, findings)?;
         let outcome = Outcome::new(false)
             .with("reads", Reads::of(&scans))
             .with("scans", &scans)
             .with("query", query)
-            .with("renamed", is_renamed);
-        Ok((parts.iter().map(Part::described).collect(), outcome))
+            .with("renamed", !self.other_recordings().is_empty());
+        Ok((lines, outcome))
+    }
+
+    /// What to read for a query, oldest first, and a line for each.
+    pub(super) fn parts(
+        &'a self,
+        query: &Query,
+        findings: &mut Findings,
+    ) -> Result<(Vec<Location>, Vec<String>), Refusal> {
+        let (lineage, timelines) = self.eligible()?;
+        let all = timelines.iter().flat_map(|one| &one.spans);
+        if !all.clone().any(|span| overlaps(span, query)) {
+            let ends = all.flat_map(|span| [span.from, span.to]).minmax_by_key(|point| point.time).into_option();
+            let ends = ends.map(|(from, to)| format!(", and goes from {from} to {to}"));
+            return Err(refusal!(NotRecorded, self.name, list = self.list_command();
+                "the recording of cluster {} has nothing of that period{}: change {} or {}; this shows all \
+                 recordings: {list}", self.name, ends.unwrap_or_default(), Setting::Since, Setting::Until));
+        }
+        findings.warnings.extend(self.other_histories(&lineage));
+        findings.warnings.extend(self.other_recordings());
+        let mut parts = Vec::new();
+        for id in lineage.ids().iter().rev() {
+            let own = timelines.iter().copied().filter(|one| one.id() == id).collect_vec();
+            parts.extend(parts_of(&own, query, &mut findings.warnings));
+        }
+        let (locked, parts): (Vec<_>, Vec<_>) = parts.into_iter().partition(|part| part.recorded.is_locked);
+        let locked = locked.iter().map(|part| {
+            refusal!(NotRecorded, self.name;
+                "{} are encrypted, and not shown: set {} to the file with the private key",
+                part.described(), Setting::Identity)
+        });
+        findings.refuse_if(parts.is_empty(), locked);
+        Ok(parts.iter().map(|part| (part.location(), part.described())).unzip())
     }
 }
 
@@ -137,7 +144,11 @@ fn parts_of<'a>(timelines: &[&'a Recorded<'a>], query: &Query, warnings: &mut Ve
             .last()
             .is_some_and(|era| era.iter().any(|(one, _)| one.summary.timeline == part.recorded.summary.timeline));
         warnings.extend(part.is_abandoned.then(|| {
-            format!("the data went back after {}: to restore one of those, set {TIMELINE} too", part.described())
+            format!(
+                "the data went back after {}: to restore one of those, set {} too",
+                part.described(),
+                Setting::Timeline
+            )
         }));
     }
     parts
@@ -172,8 +183,6 @@ pub(crate) fn report(scanned: Scanned) -> Outcome {
     }
     let changes = Changes::merge(parts, query.limit);
     let mut table = etcd_report::changes::lines(&changes, &query, &restore);
-    if changes.left_out > 0 {
-        table.push(format!("to see others, raise etcd_history_limit, or set {SINCE} and {UNTIL}"));
-    }
+    table.extend(etcd_report::changes::more(&changes));
     Outcome::new(false).with("table", table)
 }

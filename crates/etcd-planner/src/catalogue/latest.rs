@@ -89,7 +89,10 @@ impl<'a> Catalogue<'a> {
         Err(match self.histories.of(chosen.id()).first().filter(|newest| newest.entry.revision > last.revision) {
             Some(newest) => refusal.or(
                 &format!("for the snapshot at revision {}:", newest.entry.revision),
-                Command::again().set("etcd_snapshot", newest.entry.taken.to_string()),
+                Command::again().set(
+                    "etcd_snapshot",
+                    if newest.item.0.is_empty() { address(newest) } else { newest.entry.taken.to_string() },
+                ),
             ),
             None => refusal,
         })

@@ -27,7 +27,7 @@ pub(super) fn location(found: &Found<'_>) -> Location {
 /// As it is named in `etcd_snapshot`.
 pub(super) fn address(found: &Found<'_>) -> String {
     let (host, Indexed { place, .. }) = found.item;
-    if place.starts_with('/') { format!("{host}:{place}") } else { place.clone() }
+    if place.starts_with('/') && !host.is_empty() { format!("{host}:{place}") } else { place.clone() }
 }
 
 /// Whether only the members' own ssh reaches it.

@@ -1,7 +1,7 @@
 //! The backups and recordings that a cluster may have under an earlier name. They are named, and never chosen: two clusters can have one ID.
 
 use super::listing::{Catalogue, address, found};
-use etcd_advice::{Code, Command, Refusal};
+use etcd_advice::{Code, Command, Refusal, Setting};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 
@@ -47,7 +47,8 @@ impl Catalogue<'_> {
             let whose = if is_related { "its history also has backups" } else { "there are backups" };
             let list = self.list_command().set("etcd_cluster", name);
             format!(
-                "{whose} under the name {name}, which etcd_snapshot can name: the newest is {}, and this shows all: {list}",
+                "{whose} under the name {name}, which {} can name: the newest is {}, and this shows all: {list}",
+                Setting::Snapshot,
                 address(one)
             )
         });

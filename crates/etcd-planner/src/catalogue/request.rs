@@ -1,13 +1,13 @@
 //! What the user asks for, and what was listed.
 
 use crate::answers::Answers;
+use ansible_protocol::clock;
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::backup::{Form, Index};
 use etcd_facts::changes::Query;
 use etcd_facts::location::Location;
 use etcd_facts::{Cluster, KeySelection};
 use jiff::Timestamp;
-use jiff::tz::TimeZone;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -57,14 +57,9 @@ impl Request {
     }
 }
 
-pub(super) const SINCE: &str = "etcd_history_since";
+const SINCE: &str = "etcd_history_since";
 
-pub(super) const UNTIL: &str = "etcd_history_until";
-
-/// How many rows there are by default.
-const CHANGES: usize = 50;
-
-const DELETIONS: usize = 10;
+const UNTIL: &str = "etcd_history_until";
 
 /// The user's variables.
 #[derive(Debug, Deserialize)]
@@ -86,13 +81,13 @@ impl Inquiry {
         if let Some((since, until)) = since.zip(until).filter(|(since, until)| since > until) {
             return Err(refusal!(InvalidRestore, ""; "{SINCE} is {since}, which is after {UNTIL}, {until}: swap them"));
         }
-        let usual = if self.selection.is_unset() { DELETIONS } else { CHANGES };
         Ok(Query {
             selection: self.selection.normalized(),
             since: since.map(Timestamp::as_millisecond),
             until: until.map(Timestamp::as_millisecond),
-            limit: if self.limit == 0 { usual } else { self.limit },
+            limit: if self.limit == 0 { Query::usual_limit(&self.selection) } else { self.limit },
             show_values: self.show_values,
+            ..Query::default()
         })
     }
 
@@ -102,8 +97,6 @@ impl Inquiry {
             return Ok(None);
         }
         let time = etcd_desired::time_in(variable, text, &self.stray)?;
-        let is_start = variable == SINCE && text.chars().all(|letter| letter.is_ascii_digit() || letter == '-');
-        let midnight = time.to_zoned(TimeZone::UTC).start_of_day().ok().filter(|_| is_start);
-        Ok(Some(midnight.map_or(time, |midnight| midnight.timestamp())))
+        Ok(Some(if variable == SINCE { clock::start_of(text, time) } else { time }))
     }
 }

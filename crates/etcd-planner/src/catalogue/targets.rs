@@ -5,7 +5,7 @@ use super::listing::{Catalogue, address};
 use super::request::Purpose;
 use super::timelines::{Recorded, best};
 use ansible_protocol::clock;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_advice::{Command, Playbook, Refusal, Setting, refusal};
 use etcd_facts::Phase;
 use etcd_facts::location::Location;
 use etcd_facts::timelines::{Extent, LastRestore, Recipe};
@@ -63,8 +63,8 @@ impl<'a> Catalogue<'a> {
             let timelines: Vec<_> = self.timelines.iter().filter(|one| one.summary.timeline == named).collect();
             let first = timelines.first().ok_or_else(|| {
                 refusal!(NotRecorded, name, list = self.list_command();
-                    "no recording of cluster {name} has the timeline {named} of {TIMELINE}{}; this shows all: {list}",
-                    self.unknown())
+                    "no recording of cluster {name} has the timeline {named} of {}{}; this shows all: {list}",
+                    Setting::Timeline, self.unknown())
             })?;
             return Ok((self.histories.lineage(first.id()), timelines));
         }
@@ -258,7 +258,7 @@ impl<'a> Catalogue<'a> {
             });
         }
         if target == Target::Latest {
-            lines.push(format!("it includes any mistake up to then; {TIME} goes back to before one"));
+            lines.push(format!("it includes any mistake up to then; {} goes back to before one", Setting::Time));
             let newest = self.histories.of(recorded.id()).first();
             lines.extend(newest.map(|newest| format!("the newest snapshot is {}", address(newest))));
         }
@@ -274,8 +274,13 @@ impl<'a> Catalogue<'a> {
     /// Says that the recording has more than the chosen snapshot.
     pub(super) fn later(&self, chosen: &Chosen<'_>) -> Option<String> {
         let last = pick(&chosen.lineage, &self.timelines_in(&chosen.lineage), Target::Latest)?.last()?;
-        (last.revision > chosen.snapshot.entry.revision)
-            .then(|| format!("the recording reaches {last}; {TIME} instead of etcd_snapshot chooses a time in it"))
+        (last.revision > chosen.snapshot.entry.revision).then(|| {
+            format!(
+                "the recording reaches {last}; {} instead of {} chooses a time in it",
+                Setting::Time,
+                Setting::Snapshot
+            )
+        })
     }
 }
 

@@ -9,7 +9,7 @@ use etcd_lineage::recording::{Point, Span, Target, gaps};
 use itertools::Itertools;
 use std::cmp::Reverse;
 
-/// A timeline with the host that has found it, which is empty for a bucket.
+/// A timeline with the host that has found it, which is empty for this machine.
 pub(super) struct Recorded<'a> {
     host: &'a str,
     pub(super) summary: &'a Summary,
@@ -130,7 +130,11 @@ impl<'a> Recorded<'a> {
     /// Its directory, with the host.
     pub(super) fn address(&self) -> String {
         let directory = self.directory();
-        if directory.starts_with('/') { format!("{}:{directory}", self.host) } else { directory }
+        if directory.starts_with('/') && !self.host.is_empty() {
+            format!("{}:{directory}", self.host)
+        } else {
+            directory
+        }
     }
 
     pub(super) fn described(&self) -> String {

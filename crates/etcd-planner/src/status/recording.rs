@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use std::collections::BTreeSet;
 
 /// By how many seconds a recorder may be behind its cluster.
-const LAG: u64 = 60;
+pub(super) const LAG: u64 = 60;
 /// The same for a destination.
 const COPY_LAG: u64 = 300;
 /// For how many seconds a gap is a warning. Nothing fills it, so it is a note afterwards.
@@ -110,7 +110,7 @@ fn has_running_recorder(facts: &Observed) -> bool {
     facts.timers.iter().flatten().any(|units| units.job == Job::Recorder && units.service.is_active())
 }
 
-fn unshipped(host: &str, Shipped { destination, lag_seconds, error, .. }: &Shipped) -> Option<String> {
+pub(super) fn unshipped(host: &str, Shipped { destination, lag_seconds, error, .. }: &Shipped) -> Option<String> {
     match error {
         Some(error) => Some(format!(
             "the recorder on {host} cannot copy to {destination} ({error}): correct that, and it sends what is missing"

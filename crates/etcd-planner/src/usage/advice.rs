@@ -29,7 +29,7 @@ impl Remedy {
     }
 }
 
-pub(super) fn finding(cluster: &str, database: &Breakdown) -> Finding {
+pub(super) fn finding(cluster: Option<&str>, database: &Breakdown) -> Finding {
     let limit = database.quota.filter(|quota| *quota > 0).map_or(i64::MAX, |quota| quota / 100 * FULL);
     let (urgency, state) = match (database.nospace, database.size >= limit) {
         (true, _) => (Urgency::Critical, "the database has the alarm NOSPACE; "),
@@ -40,7 +40,9 @@ pub(super) fn finding(cluster: &str, database: &Breakdown) -> Finding {
     let mut message = format!("{state}{}{}", largest(database).unwrap_or_default(), effect(remedy, database));
     // A snapshot does not tell what the cluster needs now.
     if urgency != Urgency::Note && database.quota.is_some() {
-        message = format!("{message}: {}", next_step(remedy, cluster, database, limit));
+        let next =
+            cluster.map_or_else(|| by_hand(remedy, database), |cluster| next_step(remedy, cluster, database, limit));
+        message = format!("{message}: {next}");
     }
     Finding { urgency, message }
 }
@@ -63,6 +65,19 @@ fn effect(remedy: Remedy, database: &Breakdown) -> String {
             )
         }
     }
+}
+
+fn by_hand(remedy: Remedy, database: &Breakdown) -> String {
+    let compact = format!("etcdctl compact {} --physical; ", database.revision);
+    let first = match remedy {
+        Remedy::Defragment => String::new(),
+        Remedy::Compact => compact,
+        Remedy::Delete => "delete what is not needed, and etcdctl compact at the revision after that, or raise etcd's --quota-backend-bytes; ".into(),
+    };
+    format!(
+        "{first}etcdctl defrag, for one member after the other{}",
+        if database.nospace { "; etcdctl alarm disarm" } else { "" }
+    )
 }
 
 fn next_step(remedy: Remedy, cluster: &str, database: &Breakdown, limit: i64) -> String {
