@@ -1,19 +1,24 @@
 //! The program's configuration file: a JSON object, written by the role.
 
+use crate::direct::Given;
 use crate::reports::Reports;
 use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Support, read_arguments};
+use etcd_advice::Setting;
 use etcd_cluster::connection::Connection;
 use etcd_host::running;
 use etcd_lineage::Retention;
 use etcd_lineage::series::Series;
-use etcd_stores::{Access, Destination, Store};
+use etcd_stores::{Access, Credentials, Destination, Store};
 use serde::{Deserialize, Deserializer};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// The program's name, on which the multi-call executable dispatches.
 pub const NAME: &str = "etcd-backup";
+
+/// What a name in the names of files must be.
+const WORD: &str = "must consist of letters, digits, . _ and -, and start with a letter or digit";
 
 const OPTIONS: &[Opt] = &[
     // The cluster's name, which is part of file names.
@@ -81,7 +86,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
 #[serde_with::apply(Duration => #[serde(deserialize_with = "seconds")])]
 #[derive(Clone, Debug, Deserialize)]
 pub struct Config {
-    pub(crate) cluster: String,
+    /// The name of the cluster.
+    pub cluster: String,
     pub(crate) member: String,
     /// The configuration file of a member that the collection manages, beside this one.
     #[serde(skip)]
@@ -90,12 +96,19 @@ pub struct Config {
     connection: Connection,
     password_file: Option<PathBuf>,
     credentials_file: PathBuf,
-    pub(crate) dir: PathBuf,
+    /// The keys for buckets, instead of that file.
+    #[serde(skip)]
+    credentials: Option<Vec<Credentials>>,
+    /// The directory for snapshots.
+    pub dir: PathBuf,
     pub(crate) prefix: String,
     #[serde(skip)]
     pub(crate) retention: Retention,
     #[serde(skip)]
     pub(crate) copy_to: Vec<Destination>,
+    /// All items of `copy_to`, also those that are only read.
+    #[serde(skip)]
+    pub destinations: Vec<Value>,
     /// What is wrong with the other items of `copy_to`. They fail a backup only after the snapshot is saved and copied.
     #[serde(skip)]
     pub(crate) unusable: Vec<String>,
@@ -150,9 +163,7 @@ impl Config {
         let (copy_to, unusable) = etcd_stores::read_destinations("copy_to", items);
         for name in ["cluster", "member"] {
             if !given.get(name).and_then(Value::as_str).is_some_and(Series::is_word) {
-                problems.push(format!(
-                    "{name} must consist of letters, digits, . _ and -, and start with a letter or digit"
-                ));
+                problems.push(format!("{name} {WORD}"));
             }
         }
         if !problems.is_empty() {
@@ -165,7 +176,43 @@ impl Config {
         fields["is_scheduled"] = is_scheduled.into();
         let read = Self::deserialize(fields)
             .map_err(|error| Failure::invalid_option(format!("invalid options of {NAME}: {error}")))?;
-        Ok(Self { reports: Reports::of(&given), retention, copy_to, unusable, ..read })
+        Ok(Self { reports: Reports::of(&given), retention, copy_to, destinations: items.to_vec(), unusable, ..read })
+    }
+
+    /// That of the command line. It has no file, and writes no status.
+    pub(crate) fn given(given: Given) -> Result<Self, Failure> {
+        let Given { cluster, connection, dir, copy_to, credentials, keep, keep_days, recording_keep } = given;
+        if !Series::is_word(&cluster) {
+            return Err(Failure::invalid_option(format!("{} {WORD}", Setting::Cluster)));
+        }
+        let (copy_to, mut problems) = etcd_stores::read_destinations(&Setting::CopyTo.to_string(), &copy_to);
+        if !problems.is_empty() {
+            return Err(Failure::invalid_option(problems.remove(0)));
+        }
+
+        let named = json!({
+            "cluster": cluster, "member": "unknown", "endpoints": connection.endpoints, "dir": dir, "status_dir": dir, "keep": keep,
+            "keep_days": keep_days, "timeout": connection.timeout, "recording_keep": recording_keep.map(|keep| keep.as_secs()),
+        });
+        let checked = Self::check(named.as_object().cloned().unwrap_or_default())?;
+        Ok(Self { connection, copy_to, credentials: Some(credentials), reports: Reports::default(), ..checked })
+    }
+
+    /// Tries the member at this endpoint first.
+    pub(crate) fn prefer(&mut self, endpoint: &str) {
+        self.connection.endpoints.insert(0, endpoint.to_owned());
+    }
+
+    /// The file in which backups report their results.
+    #[must_use]
+    pub fn status_file(&self) -> Option<&Path> {
+        self.reports.backup.status.as_deref()
+    }
+
+    /// The same for the recorder.
+    #[must_use]
+    pub fn recorder_status_file(&self) -> Option<&Path> {
+        self.reports.recorder.status.as_deref()
     }
 
     /// How to reach the cluster, with the configured time limit.
@@ -173,7 +220,7 @@ impl Config {
     /// # Errors
     ///
     /// Kind `io` when the password cannot be read.
-    pub(crate) fn connection(&self) -> Result<Connection, Failure> {
+    pub fn connection(&self) -> Result<Connection, Failure> {
         let Some(path) = &self.password_file else { return Ok(self.connection.clone()) };
         let password = etcd_host::access::read_settings(path)
             .map_err(|error| Failure::io(format_args!("read the password in {}", path.display()), error))?;
@@ -182,12 +229,16 @@ impl Config {
     }
 
     /// The keys for object stores.
-    pub(crate) fn credentials(&self) -> Result<Vec<etcd_stores::Credentials>, Failure> {
-        etcd_stores::Credentials::read(&self.credentials_file)
+    ///
+    /// # Errors
+    ///
+    /// If their file cannot be read.
+    pub fn credentials(&self) -> Result<Vec<Credentials>, Failure> {
+        self.credentials.clone().map_or_else(|| Credentials::read(&self.credentials_file), Ok)
     }
 
     /// Those that a destination may need. A file that is invalid concerns only buckets.
-    pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<etcd_stores::Credentials>, Failure> {
+    pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure> {
         if destination.place.is_bucket() { self.credentials() } else { Ok(Vec::new()) }
     }
 
@@ -221,7 +272,6 @@ fn count(given: &Object, name: &str) -> Option<u32> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
     use test_case::test_case;
 
     fn check(more: Value) -> Result<Config, String> {

@@ -5,6 +5,7 @@ use crate::expiry;
 use crate::status::Failed;
 use crate::taken::Taken;
 use ansible_protocol::{Failure, Fault};
+use etcd_advice::Setting;
 use etcd_facts::backup::Copied;
 use etcd_host::disk;
 use etcd_host::part::sweep;
@@ -147,7 +148,8 @@ fn address(place: &Place, name: &str) -> String {
 pub(crate) fn is_no_copy(place: &Place, own: &Path) -> Option<String> {
     let path = place.directory()?;
     (path == own || file_id(path).is_some_and(|found| Some(found) == file_id(own))).then(|| {
-        format!("{place} in etcd_backup_copy_to is etcd_backup_dir, which has the snapshots themselves: name another directory")
+        let (copy_to, dir) = (Setting::CopyTo, Setting::BackupDir);
+        format!("{place} in {copy_to} is {dir}, which has the snapshots themselves: name another directory")
     })
 }
 

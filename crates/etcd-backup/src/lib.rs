@@ -29,6 +29,8 @@ mod config;
 mod desired;
 /// Copies to all destinations.
 mod destinations;
+/// The jobs for the command line.
+pub mod direct;
 /// The restore drill.
 mod drill;
 /// Deletes expired snapshots.

@@ -15,7 +15,7 @@ use etcd_facts::recorder::RecorderStatus;
 use etcd_host::process::file_id;
 use etcd_recorder::{Recorder, Secrets, Settings};
 use etcd_stores::{Credentials, Destination};
-use signal_hook::consts::SIGTERM;
+use signal_hook::consts::{SIGINT, SIGTERM};
 use std::collections::BTreeSet;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -30,17 +30,26 @@ const PERIOD: Duration = Duration::from_secs(5);
 /// The path of the configuration. The member's running endpoint may change while the file does not.
 struct ConfigFile(PathBuf);
 
+impl Secrets for Config {
+    fn connection(&self) -> Result<Connection, Failure> {
+        Self::connection(self)
+    }
+
+    fn credentials(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure> {
+        match is_no_copy(&destination.place, &self.dir) {
+            Some(problem) => Err(Failure::invalid_option(problem)),
+            None => self.credentials_for(destination),
+        }
+    }
+}
+
 impl Secrets for ConfigFile {
     fn connection(&self) -> Result<Connection, Failure> {
         Config::read(&self.0)?.connection()
     }
 
     fn credentials(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure> {
-        let config = Config::read(&self.0)?;
-        match is_no_copy(&destination.place, &config.dir) {
-            Some(problem) => Err(Failure::invalid_option(problem)),
-            None => config.credentials_for(destination),
-        }
+        Secrets::credentials(&Config::read(&self.0)?, destination)
     }
 }
 
@@ -54,11 +63,33 @@ pub(crate) fn record(path: &Path, config: Result<Config, Failure>) -> Result<Str
         .and_then(|config| Ok((Recorder::start(settings(&config), Box::new(ConfigFile(path.to_owned())))?, config)));
     let (recorder, config) = started.inspect_err(|failure| not_started(&Reports::salvage(path), failure))?;
     let (executable, mut content) = (std::env::current_exe().unwrap_or_default(), None);
+    supervise(&recorder, &config.reports, &log, &mut |_| {
+        if file_id(&executable) != file_id(Path::new("/proc/self/exe")) {
+            return Some(format!("{} was replaced", executable.display()));
+        }
+        // Endpoints and passwords are read for each connection, so a change of the members leaves the watch alone.
+        let previous = std::mem::replace(&mut content, std::fs::read(path).ok());
+        let has_changed = previous != content
+            && Config::read(path).is_ok_and(|new| settings(&new) != settings(&config) || new.reports != config.reports);
+        has_changed.then(|| format!("{} has changed", path.display()))
+    })
+}
+
+/// Logs and reports what a recorder does, until a signal stops it, or `has_ended` gives a reason. Returns why it has ended.
+pub(crate) fn supervise(
+    recorder: &Recorder,
+    reports: &Reports,
+    log: &dyn Fn(&str),
+    has_ended: &mut dyn FnMut(&RecorderStatus) -> Option<String>,
+) -> Result<String, Failure> {
     let (mut written, mut logged) = (None::<(Instant, [bool; 3])>, BTreeSet::new());
     let is_stopped = Arc::new(AtomicBool::new(false));
-    signal_hook::flag::register(SIGTERM, Arc::clone(&is_stopped))
-        .map_err(|error| Failure::io("handle SIGTERM", error))?;
-    while file_id(&executable) == file_id(Path::new("/proc/self/exe")) {
+    for signal in [SIGTERM, SIGINT] {
+        signal_hook::flag::register(signal, Arc::clone(&is_stopped))
+            .map_err(|error| Failure::io("handle signals", error))?;
+    }
+
+    loop {
         if is_stopped.load(Ordering::Relaxed) {
             recorder.finish();
             let status = recorder.status();
@@ -68,34 +99,29 @@ pub(crate) fn record(path: &Path, config: Result<Config, Failure>) -> Result<Str
                     shipped.destination, status.revision
                 ));
             }
-            write(&config.reports, &status);
+            write(reports, &status);
             return Ok("the recorder was stopped".to_owned());
         }
-        // Endpoints and passwords are read for each connection, so a change of the members leaves the watch alone.
-        let read = std::fs::read(path).ok();
-        if read != content
-            && Config::read(path).is_ok_and(|new| settings(&new) != settings(&config) || new.reports != config.reports)
-        {
-            return Ok(format!("{} has changed", path.display()));
-        }
-        content = read;
-        recorder.notices().iter().for_each(|notice| log(notice));
         let status = recorder.status();
+        if let Some(reason) = has_ended(&status) {
+            return Ok(reason);
+        }
+
+        recorder.notices().iter().for_each(|notice| log(notice));
         let (errors, flags) = (errors(&status), [status.is_watching, status.is_recording, status.is_learner]);
         if errors != logged || written.is_none_or(|(at, known)| known != flags || at.elapsed() >= PERIOD) {
             errors.difference(&logged).for_each(|error| log(error));
             if errors.is_empty() && !logged.is_empty() {
                 log("no error remains");
             }
-            write(&config.reports, &status);
+            write(reports, &status);
             (written, logged) = (Some((Instant::now(), flags)), errors);
         }
         thread::sleep(Duration::from_millis(200));
     }
-    Ok(format!("{} was replaced", executable.display()))
 }
 
-fn settings(config: &Config) -> Settings {
+pub(crate) fn settings(config: &Config) -> Settings {
     let Config { cluster, member, dir, copy_to, recording_keep: keep, timeout, grace, .. } = config.clone();
     Settings { cluster, member, dir, copy_to, keep, timeout, grace }
 }

@@ -7,7 +7,7 @@ use crate::status::{self, Failed};
 use crate::{arrivals, take};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure, Fault};
-use etcd_advice::refused;
+use etcd_advice::{Setting, refused};
 use etcd_cluster::block_on;
 use etcd_facts::backup::{Backup, Copied};
 use jiff::Timestamp;
@@ -96,9 +96,10 @@ fn take_in_time(config: &Config, mine: Mine, begun: Timestamp) -> Result<Backup,
             Err(_) => {
                 let msg = format!(
                     "saving, verifying and copying the snapshot takes longer than {} s: check whether {} or a destination of \
-                     copies hangs, or increase etcd_backup_timeout",
+                     copies hangs, or increase {}",
                     config.timeout.as_secs(),
-                    config.dir.display()
+                    config.dir.display(),
+                    Setting::BackupTimeout
                 );
                 return Err(Failure::new(Fault::Timeout, msg).into());
             }

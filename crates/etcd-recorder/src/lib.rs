@@ -35,6 +35,7 @@ mod state;
 mod tail;
 
 use ansible_protocol::{Failure, Fault};
+use etcd_advice::Setting;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_wait::Wait;
 pub use settings::{Secrets, Settings};
@@ -107,8 +108,11 @@ fn lock(shared: &Shared) -> Result<File, Failure> {
     shared.make_dir()?;
     let file = File::create(shared.dir.join(".lock")).map_err(|error| shared.unwritable(error))?;
     if let Err(TryLockError::WouldBlock) = file.try_lock() {
-        let msg =
-            format!("another recorder writes to {}: give each member its own etcd_backup_dir", shared.dir.display());
+        let msg = format!(
+            "another recorder writes to {}: give each member its own {}",
+            shared.dir.display(),
+            Setting::BackupDir
+        );
         return Err(Failure::new(Fault::Io, msg));
     }
     Ok(file)

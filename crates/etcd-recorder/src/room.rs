@@ -2,6 +2,7 @@
 
 use crate::state::Shared;
 use ansible_protocol::{Failure, Fault};
+use etcd_advice::Setting;
 use etcd_host::space::FileSystem;
 
 /// The file system of the recording.
@@ -24,9 +25,10 @@ impl<'a> Room<'a> {
         }
         let msg = format!(
             "not enough space in {}: recording needs {} MB to be free, most of it for etcd and its backups; free some space, or \
-             move etcd_backup_dir",
+             move {}",
             self.shared.dir.display(),
-            needed.div_ceil(1_000_000)
+            needed.div_ceil(1_000_000),
+            Setting::BackupDir
         );
         Err(Failure::new(Fault::Io, msg))
     }
