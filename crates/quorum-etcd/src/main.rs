@@ -1,4 +1,5 @@
-//! The multi-call executable: dispatches on the name of the module, script or program. After the last module of a removal, it deletes itself.
+//! The multi-call executable: dispatches on the name of the module, script or program; all else is the command line.
+//! After the last module of a removal, it deletes itself.
 
 use etcd_advice::Invocation;
 use quorum_etcd::MODULES;
@@ -28,6 +29,7 @@ fn main() -> ExitCode {
             etcd_metrics_program::main(words)
         }
         Some(name) if etcd_scripts::SCRIPTS.contains(&name) => etcd_scripts::main(name, words),
+        _ if !names_module() => etcd_cli::main(std::env::args_os(), MODULES),
         _ => {
             let hooks = ansible_protocol::Hooks {
                 // The job that defragments is a module with a file of settings.
@@ -41,6 +43,16 @@ fn main() -> ExitCode {
             code
         }
     }
+}
+
+/// Whether the name of this file, or the first argument, looks like that of a module, also a mistyped one.
+fn names_module() -> bool {
+    let mut names = std::env::args_os().take(2);
+    names.any(|word| {
+        ansible_protocol::module_of(&word)
+            .and_then(OsStr::to_str)
+            .is_some_and(|name| name.starts_with("etcd_") || name == "etcd3")
+    })
 }
 
 /// Deletes the directory in which the action plugin keeps the executable, whose name it knows. The next run would upload it again, so

@@ -15,8 +15,8 @@ fn stderr(output: &Output) -> String {
 }
 
 #[test]
-fn help_lists_every_module() {
-    let output = quorum_etcd(["--help"]).output().unwrap();
+fn a_command_lists_every_module() {
+    let output = quorum_etcd(["modules"]).output().unwrap();
     assert!(output.status.success() && output.stderr.is_empty());
     for entry in MODULES {
         assert!(stdout(&output).contains(&format!("{}  ", entry.spec.name)), "{}", entry.spec.name);
@@ -46,10 +46,11 @@ fn version_is_that_of_the_package() {
     assert_eq!((output.status.code(), stdout(&output)), (Some(0), format!("etcd_info {version}\n")));
 }
 
-#[test_case(&[], "Usage: quorum-etcd <COMMAND>"; "nothing")]
+#[test_case(&[], "Usage: quorum-etcd [OPTIONS] <COMMAND>"; "nothing")]
 #[test_case(&["etcd_info"], "Usage: etcd_info <FILE>"; "a module alone")]
 #[test_case(&["etcd_inof", "-"], "there is no module etcd_inof, did you mean etcd_info?"; "a mistyped module")]
-#[test_case(&["zookeeper"], "there is no module zookeeper\n"; "a module far from any")]
+#[test_case(&["etcd_zookeeper"], "there is no module etcd_zookeeper\n"; "a module far from any")]
+#[test_case(&["histroy"], "a similar subcommand exists: 'history'"; "a mistyped command")]
 #[test_case(&["--modules"], "unexpected argument '--modules'"; "an unknown flag")]
 #[test_case(&["etcd_info", "-", "-"], "unexpected argument '-'"; "too many words")]
 #[test_case(&["etcd_info", "--docs"], "unexpected argument '--docs'"; "a mistyped flag of a module")]

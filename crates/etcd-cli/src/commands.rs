@@ -1,0 +1,88 @@
+//! The commands, in the order of the help. Each returns its exit code.
+
+mod backup;
+mod backups;
+mod diff;
+mod export;
+mod get;
+mod history;
+mod ls;
+mod put_back;
+mod record;
+mod salvage;
+mod status;
+mod usage;
+mod verify;
+
+use crate::output::Stop;
+use crate::run::Run;
+use crate::{Arguments, NAME};
+use ansible_protocol::Entry;
+use clap::{CommandFactory, Subcommand};
+use clap_complete::Shell;
+use etcd_report::text::columns;
+use serde_json::json;
+pub(crate) use status::UNKNOWN;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Command {
+    Status(status::Status),
+    Ls(ls::Ls),
+    Get(get::Get),
+    Usage(usage::Usage),
+    Diff(diff::Diff),
+    History(history::History),
+    Backups(backups::ListBackups),
+    Verify(verify::Verify),
+    Export(export::Export),
+    Salvage(salvage::Salvage),
+    Backup(backup::Backup),
+    Record(record::Record),
+    PutBack(put_back::PutBack),
+    /// Prints the completions for a shell
+    #[command(after_help = "Example:\n  quorum-etcd completions bash >/etc/bash_completion.d/quorum-etcd")]
+    Completions {
+        shell: Shell,
+    },
+    /// Lists the Ansible modules in this executable, which take their options as JSON
+    #[command(
+        after_help = "Example:\n  quorum-etcd modules\n\nquorum-etcd MODULE --help describes the options of one."
+    )]
+    Modules,
+}
+
+impl Command {
+    pub(crate) fn run(&self, run: &Run, modules: &[Entry]) -> Result<u8, Stop> {
+        match self {
+            Self::Status(command) => return Ok(command.run(run)),
+            Self::Verify(command) => return command.run(run),
+            Self::Salvage(command) => return command.run(run),
+            Self::Ls(command) => command.run(run),
+            Self::Get(command) => command.run(run),
+            Self::Usage(command) => command.run(run),
+            Self::Diff(command) => command.run(run),
+            Self::History(command) => command.run(run),
+            Self::Backups(command) => command.run(run),
+            Self::Export(command) => command.run(run),
+            Self::Backup(command) => command.run(run),
+            Self::Record(command) => command.run(run),
+            Self::PutBack(command) => command.run(run),
+            Self::Completions { shell } => completions(run, *shell),
+            Self::Modules => list_modules(run, modules),
+        }
+        .map(|()| 0)
+    }
+}
+
+fn completions(run: &Run, shell: Shell) -> Result<(), Stop> {
+    let mut script = Vec::new();
+    clap_complete::generate(shell, &mut Arguments::command(), NAME, &mut script);
+    run.output.bytes(&script)
+}
+
+fn list_modules(run: &Run, modules: &[Entry]) -> Result<(), Stop> {
+    let rows =
+        Vec::from_iter(modules.iter().map(|entry| vec![entry.spec.name.to_owned(), entry.spec.summary.to_owned()]));
+    run.output
+        .result(Vec::from_iter(rows.iter().map(|row| json!({ "name": row[0], "summary": row[1] }))), columns(&rows))
+}

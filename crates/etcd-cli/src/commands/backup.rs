@@ -1,0 +1,76 @@
+//! `backup`: the job that saves, verifies and copies a snapshot, once.
+
+use crate::flags::TargetFlags;
+use crate::output::Stop;
+use crate::run::Run;
+use ansible_protocol::Failure;
+use clap::{Args, value_parser};
+use etcd_backup_program::direct::Given;
+use etcd_report::text::size;
+use std::path::Path;
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd backup --to /var/backups/etcd --keep 14
+  quorum-etcd backup --to s3://backups/etcd --recipient age1... --keep-days 30
+  quorum-etcd backup      on a member of quorum.etcd: to the places of its scheduled backups
+
+Copies in a bucket, and encrypted ones, are packed with zstd. Only older backups of the same cluster are deleted, and only \
+after the new one is verified. No key is written.";
+
+/// Saves a snapshot, verifies it, copies it, and deletes old ones
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Backup {
+    /// How many snapshots to keep in each place [default: all]
+    #[arg(long, value_name = "COUNT", value_parser = value_parser!(u32).range(1..))]
+    keep: Option<u32>,
+    /// For how many days to keep them
+    #[arg(long, value_name = "DAYS", value_parser = value_parser!(u32).range(1..))]
+    keep_days: Option<u32>,
+    #[command(flatten)]
+    target: TargetFlags,
+}
+
+impl Backup {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+        let mut is_temporary = false;
+        let given = match run.own_backups().filter(|_| !self.target.is_given()) {
+            Some(config) => Given::like(config, run.connection()?.clone())?,
+            None if !self.target.is_given() => {
+                return Err(Failure::invalid_option("name a directory or a bucket with --to").into());
+            }
+            None => self.target.given(run, |_| {
+                is_temporary = true;
+                run.scratch.path().map(Path::to_owned)
+            })?,
+        };
+
+        run.output.working("saving, verifying and copying a snapshot");
+        let taken =
+            Given { keep: self.keep.or(given.keep), keep_days: self.keep_days.or(given.keep_days), ..given }.back_up();
+        let mut backup =
+            taken.map_err(
+                |failure| if is_temporary { failure.context("nothing is kept on this machine") } else { failure },
+            )?;
+        run.output.warn_all(&backup.warnings);
+        if is_temporary {
+            backup.path = backup.copies.first().cloned().unwrap_or_default();
+        }
+
+        let mut lines = vec![format!(
+            "saved and verified revision {} of {}, {}:",
+            backup.revision,
+            backup.member,
+            size(backup.size.cast_signed())
+        )];
+        lines.extend(
+            [&backup.path]
+                .into_iter()
+                .filter(|_| !is_temporary)
+                .chain(&backup.copies)
+                .map(|place| format!("  {place}")),
+        );
+        run.output.result(&backup, lines)
+    }
+}

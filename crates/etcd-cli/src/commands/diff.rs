@@ -1,0 +1,171 @@
+//! `diff`: what differs between two sources or moments, and the command that undoes it.
+
+use super::ls::{described, with_key};
+use crate::flags::{KeyFlags, Side, SourceFlags};
+use crate::origin::{self, Opened};
+use crate::output::Stop;
+use crate::run::Run;
+use ansible_protocol::Failure;
+use clap::Args;
+use etcd_advice::{Command, Playbook};
+use etcd_cluster::claim;
+use etcd_facts::KeySelection;
+use etcd_keyspace::shown;
+use etcd_lineage::recording::Target;
+use etcd_sources::Scope;
+use etcd_sources::listing::{Change, Listing};
+use itertools::Itertools;
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd diff monday.db tuesday.db
+  quorum-etcd diff snapshot.db                      against the running cluster
+  quorum-etcd diff 4700 4711 --values               two revisions of the running cluster
+  quorum-etcd diff 2h 1h --from s3://backups/etcd --namespace shop --values";
+
+/// Shows what differs between two sources or moments, with the command that undoes it
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Diff {
+    /// The earlier state: a source as for --from, a moment (a revision, a time, or an age), or SOURCE@MOMENT
+    #[arg(value_name = "A")]
+    earlier: Side,
+    /// The later one [default: the running cluster, or the newest state in --from]
+    #[arg(value_name = "B")]
+    later: Option<Side>,
+    /// Compares only the keys that begin with this
+    #[arg(long)]
+    prefix: Option<String>,
+    /// Shows the lines of the values that differ. They may be secrets
+    #[arg(long)]
+    values: bool,
+    #[command(flatten)]
+    keys: KeyFlags,
+    #[command(flatten)]
+    source: SourceFlags,
+}
+
+/// One side, after it was read.
+struct State<'a> {
+    side: Side,
+    opened: Opened<'a>,
+    listing: Listing,
+}
+
+/// The values of the keys that differ.
+type Values = BTreeMap<Vec<u8>, Vec<u8>>;
+
+impl Diff {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+        let selection = self.keys.selection(self.prefix.as_deref(), false)?;
+        let scope = Scope::new(&selection)?;
+        let mut earlier = self.read(run, self.earlier.clone(), &scope)?;
+        let mut later =
+            self.read(run, self.later.clone().unwrap_or(Side { from: None, target: Target::Latest }), &scope)?;
+
+        let differing = BTreeSet::from_iter(
+            earlier.listing.changes(&later.listing).filter(|_| self.values).map(|one| one.key.to_vec()),
+        );
+        let (old, new) = (earlier.values(&scope, &differing)?, later.values(&scope, &differing)?);
+        let lines = |key: &[u8]| {
+            let [before, after] = [&old, &new].map(|values| values.get(key).map(Vec::as_slice));
+            if self.values { etcd_objects::difference(before, after) } else { Vec::new() }
+        };
+
+        let (changes, undo) = (|| earlier.listing.changes(&later.listing), undo(&earlier, &later, &selection));
+        if run.output.is_json() {
+            let [before, after] = [&earlier, &later]
+                .map(|state| json!({ "source": state.opened.name, "revision": state.listing.revision }));
+            let items = changes().map(|one| {
+                let (before, after, lines) =
+                    (one.before.map(described), one.after.map(described), self.values.then(|| lines(one.key)));
+                with_key(one.key, json!({ "change": kind(&one), "before": before, "after": after, "lines": lines }))
+            });
+            let head = json!({ "before": before, "after": after, "undo": undo.map(|undo| undo.to_string()) });
+            return run.output.json_with_list(&head, "differences", items);
+        }
+
+        let rows = changes().map(|one| {
+            let size = [one.before, one.after].iter().flatten().map(|entry| entry.size).join(" > ");
+            let details = lines(one.key).into_iter().map(|line| format!("\n  {line}"));
+            vec![kind(&one).to_owned(), size, shown(one.key) + &String::from_iter(details)]
+        });
+        run.output.table(&["CHANGE", "BYTES", "KEY"], rows)?;
+        let counts = changes().counts_by(|one| kind(&one));
+        let counts = ["created", "changed", "deleted"]
+            .map(|kind| format!("{} {kind}", counts.get(kind).unwrap_or(&0)))
+            .join(", ");
+        run.output.lines(
+            [format!("from {earlier} to {later}: {counts}")]
+                .into_iter()
+                .chain(undo.map(|undo| format!("undo: {undo}"))),
+        )
+    }
+
+    fn read<'a>(&self, run: &'a Run, side: Side, scope: &Scope<'_>) -> Result<State<'a>, Failure> {
+        let mut opened = origin::open(run, &self.source.or_from(side.from.as_deref()), side.target)?;
+        let listing = Listing::read(opened.source.as_mut(), scope, &opened.scratch)?;
+        Ok(State { side: Side { from: side.from.or_else(|| self.source.from.clone()), ..side }, opened, listing })
+    }
+}
+
+impl State<'_> {
+    fn values(&mut self, scope: &Scope<'_>, keys: &BTreeSet<Vec<u8>>) -> Result<Values, Failure> {
+        let mut values = Values::new();
+        if !keys.is_empty() {
+            self.listing.values(self.opened.source.as_mut(), scope, &self.opened.scratch, |key, stored| {
+                values.extend(keys.get(key).map(|key| (key.clone(), stored.value)));
+            })?;
+        }
+        Ok(values)
+    }
+}
+
+impl std::fmt::Display for State<'_> {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(formatter, "revision {} of {}", self.listing.revision, self.opened.name)
+    }
+}
+
+fn kind(change: &Change<'_>) -> &'static str {
+    match (change.before, change.after) {
+        (None, _) => "created",
+        (_, None) => "deleted",
+        _ => "changed",
+    }
+}
+
+/// It names revisions, because an age or the newest state moves on. `None` if put-back would write nothing.
+fn undo(earlier: &State<'_>, later: &State<'_>, selection: &KeySelection) -> Option<Command> {
+    let is_leased = |one: &Change<'_>| one.before.into_iter().chain(one.after).any(|entry| entry.has_lease);
+    let changes = earlier
+        .listing
+        .changes(&later.listing)
+        .filter(|one| !is_leased(one) && !one.key.starts_with(claim::PREFIX.as_bytes()));
+    let kinds = BTreeSet::from_iter(changes.map(|one| kind(&one)));
+    if kinds.is_empty() || earlier.listing.revision >= later.listing.revision && !later.opened.is_live {
+        return None;
+    }
+
+    let keys = Playbook::Restore.run().tag("etcd_keys");
+    let mut command = selection.variables().into_iter().fold(keys, |command, (name, value)| command.set(name, value));
+    command = command
+        .set("etcd_snapshot", earlier.side.from.as_deref().unwrap_or_default())
+        .set("etcd_restore_revision", earlier.listing.revision);
+    let revision = later.listing.revision;
+    match &later.side.from {
+        from if *from == earlier.side.from && revision > earlier.listing.revision => {
+            command = command.set("etcd_restore_until", revision);
+        }
+        Some(from) => command = command.set("etcd_restore_until", format!("{from}@{revision}")),
+        None => {}
+    }
+    for (kind, variable) in [("changed", "etcd_restore_overwrite"), ("created", "etcd_restore_delete")] {
+        if kinds.contains(kind) {
+            command = command.set(variable, true);
+        }
+    }
+    Some(command)
+}

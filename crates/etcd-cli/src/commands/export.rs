@@ -1,0 +1,173 @@
+//! `export`: any source and moment as a plain snapshot, or its keys as JSON lines.
+
+use super::ls::with_key;
+use crate::flags::{At, KeyFlags, SourceFlags};
+use crate::origin::{self, Opened};
+use crate::output::{Stop, field, inert_json, unprinted};
+use crate::run::Run;
+use ansible_protocol::Failure;
+use clap::{Args, ValueEnum, value_parser};
+use etcd_advice::{quoted, refused};
+use etcd_database::Stored;
+use etcd_host::files::{parent, unwritten};
+use etcd_host::part::{Part, sweep};
+use etcd_objects::Content;
+use etcd_sources::Scope;
+use etcd_sources::listing::Listing;
+use serde_json::{Value, json};
+use std::io::{self, BufWriter, Write};
+use std::path::{Path, PathBuf};
+
+/// What etcd's documentation advises for Kubernetes.
+const BUMP: &str = "1000000000";
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd export now.db                         a snapshot of the running cluster
+  quorum-etcd export before.db --from s3://backups/etcd --at 2026-01-02T09:00:05
+  quorum-etcd export bumped.db --from etcd-snapshot-node-1767225600.zip --bump-revision
+  quorum-etcd export - --prefix /app/ --from snapshot.db | jq .key
+
+A snapshot is restored with etcdutl snapshot restore, or k3s server --cluster-reset --cluster-reset-restore-path. After a \
+restore, revisions repeat, and clients that watch, such as Kubernetes, keep stale caches: --bump-revision prevents that, for \
+a restore that cannot do it itself. A line of JSON has key and value, or key_base64 and value_base64 for other bytes than \
+UTF-8; and for Kubernetes, the object.";
+
+/// Writes a plain snapshot of any moment, or keys as JSON lines
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Export {
+    /// A file that does not exist yet; - is standard output
+    file: PathBuf,
+    /// What to write [default: jsonl for - and for a FILE that ends with .jsonl or .json, otherwise snapshot]
+    #[arg(long, value_enum)]
+    format: Option<Kind>,
+    /// Raises the revision of the snapshot by this much, a billion without a number, and marks it as compacted
+    #[arg(long, value_name = "COUNT", num_args = 0..=1, default_missing_value = BUMP, value_parser = value_parser!(i64).range(1..))]
+    bump_revision: Option<i64>,
+    /// For JSON lines: only the keys that begin with this
+    #[arg(long)]
+    prefix: Option<String>,
+    #[command(flatten)]
+    keys: KeyFlags,
+    #[command(flatten)]
+    at: At,
+    #[command(flatten)]
+    source: SourceFlags,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Kind {
+    Snapshot,
+    Jsonl,
+}
+
+impl Export {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+        let selection = self.keys.selection(self.prefix.as_deref(), false)?;
+        let scope = Scope::new(&selection)?;
+        let kind = self.kind(selection.is_unset())?;
+        let opened = origin::open(run, &self.source, self.at.target())?;
+
+        match kind {
+            Kind::Snapshot => self.write_snapshot(run, opened),
+            Kind::Jsonl if self.is_printed() => write_lines(run, opened, &scope, io::stdout(), unprinted).map(drop),
+            Kind::Jsonl => self.write_file(run, opened, &scope),
+        }
+    }
+
+    fn is_printed(&self) -> bool {
+        self.file == Path::new("-")
+    }
+
+    /// Refuses what cannot be written, before anything is read.
+    fn kind(&self, has_all_keys: bool) -> Result<Kind, Failure> {
+        let is_json =
+            self.is_printed() || self.file.extension().is_some_and(|ending| ending == "jsonl" || ending == "json");
+        let kind = self.format.unwrap_or(if is_json { Kind::Jsonl } else { Kind::Snapshot });
+        let problem = match kind {
+            Kind::Snapshot if !has_all_keys => "a snapshot has all keys: for some of them, add --format jsonl",
+            Kind::Snapshot if self.is_printed() => "a snapshot is verified in its file: name one",
+            Kind::Jsonl if self.bump_revision.is_some() => {
+                "--bump-revision is for a snapshot: name a file that ends with .db"
+            }
+            _ if !self.is_printed() && self.file.symlink_metadata().is_ok() => return Err(exists(&self.file)),
+            _ if !parent(&self.file).is_dir() => return Err(unwritten(&self.file, "its directory does not exist")),
+            _ => return Ok(kind),
+        };
+        Err(Failure::invalid_option(problem))
+    }
+
+    fn write_snapshot(&self, run: &Run, mut opened: Opened<'_>) -> Result<(), Stop> {
+        let saved = match self.bump_revision {
+            Some(bump) => opened.source.snapshot(run.scratch.path()?)?.rewrite(&self.file, bump)?,
+            None => opened.source.save(&self.file)?,
+        };
+
+        let (file, revision) = (self.file.to_string_lossy(), saved.revision);
+        let bumped = self.bump_revision.map(|bump| format!(", bumped from {}", revision - bump)).unwrap_or_default();
+        let lines = [
+            format!("{file} has {} keys at revision {revision}{bumped}", saved.total_keys),
+            format!("to restore it: etcdutl snapshot restore {} --data-dir NEW_DIRECTORY", quoted(&file)),
+        ];
+        let mut json = json!(saved);
+        json["path"] = file.as_ref().into();
+        run.output.result(json, lines)
+    }
+
+    fn write_file(&self, run: &Run, opened: Opened<'_>, scope: &Scope<'_>) -> Result<(), Stop> {
+        let failed = |error: io::Error| Stop::from(unwritten(&self.file, error));
+        sweep(parent(&self.file));
+        let part = Part::create(parent(&self.file), "export").map_err(failed)?;
+        let Listing { revision, keys } = write_lines(run, opened, scope, part.file(), failed)?;
+        part.complete(0o600).map_err(failed)?;
+        part.place(&self.file).map_err(failed)?.map_err(|_| exists(&self.file))?;
+
+        let json = json!({ "path": self.file.to_string_lossy(), "revision": revision, "total_keys": keys.len() });
+        run.output.result(json, [format!("{} has {} keys at revision {revision}", self.file.display(), keys.len())])
+    }
+}
+
+fn exists(file: &Path) -> Failure {
+    refused!(UnusablePath; "{} exists already: name another file", file.display())
+}
+
+/// The first pass verifies the source, so that nothing of a damaged one is written.
+fn write_lines(
+    run: &Run,
+    mut opened: Opened<'_>,
+    scope: &Scope<'_>,
+    target: impl Write + Send,
+    failed: impl Fn(io::Error) -> Stop,
+) -> Result<Listing, Stop> {
+    let listing = Listing::read(opened.source.as_mut(), scope, &opened.scratch)?;
+    run.output.flush()?;
+
+    let (mut target, mut written) = (BufWriter::new(target), Ok(()));
+    listing.values(opened.source.as_mut(), scope, &opened.scratch, |key, stored| {
+        if written.is_ok() {
+            written = writeln!(target, "{}", inert_json(&line(key, &stored).to_string()));
+        }
+    })?;
+    written.and_then(|()| target.flush()).map_err(failed)?;
+    Ok(listing)
+}
+
+/// A key with all that it has, without any loss.
+pub(super) fn with_value(key: &[u8], stored: &Stored) -> Value {
+    let mut fields = Value::from(field("value", &stored.value));
+    (fields["create_revision"], fields["mod_revision"]) = (stored.create_revision.into(), stored.mod_revision.into());
+    fields["leased"] = stored.has_lease.into();
+    with_key(key, fields)
+}
+
+fn line(key: &[u8], stored: &Stored) -> Value {
+    let mut line = with_value(key, stored);
+    match Content::of(&stored.value) {
+        Content::Object(object) if object.unknown.is_empty() => line["object"] = object.json,
+        Content::Object(object) => (line["object"], line["unknown_fields"]) = (object.json, object.unknown.into()),
+        Content::Opaque(what) => line["not_decoded"] = what.into(),
+        Content::Other => {}
+    }
+    line
+}

@@ -1,0 +1,83 @@
+//! `get`: one value. An object of Kubernetes is shown as by kubectl.
+
+use super::export::with_value;
+use crate::flags::{At, KeyFlags, SourceFlags};
+use crate::origin;
+use crate::output::Stop;
+use crate::run::Run;
+use ansible_protocol::Failure;
+use clap::Args;
+use etcd_advice::refused;
+use etcd_keyspace::shown;
+use etcd_objects::{Content, Object};
+use etcd_sources::Scope;
+use itertools::Itertools;
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd get /service/main/leader
+  quorum-etcd get /app/config --at 4711 >config.old
+  quorum-etcd get /registry/configmaps/shop/web --from snapshot.db -o json
+  quorum-etcd get -n shop deployment/web --from /var/backups/etcd --at 2h | kubectl apply -f -
+
+A pipe or a file gets exactly the bytes of the value. An object of Kubernetes is YAML or JSON, in the version in which it is \
+stored, and without a resourceVersion. With -o json, any other value is a field beside the key and its revisions.";
+
+/// Prints the value of a key, or an object of Kubernetes
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Get {
+    /// The key; with --namespace, RESOURCE/NAME
+    #[arg(value_name = "KEY", required_unless_present = "object")]
+    name: Option<String>,
+    /// Prints the stored bytes of an object too
+    #[arg(long)]
+    raw: bool,
+    #[command(flatten)]
+    keys: KeyFlags,
+    /// Keeps metadata.managedFields, as with kubectl
+    #[arg(long)]
+    show_managed_fields: bool,
+    #[command(flatten)]
+    at: At,
+    #[command(flatten)]
+    source: SourceFlags,
+}
+
+impl Get {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+        let selection = self.keys.selection(self.name.as_deref(), true)?;
+        if selection.keys.is_empty() && selection.object.is_none() {
+            return Err(Failure::invalid_option(
+                "with --namespace, name an object, such as deployment/web; a whole key needs no --namespace",
+            )
+            .into());
+        }
+        let scope = Scope::new(&selection)?;
+        let mut opened = origin::open(run, &self.source, self.at.target())?;
+        let (revision, mut keys) = opened.source.keys(&scope, &opened.scratch)?;
+        keys.retain(|key, _| scope.selects(key));
+
+        let (key, stored) = keys.iter().exactly_one().map_err(|found| match found.map(|(key, _)| shown(key)).join(", ") {
+            names if names.is_empty() => refused!(KeysNotFound; "{} has no key {selection} at revision {revision}: the command ls shows those \
+                that it has, and history those that were deleted", opened.name),
+            names => refused!(KeysNotFound; "several keys fit, so name one of them: {names}"),
+        })?;
+        match Content::of(&stored.value) {
+            Content::Object(object) if !self.raw => self.print(run, object),
+            Content::Opaque(what) if !self.raw => {
+                Err(refused!(KeysNotFound; "the value of {} is {what}: --raw prints its bytes, and \
+                the command put-back returns it to the cluster as it is", shown(key))
+                .into())
+            }
+            _ if run.output.is_json() => run.output.json(with_value(key, stored)),
+            _ => run.output.value(&stored.value),
+        }
+    }
+
+    fn print(&self, run: &Run, object: Object) -> Result<(), Stop> {
+        let object = if self.show_managed_fields { object } else { object.without_managed_fields() };
+        object.unknown.iter().for_each(|sentence| run.output.warn(format_args!("not shown: {sentence}")));
+        if run.output.is_json() { run.output.json(&object.json) } else { run.output.value(object.yaml().as_bytes()) }
+    }
+}

@@ -1,0 +1,153 @@
+//! `history`: the changes of some keys, or the largest deletions, each with the command that undoes it.
+
+use crate::flags::{KeyFlags, Moment, SourceFlags};
+use crate::origin::{Origin, revision_of, without_times};
+use crate::output::Stop;
+use crate::run::Run;
+use ansible_protocol::Failure;
+use clap::Args;
+use etcd_advice::{Command, Playbook};
+use etcd_backup_program::Config;
+use etcd_facts::changes::{Changes, Interval, Query};
+use etcd_lineage::recording::Target;
+use etcd_report::changes::{lines, more, undo, undo_event};
+use etcd_sources::{Scan, Source};
+use jiff::Timestamp;
+use serde_json::{Value, json};
+use std::num::NonZeroUsize;
+use std::path::Path;
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd history                               the largest deletions
+  quorum-etcd history /service/main/ --values       each change of these keys
+  quorum-etcd history -n shop deployment/web --values
+  quorum-etcd history --from s3://backups/etcd --since 2h
+
+A recording has all changes, with their times; a member of quorum.etcd reads its own. A cluster, a snapshot or a data \
+directory has those since the last compaction, without times.";
+
+/// Shows what has happened to keys, or the largest deletions, with the commands that undo them
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct History {
+    /// The start of the keys. Without it, the largest deletions are shown
+    prefix: Option<String>,
+    /// PREFIX is a whole key
+    #[arg(long, requires = "prefix")]
+    exact: bool,
+    /// The start of the period: a revision, a time, or an age
+    #[arg(long, value_name = "MOMENT")]
+    since: Option<Moment>,
+    /// Its end
+    #[arg(long, value_name = "MOMENT", alias = "at")]
+    until: Option<Moment>,
+    /// How many rows to show [default: the last 50 changes, or 10 deletions]
+    #[arg(long, value_name = "COUNT")]
+    limit: Option<NonZeroUsize>,
+    /// Shows the values too. They may be secrets
+    #[arg(long)]
+    values: bool,
+    #[command(flatten)]
+    keys: KeyFlags,
+    #[command(flatten)]
+    source: SourceFlags,
+}
+
+impl History {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+        let query = self.query()?;
+        let (changes, restore) = self.read(run, &query)?;
+
+        let mut text = lines(&changes, &query, &restore);
+        text.extend(more(&changes));
+        run.output.result(described(&changes, &restore), text)
+    }
+
+    fn query(&self) -> Result<Query, Failure> {
+        let selection = self.keys.selection(self.prefix.as_deref(), self.exact)?;
+        let (since, until) =
+            (self.since.as_ref().map(Moment::as_start), self.until.as_ref().map(|moment| moment.target));
+        let time = |target: Option<Target>| match target? {
+            Target::Time(time) => Some(time.as_millisecond()),
+            Target::Latest | Target::Revision(_) => None,
+        };
+
+        let query = Query {
+            since: time(since),
+            until: time(until),
+            after: since.and_then(revision_of).map(|first| first - 1),
+            last: until.and_then(revision_of),
+            limit: self.limit.map_or_else(|| Query::usual_limit(&selection), NonZeroUsize::get),
+            show_values: self.values,
+            selection,
+        };
+        let is_reversed = |start: Option<i64>, end: Option<i64>| start.zip(end).is_some_and(|(start, end)| start > end);
+        if is_reversed(query.since, query.until) || is_reversed(query.after, query.last) {
+            return Err(Failure::invalid_option("--since is after --until: swap them"));
+        }
+        Ok(query)
+    }
+
+    /// The changes, and the start of the commands that undo them.
+    fn read(&self, run: &Run, query: &Query) -> Result<(Changes, Command), Failure> {
+        // What is left of a recording that was turned off lacks the recent changes.
+        let has_recorder = run.own_backups().and_then(Config::recorder_status_file).is_some_and(Path::exists);
+        let records = self.source.from.is_some() || has_recorder || query.since.or(query.until).is_some();
+        let origin = match if records { Origin::find_saved(run, &self.source)? } else { None } {
+            Some(Origin::Backups(mut backups)) if backups.has_recording() => {
+                return Ok((Changes::merge(backups.changes(query)?, query.limit), Playbook::Restore.run()));
+            }
+            origin => origin.filter(|_| self.source.from.is_some()).unwrap_or(Origin::Cluster),
+        };
+        if query.since.or(query.until).is_some() {
+            return Err(without_times(if matches!(origin, Origin::Cluster) { "a cluster" } else { "a snapshot" }));
+        }
+
+        let mut opened = origin.at(run, Target::Latest)?;
+        let scratch = if opened.is_live { run.scratch.path()? } else { &opened.scratch };
+        let mut snapshot = opened.source.snapshot(scratch)?;
+        let contents = snapshot.verify(scratch)?.contents;
+        let Scan::Changes(changes) = snapshot.changes(query, scratch)? else { return Err(without_times(&opened.name)) };
+
+        run.output.say(match (contents.compacted, contents.revision) {
+            (compacted, last) if compacted >= last => {
+                format!("{} is compacted up to its last revision, {last}, so it has no changes", opened.name)
+            }
+            (compacted, last) => format!(
+                "{} has the changes of revisions {} to {last}; only a recording has times",
+                opened.name,
+                compacted + 1
+            ),
+        });
+        // Of the backups, only this snapshot is known to have those revisions.
+        let restore = Playbook::Restore.run();
+        Ok((
+            changes,
+            if matches!(origin, Origin::Backups(_)) { restore.set("etcd_snapshot", &opened.name) } else { restore },
+        ))
+    }
+}
+
+/// Keys and values are escaped as in the table.
+fn described(changes: &Changes, restore: &Command) -> Value {
+    let events = changes.events.iter().map(|event| {
+        json!({
+            "time": time(event.time), "revision": event.revision, "change": if event.size.is_some() { "put" } else { "delete" },
+            "key": event.key, "size": event.size, "value": event.value, "lines": (!event.object.is_empty()).then_some(&event.object),
+            "undo": undo_event(event, restore).map(|command| command.to_string()),
+        })
+    });
+    let deletions = changes.deletions.iter().map(|deletion| {
+        json!({
+            "time": time(deletion.time), "first_revision": deletion.before + 1, "last_revision": deletion.last, "keys": deletion.count,
+            "deleted": deletion.scope, "undo": undo(deletion, restore).to_string(),
+        })
+    });
+    json!({ "changes": Vec::from_iter(events), "deletions": Vec::from_iter(deletions), "left_out": changes.left_out, "routine": changes.routine })
+}
+
+/// The latest time at which it may have happened.
+fn time(interval: Interval) -> Option<String> {
+    Timestamp::from_millisecond(interval.latest).ok().filter(|_| interval.latest > 0).map(|time| time.to_string())
+}

@@ -1,0 +1,66 @@
+//! `ls`: keys without their values.
+
+use crate::flags::{At, KeyFlags, SourceFlags};
+use crate::origin;
+use crate::output::{Stop, field};
+use crate::run::Run;
+use clap::Args;
+use etcd_keyspace::shown;
+use etcd_sources::Scope;
+use etcd_sources::listing::{Entry, Listing};
+use serde_json::{Value, json};
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd ls /service/
+  quorum-etcd ls --namespace shop --from etcd-snapshot-node-1767225600.zip
+  quorum-etcd ls /app/ --from s3://backups/etcd --at 2h";
+
+/// Lists keys, with their sizes and revisions
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Ls {
+    /// The start of the keys [default: all]
+    prefix: Option<String>,
+    #[command(flatten)]
+    keys: KeyFlags,
+    #[command(flatten)]
+    at: At,
+    #[command(flatten)]
+    source: SourceFlags,
+}
+
+impl Ls {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+        let selection = self.keys.selection(self.prefix.as_deref(), false)?;
+        let scope = Scope::new(&selection)?;
+        let mut opened = origin::open(run, &self.source, self.at.target())?;
+        let Listing { revision, keys } = Listing::read(opened.source.as_mut(), &scope, &opened.scratch)?;
+
+        if run.output.is_json() {
+            let items = keys.iter().map(|(key, entry)| with_key(key, described(entry)));
+            return run.output.json_with_list(&json!({ "source": opened.name, "revision": revision }), "keys", items);
+        }
+        let lease = |entry: &Entry| if entry.has_lease { "yes" } else { "-" }.to_owned();
+        let rows = keys
+            .iter()
+            .map(|(key, entry)| vec![entry.mod_revision.to_string(), entry.size.to_string(), lease(entry), shown(key)]);
+        run.output.table(&["REVISION", "BYTES", "LEASE", "KEY"], rows)?;
+        run.output.flush()?;
+        run.output.say(format_args!("{} has {} keys {selection} at revision {revision}", opened.name, keys.len()));
+        Ok(())
+    }
+}
+
+pub(super) fn described(entry: &Entry) -> Value {
+    json!({ "size": entry.size, "mod_revision": entry.mod_revision, "leased": entry.has_lease })
+}
+
+/// An object with the key before its other fields.
+pub(super) fn with_key(key: &[u8], fields: Value) -> Value {
+    let mut object = field("key", key);
+    if let Value::Object(fields) = fields {
+        object.extend(fields);
+    }
+    object.into()
+}

@@ -1,0 +1,153 @@
+//! `put-back`: writes keys of an earlier state into the running cluster, after it has shown its plan.
+
+use crate::flags::{At, KeyFlags, Side, SourceFlags};
+use crate::origin::{self, Origin};
+use crate::output::Stop;
+use crate::run::Run;
+use ansible_protocol::Failure;
+use clap::Args;
+use etcd_advice::refused;
+use etcd_facts::KeySelection;
+use etcd_facts::changes::{Changes, Query};
+use etcd_sources::put_back::{Allowed, Mode, Past, Report};
+use etcd_sources::{Scope, put_back};
+use serde_json::json;
+use std::io::{self, IsTerminal, Write};
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd put-back /app/users/ --from snapshot.db
+  quorum-etcd put-back /app/config --exact --at 4710 --overwrite
+  quorum-etcd put-back --namespace shop --from s3://backups/etcd --at 2h
+
+It shows its plan, and asks. By default it only creates keys that are missing. Keys with a lease, and those that a client \
+writes meanwhile, are left as they are. The commands history and diff print the one that undoes a change.";
+
+/// Puts deleted or changed keys back into the running cluster
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct PutBack {
+    /// The start of the keys
+    prefix: Option<String>,
+    /// PREFIX is a whole key
+    #[arg(long, requires = "prefix")]
+    exact: bool,
+    /// All keys, instead of a prefix
+    #[arg(long, conflicts_with = "prefix")]
+    all: bool,
+    /// Also gives changed keys their earlier value
+    #[arg(long)]
+    overwrite: bool,
+    /// Also deletes the keys that the source does not have
+    #[arg(long)]
+    delete: bool,
+    /// Undoes only what had happened by then: a moment, or a later source
+    #[arg(long, value_name = "MOMENT")]
+    until: Option<Side>,
+    /// Accepts a source that belongs to another cluster
+    #[arg(long)]
+    other_cluster: bool,
+    /// Shows the values in the plan. They may be secrets
+    #[arg(long)]
+    values: bool,
+    /// Only shows the plan
+    #[arg(long, visible_alias = "check")]
+    dry_run: bool,
+    /// Does not ask
+    #[arg(short, long)]
+    yes: bool,
+    #[command(flatten)]
+    keys: KeyFlags,
+    #[command(flatten)]
+    at: At,
+    #[command(flatten)]
+    source: SourceFlags,
+}
+
+impl PutBack {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+        let mut selection = self.keys.selection(self.prefix.as_deref(), self.exact)?;
+        if selection.is_unset() && !self.all {
+            return Err(Failure::invalid_option(
+                "name the keys to put back: a prefix such as /app/, --namespace, --object, or --all",
+            )
+            .into());
+        }
+        if self.source.from.is_none() && !self.at.is_given() {
+            return Err(Failure::invalid_option(
+                "name the earlier state with --from or --at: the command history shows what has happened",
+            )
+            .into());
+        }
+
+        let connection = run.connection()?;
+        let past = self.read(run, &Scope::new(&selection)?)?;
+        selection.until_revision = past.until.as_ref().map(|(revision, _)| *revision);
+        let (scope, recorded) = (&Scope::new(&selection)?, &self.later_deletions(run, &selection));
+        let allowed = Allowed { overwrite: self.overwrite, delete: self.delete };
+
+        let mut has_declined = false;
+        let mut ask = |plan: &Report| agrees(run, plan).inspect(|agrees| has_declined = !agrees);
+        let mode = match (self.dry_run, self.yes) {
+            (true, _) => Mode::Predict,
+            (false, true) => Mode::Write,
+            (false, false) => Mode::Ask(&mut ask),
+        };
+        run.output.working("comparing with the cluster");
+        let report = put_back::PutBack { connection, scope, recorded, allowed, show_values: self.values, quota: 0 }
+            .run(past, mode)?;
+        if has_declined {
+            return Err(refused!(KeysNotFound; "nothing was written").into());
+        }
+
+        let json = json!({ "changed": report.changed, "dry_run": self.dry_run, "differences": report.differences, "report": report.lines });
+        run.output.result(json, report.lines)?;
+        report.too_large.map_or(Ok(()), |failure| Err(failure.into()))
+    }
+
+    fn read(&self, run: &Run, scope: &Scope<'_>) -> Result<Past, Failure> {
+        let mut opened = origin::open(run, &self.source, self.at.target())?;
+        if !opened.is_live && !self.other_cluster {
+            let snapshot = opened.source.snapshot(&opened.scratch)?;
+            etcd_snapshots::origin::refuse_foreign(run.connection()?, snapshot.path(), &opened.name)?;
+        }
+        let name = (!opened.is_live).then_some(opened.name);
+        let mut past = Past::read(opened.source.as_mut(), name, scope, &opened.scratch)?;
+
+        if let Some(Side { from, target }) = &self.until {
+            let mut opened = origin::open(run, &self.source.or_from(from.as_deref()), *target)?;
+            let (revision, keys) = opened.source.keys(scope, &opened.scratch)?;
+            past.check_until(revision)?;
+            past.until = Some((revision, keys));
+        }
+        Ok(past)
+    }
+
+    /// What a recording knows of the time after `--until`. Without that, the plan says which keys are in doubt.
+    fn later_deletions(&self, run: &Run, selection: &KeySelection) -> Vec<Changes> {
+        let may_record = self.source.from.as_ref().is_none_or(|from| !std::path::Path::new(from).is_file());
+        if selection.until_revision.is_none() || !may_record {
+            return Vec::new();
+        }
+        match Origin::find_saved(run, &self.source) {
+            Ok(Some(Origin::Backups(mut backups))) if backups.has_recording() => {
+                backups.changes(&Query { selection: selection.clone(), ..Query::default() }).unwrap_or_default()
+            }
+            _ => Vec::new(),
+        }
+    }
+}
+
+fn agrees(run: &Run, plan: &Report) -> Result<bool, Failure> {
+    plan.lines.iter().for_each(|line| run.output.say(line));
+    if !io::stdin().is_terminal() {
+        return Err(Failure::invalid_option(
+            "nothing was written, because there is no terminal to ask: add --yes to carry out this plan",
+        ));
+    }
+
+    let (failed, mut answer) = (|error| Failure::io("ask", error), String::new());
+    write!(io::stderr(), "Change {} of the cluster's keys? [y/N] ", plan.written()).map_err(failed)?;
+    io::stdin().read_line(&mut answer).map_err(failed)?;
+    Ok(["y", "yes"].contains(&answer.trim().to_lowercase().as_str()))
+}

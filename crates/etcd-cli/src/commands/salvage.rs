@@ -1,0 +1,95 @@
+//! `salvage`: a snapshot from the data directories of members that do not start.
+
+use crate::flags::SourceFlags;
+use crate::origin;
+use crate::output::Stop;
+use crate::run::Run;
+use ansible_protocol::{Failure, Fault};
+use clap::Args;
+use etcd_advice::quoted;
+use etcd_lineage::recording::Target;
+use etcd_salvage::{Backup, Directory, Verdict};
+use etcd_sources::{Snapshot, Source};
+use serde_json::json;
+use std::path::PathBuf;
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd salvage /var/lib/etcd rescued.db
+  quorum-etcd salvage copy-of-a copy-of-b copy-of-c rescued.db --from yesterday.db
+
+Stop etcd first, also if it only crashes: each start changes its files. The directories are only read. A complete result \
+needs those of a majority of the members. --from adds a backup, which the logs may continue. The executable of etcd applies \
+them, and reaches no peer.
+
+Exit codes: 0 complete; 3 consistent, but later writes are missing or may be; 4 partial; 1 no snapshot was written.";
+
+/// Makes a snapshot from damaged data directories, and says how far it can be trusted
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Salvage {
+    /// The data directories of the members, which contain `member`
+    #[arg(value_name = "DIR", required = true, num_args = 1..)]
+    directories: Vec<PathBuf>,
+    /// The snapshot to write, which must not exist yet
+    file: PathBuf,
+    /// The etcd that the members ran, or a newer one. For k3s or a container, unpack one from a release of etcd
+    #[arg(long, value_name = "PROGRAM", default_value = "etcd")]
+    etcd: PathBuf,
+    /// The directory of the log, if it is not member/wal: once for each DIR
+    #[arg(long, value_name = "DIR")]
+    wal_dir: Vec<PathBuf>,
+    #[command(flatten)]
+    source: SourceFlags,
+}
+
+impl Salvage {
+    pub(super) fn run(&self, run: &Run) -> Result<u8, Stop> {
+        if !self.wal_dir.is_empty() && self.wal_dir.len() != self.directories.len() {
+            return Err(Failure::invalid_option("give --wal-dir once for each data directory, in their order").into());
+        }
+        let directories = self.directories.iter().enumerate();
+        let directories = directories.map(|(index, path)| Directory {
+            data_dir: path.clone(),
+            wal_dir: self.wal_dir.get(index).cloned(),
+            host: None,
+        });
+        let (etcd, backup) = (self.executable()?, self.backup(run)?);
+        let backups = backup.iter().map(|snapshot| Backup { path: snapshot.path().to_owned(), name: snapshot.name() });
+
+        run.output.working("checking the databases, and applying the logs");
+        let report = etcd_salvage::Salvage { directories: directories.collect(), backups: backups.collect(), etcd }
+            .write(&self.file)?;
+
+        let (file, mut json) = (self.file.to_string_lossy(), json!(report));
+        json["path"] = file.as_ref().into();
+        let restore = format!("to restore it: etcdutl snapshot restore {} --data-dir NEW_DIRECTORY", quoted(&file));
+        run.output.result(json, [format!("{file} is {report}"), restore])?;
+        Ok(match report.verdict {
+            Verdict::Complete => 0,
+            Verdict::Consistent => 3,
+            Verdict::Partial => 4,
+        })
+    }
+
+    fn executable(&self) -> Result<PathBuf, Failure> {
+        let path = std::env::var_os("PATH").unwrap_or_default();
+        let directories = std::env::split_paths(&path).chain(etcd_host::programs::directories());
+        let named = self.etcd.parent().is_some_and(|parent| !parent.as_os_str().is_empty());
+        let candidates = if named {
+            vec![self.etcd.clone()]
+        } else {
+            directories.map(|directory| directory.join(&self.etcd)).collect()
+        };
+
+        candidates.into_iter().find(|file| file.is_file()).ok_or_else(|| {
+            let etcd = self.etcd.display();
+            Failure::new(Fault::Io, format!("there is no {etcd} to apply the log with: name the release that the members ran, or a newer one, with --etcd"))
+        })
+    }
+
+    fn backup(&self, run: &Run) -> Result<Option<Snapshot>, Failure> {
+        let open = |_| origin::open(run, &self.source, Target::Latest)?.source.snapshot(run.scratch.path()?);
+        self.source.from.as_ref().map(open).transpose()
+    }
+}

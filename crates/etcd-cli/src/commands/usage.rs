@@ -1,0 +1,40 @@
+//! `usage`: what fills a database.
+
+use crate::flags::{At, SourceFlags};
+use crate::origin;
+use crate::output::Stop;
+use crate::run::Run;
+use clap::Args;
+use std::num::NonZeroUsize;
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd usage
+  quorum-etcd usage --from /var/lib/etcd --top 30
+
+A running member sends a snapshot for this, which takes none of its memory.";
+
+/// Shows what fills the database, and what makes room
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Usage {
+    /// The same as --from
+    #[arg(value_name = "SOURCE", conflicts_with = "from")]
+    named: Option<String>,
+    /// How many of the largest prefixes, keys and leases to show
+    #[arg(long, value_name = "COUNT", default_value = "10")]
+    top: NonZeroUsize,
+    #[command(flatten)]
+    at: At,
+    #[command(flatten)]
+    source: SourceFlags,
+}
+
+impl Usage {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+        let mut opened = origin::open(run, &self.source.or_from(self.named.as_deref()), self.at.target())?;
+        let scratch = if opened.is_live || self.at.is_given() { run.scratch.path()? } else { &opened.scratch };
+        let usage = etcd_planner::usage_of(None, opened.source.usage(self.top.get(), scratch)?, None, self.top.get());
+        run.output.result(&usage, usage.report())
+    }
+}

@@ -1,0 +1,118 @@
+//! `verify`: reads snapshots and recordings to their end, and says whether they are sound.
+
+use super::backups::saved;
+use crate::backups::Backups;
+use crate::flags::{At, SourceFlags};
+use crate::origin::Origin;
+use crate::output::Stop;
+use crate::run::Run;
+use ansible_protocol::Failure;
+use clap::Args;
+use etcd_advice::refused;
+use etcd_database::{Contents, Snapshot};
+use etcd_report::text::size;
+use serde_json::{Value, json};
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd verify snapshot.db
+  quorum-etcd verify s3://backups/etcd --identity key.txt      every file there
+  quorum-etcd verify /var/backups/etcd --at now                only the newest state
+
+It checks the SHA-256 and each page of a snapshot. A recording is rebuilt, and compared with the hashes that etcd gave. The \
+exit code is 1 unless all is sound.";
+
+/// Checks that snapshots and recordings can be restored
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Verify {
+    /// The same as --from
+    #[arg(value_name = "SOURCE", conflicts_with = "from")]
+    named: Option<String>,
+    #[command(flatten)]
+    at: At,
+    #[command(flatten)]
+    source: SourceFlags,
+}
+
+/// The results so far. Each line is printed at once, because a bucket may take long.
+struct Results<'a> {
+    run: &'a Run,
+    all: Vec<Value>,
+    failed: bool,
+}
+
+impl Verify {
+    pub(super) fn run(&self, run: &Run) -> Result<u8, Stop> {
+        let (flags, mut results) =
+            (self.source.or_from(self.named.as_deref()), Results { run, all: Vec::new(), failed: false });
+        match saved(run, &flags) {
+            Ok(Origin::Backups(backups)) if !self.at.is_given() => results.add_all(&backups)?,
+            Ok(origin) => {
+                let mut opened = origin.at(run, self.at.target())?;
+                results.add(&opened.name, opened.source.verify(&opened.scratch))?;
+            }
+            Err(failure) => results.add(flags.from.as_deref().unwrap_or_default(), Err(failure))?,
+        }
+
+        run.output.result(json!({ "sound": !results.failed, "results": results.all }), [])?;
+        Ok(results.failed.into())
+    }
+}
+
+impl Results<'_> {
+    fn add_all(&mut self, backups: &Backups<'_>) -> Result<(), Stop> {
+        for problem in &backups.index.problems {
+            self.add("", Err(refused!(NoBackup; "{problem}")))?;
+        }
+        for (one, [first, last]) in
+            backups.index.timelines.iter().flat_map(|one| one.missing.iter().map(move |range| (one, range)))
+        {
+            let name = format!("timeline {} in {}", one.timeline, one.place);
+            self.add(&name, Err(refused!(InvalidSegment; "{name} lacks the files with revisions {first} to {last}")))?;
+        }
+
+        let locations = backups.places().all()?.found;
+        for (number, location) in locations.iter().enumerate() {
+            self.run.output.working(format_args!("{} of {}: {}", number + 1, locations.len(), location.origin()));
+            let scratch = self.run.scratch.path()?;
+            self.add(
+                &location.origin(),
+                etcd_sources::open(location, &backups.settings).and_then(|mut source| source.verify(scratch)),
+            )?;
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, name: &str, result: Result<Snapshot, Failure>) -> Result<(), Stop> {
+        self.failed |= result.is_err();
+        let (json, line) = match result {
+            Ok(found) => sound(name, &found),
+            Err(failure) => {
+                (json!({ "source": name, "sound": false, "error": failure.msg }), format!("FAILED  {failure}"))
+            }
+        };
+        self.all.push(json);
+
+        // The exit code counts, also if nobody reads the lines.
+        match self.run.output.lines((!self.run.output.is_json()).then_some(line)).and_then(|()| self.run.output.flush())
+        {
+            Err(Stop::Closed) => Ok(()),
+            printed => printed,
+        }
+    }
+}
+
+fn sound(name: &str, Snapshot { size: bytes, sha256, contents, sealed }: &Snapshot) -> (Value, String) {
+    let Contents { revision, compacted, total_keys, cluster_version, auth, alarms, .. } = contents;
+    let json = json!({
+        "source": name, "sound": true, "revision": revision, "compacted": compacted, "total_keys": total_keys, "size": bytes, "sha256": sha256,
+        "has_hash": sealed, "cluster_version": cluster_version, "authentication": auth, "alarms": alarms,
+    });
+
+    let mut facts = vec![format!("revision {revision}"), format!("{total_keys} keys"), size(bytes.cast_signed())];
+    facts.extend(cluster_version.as_ref().map(|version| format!("etcd {}", version.trim_end_matches(".0"))));
+    facts.extend(auth.then(|| "with authentication".to_owned()));
+    facts.extend(alarms.iter().map(|alarm| format!("with the alarm {alarm}")));
+    (json, format!("sound   {name}: {}", facts.join(", ")))
+}

@@ -1,0 +1,53 @@
+//! The flags that several commands have, and those of them that a suggested command repeats.
+
+/// How to reach a bucket.
+mod bucket;
+/// How to reach a cluster.
+mod cluster;
+/// Which keys are meant.
+mod keys;
+/// Times, ages and revisions.
+mod moment;
+/// Which source is meant.
+mod source;
+/// Where backups and recordings go.
+mod target;
+
+pub(crate) use bucket::BucketFlags;
+use clap::parser::ValueSource;
+use clap::{ArgMatches, Args, Command};
+pub(crate) use cluster::ClusterFlags;
+use etcd_advice::Program;
+pub(crate) use keys::KeyFlags;
+pub(crate) use moment::{Moment, duration};
+pub(crate) use source::{At, Side, SourceFlags};
+pub(crate) use target::TargetFlags;
+
+/// The call, as far as a suggested one repeats it. The environment repeats itself.
+pub(crate) fn repeated(name: String, matches: &ArgMatches) -> Program {
+    let matches = matches.subcommand().map_or(matches, |(_, own)| own);
+    let mut cluster = given::<ClusterFlags>(matches);
+    cluster.retain(|(flag, _)| flag != "--password");
+    for user in cluster.iter_mut().filter(|(flag, _)| flag == "--user").filter_map(|(_, value)| value.as_mut()) {
+        user.truncate(user.find(':').unwrap_or(user.len()));
+    }
+    Program { name, cluster, source: given::<SourceFlags>(matches) }
+}
+
+/// The flags of a group that are on the command line.
+fn given<T: Args>(matches: &ArgMatches) -> Vec<(String, Option<String>)> {
+    let mut flags = Vec::new();
+    for argument in T::augment_args(Command::new("")).get_arguments() {
+        let (id, Some(long)) = (argument.get_id().as_str(), argument.get_long()) else { continue };
+        let Ok(Some(values)) = matches.try_get_raw(id) else { continue };
+        for value in values.filter(|_| matches.value_source(id) == Some(ValueSource::CommandLine)) {
+            let value = value.to_string_lossy();
+            flags.push(if argument.is_require_equals_set() {
+                (format!("--{long}={value}"), None)
+            } else {
+                (format!("--{long}"), Some(value.into_owned()))
+            });
+        }
+    }
+    flags
+}

@@ -1,0 +1,99 @@
+//! Which source is meant, and which of its moments.
+
+use super::{BucketFlags, Moment};
+use clap::Args;
+use etcd_lineage::recording::Target;
+use std::path::{Path, PathBuf};
+
+#[derive(Clone, Debug, Args)]
+#[command(next_help_heading = "Source")]
+pub(crate) struct SourceFlags {
+    /// Instead of the running cluster: a snapshot (plain, gz, zst, age, the zip of k3s, the archive of k0s), a data directory, a directory of
+    /// backups, or s3://BUCKET/PREFIX
+    #[arg(long, value_name = "SOURCE")]
+    pub(crate) from: Option<String>,
+    /// The private keys of age, for encrypted backups
+    #[arg(short, long, value_name = "FILE")]
+    pub(crate) identity: Option<PathBuf>,
+    /// Which cluster, if the backups have several names
+    #[arg(long, value_name = "NAME")]
+    pub(crate) cluster: Option<String>,
+    /// Which history, if several clusters had that name. The command backups shows them
+    #[arg(long, value_name = "ID")]
+    pub(crate) cluster_id: Option<String>,
+    /// Which timeline of a recording
+    #[arg(long, value_name = "ID")]
+    pub(crate) timeline: Option<String>,
+    /// Unpacking stops at this size
+    #[arg(long, value_name = "SIZE", default_value = "16GB", value_parser = size)]
+    pub(crate) max_size: u64,
+    #[command(flatten)]
+    pub(crate) bucket: BucketFlags,
+}
+
+#[derive(Clone, Debug, Args)]
+#[command(next_help_heading = "Source")]
+pub(crate) struct At {
+    /// An earlier moment: a revision, a time such as 2026-01-02T09:00:05 (UTC, unless it has an offset), or an age such as 90m. Times need
+    /// backups or a recording
+    #[arg(long, value_name = "MOMENT")]
+    at: Option<Moment>,
+}
+
+impl At {
+    pub(crate) fn is_given(&self) -> bool {
+        self.at.is_some()
+    }
+
+    pub(crate) fn target(&self) -> Target {
+        self.at.as_ref().map_or(Target::Latest, |moment| moment.target)
+    }
+}
+
+/// A source, a moment of the usual source, or `SOURCE@MOMENT`.
+#[derive(Clone, Debug)]
+pub(crate) struct Side {
+    pub(crate) from: Option<String>,
+    pub(crate) target: Target,
+}
+
+impl From<&str> for Side {
+    fn from(text: &str) -> Self {
+        let moment = |text: &str| text.parse::<Moment>().ok().map(|moment| moment.target);
+        let both = text
+            .rsplit_once('@')
+            .and_then(|(from, at)| Some((from, moment(at)?)))
+            .filter(|_| !Path::new(text).exists());
+        match (moment(text), both) {
+            (Some(target), _) => Self { from: None, target },
+            (None, Some((from, target))) => Self { from: Some(from.to_owned()), target },
+            (None, None) => Self { from: Some(text.to_owned()), target: Target::Latest },
+        }
+    }
+}
+
+impl SourceFlags {
+    /// The same with the source that an argument names, if there is one.
+    pub(crate) fn or_from(&self, argument: Option<&str>) -> Self {
+        Self { from: argument.map(str::to_owned).or_else(|| self.from.clone()), ..self.clone() }
+    }
+}
+
+fn size(text: &str) -> Result<u64, &'static str> {
+    let (number, unit) = text.split_at(text.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(text.len()));
+    let factor = match unit.trim().to_lowercase().trim_end_matches('b') {
+        "" => Some(1),
+        "k" => Some(1000),
+        "m" => Some(1_000_000),
+        "g" => Some(1_000_000_000),
+        "mi" => Some(1 << 20),
+        "gi" => Some(1 << 30),
+        _ => None,
+    };
+    number
+        .parse::<u64>()
+        .ok()
+        .zip(factor)
+        .and_then(|(number, factor)| number.checked_mul(factor))
+        .ok_or("write it as 500MB or 20GB")
+}

@@ -1,0 +1,88 @@
+//! Where backups and recordings go.
+
+use super::BucketFlags;
+use crate::run::Run;
+use ansible_protocol::Failure;
+use clap::Args;
+use etcd_backup_program::direct::Given;
+use serde_json::json;
+use std::path::{Component, Path, PathBuf};
+
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Destination")]
+pub(crate) struct TargetFlags {
+    /// A directory, s3://BUCKET/PREFIX, or HOST:/DIR over ssh. It may be given several times
+    #[arg(long, value_name = "PLACE")]
+    to: Vec<String>,
+    /// Encrypts for this public key of age. It may be given several times
+    #[arg(long, value_name = "age1...", requires = "to")]
+    recipient: Vec<String>,
+    /// The name in the names of the files [default: etcd]
+    #[arg(long, value_name = "NAME")]
+    cluster: Option<String>,
+    /// The directory of this machine that is written first, and not encrypted [default: the first directory in --to; or else a temporary one
+    /// for backup, and ~/.local/state/quorum-etcd for record]
+    #[arg(long, value_name = "DIR")]
+    dir: Option<PathBuf>,
+    #[command(flatten)]
+    bucket: BucketFlags,
+}
+
+impl TargetFlags {
+    pub(crate) fn is_given(&self) -> bool {
+        !self.to.is_empty() || self.dir.is_some()
+    }
+
+    /// The settings of a job, which keeps all. `usual_dir` gets the name of the cluster, if no directory is named.
+    pub(crate) fn given(
+        &self,
+        run: &Run,
+        usual_dir: impl FnOnce(&str) -> Result<PathBuf, Failure>,
+    ) -> Result<Given, Failure> {
+        let own = run.own_backups();
+        let cluster = self.cluster.clone().or_else(|| Some(own?.cluster.clone())).unwrap_or_else(|| "etcd".into());
+        let (mut dir, mut copy_to, mut credentials) =
+            (self.dir.as_deref().map(absolute).transpose()?, Vec::new(), Vec::new());
+        for place in &self.to {
+            let mut item = if place.contains(":/") {
+                let (item, keys) = self.bucket.destination(place, own)?;
+                credentials.extend(keys);
+                item
+            } else if dir.is_none() && self.recipient.is_empty() {
+                dir = Some(absolute(place.as_ref())?);
+                continue;
+            } else {
+                json!({ "path": absolute(place.as_ref())?.to_string_lossy(), "anywhere": true })
+            };
+            if !self.recipient.is_empty() {
+                item["recipients"] = json!(self.recipient);
+            }
+            copy_to.push(item);
+        }
+
+        let dir = dir.map_or_else(|| usual_dir(&cluster).and_then(|dir| absolute(&dir)), Ok)?;
+        Ok(Given {
+            cluster,
+            connection: run.connection()?.clone(),
+            dir,
+            copy_to,
+            credentials,
+            keep: None,
+            keep_days: None,
+            recording_keep: None,
+        })
+    }
+}
+
+/// Without `..`, which a destination must not have. The directory need not exist yet.
+fn absolute(path: &Path) -> Result<PathBuf, Failure> {
+    let failed = |error| Failure::io(format_args!("find {}", path.display()), error);
+    let mut resolved = PathBuf::new();
+    for part in std::path::absolute(path).map_err(failed)?.components() {
+        resolved.push(part);
+        if part == Component::ParentDir {
+            resolved = resolved.canonicalize().map_err(failed)?;
+        }
+    }
+    Ok(resolved)
+}

@@ -1,0 +1,70 @@
+//! What this machine knows about its etcd: the settings of our jobs, the environment that we give etcdctl, or the files of a Kubernetes.
+
+use etcd_backup_program::Config;
+use etcd_cluster::connection::Connection;
+use etcd_facts::Job;
+use etcd_host::access::read_settings;
+use std::path::{Path, PathBuf};
+
+const ENVIRONMENT: &str = "/etc/profile.d/etcdctl.sh";
+const PASSWORD: &str = "/etc/etcd/etcd.pass";
+
+/// The directory, the CA, and a client certificate with its key, of the distributions of Kubernetes. All listen on loopback.
+const KUBERNETES: [[&str; 4]; 3] = [
+    ["/etc/kubernetes/pki/etcd", "ca.crt", "healthcheck-client.crt", "healthcheck-client.key"],
+    ["/var/lib/rancher/k3s/server/tls/etcd", "server-ca.crt", "client.crt", "client.key"],
+    ["/var/lib/rancher/rke2/server/tls/etcd", "server-ca.crt", "client.crt", "client.key"],
+];
+
+pub(crate) struct Host {
+    pub(crate) connection: Connection,
+    pub(crate) backups: Option<Config>,
+}
+
+impl Host {
+    /// Files that the user may not read count as missing.
+    pub(crate) fn find() -> Option<Self> {
+        let backups = Config::read(&Job::Backup.settings_file()).ok();
+        let of_jobs = backups.as_ref().and_then(|config| config.connection().ok());
+        Some(Self { connection: of_jobs.or_else(of_member).or_else(of_kubernetes)?, backups })
+    }
+}
+
+fn of_member() -> Option<Connection> {
+    let connection = of_environment(&std::fs::read_to_string(ENVIRONMENT).ok()?)?;
+    let password = read_settings(Path::new(PASSWORD)).ok();
+    let (login_user, login_password) =
+        password.map(|text| ("root".to_owned(), text.trim_end_matches('\n').into())).unzip();
+    Some(Connection { login_user, login_password, ..connection })
+}
+
+/// Only ours is read, because another one may need a shell.
+fn of_environment(script: &str) -> Option<Connection> {
+    let value = |name: &str| {
+        let start = format!("export ETCDCTL_{name}=");
+        shlex::split(script.lines().find_map(|line| line.strip_prefix(&start))?)?.pop()
+    };
+    let endpoints = value("ENDPOINTS").filter(|_| script.starts_with("# Managed by quorum.etcd"))?;
+    let [ca_cert, client_cert, client_key] = ["CACERT", "CERT", "KEY"].map(|name| value(name).map(PathBuf::from));
+    Some(Connection {
+        endpoints: endpoints.split(',').map(str::to_owned).collect(),
+        ca_cert,
+        client_cert,
+        client_key,
+        ..Connection::default()
+    })
+}
+
+fn of_kubernetes() -> Option<Connection> {
+    let [directory, files @ ..] = KUBERNETES
+        .into_iter()
+        .find(|[directory, _, certificate, _]| Path::new(directory).join(certificate).exists())?;
+    let [ca_cert, client_cert, client_key] = files.map(|name| Some(Path::new(directory).join(name)));
+    Some(Connection {
+        endpoints: vec!["https://127.0.0.1:2379".into()],
+        ca_cert,
+        client_cert,
+        client_key,
+        ..Connection::default()
+    })
+}

@@ -1,0 +1,129 @@
+//! The command line for people: looks into any etcd, snapshot or moment, over the same sources and selections of keys as the playbooks.
+//!
+//! It changes no host and no member. Each command has a file with its flags, its examples and its output; the work is in the libraries.
+
+/// The snapshots and recordings in directories and buckets.
+mod backups;
+/// The commands.
+mod commands;
+/// The flags that several commands have.
+mod flags;
+/// What this machine knows about its etcd.
+mod host;
+/// Opens the source that the flags name.
+mod origin;
+/// Standard output, and standard error.
+mod output;
+/// What a command works with.
+mod run;
+/// The directory for temporary files.
+mod scratch;
+
+use ansible_protocol::Entry;
+use clap::{CommandFactory, FromArgMatches, Parser};
+use commands::Command;
+use etcd_advice::Invocation;
+use flags::ClusterFlags;
+use output::{Format, Stop};
+use run::Run;
+use std::ffi::OsString;
+use std::process::ExitCode;
+
+const NAME: &str = "quorum-etcd";
+
+const EXAMPLES: &str = "\
+Examples:
+  quorum-etcd status --endpoints 10.0.0.1:2379      is it healthy?
+  quorum-etcd ls /app/ --from snapshot.db           what does a snapshot have?
+  quorum-etcd history                               what was deleted, and how does it come back?
+  quorum-etcd record --to s3://backups/etcd         keep every revision
+  quorum-etcd salvage /var/lib/etcd rescued.db      etcd does not start, and there is no backup
+
+A member of quorum.etcd, and a node of kubeadm, k3s or RKE2, need no options. Only put-back writes to etcd. Temporary files \
+are in TMPDIR, or else in /var/tmp. The exit code is 1 after a failure, and 2 for wrong arguments. quorum-etcd COMMAND --help \
+has more examples.";
+
+/// Looks into any etcd, snapshot or moment, and brings keys back
+#[derive(Debug, Parser)]
+#[command(name = NAME, version, after_help = EXAMPLES, args_override_self = true, max_term_width = 120)]
+struct Arguments {
+    #[command(subcommand)]
+    command: Command,
+    /// The form of the output
+    #[arg(
+        short,
+        long,
+        global = true,
+        value_enum,
+        default_value_t,
+        value_name = "FORM",
+        visible_alias = "write-out",
+        short_alias = 'w',
+        display_order = 90
+    )]
+    output: Format,
+    #[command(flatten)]
+    cluster: ClusterFlags,
+}
+
+/// Runs a command. `words` begin with the name of the executable, whose `modules` one command lists.
+pub fn main(words: impl Iterator<Item = OsString>, modules: &'static [Entry]) -> ExitCode {
+    let words = Vec::from_iter(words);
+    let parsed = Arguments::command().try_get_matches_from(&words);
+    let (arguments, matches) = match parsed.and_then(|matches| Ok((Arguments::from_arg_matches(&matches)?, matches))) {
+        Ok(parsed) => parsed,
+        Err(error) => return usage(&error, &words),
+    };
+
+    let name = words.first().map_or_else(|| NAME.to_owned(), |name| name.to_string_lossy().into_owned());
+    Invocation { program: Some(flags::repeated(name, &matches)), ..Invocation::unknown() }.set();
+    let run = Run::new(arguments.cluster, arguments.output);
+    let result = arguments.command.run(&run, modules).and_then(|code| match run.output.flush() {
+        Ok(()) | Err(Stop::Closed) => Ok(code),
+        Err(failed) => Err(failed),
+    });
+    match result {
+        Ok(code) => ExitCode::from(code),
+        Err(Stop::Closed) => ExitCode::SUCCESS,
+        Err(Stop::Failed(failure)) => {
+            run.output.warn_all(&failure.warnings);
+            run.output.say(format_args!("{NAME}: {failure}{}", run.scratch.advice(&failure)));
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn usage(error: &clap::Error, words: &[OsString]) -> ExitCode {
+    // Errors of a closed terminal are ignored.
+    let _ = error.print();
+    match error.exit_code() {
+        0 => ExitCode::SUCCESS,
+        // For Nagios, 2 would mean that the cluster is down.
+        _ if words.iter().any(|word| word == "status") => ExitCode::from(commands::UNKNOWN),
+        _ => ExitCode::from(2),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_command_has_examples_that_parse() {
+        let program = Arguments::command();
+        program.clone().debug_assert();
+        for command in program.get_subcommands().chain([&program]) {
+            let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
+            let examples = Vec::from_iter(help.lines().filter(|line| line.starts_with("  quorum-etcd")));
+            assert!(!examples.is_empty(), "{}", command.get_name());
+            for example in examples {
+                let line = example.trim().split("  ").next().unwrap().split(['|', '>']).next().unwrap();
+                assert_eq!(
+                    Arguments::try_parse_from(shlex::split(line).unwrap()).err().map(|error| error.to_string()),
+                    None,
+                    "{line}"
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,251 @@
+//! Opens the source that `--from` and `--at` name. Without them, that is the running cluster, and for its past this host's backups.
+
+use crate::backups::Backups;
+use crate::flags::SourceFlags;
+use crate::run::Run;
+use crate::scratch::Scratch;
+use ansible_protocol::Failure;
+use etcd_advice::refused;
+use etcd_facts::KeySelection;
+use etcd_facts::backup::Form;
+use etcd_facts::location::Location;
+use etcd_lineage::recording::Target;
+use etcd_salvage::Directory;
+use etcd_sources::{Cluster, Scope, Settings, Snapshot, Source};
+use std::fs::{File, TryLockError};
+use std::io::Read;
+use std::path::{Path, PathBuf};
+
+/// What `--from` names.
+pub(crate) enum Origin<'a> {
+    /// It is not given.
+    Cluster,
+    /// A snapshot, or a data directory.
+    Single(Snapshot),
+    Backups(Box<Backups<'a>>),
+}
+
+/// A source at its moment.
+pub(crate) struct Opened<'a> {
+    pub(crate) source: Box<dyn Source + 'a>,
+    pub(crate) name: String,
+    /// Whether it is the running cluster itself.
+    pub(crate) is_live: bool,
+    /// A directory for the temporary files of the source. A database on this machine seldom needs one.
+    pub(crate) scratch: PathBuf,
+}
+
+impl<'a> Origin<'a> {
+    pub(crate) fn find(run: &'a Run, flags: &SourceFlags) -> Result<Self, Failure> {
+        let Some(from) = &flags.from else { return Ok(Self::Cluster) };
+        let mut settings = settings(run, flags)?;
+        if etcd_stores::has_scheme(from) || from.contains(":/") && !Path::new(from).exists() {
+            return Self::remote(run, flags, from, settings);
+        }
+
+        let path = Path::new(from);
+        let found = path.metadata().map_err(|error| Failure::io(format_args!("read {from}"), error))?;
+        if !found.is_dir() && !found.is_file() {
+            return Err(
+                refused!(UnusablePath; "{from} is no file and no directory: save the snapshot to a file, and name that"),
+            );
+        }
+        match database_in(path)? {
+            None if found.is_dir() => {
+                let dir = std::path::absolute(path).map_err(|error| Failure::io(format_args!("find {from}"), error))?;
+                Ok(Self::Backups(Backups::in_place(run, flags, settings, Some(dir))?.into()))
+            }
+            database => {
+                settings.without_hash = true;
+                single(run, database.as_deref().unwrap_or(path), &settings).map(Self::Single)
+            }
+        }
+    }
+
+    /// An object or a place in a bucket, or on another host.
+    fn remote(run: &'a Run, flags: &SourceFlags, address: &str, mut settings: Settings) -> Result<Self, Failure> {
+        let (parent, name) =
+            address.rsplit_once('/').filter(|(parent, _)| !parent.ends_with('/')).unwrap_or((address, ""));
+        let reach = |place: &str, settings: &mut Settings| {
+            let (item, credentials) = flags.bucket.destination(address, run.own_backups())?;
+            (settings.copy_to, settings.credentials) = (vec![item], credentials);
+            settings.copy_to[0]["path"] = place.into();
+            etcd_stores::Destination::read(&settings.copy_to[0])
+                .map_err(|problem| Failure::invalid_option(format!("--from {problem}")))
+        };
+
+        run.output.working(format_args!("reading {address}"));
+        let is_object = !name.is_empty() && {
+            let store = etcd_stores::open(&reach(parent, &mut settings)?.place, settings.access())?;
+            // A deleted one may have a version left, and keys may not be allowed to list the parent.
+            name.contains(".db") || store.page(name, "").is_ok_and(|page| page.objects.contains_key(name))
+        };
+        if is_object {
+            settings.without_hash = true;
+            let location = Location { path: address.to_owned(), form: Form::Packed, ..Location::default() };
+            return unpacked(run, &location, &settings).map(Self::Single);
+        }
+        reach(address, &mut settings)?;
+        Ok(Self::Backups(Backups::in_place(run, flags, settings, None)?.into()))
+    }
+
+    /// The same, with this host's backups in place of the cluster. `None` if it has none.
+    pub(crate) fn find_saved(run: &'a Run, flags: &SourceFlags) -> Result<Option<Self>, Failure> {
+        match Self::find(run, flags)? {
+            Self::Cluster => {
+                let backups =
+                    run.own_backups().map(|config| Backups::of_host(run, flags, settings(run, flags)?, config));
+                Ok(backups.transpose()?.map(|backups| Self::Backups(backups.into())))
+            }
+            other => Ok(Some(other)),
+        }
+    }
+
+    /// Its state at a moment.
+    pub(crate) fn at(&self, run: &'a Run, target: Target) -> Result<Opened<'a>, Failure> {
+        let snapshot = match (self, target) {
+            (Self::Backups(backups), _) => backups.snapshot(target)?,
+            (Self::Single(snapshot), Target::Time(_)) => return Err(without_times(&snapshot.name())),
+            (Self::Single(snapshot), _) => snapshot.clone().at(revision_of(target)),
+            (Self::Cluster, Target::Time(_)) => return Err(without_times("a cluster")),
+            (Self::Cluster, _) => {
+                let source = Box::new(Cluster { connection: run.connection()?, revision: revision_of(target) });
+                run.output.working("reading the cluster");
+                return Ok(Opened { name: "the cluster".into(), source, is_live: true, scratch: Scratch::parent() });
+            }
+        };
+        run.output.working(format_args!("reading {}", snapshot.name()));
+        Ok(Opened { name: snapshot.name(), source: Box::new(snapshot), is_live: false, scratch: Scratch::parent() })
+    }
+}
+
+/// The source of a command.
+pub(crate) fn open<'a>(run: &'a Run, flags: &SourceFlags, target: Target) -> Result<Opened<'a>, Failure> {
+    let is_narrowed = flags.timeline.is_some() || flags.cluster_id.is_some();
+    let needs_backups =
+        flags.from.is_none() && run.own_backups().is_some() && (is_narrowed || !is_live_at(run, target));
+    let origin = if needs_backups {
+        Origin::find_saved(run, flags)?.unwrap_or(Origin::Cluster)
+    } else {
+        Origin::find(run, flags)?
+    };
+    origin.at(run, target)
+}
+
+/// Whether the cluster can answer for a moment.
+fn is_live_at(run: &Run, target: Target) -> bool {
+    let one = KeySelection { keys: vec!["/".into()], ..KeySelection::default() };
+    let read =
+        |revision| Cluster { connection: run.connection()?, revision }.keys(&Scope::new(&one)?, &Scratch::parent());
+    match target {
+        Target::Latest => true,
+        Target::Time(_) => false,
+        Target::Revision(revision) => read(Some(revision)).is_ok(),
+    }
+}
+
+pub(crate) fn revision_of(target: Target) -> Option<i64> {
+    match target {
+        Target::Revision(revision) => Some(revision),
+        Target::Latest | Target::Time(_) => None,
+    }
+}
+
+pub(crate) fn without_times(name: &str) -> Failure {
+    refused!(NotRecorded; "{name} has revisions, but no times: give a revision, which the command history shows; or name a recording or a \
+        directory of backups with --from")
+}
+
+fn settings(run: &Run, flags: &SourceFlags) -> Result<Settings, Failure> {
+    let read = |path: &PathBuf| {
+        std::fs::read_to_string(path).map_err(|error| Failure::io(format_args!("read {}", path.display()), error))
+    };
+    Ok(Settings {
+        cluster: flags.cluster.clone().unwrap_or_else(|| "etcd".into()),
+        identity: flags.identity.as_ref().map(read).transpose()?.map(Into::into),
+        max_size: flags.max_size,
+        timeout: run.flags.timeout(),
+        ..Settings::default()
+    })
+}
+
+/// The database of a data directory, or of a directory within one.
+fn database_in(path: &Path) -> Result<Option<PathBuf>, Failure> {
+    for database in ["member/snap/db", "snap/db", "db"].map(|name| path.join(name)) {
+        let found = etcd_host::files::existing(database.metadata());
+        let found = found.or_else(|error| {
+            if path.is_dir() { Err(Failure::io(format_args!("read {}", path.display()), error)) } else { Ok(None) }
+        })?;
+        if found.is_some_and(|found| found.is_file()) {
+            return Ok(Some(database));
+        }
+    }
+    if path.join("member").is_dir() {
+        return Err(
+            refused!(UnusablePath; "{} has lost member/snap/db: the command salvage makes a snapshot of what is left", path.display()),
+        );
+    }
+    Ok(None)
+}
+
+/// Its content decides how a file is read, not its name.
+fn single(run: &Run, path: &Path, settings: &Settings) -> Result<Snapshot, Failure> {
+    let name = path.to_string_lossy();
+    let unreadable = |error| Failure::io(format_args!("read {name}"), error);
+    let file = File::open(path).map_err(unreadable)?;
+    if !is_plain(&file).map_err(unreadable)? {
+        return unpacked(
+            run,
+            &Location { path: name.to_string(), form: Form::Packed, ..Location::default() },
+            settings,
+        );
+    }
+    if let Err(TryLockError::WouldBlock) = file.try_lock_shared() {
+        return Err(
+            refused!(StillRunning; "an etcd has {name} open, and changes it: leave out --from to ask that etcd, or stop it"),
+        );
+    }
+
+    let location = Location { path: name.to_string(), ..Location::default() };
+    let snapshot = etcd_sources::open(&location, settings)?.snapshot(&Scratch::parent())?;
+    match path.ancestors().nth(3).filter(|_| path.ends_with("member/snap/db")) {
+        Some(data_dir) => warn_of_log(run, data_dir, &file),
+        None => warn_of_hash(run, &snapshot),
+    }
+    Ok(snapshot)
+}
+
+/// A database begins with the number of its first page, 0. No packed form does.
+fn is_plain(file: &File) -> std::io::Result<bool> {
+    let mut start = Vec::new();
+    file.take(8).read_to_end(&mut start)?;
+    Ok(start.iter().all(|byte| *byte == 0))
+}
+
+fn unpacked(run: &Run, location: &Location, settings: &Settings) -> Result<Snapshot, Failure> {
+    run.output.working(format_args!("unpacking {}", location.path));
+    let snapshot = etcd_sources::open(location, settings)?.snapshot(run.scratch.path()?)?;
+    run.output.warn_all(&snapshot.warnings);
+    warn_of_hash(run, &snapshot);
+    Ok(snapshot)
+}
+
+fn warn_of_hash(run: &Run, snapshot: &Snapshot) {
+    if snapshot.lacks_hash() {
+        run.output
+            .warn(format_args!("{} has no SHA-256 at its end, so only its structure can be checked", snapshot.name()));
+    }
+}
+
+/// etcd writes its log first, and the database up to a tenth of a second later.
+fn warn_of_log(run: &Run, data_dir: &Path, database: &File) {
+    let directory = Directory { data_dir: data_dir.to_owned(), wal_dir: None, host: None };
+    let later =
+        etcd_database::read_applied(database).ok().and_then(|applied| directory.later_writes(applied.unwrap_or(0)));
+    if let Some(later) = later.filter(|later| later.count > 0) {
+        run.output.warn(format_args!(
+            "the log has {} writes that the database lacks: the command salvage makes a snapshot with them",
+            later.count
+        ));
+    }
+}

@@ -1,0 +1,188 @@
+//! Results go to standard output, and all else to standard error. Any client of a cluster chooses its keys, so no text reaches a terminal
+//! with its control characters.
+
+/// The line that shows long work.
+mod progress;
+
+use ansible_protocol::Failure;
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use clap::ValueEnum;
+use etcd_report::text::with_heading;
+use progress::ProgressLine;
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+use std::cell::RefCell;
+use std::fmt::Display;
+use std::io::{self, BufWriter, IsTerminal, Stdout, Write};
+
+/// So many rows are aligned with each other. A longer table is printed in parts, and needs no memory for the rest.
+const ALIGNED: usize = 10_000;
+
+/// The flag `--output`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Format {
+    #[default]
+    #[value(aliases = ["table", "simple", "yaml"])]
+    Text,
+    Json,
+}
+
+/// Why a command ends early.
+#[derive(Debug)]
+pub(crate) enum Stop {
+    Failed(Box<Failure>),
+    /// Nobody reads the output any more.
+    Closed,
+}
+
+impl From<Failure> for Stop {
+    fn from(failure: Failure) -> Self {
+        Self::Failed(failure.into())
+    }
+}
+
+pub(crate) struct Output {
+    format: Format,
+    stdout: RefCell<BufWriter<Stdout>>,
+    progress: ProgressLine,
+}
+
+impl Output {
+    pub(crate) fn new(format: Format) -> Self {
+        Self { format, stdout: RefCell::new(BufWriter::new(io::stdout())), progress: ProgressLine::new() }
+    }
+
+    pub(crate) fn is_json(&self) -> bool {
+        self.format == Format::Json
+    }
+
+    /// Names the work from now on, until something is printed.
+    pub(crate) fn working(&self, what: impl Display) {
+        self.progress.show(inert(&what.to_string()));
+    }
+
+    /// A line on standard error.
+    pub(crate) fn say(&self, line: impl Display) {
+        self.progress.clear();
+        // Errors of a closed terminal are ignored.
+        let _ = self.flush();
+        let _ = writeln!(io::stderr(), "{}", inert(&line.to_string()));
+    }
+
+    pub(crate) fn warn(&self, warning: impl Display) {
+        self.say(format_args!("warning: {warning}"));
+    }
+
+    pub(crate) fn warn_all(&self, warnings: &[String]) {
+        warnings.iter().for_each(|warning| self.warn(warning));
+    }
+
+    /// The result: `json` for programs, or else these lines.
+    pub(crate) fn result(&self, json: impl Serialize, lines: impl IntoIterator<Item = String>) -> Result<(), Stop> {
+        if self.is_json() { self.json(json) } else { self.lines(lines) }
+    }
+
+    pub(crate) fn lines(&self, lines: impl IntoIterator<Item = impl AsRef<str>>) -> Result<(), Stop> {
+        lines.into_iter().try_for_each(|line| self.bytes(format!("{}\n", inert(line.as_ref())).as_bytes()))
+    }
+
+    pub(crate) fn table(&self, heading: &[&str], rows: impl Iterator<Item = Vec<String>>) -> Result<(), Stop> {
+        let (mut rows, mut printed) = (rows.peekable(), 0);
+        while rows.peek().is_some() {
+            self.lines(
+                with_heading(heading, rows.by_ref().take(ALIGNED)).iter().skip(printed).map(|line| line.trim_end()),
+            )?;
+            printed = 1;
+        }
+        Ok(())
+    }
+
+    pub(crate) fn json(&self, value: impl Serialize) -> Result<(), Stop> {
+        self.bytes(format!("{}\n", inert_json(&format!("{:#}", json!(value)))).as_bytes())
+    }
+
+    /// An object with the fields of `head`, and a list with one item in each line. It is never in memory as a whole.
+    pub(crate) fn json_with_list(
+        &self,
+        head: &Value,
+        name: &str,
+        items: impl Iterator<Item = Value>,
+    ) -> Result<(), Stop> {
+        let fields = head.to_string();
+        self.bytes(format!("{},\"{name}\":[", inert_json(&fields[..fields.len() - 1])).as_bytes())?;
+        for (index, item) in items.enumerate() {
+            self.bytes(format!("{}\n{}", if index > 0 { "," } else { "" }, inert_json(&item.to_string())).as_bytes())?;
+        }
+        self.bytes(b"\n]}\n")
+    }
+
+    /// Exactly these bytes, unless a terminal would act on them.
+    pub(crate) fn value(&self, bytes: &[u8]) -> Result<(), Stop> {
+        if !io::stdout().is_terminal() {
+            return self.bytes(bytes);
+        }
+        let text = bytes.utf8_chunks().map(|chunk| format!("{}{}", chunk.valid(), chunk.invalid().escape_ascii()));
+        self.lines([String::from_iter(text).trim_end_matches('\n')])
+    }
+
+    pub(crate) fn bytes(&self, bytes: &[u8]) -> Result<(), Stop> {
+        self.progress.clear();
+        self.stdout.borrow_mut().write_all(bytes).map_err(unprinted)
+    }
+
+    pub(crate) fn flush(&self) -> Result<(), Stop> {
+        self.progress.clear();
+        self.stdout.borrow_mut().flush().map_err(unprinted)
+    }
+}
+
+pub(crate) fn unprinted(error: io::Error) -> Stop {
+    if error.kind() == io::ErrorKind::BrokenPipe { Stop::Closed } else { Failure::io("write the output", error).into() }
+}
+
+/// A key or a value as a field of JSON: `NAME` if it is UTF-8, and otherwise `NAME_base64`.
+pub(crate) fn field(name: &str, bytes: &[u8]) -> Map<String, Value> {
+    Map::from_iter([match str::from_utf8(bytes) {
+        Ok(text) => (name.to_owned(), text.into()),
+        Err(_) => (format!("{name}_base64"), BASE64_STANDARD.encode(bytes).into()),
+    }])
+}
+
+/// Control characters, and those that change the direction of text.
+fn acts(character: char) -> bool {
+    character.is_control() && !matches!(character, '\n' | '\t')
+        || matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+fn escaping(text: &str, escape: impl Fn(char) -> String) -> String {
+    let mut escaped = String::with_capacity(text.len());
+    for character in text.chars() {
+        if acts(character) { escaped.push_str(&escape(character)) } else { escaped.push(character) }
+    }
+    escaped
+}
+
+fn inert(text: &str) -> String {
+    escaping(text, |character| character.to_string().as_bytes().escape_ascii().to_string())
+}
+
+/// JSON with the same meaning. serde_json escapes only the controls of ASCII.
+pub(crate) fn inert_json(text: &str) -> String {
+    escaping(text, |character| format!("\\u{:04x}", u32::from(character)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const HOSTILE: &str = "é\u{1b}[2J\r\u{7f}\u{9b}\u{202e}";
+
+    #[test]
+    fn no_control_character_is_left_and_json_keeps_its_meaning() {
+        assert_eq!(inert(HOSTILE), r"é\x1b[2J\r\x7f\xc2\x9b\xe2\x80\xae");
+        let text = inert_json(&json!(HOSTILE).to_string());
+        assert!(!text.contains(acts), "{text}");
+        assert_eq!(serde_json::from_str::<String>(&text).unwrap(), HOSTILE);
+    }
+}
