@@ -40,6 +40,7 @@ unit: tools  ## the Rust tests: those of cargo test, and the live ones with real
 	@testbed/setup cargo-nextest tests
 	@testbed/etcd/build debian 3.4 3.5 3.6 3.7 >/dev/null
 	@testbed/stores/install >/dev/null
+	@testbed/kubernetes >/dev/null
 	@testbed/unit build
 	@testbed/unit pure
 	@testbed/unit live
@@ -69,7 +70,7 @@ campaign: stage  ## kills and damages at random points; SEED and POINTS replay a
 	@testbed/etcd/build all >/dev/null
 	@testbed/campaign
 
-dist:  ## the collection's tarball for every architecture, in target/dist; OPTIONS=--quick packs the staged executable, in target/quick
+dist:  ## the collection's tarball and the bare executable for every architecture, in target/dist; OPTIONS=--quick packs the staged executable, in target/quick
 	@testbed/setup $(if $(filter --quick,$(OPTIONS)),,cross)
 	@requirements/venv main
 	@mkdir -p target && flock target/dist.lock cargo xtask dist $(OPTIONS)

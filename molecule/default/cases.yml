@@ -10,6 +10,8 @@ steps:
       {{ testbed }} power-on {{ bed }} etcd-1
       await on etcd-1 systemctl is-active --quiet etcd
       await own etcd-1 get /
+      # It needs no options, no login shell and no job.
+      await on etcd-1 quorum-etcd status --quiet
     leaves: []
     recap: 0
     omits: [Enable authentication, Write directories]

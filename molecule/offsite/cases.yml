@@ -167,6 +167,10 @@ steps:
       deleted=$(<{{ bed_dir }}/deleted)
       is_uploaded() { all cat /var/lib/etcd-backup/recorder.json | jq --slurp --exit-status "any(.destinations[0].revision >= $deleted)"; }
       await is_uploaded
+      # A member's command line reads its recording, and finds the settings and the keys of its bucket.
+      on etcd-1 quorum-etcd history | grep -F "undo: quorum-etcd put-back /app/ --until $deleted --at"
+      test "$(on etcd-1 quorum-etcd get /app/late --at "$(cut -d' ' -f2 {{ bed_dir }}/second.yml)")" = 'in no snapshot'
+      on etcd-1 quorum-etcd backups {{ bucket }} | grep " to $deleted "
       {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_list 2>&1 | tr -s ' \n' ' ' | grep " to $deleted [0-9a-f]* {{ bucket }}/recording"
 
   - name: A second before it is fetched, and passes a drill from a member and from the bucket

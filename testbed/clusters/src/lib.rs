@@ -13,6 +13,8 @@
 
 #![expect(clippy::expect_used, reason = "a test that cannot have its servers is to fail, with the reason")]
 
+/// An API server of Kubernetes.
+mod api_server;
 /// Clusters of several members.
 mod cluster;
 /// One member: its process and its files.
@@ -34,6 +36,7 @@ mod version;
 /// Writes to a cluster during a change.
 mod writes;
 
+pub use api_server::ApiServer;
 pub use cluster::{Cluster, Options};
 pub use member::Member;
 pub use needs::{program, require_root};

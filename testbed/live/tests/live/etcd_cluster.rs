@@ -10,7 +10,7 @@ mod snapshot;
 mod view;
 
 use ansible_protocol::Failure;
-use etcd_cluster::connection::{Connection, Login, Session};
+use etcd_cluster::connection::{Connection, Login, Policy, Session};
 use etcd_testbed::Cluster;
 
 /// The connection options for all members of the cluster, without login.
@@ -26,6 +26,7 @@ fn connection(cluster: &Cluster) -> Connection {
         timeout: 60,
         dial_timeout: 5,
         fallback_files: None,
+        policy: Policy::default(),
     }
 }
 

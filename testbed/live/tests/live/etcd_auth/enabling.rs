@@ -1,7 +1,7 @@
 //! Enabling authentication while the cluster has no leader.
 
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::connection::{Connection, Policy, Session};
 use etcd_rbac::apply::enable;
 use etcd_testbed::{Cluster, Options, Version};
 
@@ -16,6 +16,7 @@ fn session(cluster: &Cluster, endpoint: usize, timeout: u64) -> Session {
         timeout,
         dial_timeout: 3,
         fallback_files: None,
+        policy: Policy::default(),
     };
     Session::new(&connection).unwrap()
 }

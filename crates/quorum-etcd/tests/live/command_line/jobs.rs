@@ -1,0 +1,109 @@
+//! Backups and a recording of an etcd that is known only by its endpoint.
+
+use super::{single, undos};
+use etcd_testbed::{Store, wait_for};
+use jiff::Timestamp;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use std::process::Child;
+
+/// A recorder that ends with the test.
+struct Recorder(Child);
+
+impl Drop for Recorder {
+    fn drop(&mut self) {
+        let _ = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
+
+/// A whole second that is after all that was written so far, and before all that follows.
+fn quiet_second() -> Timestamp {
+    let second = Timestamp::from_second(Timestamp::now().as_second() + 2).unwrap();
+    wait_for("that second", || Timestamp::now().as_second() > second.as_second());
+    second
+}
+
+#[test]
+fn an_etcd_whose_name_does_not_resolve_returns_from_a_bucket_to_a_second_with_s3() {
+    let ((cluster, mut shell), store) = (single(), Store::start("garage", None));
+    cluster.member(0).configure("advertise-client-urls", "http://etcd.invalid:2379");
+    cluster.member(0).restart();
+    let bucket = [
+        ("AWS_ENDPOINT_URL", store.endpoint()),
+        ("AWS_REGION", "home"),
+        ("AWS_ACCESS_KEY_ID", Store::KEY_ID),
+        ("AWS_SECRET_ACCESS_KEY", Store::SECRET),
+    ];
+    shell.variables.extend(bucket.map(|(name, value)| (name, value.to_owned())));
+    shell.ok("age-keygen -o key 2>/dev/null; etcdctl put /app/users/0 0");
+
+    let line =
+        "exec quorum-etcd record --to s3://backups/site --recipient $(age-keygen -y key) --cluster shop >log 2>&1";
+    let mut recorder = Recorder(shell.command(line).spawn().unwrap());
+    wait_for("the first upload", || shell.run("grep 'to s3://backups/site, which has revision 2' log").code == 0);
+    shell.ok("for number in $(seq 11); do etcdctl put /app/users/$number $number; done");
+    let (before, second) = (shell.keys(), quiet_second());
+    shell.ok("etcdctl del --prefix /app/users/; etcdctl put /app/later 1; etcdctl compact 15 --physical");
+
+    kill(Pid::from_raw(recorder.0.id().cast_signed()), Signal::SIGINT).unwrap();
+    assert!(recorder.0.wait().unwrap().success());
+    assert!(shell.ok("cat log").ends_with("stopped; s3://backups/site has revision 15\n"), "{}", shell.ok("cat log"));
+    shell.ok("rm -r .local");
+
+    let from = "--from s3://backups/site --identity key";
+    assert!(shell.ok(&format!("quorum-etcd backups {from}")).contains("2 to 15"));
+    assert!(shell.ok(&format!("quorum-etcd verify {from}")).contains(": revision 15, 1 keys"));
+    shell.refuses("quorum-etcd ls --from s3://backups/site", "set --identity");
+    shell.refuses(&format!("quorum-etcd ls {from} --at 16"), "the nearest earlier state is revision 15");
+    shell.ok(&format!("{} --yes", undos(&shell.ok(&format!("quorum-etcd history {from}")))[0]));
+    assert_eq!(shell.keys(), format!("/app/later\n1\n{before}"));
+
+    shell.ok(&format!("quorum-etcd export then.db {from} --at {second}"));
+    shell.restore(&cluster, "then.db");
+    assert_eq!((shell.keys(), shell.revision()), (before, 13));
+
+    let copy = shell.json("quorum-etcd backup --to s3://backups/other -o json")["path"].take();
+    store.rclone(&[
+        "copyto",
+        shell.path("then.db").to_str().unwrap(),
+        "store:backups/foreign/etcd-snapshot-1767225600",
+    ]);
+    for object in [copy.as_str().unwrap(), "s3://backups/foreign/etcd-snapshot-1767225600"] {
+        assert_eq!(shell.ok(&format!("quorum-etcd get /app/users/7 --from {object}")), "7");
+    }
+}
+
+#[test]
+fn backups_are_kept_as_asked_chosen_by_their_moment_and_verified() {
+    let (_cluster, shell) = single();
+    let back_up =
+        |value: u8| shell.ok(&format!("etcdctl put /a {value}; quorum-etcd backup --to one --to two --keep 2"));
+    back_up(1);
+    back_up(2);
+    let second = quiet_second();
+    back_up(3);
+    assert_eq!((shell.ok("ls one two | grep -c db").trim(), shell.keys().as_str()), ("4", "/a\n3\n"));
+
+    let read =
+        ["", "--at 3", &format!("--at {second}")].map(|at| shell.ok(&format!("quorum-etcd get /a --from two {at}")));
+    assert_eq!(read, ["3", "2", "2"]);
+    shell.refuses(
+        "quorum-etcd get /a --from two --at 1d",
+        "this shows all with that name: quorum-etcd backups --from two",
+    );
+    assert_eq!(shell.json("quorum-etcd backups two -o json")["snapshots"][1]["revision"], 4);
+
+    shell.ok("printf X | dd of=$(echo two/*-3.db) bs=1 seek=9000 conv=notrunc");
+    let verified = shell.run("quorum-etcd verify two");
+    assert_eq!(
+        (verified.code, Vec::from_iter(verified.out.lines().map(|line| &line[..6]))),
+        (1, vec!["FAILED", "sound "])
+    );
+
+    shell.ok("quorum-etcd backup --to one --cluster second");
+    shell.refuses(
+        "quorum-etcd ls --from one",
+        "one has the backups of etcd and second: choose one, as with --cluster etcd",
+    );
+    assert_eq!(shell.ok("quorum-etcd get /a --from one --cluster second"), "3");
+}
