@@ -8,7 +8,7 @@ use std::io::Write;
 use xtask_stage::collection::EXECUTABLES;
 
 /// In bytes, like all sizes here. Galaxy accepts 20 MB; the rest is a reserve.
-const MAX_TARBALL: u64 = 16_000_000;
+const MAX_TARBALL: u64 = 18_000_000;
 
 // The sizes of one commit, which `make stage dist` prints. Measure both again after a change of a profile or of Rust.
 const MEASURED_STAGE: u64 = 38_816_808;

@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use xtask_stage::collection::Stage;
 
 /// Assembles them apart from target/collection, which runs from the checkout may be using.
-pub(crate) fn assemble(ships: bool) -> Result<PathBuf> {
+/// Returns that directory, and the executable for each architecture.
+pub(crate) fn assemble(ships: bool) -> Result<(PathBuf, Vec<(&'static str, PathBuf)>)> {
     docs::write()?;
     let mut stage = Stage::open(root(), "target/collection-dist")?;
     let crates = linked::crates()?;
@@ -26,6 +27,7 @@ pub(crate) fn assemble(ships: bool) -> Result<PathBuf> {
 
     // Tests get the executable that `make stage` has built.
     let arches = if ships { ARCHES } else { &[ARCH] };
+    let mut executables = Vec::new();
     for arch in arches {
         let built = executable::build(arch, ships)?;
         if !ships {
@@ -33,6 +35,7 @@ pub(crate) fn assemble(ships: bool) -> Result<PathBuf> {
         }
         let described = executable::describe(&built, arch, &dependencies)?;
         stage.packed_executable(&xz::pack(&described, arch, ships)?, &digest(&std::fs::read(&described)?), arch)?;
+        executables.push((*arch, described));
     }
-    stage.finish()
+    Ok((stage.finish()?, executables))
 }

@@ -8,10 +8,10 @@ use std::process::Command;
 const RUST: &str = "1.95.0";
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// Writes the tarball and its checksum to target/dist. What `ships` is for every architecture, and optimized as a whole.
+/// Writes the tarball, the bare executables and their checksums to target/dist. What `ships` is for every architecture, and optimized as a whole.
 /// The others are for tests on this machine, and go to target/quick, so that they never take the place of a release.
 pub(crate) fn build(ships: bool) -> Result<()> {
-    let stage = contents::assemble(ships)?;
+    let (stage, executables) = contents::assemble(ships)?;
     let dist = root().join(if ships { "target/dist" } else { "target/quick" });
     std::fs::create_dir_all(&dist)?;
     // A process that reads the old tarball can finish.
@@ -34,7 +34,14 @@ pub(crate) fn build(ships: bool) -> Result<()> {
         }
     }
     std::fs::rename(&path, dist.join(&name))?;
-    std::fs::write(dist.join("SHA256SUMS"), format!("{}  {name}\n", digest(&bytes)))?;
+
+    let mut sums = format!("{}  {name}\n", digest(&bytes));
+    for (arch, executable) in executables {
+        let name = format!("quorum-etcd-{VERSION}-linux-{arch}");
+        std::fs::copy(&executable, dist.join(&name))?;
+        sums += &format!("{}  {name}\n", digest(&std::fs::read(executable)?));
+    }
+    std::fs::write(dist.join("SHA256SUMS"), sums)?;
     Ok(())
 }
 

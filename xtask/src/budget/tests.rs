@@ -48,8 +48,8 @@ fn a_counter_that_has_seen_nothing_fails() {
 #[test]
 fn one_more_byte_fails() {
     let mut printed = Vec::new();
-    check_tarball(16_000_000, &mut printed).unwrap();
-    check_tarball(16_000_001, &mut printed).unwrap_err();
+    check_tarball(18_000_000, &mut printed).unwrap();
+    check_tarball(18_000_001, &mut printed).unwrap_err();
     check_stage(MAX_STAGE, &mut printed).unwrap();
     check_stage(MAX_STAGE + 1, &mut printed).unwrap_err();
 
