@@ -58,6 +58,12 @@ pub fn measure(command: &Command) -> Result<Cost> {
     Ok(Cost { seconds, kilobytes: kilobytes.with_context(|| format!("no number of kilobytes: {time}"))? })
 }
 
+/// The time of several steps, without their memory.
+pub fn timed<T>(steps: impl FnOnce() -> Result<T>) -> Result<Cost> {
+    let begin = Instant::now();
+    steps().map(|_| Cost { seconds: begin.elapsed().as_secs_f64(), kilobytes: 0 })
+}
+
 /// The median of the seconds.
 #[must_use]
 pub fn median(costs: &[Cost]) -> f64 {

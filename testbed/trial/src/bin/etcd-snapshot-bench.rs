@@ -5,7 +5,7 @@ use anyhow::Result;
 use clap::{Arg, ArgAction, Command, value_parser};
 use etcd_testbed::{Cluster, Options, Store, Version};
 use etcd_trial::chance::Chance;
-use etcd_trial::cost::{Cost, measure, median, megabytes, ours_alone, ours_of};
+use etcd_trial::cost::{Cost, measure, median, megabytes, ours_alone, ours_of, timed};
 use etcd_trial::executable::{arguments, path, succeed};
 use etcd_trial::filled::{bulk, pods, small};
 use serde_json::json;
@@ -24,6 +24,12 @@ fn main() -> Result<()> {
         .arg(number("keys", "100000").help("The number of keys in that snapshot"))
         .arg(Arg::new("password").long("password").num_args(1).help("The password of its user root"))
         .arg(Arg::new("usage").long("usage").action(ArgAction::SetTrue).help("Only measure etcd_usage, with --keys"))
+        .arg(
+            Arg::new("reading")
+                .long("reading")
+                .action(ArgAction::SetTrue)
+                .help("Only measure get and diff, with --keys"),
+        )
         .arg(Arg::new("salvage").long("salvage").action(ArgAction::SetTrue).help("Only measure etcd_salvage"))
         .get_matches();
     let number = |name: &str| matches.get_one::<u64>(name).copied().unwrap_or_default();
@@ -42,6 +48,9 @@ fn main() -> Result<()> {
     let cluster = Cluster::start(Version::V3_6, 1, Options { config, ..Options::default() });
     if matches.get_flag("usage") {
         return usage(&cluster, number("keys"), runs);
+    }
+    if matches.get_flag("reading") {
+        return reading(&cluster, number("keys"), runs);
     }
     if matches.get_flag("salvage") {
         return salvage(&cluster, number("megabytes") * 1_000_000, runs);
@@ -87,6 +96,46 @@ fn usage(cluster: &Cluster, keys: u64, runs: usize) -> Result<()> {
     }
     heading(&path, runs)?;
     row(&format!("what fills it, {keys} keys"), &usage, "our verification", &verify);
+    Ok(())
+}
+
+/// `get` from a snapshot, in comparison with restoring and serving it; and `diff` of two, in comparison with verifying one.
+fn reading(cluster: &Cluster, keys: u64, runs: usize) -> Result<()> {
+    const KEY: &str = "/registry/namespaces/kube-system";
+    let member = cluster.member(0);
+    let [earlier, later] = ["earlier.db", "later.db"].map(|name| cluster.directory().join(name));
+    for (count, seed, file) in [(keys, 1, &earlier), (keys / 1000, 2, &later)] {
+        pods(cluster, count, &mut Chance::new(seed))?;
+        succeed("etcd_snapshot", &arguments(cluster, None, &json!({ "path": file })))?;
+    }
+
+    let ours = |words: &[&str], files: &[&Path]| measure(std::process::Command::new(path()?).args(words).args(files));
+    let mut restore = std::process::Command::new(Version::V3_6.executable("etcdutl"));
+    restore
+        .args(["snapshot", "restore"])
+        .arg(&earlier)
+        .arg("--data-dir")
+        .arg(member.data_dir())
+        .args(["--name", member.name()]);
+    restore.args(["--initial-cluster", &member.initial_cluster(), "--initial-advertise-peer-urls", &member.peer_url()]);
+    let (mut get, mut served, mut diff, mut verify) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+    for _ in 0..runs {
+        member.kill();
+        fs::remove_dir_all(member.data_dir())?;
+        nix::unistd::sync();
+        get.push(ours(&["get", KEY, "--from"], &[&earlier])?);
+        diff.push(ours(&["diff"], &[&earlier, &later])?);
+        verify.push(ours(&["verify"], &[&earlier])?);
+        served.push(timed(|| {
+            measure(&restore)?;
+            member.start();
+            Ok(cluster.etcdctl(&["get", KEY]))
+        })?);
+    }
+
+    heading(&earlier, runs)?;
+    row(&format!("get, of {keys} keys"), &get, "etcdutl snapshot restore, etcd and etcdctl get", &served);
+    row("diff of two", &diff, "our verification of one", &verify);
     Ok(())
 }
 
