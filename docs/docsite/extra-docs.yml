@@ -8,6 +8,7 @@ sections:
       - output
       - adoption
       - rescue
+      - command_line
       - kubernetes
       - pigsty
   - title: Run clusters
@@ -43,6 +44,7 @@ sections:
     toctree:
       - glossary
       - commands
+      - program
       - variables
       - tags
       - modules
