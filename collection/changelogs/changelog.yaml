@@ -358,3 +358,177 @@ releases:
         name: etcd_kv
         namespace: null
     release_date: '2027-01-01'
+  1.2.0:
+    changes:
+      bugfixes:
+      - A cluster in another installer's containers that is full, has no quorum, or
+        has expired certificates gets the steps by hand, instead of advice that goes
+        in a circle between the recovery and the takeover.
+      - A node of kubeadm that has a new address gets the steps by hand, instead of
+        commands that are refused.
+      - A static pod that is not like kubeadm's is no longer told to be taken over,
+        which is refused.
+      - A suggested restore or recovery repeats ``-e etcd_data`` and ``-e etcd_binary``,
+        and has a placeholder for ``-e etcd_root_password``.
+      - A suggested restore repeats the ``-e etcd_backup_identity`` of the run.
+      - Backups under the alarm NOSPACE no longer fail if the copy of another member
+        has replaced theirs in a destination.
+      - Expired certificates of another installer are named with their files, subjects,
+        names and issuers.
+      - The CRCs of a log are checked when its member and its position are read.
+      - etcd - if the members that still have data are no quorum, or run already,
+        it names the recovery instead of a start that times out.
+      - etcd - no cluster is created in the emptied data directory of another installer's
+        ``etcd.service``.
+      - etcd - no cluster is created in the empty data directory of another enabled
+        unit.
+      - etcd - no host joins the members of another installer before their takeover.
+        Such a run failed half way.
+      - etcd - the endpoints in the summary of a run leave out members that stay learners.
+      - etcd - the rotation of a CA no longer gets stuck if ``ca.crt`` has a byte
+        order mark, or a comment that is not UTF-8.
+      - etcd - with ``etcd_learner`` for all hosts, as by ``-e``, etcdctl and applications
+        keep their endpoints, and the status does not suggest removing the voters.
+      - etcd role - ``etcdctl`` of an archive is on the path of login shells, and
+        needrestart restarts nothing during an installation.
+      - etcd role - a restart is refused if a package has put another series of etcd
+        under the running member.
+      - etcd role - an untouched ``etcd.conf`` of a package is replaced, and check
+        mode predicts missing packages and the creation after a removal.
+      - etcd role - no cluster is created in the place of another installer's stopped
+        member.
+      - etcd_adopt - if no member runs, it no longer suggests deleting the inventory
+        that describes them.
+      - etcd_adopt - the unused member that a package starts is no longer described
+        in place of the real one.
+      - etcd_backup role - ``etcd_recording`` works without scheduled backups. Uploads
+        do not wait for listings, and the status notices an emptied bucket.
+      - etcd_backup role - snapshots are synced in parts, so that a member on the
+        same disk waits less.
+      - etcd_diagnose - a damaged database names the recovery instead of an upgrade,
+        and "bad certificate" no longer has to mean another CA.
+      - etcd_diagnose - a unit that does not exist is no longer called inactive.
+      - etcd_diagnose - reads the unit and the log of another installer's member,
+        whatever that unit is called.
+      - etcd_info - a member in a crash loop no longer seems to have no data.
+      - etcd_monitor role - comparing large databases does not hold up writes.
+      - etcd_recover - a member that serves on a full disk is reported, and force-new-cluster
+        is not offered for errors of the host.
+      - etcd_recover - it no longer suggests restoring the database of a damaged member,
+        which lacks the writes in the log.
+      - etcd_recover - it no longer takes a cluster that a single host has started
+        for the right one, while the others have other data.
+      - etcd_recover - on new hosts, it names the restore, with the snapshot that
+        was asked for, before the creation of an empty cluster.
+      - etcd_recover - the default of ``etcd_root_password`` never replaces the password
+        of another installer's cluster.
+      - etcd_recover - without a quorum, it names the surviving data first, and says
+        what a snapshot lacks.
+      - etcd_recover - without a quorum, it no longer starts a member whose files
+        are damaged. Such a start could erase a part of the log.
+      - etcd_recover role - learners are not taken for voters, and a surviving one
+        is restored from its database.
+      - etcd_restore - a refused rollback no longer suggests repeating a complete
+        restore, and a restore warns if the hosts take no backups.
+      - etcd_restore - the rollback is offered only if it is possible, and a restore
+        that is refused no longer suggests undoing the one before.
+      - etcd_restore role - later data of a restored cluster is not passed over when
+        kubeadm recreates the first cluster ID. Any member with room puts keys back,
+        and a data directory keeps its label and ACL.
+      - etcd_rm - if no member of the answering cluster is in the inventory, it no
+        longer suggests a removal that is refused too.
+      - etcd_service - a forced stop for an upgrade, a takeover or a reboot goes on
+        if the leadership cannot be transferred, like a forced restart.
+      - etcd_status - a static pod that was restored by hand to another directory
+        no longer counts as a second member that could be removed.
+      - modules - a call to a host that has lost power ends near ``etcd_timeout``,
+        whatever the settings of SSH.
+      - roles - a run that could undo or bypass ``group_vars`` which Ansible has not
+        loaded is refused.
+      major_changes:
+      - '``quorum-etcd`` has commands for people, which need no Ansible: ``status``,
+        ``ls``, ``get``, ``usage``, ``diff``, ``history``, ``backups``, ``verify``,
+        ``export``, ``salvage``, ``backup``, ``record`` and ``put-back``. Releases
+        have it as a file of its own, and ``cargo install`` builds it.'
+      - etcd_recover - without a sound majority, it salvages the members' databases,
+        logs and backups, and restores the result if that is complete. One that is
+        only consistent or partial needs ``etcd_force=salvage``.
+      minor_changes:
+      - The private directory ``plugins/plugin_utils/_bin/ARCH`` of the tarball has
+        ``quorum-etcd.xz`` instead of the executable and its links. For a copy of
+        your own, or for a scanner, use ``xz --decompress --stdout``.
+      - The tarball is smaller, because its executables are packed with xz. The controller
+        unpacks each one once, into ``~/.ansible/quorum.etcd-builds``, or into a temporary
+        directory if it cannot use that. ``QUORUM_ETCD_BUILD_CACHE`` names another
+        place. Python needs its standard module ``lzma``, or else the program ``xz``.
+      - '``quorum-etcd --help`` describes these commands, and ``quorum-etcd modules``
+        lists the modules. Modules and programs keep their command lines.'
+      - etcd_adopt - a member that is down is described from its unit and its data,
+        with the cause from its log. The new state ``found`` returns variables without
+        writing an inventory.
+      - etcd_backup role - a destination with ``read_only`` is only restored from,
+        as by a staging cluster.
+      - etcd_info - ``host.supervised`` also describes the unit of another installer,
+        and has the ``failure`` in the log of a member that is down.
+      - etcd_info - ``host.supervised`` describes a member that another tool configures,
+        such as a static pod.
+      - etcd_info - the options ``examine`` and ``writes_after`` report damaged data
+        and later writes.
+      - etcd_member - ``standing_learners`` and ``max_learners`` let a voter join
+        beside a member that stays a learner.
+      - etcd_recover - for members in containers, it makes repaired data directories,
+        and prints the steps that put them into use.
+      - etcd_recover - it changes the peer URL of a static pod, or of another installer's
+        member, whose host has a new address.
+      - etcd_recover, etcd_restore - members that another installer runs with systemd
+        are repaired and restored without a takeover. Their units, configuration and
+        certificates are not changed.
+      - etcd_recover, etcd_restore - with an inventory that only names hosts, they
+        find the members of another installer, running or not.
+      - etcd_restore - a warning says how many later writes the members' logs have,
+        and how to keep them.
+      - etcd_restore role - ``etcd_restore_key`` and ``etcd_restore_object`` select
+        exact keys and objects. The undo of a row of the history covers only that
+        row, and overwrites have one too. ``etcd_restore_time`` takes an age.
+      - etcd_restore role - with ``etcd_restore_show_values``, objects of Kubernetes
+        are YAML, and differences leave out ``managedFields``.
+      - etcd_salvage - this new module makes a snapshot from damaged data directories.
+      - etcd_service - the option ``keep_unit`` uses the unit of another installer
+        as it is.
+      - etcd_service - the states ``force_new_cluster`` and ``password_reset`` take
+        the settings from the unit of another installer.
+      - etcd_snapshot - ``state=verified`` returns ``applied_index``.
+      - etcd_storage - the states ``saved``, ``exported`` and ``located`` read any
+        kind of ``source``.
+      - etcd_usage - with ``without_hash``, ``path`` may be the data directory of
+        a stopped member.
+      - playbooks - ``etcd_host_pattern`` names another group than ``etcd``, and Ansible's
+        ``playbook_dir`` the directory with your variables. Suggested commands repeat
+        both, and the options for login and vault.
+      - roles - a run warns of tags and extra variables that it ignores, and gathers
+        facts if a variable needs them.
+      release_summary: "This release rescues any etcd, also without a backup or an
+        inventory, and has a command line that looks into any cluster, snapshot or\nmoment.\n\nThe
+        variables, tags, playbooks, module options, snapshots and recordings of earlier
+        releases keep working. To upgrade from 1.1.0:\n\n1. Install the collection
+        with ``--force``, on every controller.\n2. Run ``quorum.etcd.etcd`` with ``--check
+        --diff``, and then without. It replaces ``/usr/local/bin/quorum-etcd`` and
+        updates the\n   scheduled jobs, and the recorders restart. Members restart
+        only if the plan says so.\n\nFor an adopted cluster that you have not taken
+        over, run the playbook of each job instead, such as ``quorum.etcd.etcd_backup``.
+        From an\nearlier release, follow the steps of 1.1.0 with this one.\n"
+      security_fixes:
+      - jobs - settings in ``/etc/etcd`` that another user than root could have written
+        are refused. An rpm may give that directory to ``etcd``.
+    fragments:
+    - 1.2.0.yml
+    - packed-executables.yml
+    - rescue.yml
+    - salvage.yml
+    - seams.yml
+    - what-was-meant.yml
+    modules:
+    - description: Makes a snapshot from the damaged data of etcd members
+      name: etcd_salvage
+      namespace: ''
+    release_date: '2027-01-04'
