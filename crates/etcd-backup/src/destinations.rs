@@ -1,7 +1,7 @@
 //! Copies a snapshot to each destination, in its form, and deletes what has expired there.
 
 use crate::config::Config;
-use crate::expiry;
+use crate::expiry::{self, Notes};
 use crate::status::Failed;
 use crate::taken::Taken;
 use ansible_protocol::{Failure, Fault};
@@ -27,12 +27,13 @@ pub(crate) fn copy_to_all(
     config: &Config,
     taken: &Taken<'_>,
     taken_at: &str,
-    warnings: &mut Vec<String>,
+    notes: &mut Notes,
 ) -> Result<Vec<String>, Failed> {
     let (mut copies, mut results) = (Vec::new(), Vec::new());
     let mut first = config.unusable.first().map(Failure::invalid_option);
     for (destination, (copied, mut more)) in config.copy_to.iter().zip(in_turn(config, taken)) {
-        warnings.append(&mut more);
+        notes.warnings.append(&mut more.warnings);
+        notes.deleted.append(&mut more.deleted);
         first = first.or_else(|| copied.as_ref().err().cloned());
         results.push(Copied {
             destination: destination.place.to_string(),
@@ -49,10 +50,10 @@ pub(crate) fn copy_to_all(
     Err(Failed { copied: results, ..Failure { msg, ..first }.into() })
 }
 
-/// Copies to one destination after the other. Returns the result and the warnings of each.
+/// Copies to one destination after the other. Returns the result and the notes of each.
 ///
 /// One that hangs leaves time for those that follow. Each has a thread, because no time limit ends a call to a mount that hangs.
-fn in_turn(config: &Config, taken: &Taken<'_>) -> Vec<(Result<String, Failure>, Vec<String>)> {
+fn in_turn(config: &Config, taken: &Taken<'_>) -> Vec<(Result<String, Failure>, Notes)> {
     thread::scope(|scope| {
         let mut threads = Vec::new();
         for (destination, following) in config.copy_to.iter().zip((0..config.copy_to.len()).rev()) {
@@ -60,10 +61,10 @@ fn in_turn(config: &Config, taken: &Taken<'_>) -> Vec<(Result<String, Failure>, 
             let until = taken.until - if following > 0 { left / 3 } else { Duration::ZERO };
             let (running, ended) = mpsc::channel::<()>();
             threads.push(scope.spawn(move || {
-                let mut warnings = Vec::new();
-                let copied = copy_to(config, destination, &Taken { until, ..*taken }, &mut warnings);
+                let mut notes = Notes::default();
+                let copied = copy_to(config, destination, &Taken { until, ..*taken }, &mut notes);
                 drop(running);
-                (copied, warnings)
+                (copied, notes)
             }));
             let _ = ended.recv_timeout(until.saturating_duration_since(Instant::now()));
         }
@@ -75,7 +76,7 @@ fn copy_to(
     config: &Config,
     destination: &Destination,
     taken: &Taken<'_>,
-    warnings: &mut Vec<String>,
+    notes: &mut Notes,
 ) -> Result<String, Failure> {
     let Destination { place, packing, keep, keep_days, tiers, .. } = destination;
     if let Some(problem) = is_no_copy(place, &config.dir) {
@@ -95,31 +96,31 @@ fn copy_to(
     if let Some(dir) = store.directory() {
         store.check_writable()?;
         let (file, digest) = content.spool(&config.dir)?;
-        make_room(dir, digest.size, &taken, warnings)?;
+        make_room(dir, digest.size, &taken, notes)?;
         content = Content::File(file, digest);
     }
 
     let sent = store.write(&name, content)?;
-    rotate(store.as_ref(), &Taken { size: sent.size, ..taken }, place, warnings)
+    rotate(store.as_ref(), &Taken { size: sent.size, ..taken }, place, notes)
 }
 
 /// If a directory has no room for the copy, what has expired there is deleted first.
-fn make_room(dir: &Path, size: u64, taken: &Taken<'_>, warnings: &mut Vec<String>) -> Result<(), Failure> {
+fn make_room(dir: &Path, size: u64, taken: &Taken<'_>, notes: &mut Notes) -> Result<(), Failure> {
     sweep(dir);
     let check_room = || disk::check_room(dir, size, "the copy", ", or copy elsewhere; the snapshot itself is kept");
     check_room().or_else(|_| {
-        expiry::make_room(dir, taken.retention, |name| taken.predecessor(name), warnings);
+        expiry::make_room(dir, taken.retention, |name| taken.predecessor(name), notes);
         check_room()
     })
 }
 
 /// Deletes the expired copies, if the store lists the new one. Returns the address of that.
-fn rotate(store: &dyn Store, copy: &Taken<'_>, place: &Place, warnings: &mut Vec<String>) -> Result<String, Failure> {
+fn rotate(store: &dyn Store, copy: &Taken<'_>, place: &Place, notes: &mut Notes) -> Result<String, Failure> {
     let objects = store.list()?;
     if objects.get(copy.name) != Some(&copy.size) {
         // Its member checks that one, and deletes what has expired.
         if let Some(successor) = copy.successor(objects.keys().map(String::as_str)) {
-            warnings.push(format!(
+            notes.warnings.push(format!(
                 "{place} does not list {} as it was sent, probably because of another member's copy",
                 copy.name
             ));
@@ -133,10 +134,14 @@ fn rotate(store: &dyn Store, copy: &Taken<'_>, place: &Place, warnings: &mut Vec
         return Err(Failure::new(Fault::Io, msg));
     }
 
-    if let Err(failure) = store.delete(&copy.expired(objects.keys().map(String::as_str), warnings)) {
-        warnings.push(format!("{failure}; if the store forbids that, let its own rules delete them"));
+    let expired = copy.expired(objects.keys().map(String::as_str), &mut notes.warnings);
+    match store.delete(&expired) {
+        Ok(()) => notes.deleted.extend(expired.iter().map(|name| address(place, name))),
+        Err(failure) => {
+            notes.warnings.push(format!("{failure}; if the store forbids that, let its own rules delete them"));
+        }
     }
-    warnings.extend(store.retention_warning());
+    notes.warnings.extend(store.retention_warning());
     Ok(address(place, copy.name))
 }
 
@@ -186,11 +191,11 @@ mod tests {
         };
 
         let store = Directory::new(dir.path(), None, false);
-        let mut warnings = Vec::new();
-        let address = rotate(&store, &copy, &Place::local(dir.path()), &mut warnings);
+        let mut notes = Notes::default();
+        let address = rotate(&store, &copy, &Place::local(dir.path()), &mut notes);
 
         assert_eq!(address.ok(), succeeds.then(|| dir.path().join(listed).display().to_string()));
-        assert_eq!(warnings.iter().any(|warning| warning.contains("another member's copy")), succeeds);
+        assert_eq!(notes.warnings.iter().any(|warning| warning.contains("another member's copy")), succeeds);
         assert!(dir.path().join(EARLIER).exists());
     }
 }

@@ -6,13 +6,20 @@ use ansible_protocol::clock;
 use etcd_host::disk::file_names;
 use etcd_lineage::Retention;
 use etcd_lineage::series::Entry;
-use etcd_snapshots::delete;
 use std::path::Path;
 
+/// What a backup has to tell besides its copies.
+#[derive(Debug, Default)]
+pub(crate) struct Notes {
+    pub(crate) warnings: Vec<String>,
+    /// The addresses of the snapshots that have expired.
+    pub(crate) deleted: Vec<String>,
+}
+
 /// Does so in a directory that contains this verified one.
-pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, warnings: &mut Vec<String>) {
-    let names = names(dir, warnings);
-    delete(dir, taken.expired(names.iter().map(String::as_str), warnings), warnings);
+pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, notes: &mut Notes) {
+    let names = names(dir, &mut notes.warnings);
+    delete(dir, taken.expired(names.iter().map(String::as_str), &mut notes.warnings), notes);
 }
 
 /// Does so in a directory that has no room for a new one. Otherwise a shorter retention would never free any. It keeps as many as after
@@ -21,18 +28,23 @@ pub(crate) fn make_room(
     dir: &Path,
     retention: Retention,
     entry: impl Fn(&str) -> Option<Entry>,
-    warnings: &mut Vec<String>,
+    notes: &mut Notes,
 ) -> bool {
     let now = clock::now();
-    let entries: Vec<Entry> = names(dir, warnings).iter().filter_map(|name| entry(name)).collect();
+    let entries: Vec<Entry> = names(dir, &mut notes.warnings).iter().filter_map(|name| entry(name)).collect();
     let Some(last) = entries.iter().filter(|entry| !entry.is_ahead(now)).max() else { return false };
     let (expired, path) = (retention.expired(&entries, &last.name, now), dir.join(&last.name));
     // A packed copy was compared when it was written, and may be encrypted.
     if expired.is_empty() || path.extension().is_some_and(|suffix| suffix == "db") && stored::verify(&path).is_err() {
         return false;
     }
-    delete(dir, expired, warnings);
+    delete(dir, expired, notes);
     true
+}
+
+fn delete(dir: &Path, expired: Vec<String>, notes: &mut Notes) {
+    let deleted = etcd_snapshots::delete(dir, expired, &mut notes.warnings);
+    notes.deleted.extend(deleted.iter().map(|name| dir.join(name).display().to_string()));
 }
 
 fn names(dir: &Path, warnings: &mut Vec<String>) -> Vec<String> {

@@ -174,6 +174,7 @@ mod tests {
             copies: Vec::new(),
             fingerprints: Vec::new(),
             warnings: Vec::new(),
+            deleted: Vec::new(),
         };
         let status = Status {
             destinations: Vec::new(),

@@ -202,6 +202,7 @@ mod tests {
             copies: Vec::new(),
             fingerprints: Vec::new(),
             warnings: Vec::new(),
+            deleted: Vec::new(),
         };
         let status = Status { error: Some("a \"b\" \\\nc".into()), last: Some(last), ..never_taken() };
         let wanted = r#"# HELP etcd_backup_last_success_timestamp_seconds When the cluster's last backup was taken.

@@ -24,21 +24,23 @@ use std::time::Instant;
 pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instant) -> Result<Backup, Failed> {
     let connection = config.connection()?;
     let series = config.series(mine.cluster_id);
-    let mut warnings = mine.warnings.clone();
+    let mut notes = expiry::Notes { warnings: mine.warnings.clone(), deleted: Vec::new() };
     let label = label(config, mine).unwrap_or_else(|failure| {
-        warnings.push(format!("the name of the snapshot does not say whether the cluster was restored: {failure}"));
+        notes
+            .warnings
+            .push(format!("the name of the snapshot does not say whether the cluster was restored: {failure}"));
         config.label(mine.cluster_id)
     });
     if let Some(server) = server_keys::of_host().filter(|_| mine.claim.is_some()) {
         let recorded =
             block_on(async { server_keys::record(&keys::connect(config, keys::LOOK).await?, &server).await });
-        warnings.extend(recorded.err().map(|failure| failure.msg));
+        notes.warnings.extend(recorded.err().map(|failure| failure.msg));
     }
     let params = Save::in_dir(connection, config.dir.clone(), config.prefix.clone(), label);
     let save = || block_on(etcd_snapshots::save(&params, &Context::default()));
     let (Saved { path, taken_at, written, .. }, mut outcome) = save().or_else(|failure| {
         let is_freed = failure.kind == ErrorKind::Io
-            && expiry::make_room(&config.dir, config.retention, |name| series.entry(name), &mut warnings);
+            && expiry::make_room(&config.dir, config.retention, |name| series.entry(name), &mut notes);
         if is_freed { save() } else { Err(failure) }
     })?;
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
@@ -53,10 +55,10 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         until,
         is_claimed: mine.claim.is_some(),
     };
-    warnings.append(&mut outcome.warnings);
+    notes.warnings.append(&mut outcome.warnings);
     // Not earlier: if the new one is damaged, the old ones are needed.
-    expiry::rotate(&config.dir, &taken, &mut warnings);
-    let copies = destinations::copy_to_all(config, &taken, &taken_at, &mut warnings)?;
+    expiry::rotate(&config.dir, &taken, &mut notes);
+    let copies = destinations::copy_to_all(config, &taken, &taken_at, &mut notes)?;
     Ok(Backup {
         cluster: config.cluster.clone(),
         cluster_id: hex(mine.cluster_id),
@@ -72,7 +74,8 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         verified: true,
         copies,
         fingerprints: config.copy_to.iter().map(etcd_stores::Destination::fingerprint).collect(),
-        warnings,
+        warnings: notes.warnings,
+        deleted: notes.deleted,
     })
 }
 

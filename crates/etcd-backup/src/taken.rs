@@ -36,8 +36,8 @@ impl Taken<'_> {
         let entries: Vec<Entry> = names.into_iter().filter_map(|name| self.entry(name)).collect();
         warnings.extend(Retention::of_twins(&entries, self.name).last().map(|last| {
             format!(
-                "{} has this cluster's ID, and a revision that this cluster has not had at that time, so a clock was wrong, or another \
-                 cluster has or had the same ID: keep the snapshots of such a cluster elsewhere, because they expire with those of this one",
+                "{} has this cluster's ID, and a revision that this cluster has not had at that time, so a clock was wrong, the data was \
+                 emptied or restored by hand, or another cluster has or had the same ID: keep such snapshots elsewhere, because they expire with those of this one",
                 last.name
             )
         }));

@@ -194,6 +194,9 @@ pub struct Backup {
     pub fingerprints: Vec<String>,
     /// Problems that did not make the backup fail.
     pub warnings: Vec<String>,
+    /// The snapshots that have expired with it. Only the process that took it knows them.
+    #[serde(skip)]
+    pub deleted: Vec<String>,
 }
 
 /// The result of a restore drill: a snapshot was restored on a scratch server and compared.

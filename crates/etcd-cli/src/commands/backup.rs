@@ -7,6 +7,7 @@ use ansible_protocol::Failure;
 use clap::{Args, value_parser};
 use etcd_backup_program::direct::Given;
 use etcd_report::text::size;
+use serde_json::json;
 use std::path::Path;
 
 const EXAMPLES: &str = "\
@@ -71,6 +72,10 @@ impl Backup {
                 .chain(&backup.copies)
                 .map(|place| format!("  {place}")),
         );
-        run.output.result(&backup, lines)
+        lines.extend(backup.deleted.iter().map(|place| format!("deleted {place}")));
+
+        let mut json = json!(backup);
+        json["deleted"] = backup.deleted.into();
+        run.output.result(json, lines)
     }
 }

@@ -158,7 +158,7 @@ impl<'a> Catalogue<'a> {
             )
         } else {
             format!(
-                "{place} has revision {revision} at {taken}, but {} has {} at {}: a clock was wrong, or two clusters have had the ID {}; revisions give the order",
+                "{place} has revision {revision} at {taken}, but {} has {} at {}: a clock was wrong, the data was emptied or restored by hand, or two clusters have had the ID {}; revisions give the order",
                 address(other),
                 other.entry.revision,
                 other.entry.taken,
