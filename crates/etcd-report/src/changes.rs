@@ -61,6 +61,16 @@ fn events(changes: &Changes, query: &Query, restore: &Command) -> Vec<String> {
         });
         lines = table(&["TIME", "REVISION", "CHANGE", "BYTES", "KEY"], rows);
     }
+    if let Some(name) = &query.selection.namespace {
+        let end = format!("/namespaces/{name}");
+        let is_deleted = events.iter().any(|event| event.size.is_none() && event.key.ends_with(&end));
+        lines.extend(is_deleted.then(|| {
+            format!(
+                "Namespace {name} was deleted. The history without {} has the command that puts all of it back.",
+                Setting::Namespace
+            )
+        }));
+    }
     let kind = if query.selection.namespace.is_some() { "Events" } else { "keys in /quorum.etcd/" };
     lines.extend((*left_out > 0).then(|| format!("Earlier changes that are left out: {left_out}.")));
     lines.extend((*routine > 0).then(|| format!("Changes of {kind} that are left out: {routine}.")));

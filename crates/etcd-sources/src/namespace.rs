@@ -10,6 +10,7 @@ use etcd_advice::{Setting, refused};
 use etcd_database::kubernetes::{Metadata, Root, claimed_volume};
 use etcd_database::{Keys, Stored};
 use etcd_keyspace::{Difference, Live, range_end};
+pub(crate) use notes::of_strays;
 
 pub(crate) struct Namespace<'a> {
     root: Root,

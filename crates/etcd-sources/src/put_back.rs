@@ -134,12 +134,13 @@ impl PutBack<'_> {
         }
 
         let mut due = Vec::from_iter(differences.iter().filter(|one| Fate::of(one, self.allowed).writes()));
-        let mut notes = Vec::new();
-        if let Some(namespace) = &scope.namespace {
+        let notes = if let Some(namespace) = &scope.namespace {
             namespace.check_claims(&due)?;
             namespace.order(&mut due);
-            notes = namespace.notes(&live, &due, &now).await?;
-        }
+            namespace.notes(&live, &due, &now).await?
+        } else {
+            Box::pin(crate::namespace::of_strays(&live, &due)).await
+        };
 
         let report = |left: &Left<'_>, is_predicted: bool| {
             let fates = Fates::new(&differences, |one| match left.get(one.key) {

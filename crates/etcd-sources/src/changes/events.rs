@@ -49,7 +49,14 @@ impl<'a> Events<'a> {
     }
 
     fn add(&mut self, revision: Revision, key: &[u8], put: Option<&KeyValue<'_>>) {
-        let value = put.map(|put| put.value);
+        let (value, namespace) = (put.map(|put| put.value), self.query.selection.namespace.as_deref());
+        let is_its_end = put.is_none()
+            && namespace.is_some_and(|name| key == self.selector.root.join("namespaces", name).as_bytes());
+        if is_its_end {
+            // Its objects come back only together with it.
+            self.rows.iter_mut().for_each(|row| row.can_be_undone = false);
+        }
+
         match self.is_routine(key).filter(|_| self.query.overlaps(revision.time)) {
             None => {}
             Some(true) => self.counts.routine += 1,
@@ -58,7 +65,9 @@ impl<'a> Events<'a> {
                 key: Excerpt::of(key),
                 size: value.map(<[u8]>::len),
                 value: value.filter(|_| self.query.show_values).map(<[u8]>::to_vec),
-                can_be_undone: put.is_none_or(|put| put.version > 1 && put.lease == 0) && !key.starts_with(OWN),
+                can_be_undone: put.is_none_or(|put| put.version > 1 && put.lease == 0)
+                    && !key.starts_with(OWN)
+                    && !is_its_end,
             }),
         }
         if self.rows.len() > self.query.limit {

@@ -1,9 +1,10 @@
 //! What the keys of a namespace do not bring back, and what cannot be known from them.
 
-use super::Namespace;
+use super::{Namespace, is_terminating};
 use ansible_protocol::{Failure, listed};
-use etcd_database::Keys;
-use etcd_database::kubernetes::{Key, Metadata, claimed_volume, is_encrypted};
+use etcd_advice::Setting;
+use etcd_database::kubernetes::{Key, Metadata, Root, claimed_volume, is_encrypted};
+use etcd_database::{Keys, Stored};
 use etcd_keyspace::{Difference, Live};
 use std::collections::BTreeSet;
 
@@ -94,4 +95,32 @@ fn uids_afterwards(objects: &[Object<'_>], due: &[&Difference<'_>], now: &Keys) 
 fn names(objects: &[Object<'_>], matches: impl Fn(&Object<'_>) -> bool) -> Vec<String> {
     let matching = objects.iter().filter(|object| matches(object));
     matching.map(|object| format!("{}/{}", object.key.resource(), object.key.name)).collect()
+}
+
+/// For keys that were selected without their namespace: those that Kubernetes will not keep or serve as they are.
+pub(crate) async fn of_strays(live: &Live, due: &[&Difference<'_>]) -> Vec<String> {
+    let root = Root::new("");
+    let is_object = |stored: &Stored| is_encrypted(&stored.value) || Metadata::read(&stored.value).is_some();
+    let keys = due.iter().filter(|one| one.then.is_some_and(is_object)).filter_map(|one| root.parse(one.key));
+    // Events may have an etcd of their own.
+    let names = BTreeSet::from_iter(keys.filter(|key| key.directory != "events").filter_map(|key| key.namespace));
+
+    let mut notes = Vec::new();
+    for name in names {
+        let key = root.join("namespaces", name);
+        // The user may not be allowed to read it.
+        let Ok((found, _)) = live.read_one(&key, 0).await else { continue };
+        let written = due.iter().find(|one| one.key == key.as_bytes());
+        let state = match written.map_or_else(|| found.values().next(), |one| one.then) {
+            None => "does not exist",
+            Some(stored) if is_terminating(stored) => "is Terminating",
+            Some(_) => continue,
+        };
+        notes.push(format!(
+            "namespace {name} {state}, so its objects do not work, or are deleted again; {} puts all of it back, from a \
+             revision before its deletion began",
+            Setting::Namespace
+        ));
+    }
+    notes
 }

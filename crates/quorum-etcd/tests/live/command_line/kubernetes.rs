@@ -133,6 +133,17 @@ fn deleted_objects_return_through_kubectl(shell: &Shell) {
     assert_eq!(shell.ok(read), before);
 }
 
+/// No controller runs, so etcdctl does what follows the deletion of a namespace.
+fn objects_of_a_deleted_namespace_return_only_with_it(shell: &Shell) {
+    let revision = shell.revision();
+    shell.ok("etcdctl del /registry/configmaps/shop/web; etcdctl del /registry/namespaces/shop");
+
+    let history = shell.ok("quorum-etcd history -n shop");
+    assert!(history.contains("Namespace shop was deleted") && !history.contains("undo:"), "{history}");
+    let plan = shell.ok(&format!("quorum-etcd put-back /registry/configmaps/ --at {revision} --dry-run"));
+    assert!(plan.contains("NOTE: namespace shop does not exist"), "{plan}");
+}
+
 #[test]
 fn objects_are_those_of_kubectl_with_kubernetes() {
     let (cluster, shell) = single();
@@ -143,4 +154,5 @@ fn objects_are_those_of_kubectl_with_kubernetes() {
     every_kind_equals_that_of_kubectl(&shell);
     get_prints_what_kubectl_prints(&shell);
     deleted_objects_return_through_kubectl(&shell);
+    objects_of_a_deleted_namespace_return_only_with_it(&shell);
 }
