@@ -6,7 +6,6 @@ use ansible_protocol::Failure;
 use etcd_database::Stored;
 use foldhash::quality::RandomState;
 use itertools::Itertools;
-use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 use std::path::Path;
 use std::sync::LazyLock;
@@ -14,13 +13,16 @@ use std::sync::LazyLock;
 /// Its seed is random, so that no client can choose two values with one digest.
 static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::default);
 
+/// How many versions are collected before they are sorted. Inserting each one into a tree takes longer than reading the database.
+const BATCH: usize = 1 << 16;
+
 /// Keys at one revision.
 #[derive(Debug)]
 pub struct Listing {
     /// That revision.
     pub revision: i64,
     /// The keys, in their order.
-    pub keys: BTreeMap<Box<[u8]>, Entry>,
+    pub keys: Vec<(Box<[u8]>, Entry)>,
 }
 
 /// What is kept of a key.
@@ -65,13 +67,21 @@ impl Listing {
     ///
     /// Those of the source.
     pub fn read(source: &mut dyn Source, scope: &Scope<'_>, scratch: &Path) -> Result<Self, Failure> {
-        let mut keys = BTreeMap::new();
-        let revision =
-            source.walk(scope, scratch, &mut |key, stored| match stored.filter(|_| scope.selector.has(key)) {
-                Some(stored) => drop(keys.insert(key.into(), Entry::of(&stored))),
-                None => drop(keys.remove(key)),
-            })?;
-        Ok(Self { revision, keys })
+        let (mut versions, mut limit) = (Vec::new(), BATCH);
+        let revision = source.walk(scope, scratch, &mut |key, stored| {
+            versions.extend(scope.selector.has(key).then(|| (key.into(), stored.as_ref().map(Entry::of))));
+            if versions.len() >= limit {
+                keep_latest(&mut versions);
+                limit = BATCH.max(2 * versions.len());
+            }
+        })?;
+
+        keep_latest(&mut versions);
+        Ok(Self { revision, keys: versions.into_iter().filter_map(|(key, entry)| Some((key, entry?))).collect() })
+    }
+
+    fn get(&self, key: &[u8]) -> Option<&Entry> {
+        self.keys.binary_search_by(|(own, _)| (**own).cmp(key)).ok().map(|position| &self.keys[position].1)
     }
 
     /// Reads its source again, and passes on the value of each of its keys, in no order.
@@ -88,7 +98,7 @@ impl Listing {
     ) -> Result<(), Failure> {
         // One revision may put a key twice.
         let is_listed = |key: &[u8], stored: &Stored| {
-            self.keys.get(key).is_some_and(|entry| {
+            self.get(key).is_some_and(|entry| {
                 entry.mod_revision == stored.mod_revision && entry.digest == Entry::of(stored).digest
             })
         };
@@ -102,7 +112,7 @@ impl Listing {
     pub fn changes<'a>(&'a self, later: &'a Self) -> impl Iterator<Item = Change<'a>> {
         self.keys.iter().merge_join_by(&later.keys, |(one, _), (other, _)| one.cmp(other)).filter_map(|pair| {
             let (before, after) = pair.left_and_right();
-            let key = before.or(after)?.0;
+            let key = &before.or(after)?.0;
             let [before, after] = [before, after].map(|side| side.map(|(_, entry)| entry));
             (before.map(|entry| entry.digest) != after.map(|entry| entry.digest)).then_some(Change {
                 key,
@@ -111,4 +121,17 @@ impl Listing {
             })
         })
     }
+}
+
+/// Sorts the versions of keys, which are in the order of their writes, and leaves the last one of each key that still exists.
+fn keep_latest(versions: &mut Vec<(Box<[u8]>, Option<Entry>)>) {
+    versions.sort_by(|(one, _), (other, _)| one.cmp(other));
+    versions.dedup_by(|later, earlier| {
+        let is_same = later.0 == earlier.0;
+        if is_same {
+            earlier.1 = later.1;
+        }
+        is_same
+    });
+    versions.retain(|(_, entry)| entry.is_some());
 }
