@@ -50,6 +50,8 @@ pub struct Program {
     pub cluster: Vec<Flag>,
     /// Those that choose the source, without its moment.
     pub source: Vec<Flag>,
+    /// Those with which etcdctl reaches the same cluster. It finds no certificates by itself.
+    pub etcdctl: Vec<Flag>,
 }
 
 pub(crate) fn flag(variable: &str) -> Option<&'static str> {
@@ -57,6 +59,13 @@ pub(crate) fn flag(variable: &str) -> Option<&'static str> {
 }
 
 impl Program {
+    /// A call of etcdctl for the same cluster.
+    #[must_use]
+    pub fn etcdctl(&self, words: &str) -> String {
+        let flags = self.etcdctl.iter().flat_map(written);
+        Vec::from_iter(["etcdctl", words].map(String::from).into_iter().chain(flags)).join(" ")
+    }
+
     /// `None` if only a playbook can do it.
     pub(crate) fn render(&self, command: &Command) -> Option<String> {
         let (subcommand, repeated) = match (command.playbook, command.tags.join(",").as_str()) {
@@ -64,6 +73,8 @@ impl Program {
             (Some(Playbook::Backup), "etcd_list") => (Some("backups"), self.source.clone()),
             (Some(Playbook::Status), "etcd_usage") => (Some("usage"), self.cluster.clone()),
             (Some(Playbook::Restore), "etcd_keys") => (Some("put-back"), [&self.source[..], &self.cluster].concat()),
+            (Some(Playbook::Maintain), "etcd_disarm") => return Some(self.etcdctl("alarm disarm")),
+            (Some(Playbook::Maintain), "etcd_defrag") => return Some(self.etcdctl("defrag")),
             _ => return None,
         };
         let (mut flags, key) = own_flags(command)?;
@@ -122,7 +133,10 @@ mod tests {
     fn invocation() -> Invocation {
         let [cluster, source] = [("--endpoints", "a:1"), ("--from", "my backups")]
             .map(|(name, value)| vec![(name.into(), Some(value.into()))]);
-        Invocation { program: Some(Program { name: "./qe".into(), cluster, source }), ..Invocation::unknown() }
+        Invocation {
+            program: Some(Program { name: "./qe".into(), etcdctl: cluster.clone(), cluster, source }),
+            ..Invocation::unknown()
+        }
     }
 
     #[test]
@@ -137,6 +151,7 @@ mod tests {
                 .set("etcd_restore_delete", true),
             keys.set("etcd_restore_until", 9),
             Command::again().set("etcd_restore_time", "").set("etcd_restore_revision", 7).force(Force::OtherCluster),
+            Playbook::Maintain.run().tag("etcd_disarm"),
             Playbook::Recover.run(),
         ];
         assert_eq!(
@@ -147,6 +162,7 @@ mod tests {
                 "./qe put-back /app/ --from x.db --delete --endpoints a:1",
                 "./qe put-back --until 9 --all --from 'my backups' --endpoints a:1",
                 "--at 7 --other-cluster",
+                "etcdctl alarm disarm --endpoints a:1",
                 "ansible-playbook quorum.etcd.etcd_recover",
             ]
         );

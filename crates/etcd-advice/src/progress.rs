@@ -24,6 +24,7 @@ impl Progress {
     /// The end of a failure's message.
     pub(crate) fn sentence(self) -> Option<&'static str> {
         Some(match self {
+            Self::Unknown if crate::Invocation::current().program.is_some() => "Nothing was changed.",
             Self::Unknown => "Nothing was changed by this task.",
             Self::Unchanged => "Nothing was changed on any host.",
             Self::LaterRound => {

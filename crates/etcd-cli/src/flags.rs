@@ -18,20 +18,40 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, Command};
 pub(crate) use cluster::ClusterFlags;
 use etcd_advice::Program;
+use etcd_cluster::connection::Connection;
 pub(crate) use keys::KeyFlags;
 pub(crate) use moment::{Moment, duration};
 pub(crate) use source::{At, Side, SourceFlags};
 pub(crate) use target::TargetFlags;
 
 /// The call, as far as a suggested one repeats it. The environment repeats itself.
-pub(crate) fn repeated(name: String, matches: &ArgMatches) -> Program {
+pub(crate) fn repeated(name: String, matches: &ArgMatches, host: Option<&Connection>) -> Program {
     let matches = matches.subcommand().map_or(matches, |(_, own)| own);
     let mut cluster = given::<ClusterFlags>(matches);
     cluster.retain(|(flag, _)| flag != "--password");
     for user in cluster.iter_mut().filter(|(flag, _)| flag == "--user").filter_map(|(_, value)| value.as_mut()) {
         user.truncate(user.find(':').unwrap_or(user.len()));
     }
-    Program { name, cluster, source: given::<SourceFlags>(matches) }
+
+    // etcdctl refuses a flag that its environment has too.
+    let is_open = |id: &str| matches.value_source(id).is_none();
+    let implied = implied(host.filter(|_| is_open("endpoints"))).into_iter().filter(|(id, _)| is_open(id));
+    let implied = implied.map(|(id, value)| (format!("--{}", id.replace('_', "-")), Some(value)));
+    let etcdctl = cluster.iter().cloned().chain(implied).collect();
+    Program { name, cluster, source: given::<SourceFlags>(matches), etcdctl }
+}
+
+/// What etcdctl has to be told, by the names of the flags. Its own limit of 5 seconds is too short for a defragmentation.
+fn implied(host: Option<&Connection>) -> Vec<(&'static str, String)> {
+    let mut flags = Vec::new();
+    if let Some(host) = host {
+        let files = [("cacert", &host.ca_cert), ("cert", &host.client_cert), ("key", &host.client_key)];
+        flags.push(("endpoints", host.endpoints.join(",")));
+        flags.extend(files.into_iter().filter_map(|(id, path)| Some((id, path.as_ref()?.display().to_string()))));
+        flags.extend(host.login_user.clone().map(|user| ("user", user)));
+    }
+    flags.push(("command_timeout", "10m".into()));
+    flags
 }
 
 /// The flags of a group that are on the command line.

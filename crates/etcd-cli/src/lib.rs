@@ -14,6 +14,8 @@ mod host;
 mod origin;
 /// Standard output, and standard error.
 mod output;
+/// How a snapshot becomes a cluster again.
+mod restoring;
 /// What a command works with.
 mod run;
 /// The directory for temporary files.
@@ -76,8 +78,11 @@ pub fn main(words: impl Iterator<Item = OsString>, modules: &'static [Entry]) ->
     };
 
     let name = words.first().map_or_else(|| NAME.to_owned(), |name| name.to_string_lossy().into_owned());
-    Invocation { program: Some(flags::repeated(name, &matches)), ..Invocation::unknown() }.set();
-    let run = Run::new(arguments.cluster, arguments.output);
+    let host = host::Host::find();
+    let program = flags::repeated(name, &matches, host.as_ref().map(|host| &host.connection));
+    Invocation { program: Some(program), ..Invocation::unknown() }.set();
+
+    let run = Run::new(arguments.cluster, arguments.output, host);
     let result = arguments.command.run(&run, modules).and_then(|code| match run.output.flush() {
         Ok(()) | Err(Stop::Closed) => Ok(code),
         Err(failed) => Err(failed),
@@ -87,7 +92,7 @@ pub fn main(words: impl Iterator<Item = OsString>, modules: &'static [Entry]) ->
         Err(Stop::Closed) => ExitCode::SUCCESS,
         Err(Stop::Failed(failure)) => {
             run.output.warn_all(&failure.warnings);
-            run.output.say(format_args!("{NAME}: {failure}{}", run.scratch.advice(&failure)));
+            run.output.say(format_args!("{NAME}: {failure}{}", run.advice(&failure)));
             ExitCode::FAILURE
         }
     }

@@ -109,9 +109,14 @@ impl<'a> Origin<'a> {
             (Self::Single(snapshot), _) => snapshot.clone().at(revision_of(target)),
             (Self::Cluster, Target::Time(_)) => return Err(without_times("a cluster")),
             (Self::Cluster, _) => {
-                let source = Box::new(Cluster { connection: run.connection()?, revision: revision_of(target) });
+                let mut cluster = Cluster { connection: run.connection()?, revision: revision_of(target) };
                 run.output.working("reading the cluster");
-                return Ok(Opened { name: "the cluster".into(), source, is_live: true, scratch: Scratch::parent() });
+                if !cluster.lacks_leader()? {
+                    let (name, source) = ("the cluster".into(), Box::new(cluster));
+                    return Ok(Opened { name, source, is_live: true, scratch: Scratch::parent() });
+                }
+                run.output.warn("no endpoint has a leader, so this is the data of the first one that answers: other members may have later writes");
+                cluster.snapshot(run.scratch.path()?)?
             }
         };
         run.output.working(format_args!("reading {}", snapshot.name()));
@@ -207,8 +212,13 @@ fn single(run: &Run, path: &Path, settings: &Settings) -> Result<Snapshot, Failu
     }
 
     let location = Location { path: name.to_string(), ..Location::default() };
+    let data_dir = path.ancestors().nth(3).filter(|_| path.ends_with("member/snap/db"));
+    if let Some(data_dir) = data_dir {
+        run.data_dir.get_or_init(|| data_dir.to_owned());
+    }
+
     let snapshot = etcd_sources::open(&location, settings)?.snapshot(&Scratch::parent())?;
-    match path.ancestors().nth(3).filter(|_| path.ends_with("member/snap/db")) {
+    match data_dir {
         Some(data_dir) => warn_of_log(run, data_dir, &file),
         None => warn_of_hash(run, &snapshot),
     }

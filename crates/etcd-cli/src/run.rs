@@ -1,35 +1,42 @@
-//! What a command works with. Nothing is read, created or asked before a command needs it.
+//! What a command works with. Nothing is created or asked before a command needs it.
 
 use crate::flags::ClusterFlags;
 use crate::host::Host;
 use crate::output::{Format, Output};
 use crate::scratch::Scratch;
 use ansible_protocol::Failure;
+use etcd_advice::Code;
 use etcd_backup_program::Config;
 use etcd_cluster::connection::Connection;
 use std::cell::OnceCell;
+use std::path::PathBuf;
 
 pub(crate) struct Run {
     pub(crate) output: Output,
     pub(crate) scratch: Scratch,
     pub(crate) flags: ClusterFlags,
-    host: OnceCell<Option<Host>>,
+    /// The data directory whose database is read.
+    pub(crate) data_dir: OnceCell<PathBuf>,
+    host: Option<Host>,
     connection: OnceCell<Connection>,
 }
 
 impl Run {
-    pub(crate) fn new(flags: ClusterFlags, format: Format) -> Self {
+    pub(crate) fn new(flags: ClusterFlags, format: Format, host: Option<Host>) -> Self {
         Self {
             output: Output::new(format),
             scratch: Scratch::default(),
             flags,
-            host: OnceCell::new(),
+            data_dir: OnceCell::new(),
+            host,
             connection: OnceCell::new(),
         }
     }
 
-    fn host(&self) -> Option<&Host> {
-        self.host.get_or_init(Host::find).as_ref()
+    /// What follows the message of a failure.
+    pub(crate) fn advice(&self, failure: &Failure) -> &'static str {
+        let is_damaged = self.data_dir.get().is_some() && failure.code == Some(Code::InvalidSnapshot.to_string());
+        if is_damaged { "; the command salvage makes a snapshot of what is left" } else { self.scratch.advice(failure) }
     }
 
     /// How to reach the cluster. It asks for a password only once.
@@ -37,12 +44,12 @@ impl Run {
         if let Some(connection) = self.connection.get() {
             return Ok(connection);
         }
-        let connection = self.flags.connection(self.host().map(|host| &host.connection))?;
+        let connection = self.flags.connection(self.host.as_ref().map(|host| &host.connection))?;
         Ok(self.connection.get_or_init(|| connection))
     }
 
     /// The settings of this host's backups, unless the endpoints are those of another cluster.
     pub(crate) fn own_backups(&self) -> Option<&Config> {
-        self.host().filter(|host| self.flags.are_among(&host.connection.endpoints))?.backups.as_ref()
+        self.host.as_ref().filter(|host| self.flags.are_among(&host.connection.endpoints))?.backups.as_ref()
     }
 }

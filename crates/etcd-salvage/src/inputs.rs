@@ -50,8 +50,12 @@ impl Inputs {
         if directory.wal_dir.is_none()
             && data_dir.join("member").metadata().is_err_and(|error| files::is_missing(&error))
         {
+            let nearby =
+                files::entries(data_dir).map(|entry| entry.path()).chain(data_dir.ancestors().map(Path::to_owned));
+            let found = nearby.filter(|path| path.join("member/snap").is_dir()).min();
+            let found = found.map(|path| format!(", such as {}", path.display())).unwrap_or_default();
             return Err(refused!(UnusablePath;
-                "{} is no data directory of etcd: name the directory that contains `member`", data_dir.display()));
+                "{} is no data directory of etcd: name the directory that contains `member`{found}", data_dir.display()));
         }
 
         self.add_database(directory, &snap.join("db"), Holder::Member(number), patience)?;

@@ -216,7 +216,7 @@ impl Log {
         if end > self.end() {
             let entries = counted(end - self.end(), "entry", "entries");
             self.open_ends.push(format!(
-                "{entries} at the end of the log may never have been committed, and the result ends before"
+                "{entries} at the end of the log may never have been committed, so the result leaves that out"
             ));
         }
     }

@@ -34,9 +34,22 @@ pub struct Cluster<'a> {
 }
 
 impl Cluster<'_> {
-    /// A member that answers, and its snapshot in a file without a name.
+    /// Whether members answer, and none of them serves. They still send snapshots.
+    ///
+    /// # Errors
+    ///
+    /// If the certificates cannot be read.
+    pub fn lacks_leader(&self) -> Result<bool, Failure> {
+        let session = Session::new(self.connection)?.with_login(None);
+        block_on(async { Ok(serving(&session).await.is_err_and(|causes| causes.contains(&ErrorKind::NoLeader))) })
+    }
+
+    /// A member that serves, or else one that answers, and its snapshot in a file without a name.
     async fn stream(&self, session: &Session, scratch: &Path) -> Result<(MemberClient, File), Failure> {
-        let client = session.connect_any().await?;
+        let client = match serving(session).await {
+            Ok(endpoint) => session.connect(endpoint).await?,
+            Err(_) => session.connect_any().await?,
+        };
         let file = Box::pin(scratch::save(&client, &[scratch.to_owned()], session.deadline())).await?;
         Ok((client, file))
     }
@@ -63,6 +76,18 @@ impl Cluster<'_> {
         )?;
         Ok(Breakdown { source, quota, ..breakdown::of(&census, top) })
     }
+}
+
+/// The first endpoint that has a leader, or what each of them lacks.
+async fn serving(session: &Session) -> Result<&String, Vec<ErrorKind>> {
+    let mut causes = Vec::new();
+    for endpoint in session.endpoints() {
+        match async { session.connect_briefly(endpoint).await?.read_linearizable().await }.await {
+            Ok(()) => return Ok(endpoint),
+            Err(failure) => causes.push(failure.kind),
+        }
+    }
+    Err(causes)
 }
 
 impl Source for Cluster<'_> {

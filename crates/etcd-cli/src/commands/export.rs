@@ -4,10 +4,11 @@ use super::ls::with_key;
 use crate::flags::{At, KeyFlags, SourceFlags};
 use crate::origin::{self, Opened};
 use crate::output::{Stop, field, inert_json, unprinted};
+use crate::restoring;
 use crate::run::Run;
 use ansible_protocol::Failure;
 use clap::{Args, ValueEnum, value_parser};
-use etcd_advice::{quoted, refused};
+use etcd_advice::refused;
 use etcd_database::Stored;
 use etcd_host::files::{parent, unwritten};
 use etcd_host::part::{Part, sweep};
@@ -106,10 +107,10 @@ impl Export {
 
         let (file, revision) = (self.file.to_string_lossy(), saved.revision);
         let bumped = self.bump_revision.map(|bump| format!(", bumped from {}", revision - bump)).unwrap_or_default();
-        let lines = [
-            format!("{file} has {} keys at revision {revision}{bumped}", saved.total_keys),
-            format!("to restore it: etcdutl snapshot restore {} --data-dir NEW_DIRECTORY", quoted(&file)),
-        ];
+        let mut lines = vec![format!("{file} has {} keys at revision {revision}{bumped}", saved.total_keys)];
+        lines.extend(restoring::steps(&self.file));
+        lines.extend(self.bump_revision.is_none().then(|| restoring::BUMP.to_owned()));
+
         let mut json = json!(saved);
         json["path"] = file.as_ref().into();
         run.output.result(json, lines)

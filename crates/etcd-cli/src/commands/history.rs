@@ -4,7 +4,7 @@ use crate::flags::{KeyFlags, Moment, SourceFlags};
 use crate::origin::{Origin, revision_of, without_times};
 use crate::output::Stop;
 use crate::run::Run;
-use ansible_protocol::Failure;
+use ansible_protocol::{ErrorKind, Failure};
 use clap::Args;
 use etcd_advice::{Command, Playbook};
 use etcd_backup_program::Config;
@@ -106,7 +106,7 @@ impl History {
 
         let mut opened = origin.at(run, Target::Latest)?;
         let scratch = if opened.is_live { run.scratch.path()? } else { &opened.scratch };
-        let mut snapshot = opened.source.snapshot(scratch)?;
+        let mut snapshot = opened.source.snapshot(scratch).map_err(without_root)?;
         let contents = snapshot.verify(scratch)?.contents;
         let Scan::Changes(changes) = snapshot.changes(query, scratch)? else { return Err(without_times(&opened.name)) };
 
@@ -127,6 +127,15 @@ impl History {
             if matches!(origin, Origin::Backups(_)) { restore.set("etcd_snapshot", &opened.name) } else { restore },
         ))
     }
+}
+
+/// Only root gets a snapshot, which the history is read from.
+fn without_root(mut failure: Failure) -> Failure {
+    if failure.kind == ErrorKind::Auth {
+        failure.msg +=
+            "; a user who may only read some keys can compare revisions: the command diff REVISION --prefix PREFIX";
+    }
+    failure
 }
 
 /// Keys and values are escaped as in the table.

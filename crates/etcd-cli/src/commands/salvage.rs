@@ -3,10 +3,10 @@
 use crate::flags::SourceFlags;
 use crate::origin;
 use crate::output::Stop;
+use crate::restoring;
 use crate::run::Run;
 use ansible_protocol::{Failure, Fault};
 use clap::Args;
-use etcd_advice::quoted;
 use etcd_lineage::recording::Target;
 use etcd_salvage::{Backup, Directory, Verdict};
 use etcd_sources::{Snapshot, Source};
@@ -63,8 +63,9 @@ impl Salvage {
 
         let (file, mut json) = (self.file.to_string_lossy(), json!(report));
         json["path"] = file.as_ref().into();
-        let restore = format!("to restore it: etcdutl snapshot restore {} --data-dir NEW_DIRECTORY", quoted(&file));
-        run.output.result(json, [format!("{file} is {report}"), restore])?;
+        let lines =
+            [vec![format!("{file} is {report}")], restoring::steps(&self.file), vec![restoring::BUMP.to_owned()]];
+        run.output.result(json, lines.concat())?;
         Ok(match report.verdict {
             Verdict::Complete => 0,
             Verdict::Consistent => 3,

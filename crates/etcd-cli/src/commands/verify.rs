@@ -11,6 +11,7 @@ use clap::Args;
 use etcd_advice::refused;
 use etcd_database::{Contents, Snapshot};
 use etcd_report::text::size;
+use etcd_salvage::Directory;
 use serde_json::{Value, json};
 
 const EXAMPLES: &str = "\
@@ -19,7 +20,7 @@ Examples:
   quorum-etcd verify s3://backups/etcd --identity key.txt      every file there
   quorum-etcd verify /var/backups/etcd --at now                only the newest state
 
-It checks the SHA-256 and each page of a snapshot. A recording is rebuilt, and compared with the hashes that etcd gave. The \
+It checks the SHA-256 and each page of a snapshot, and the log of a data directory. A recording is rebuilt, and compared with the hashes that etcd gave. The \
 exit code is 1 unless all is sound.";
 
 /// Checks that snapshots and recordings can be restored
@@ -50,7 +51,8 @@ impl Verify {
             Ok(Origin::Backups(backups)) if !self.at.is_given() => results.add_all(&backups)?,
             Ok(origin) => {
                 let mut opened = origin.at(run, self.at.target())?;
-                results.add(&opened.name, opened.source.verify(&opened.scratch))?;
+                let verified = opened.source.verify(&opened.scratch);
+                results.add(&opened.name, verified.and_then(|found| check_log(run).map(|()| found)))?;
             }
             Err(failure) => results.add(flags.from.as_deref().unwrap_or_default(), Err(failure))?,
         }
@@ -89,7 +91,8 @@ impl Results<'_> {
         let (json, line) = match result {
             Ok(found) => sound(name, &found),
             Err(failure) => {
-                (json!({ "source": name, "sound": false, "error": failure.msg }), format!("FAILED  {failure}"))
+                let error = format!("{failure}{}", self.run.advice(&failure));
+                (json!({ "source": name, "sound": false, "error": error }), format!("FAILED  {error}"))
             }
         };
         self.all.push(json);
@@ -101,6 +104,17 @@ impl Results<'_> {
             printed => printed,
         }
     }
+}
+
+/// A data directory is more than its database.
+fn check_log(run: &Run) -> Result<(), Failure> {
+    let Some(data_dir) = run.data_dir.get().filter(|data_dir| data_dir.join("member/wal").is_dir()) else {
+        return Ok(());
+    };
+    let damage = Directory { data_dir: data_dir.clone(), wal_dir: None, host: None }.damage();
+    damage.map_or(Ok(()), |damage| {
+        Err(refused!(InvalidSnapshot; "etcd must not be started with {}: {damage}", data_dir.display()))
+    })
 }
 
 fn sound(name: &str, Snapshot { size: bytes, sha256, contents, sealed }: &Snapshot) -> (Value, String) {

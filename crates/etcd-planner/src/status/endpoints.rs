@@ -115,7 +115,7 @@ impl Observed {
         if !self.serves() {
             return Some(format!(
                 "no endpoint has a leader, so clients are not served: start the other members; if their data is lost or damaged, {} \
-                 repairs the cluster from the names of its hosts",
+                 repairs the cluster from the names of its hosts, and the command salvage makes a snapshot of their data directories",
                 Playbook::Recover.run().inventory("HOST1,HOST2,HOST3")
             ));
         }

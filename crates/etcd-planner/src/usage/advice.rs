@@ -2,10 +2,11 @@
 
 use crate::report::{Finding, Urgency};
 use crate::status::{FULL, WORTH};
-use etcd_advice::Playbook;
+use etcd_advice::{Invocation, Playbook};
 use etcd_facts::Force;
 use etcd_facts::usage::Breakdown;
 use etcd_report::usage::{bytes, label};
+use itertools::Itertools;
 
 /// What makes room. Each one includes those before it.
 #[derive(Clone, Copy, Debug)]
@@ -68,16 +69,27 @@ fn effect(remedy: Remedy, database: &Breakdown) -> String {
 }
 
 fn by_hand(remedy: Remedy, database: &Breakdown) -> String {
-    let compact = format!("etcdctl compact {} --physical; ", database.revision);
+    let program = Invocation::current().program.clone().unwrap_or_default();
+    let compact = format!("compact {} --physical", database.revision);
+    let steps = [
+        (!matches!(remedy, Remedy::Defragment)).then_some(compact.as_str()),
+        Some("defrag"),
+        database.nospace.then_some("alarm disarm"),
+    ];
+    let steps = steps.into_iter().flatten().map(|words| program.etcdctl(words)).join(" && ");
+
     let first = match remedy {
-        Remedy::Defragment => String::new(),
-        Remedy::Compact => compact,
-        Remedy::Delete => "delete what is not needed, and etcdctl compact at the revision after that, or raise etcd's --quota-backend-bytes; ".into(),
+        _ if database.quota.is_some_and(|quota| database.size < quota / 100 * FULL) => {
+            return format!("the quota has room again, so end the alarm with {}", program.etcdctl("alarm disarm"));
+        }
+        Remedy::Defragment => "",
+        Remedy::Compact => "put back first what you need of the history, which a compaction deletes; then, ",
+        Remedy::Delete => {
+            return "raise etcd's --quota-backend-bytes, or delete what is not needed; then run this command again"
+                .into();
+        }
     };
-    format!(
-        "{first}etcdctl defrag, for one member after the other{}",
-        if database.nospace { "; etcdctl alarm disarm" } else { "" }
-    )
+    format!("{first}with all members among the endpoints, run {steps}")
 }
 
 fn next_step(remedy: Remedy, cluster: &str, database: &Breakdown, limit: i64) -> String {

@@ -185,6 +185,13 @@ fn a_directory_whose_database_is_lost_is_salvaged() {
     shell.ok(WRITES);
     let (before, data) = (shell.keys(), cluster.member(0).data_dir().display().to_string());
     cluster.member(0).kill();
+    shell.ok(&format!("cp -a {data} copy; quorum-etcd verify copy; rm copy/member/wal/*.wal"));
+    shell.ok(&format!("truncate -s 9000 {data}/member/snap/db"));
+    for directory in ["copy", &data] {
+        let ran = shell.run(&format!("quorum-etcd verify {directory}"));
+        assert!(ran.code == 1 && ran.out.contains("the command salvage"), "{ran:?}");
+    }
+    shell.refuses("quorum-etcd salvage copy/member s.db", "such as copy");
     shell.ok(&format!("rm {data}/member/snap/db"));
 
     shell.refuses(&format!("quorum-etcd ls --from {data}"), "the command salvage makes a snapshot of what is left");

@@ -33,7 +33,9 @@ fn the_exit_code_follows_the_health_and_no_advertised_url_is_asked() {
     cluster.member(2).kill();
     wait_for("the loss of the leader", || shell.run(&first).out.contains("does not serve; no endpoint has a leader"));
     shell.refuses("quorum-etcd backup --to backups", "save what a member has with the command export");
-    shell.ok("quorum-etcd export last.db");
+    let read = shell.run("quorum-etcd get /a");
+    assert!(read.out == "1" && read.err.contains("other members may have later writes"), "{read:?}");
+    assert_eq!(shell.ok("quorum-etcd export last.db").matches("etcdutl snapshot restore").count(), 3);
 
     cluster.member(0).kill();
     let down = shell.run("quorum-etcd status -o json");
@@ -55,8 +57,9 @@ fn a_full_database_is_critical_and_the_steps_of_usage_end_that() {
         full.code == 2 && full.out.contains("alarm NOSPACE, so it accepts no writes: quorum-etcd usage shows"),
         "{full:?}"
     );
-    let usage = shell.ok("quorum-etcd usage");
+    let flag = format!("unset ETCDCTL_ENDPOINTS; quorum-etcd --endpoints {}", cluster.endpoints()[0]);
+    let usage = shell.ok(&format!("{flag} usage"));
     // Whether they include a compaction depends on how many pages are free.
-    let steps = usage[usage.find("etcdctl ").unwrap()..].replace(", for one member after the other", "");
-    shell.ok(&format!("{steps}\netcdctl put /small 1; quorum-etcd status"));
+    shell.ok(&format!("unset ETCDCTL_ENDPOINTS; {}", &usage[usage.find("etcdctl ").unwrap()..]));
+    shell.ok("etcdctl put /small 1; quorum-etcd status");
 }
