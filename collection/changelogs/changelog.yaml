@@ -371,6 +371,9 @@ releases:
       - A suggested restore or recovery repeats ``-e etcd_data`` and ``-e etcd_binary``,
         and has a placeholder for ``-e etcd_root_password``.
       - A suggested restore repeats the ``-e etcd_backup_identity`` of the run.
+      - After a restore by hand that keeps the cluster ID, a recorder no longer continues
+        a timeline in a destination that has ended at the same revision with other
+        data.
       - Backups under the alarm NOSPACE no longer fail if the copy of another member
         has replaced theirs in a destination.
       - Expired certificates of another installer are named with their files, subjects,
@@ -430,6 +433,9 @@ releases:
         is restored from its database.
       - etcd_restore - a refused rollback no longer suggests repeating a complete
         restore, and a restore warns if the hosts take no backups.
+      - etcd_restore - keys of Kubernetes that are put back without their namespace
+        get a note if that is gone or Terminating, and the history of a deleted namespace
+        no longer suggests commands for single objects.
       - etcd_restore - the rollback is offered only if it is possible, and a restore
         that is refused no longer suggests undoing the one before.
       - etcd_restore role - later data of a restored cluster is not passed over when
@@ -522,6 +528,7 @@ releases:
         are refused. An rpm may give that directory to ``etcd``.
     fragments:
     - 1.2.0.yml
+    - by-hand.yml
     - packed-executables.yml
     - rescue.yml
     - salvage.yml

@@ -21,3 +21,5 @@ pub use timeline::Timeline;
 
 /// The subdirectory of a place that has its recording.
 pub const DIRECTORY: &str = "recording";
+/// By how many seconds a base may seem later than a segment of the same moment. Its time is rounded up, and that of a segment down.
+pub const ROUNDED: i64 = 2;

@@ -12,7 +12,7 @@ use etcd_cluster::block_on;
 use etcd_cluster::client::MemberClient;
 use etcd_database::{Access, Damage, changes};
 use etcd_host::files::write_atomic;
-use etcd_lineage::recording::{Kind, Piece, Point};
+use etcd_lineage::recording::{Kind, Piece, Point, ROUNDED, Timeline};
 use etcd_segments::segment::Linker;
 use etcd_snapshots::origin;
 use etcd_stores::Destination;
@@ -54,8 +54,12 @@ pub(crate) fn run(shared: &Shared) {
 }
 
 async fn take_if_due(shared: &Shared, current: &Current, hashes: &mut Hashes) -> Result<(), Failure> {
-    housekeeping::take_stock(shared)?;
+    let timelines = housekeeping::take_stock(shared)?;
     let last = shared.state().stock.bases.get(&current.timeline).copied();
+    if last.is_none() {
+        thread::sleep(until_distinct(shared, current, &timelines));
+    }
+
     let (client, noted) = (shared.connect().await?, shared.dir.join(CONFIGURATION));
     // A cluster with an alarm may not tell, and still needs its bases.
     let configuration = configuration(shared, &client).await.ok();
@@ -73,6 +77,14 @@ async fn take_if_due(shared: &Shared, current: &Current, hashes: &mut Hashes) ->
         hashes.compute_of_base(shared, current, &saved);
     }
     Ok(())
+}
+
+/// How long a first base waits after a quick restore by hand. Only a base that is clearly later tells readers that the data went back.
+fn until_distinct(shared: &Shared, current: &Current, timelines: &[Timeline]) -> Duration {
+    let (revision, longest) = (shared.state().progress.revision, Duration::from_secs(ROUNDED.unsigned_abs() + 1));
+    let own = timelines.iter().filter(|one| one.id != current.timeline && one.lineage.id() == current.lineage.id());
+    let left = own.filter(|one| one.end.revision > revision).map(|one| one.end.time).max();
+    left.map_or(Duration::ZERO, |end| longest.saturating_sub(Timestamp::now().duration_since(end).unsigned_abs()))
 }
 
 /// Whether a rebuild from this base has much to read, or the window needs another one to move on.

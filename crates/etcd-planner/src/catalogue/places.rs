@@ -5,12 +5,13 @@ use super::request::{Purpose, Request};
 use super::timelines::Recorded;
 use crate::answers::Answers;
 use ansible_protocol::Failure;
-use etcd_advice::{Findings, Refusal, refusal};
+use etcd_advice::{Findings, Refusal, Setting, refusal};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Index};
 use etcd_facts::changes::Query;
 use etcd_facts::location::Location;
 use etcd_lineage::recording::Target;
+use itertools::Itertools;
 use std::collections::BTreeMap;
 
 /// The snapshots and recordings of one cluster name.
@@ -109,11 +110,31 @@ impl Places {
         if let Some(problem) = findings.problems.pop() {
             return Err(problem.into());
         }
-        Ok(Answer { found, lines, warnings: [findings.warnings, catalogue.unlisted_buckets.clone()].concat() })
+        Ok(Answer {
+            found,
+            lines,
+            warnings: [findings.warnings, catalogue.unlisted_buckets.clone(), catalogue.twins()].concat(),
+        })
     }
 }
 
 impl<'a> Catalogue<'a> {
+    /// etcd derives the cluster ID from the peer URLs and the token, so all that were started with the defaults have the same one.
+    fn twins(&self) -> Vec<String> {
+        let pairs = self.timelines.iter().array_combinations().filter(|_| self.request.timeline.is_empty());
+        let sentences = pairs.filter(|[one, other]| one.rivals(other)).take(1).map(|[one, other]| {
+            format!(
+                "{} was recorded at the same time as timeline {}, so two clusters may have the ID {}: choose one with {}, and record \
+                 each cluster with a --cluster of its own",
+                one.described(),
+                other.summary.timeline,
+                one.id(),
+                Setting::Timeline
+            )
+        });
+        sentences.collect()
+    }
+
     /// The one that is least likely to have compacted it.
     fn first_snapshot_with(&'a self, revision: i64) -> Result<(Location, Vec<String>), Refusal> {
         let newest = self.choose("")?;

@@ -5,7 +5,7 @@ use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Indexed};
 use etcd_facts::location::Location;
 use etcd_facts::timelines::{Extent, Selection, Summary};
-use etcd_lineage::recording::{Point, Span, Target, gaps};
+use etcd_lineage::recording::{Point, ROUNDED, Span, Target, gaps};
 use itertools::Itertools;
 use std::cmp::Reverse;
 
@@ -26,8 +26,7 @@ fn span(&[from, to]: &[Point; 2]) -> Span {
 
 /// Whether a base is later than this point, and has a lower revision.
 pub(super) fn goes_back(earlier: Point, base: Point) -> bool {
-    // The time of a base is rounded up, and that of a segment down.
-    base.time.duration_since(earlier.time).as_secs() > 2 && base.revision < earlier.revision
+    base.time.duration_since(earlier.time).as_secs() > ROUNDED && base.revision < earlier.revision
 }
 
 impl<'a> Recorded<'a> {
@@ -117,6 +116,15 @@ impl<'a> Recorded<'a> {
 
     pub(super) fn supersedes(&self, other: &Self) -> bool {
         self.abandons(other.summary.end)
+    }
+
+    /// Whether both were written to one place at the same time. The members of a cluster share a timeline there.
+    pub(super) fn rivals(&self, other: &Self) -> bool {
+        let together = |(own, theirs): (&Span, &Span)| {
+            own.to.time.min(theirs.to.time).duration_since(own.from.time.max(theirs.from.time)).as_secs() > ROUNDED
+        };
+        let is_beside = self.summary.place == other.summary.place && self.id() == other.id();
+        is_beside && self.spans.iter().cartesian_product(&other.spans).any(together)
     }
 
     fn directory(&self) -> String {

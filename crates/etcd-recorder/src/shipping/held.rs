@@ -34,11 +34,12 @@ pub(super) enum Step<'a> {
     Begin(i64),
 }
 
-/// Compares a timeline of the destination with a span of the same cluster ID. `tag` gives that of an own revision, or 0. With
+/// Compares the timelines of the destination with a span of the same cluster ID. `tag` gives that of an own revision, or 0. With
 /// `is_latest`, the cluster had no revision after the span when the destination was listed.
-pub(super) fn held(remote: &Timeline, own: Span, is_latest: bool, tag: &mut impl FnMut(i64) -> u32) -> Vec<Held> {
+pub(super) fn held(timelines: &[Timeline], own: Span, is_latest: bool, tag: &mut impl FnMut(i64) -> u32) -> Vec<Held> {
+    let spans = Vec::from_iter(timelines.iter().flat_map(|one| one.spans().into_iter().map(move |span| (one, span))));
     let mut all = Vec::new();
-    for span in remote.spans().into_iter().filter(|span| span.overlaps(own)) {
+    for &(remote, span) in spans.iter().filter(|(_, span)| span.overlaps(own)) {
         let mut ends: Vec<(i64, u32)> = remote.pieces().iter().map(|piece| (piece.last, piece.tag)).collect();
         ends.retain(|(last, tag)| *tag != 0 && [span, own].iter().all(|span| span.has(Target::Revision(*last))));
         ends.sort_unstable();
@@ -48,11 +49,32 @@ pub(super) fn held(remote: &Timeline, own: Span, is_latest: bool, tag: &mut impl
             .take(COMPARED)
             .find(|(last, theirs)| !Link::of_tag(tag(*last)).contradicts(Link::of_tag(*theirs)));
         let has_parted = same != ends.last() || is_latest && span.to.revision > own.to.revision;
+
+        // Nobody has seen what happened in between. A restore by hand may have come back to a revision of the span, or to its very end.
+        let is_earlier = span.to.time < own.from.time;
+        if is_earlier && (has_parted || is_left(span, own, &spans) || has_only_one_tag(remote, span, own, tag)) {
+            continue;
+        }
+
         let to = if has_parted { same.map(|(last, _)| *last) } else { Some(span.to.revision) };
         let proven = to.filter(|to| *to <= own.to.revision).or(same.map(|(last, _)| *last)).unwrap_or(0);
         all.extend(to.map(|to| Held { timeline: remote.id.clone(), from: span.from, to, proven, has_parted }));
     }
     all
+}
+
+/// Whether the data went back after a span, and before the own one began.
+fn is_left(span: Span, own: Span, all: &[(&Timeline, Span)]) -> bool {
+    let mut between = all.iter().map(|(_, other)| other.from).filter(|base| base.time < own.from.time);
+    between.any(|base| base.time > span.to.time && base.revision < span.to.revision)
+}
+
+/// Whether the end of a span cannot be compared, because a base was compacted there. Members that begin together after a restore all
+/// have such a base.
+fn has_only_one_tag(remote: &Timeline, span: Span, own: Span, tag: &mut impl FnMut(i64) -> u32) -> bool {
+    let end = span.to.revision;
+    let is_known_there = remote.pieces().iter().any(|piece| piece.last == end && piece.tag != 0);
+    end <= own.to.revision && is_known_there != (tag(end) != 0)
 }
 
 /// The next step towards having the revisions from `wanted.from` to `wanted.to`.
@@ -92,7 +114,7 @@ mod tests {
         let [from, to] = [from, to].map(|revision| Point { revision, time: jiff::Timestamp::UNIX_EPOCH });
         let own = Span { from, to };
         match step(
-            &held(&remote(), own, is_latest, &mut |revision| if revision <= same { revision as u32 } else { 1 }),
+            &held(&[remote()], own, is_latest, &mut |revision| if revision <= same { revision as u32 } else { 1 }),
             own,
         ) {
             Step::Done(_) => "done".to_owned(),
@@ -108,10 +130,25 @@ mod tests {
         assert_eq!(next(15, 25, 40, false), "done");
     }
 
+    /// For a base at revision 30, which is taken an hour after the end of the others.
+    fn after_a_pause(others: &[&str], tag: u32) -> usize {
+        let pieces = others.iter().map(|end| Piece::read("a", &format!("a-aaaaaaaa-dddddddd-{end}"), 0).unwrap());
+        let timelines = [vec![remote()], Timeline::group(pieces)].concat();
+        let base = Point { revision: 30, time: "1970-01-01T02:00:00Z".parse().unwrap() };
+        held(&timelines, Span { from: base, to: base }, true, &mut |_| tag).len()
+    }
+
+    #[test]
+    fn a_restore_to_the_last_revision_of_a_timeline_does_not_continue_it() {
+        assert_eq!(after_a_pause(&[], 30), 1);
+        assert_eq!(after_a_pause(&[], 0), 0);
+        assert_eq!(after_a_pause(&["19700101T013000Z-12-12-00000000.db"], 30), 0);
+    }
+
     #[test]
     fn a_span_within_one_segment_is_not_proven() {
         let [from, to] = [22, 25].map(|revision| Point { revision, time: jiff::Timestamp::UNIX_EPOCH });
-        assert_eq!(held(&remote(), Span { from, to }, false, &mut |_| 1)[0].proven, 0);
+        assert_eq!(held(&[remote()], Span { from, to }, false, &mut |_| 1)[0].proven, 0);
     }
 
     #[test]

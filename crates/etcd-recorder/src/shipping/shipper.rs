@@ -228,10 +228,7 @@ impl<'a> Shipper<'a> {
         due: Option<i64>,
     ) -> Result<(Held, bool), Failure> {
         self.replace_base(remote, own, wanted)?;
-        let mut all = Vec::new();
-        for timeline in remote.timelines(&own.lineage) {
-            all.extend(held(&timeline, span, is_latest, &mut |revision| self.tag(own, revision)));
-        }
+        let mut all = held(&remote.timelines(&own.lineage), span, is_latest, &mut |revision| self.tag(own, revision));
         let mut has_uploaded = false;
         loop {
             let added = match step(&all, wanted) {

@@ -1,7 +1,7 @@
 //! Backups and a recording of an etcd that is known only by its endpoint.
 
-use super::{single, undos};
-use etcd_testbed::{Store, wait_for};
+use super::{Shell, single, undos};
+use etcd_testbed::{Cluster, Store, wait_for};
 use jiff::Timestamp;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -81,7 +81,7 @@ fn backups_are_kept_as_asked_chosen_by_their_moment_and_verified() {
     back_up(1);
     back_up(2);
     let second = quiet_second();
-    back_up(3);
+    assert_eq!(back_up(3).lines().filter(|line| line.starts_with("deleted /") && line.ends_with("-2.db")).count(), 2);
     assert_eq!((shell.ok("ls one two | grep -c db").trim(), shell.keys().as_str()), ("4", "/a\n3\n"));
 
     let read =
@@ -106,4 +106,77 @@ fn backups_are_kept_as_asked_chosen_by_their_moment_and_verified() {
         "one has the backups of etcd and second: choose one, as with --cluster etcd",
     );
     assert_eq!(shell.ok("quorum-etcd get /a --from one --cluster second"), "3");
+}
+
+/// Exports a moment, and runs the command that this prints.
+fn go_back(shell: &Shell, cluster: &Cluster, moment: Timestamp) {
+    let member = cluster.member(0);
+    let printed = shell.ok(&format!("rm -f then.db; quorum-etcd export then.db --from copies --at {moment}"));
+    let restore = printed.lines().find(|line| line.contains("etcdutl")).unwrap();
+
+    member.kill();
+    std::fs::remove_dir_all(member.data_dir()).unwrap();
+    shell.ok(&restore.replace("NEW_DIRECTORY", member.data_dir().to_str().unwrap()));
+    member.start();
+}
+
+#[test]
+fn restores_by_hand_that_repeat_a_revision_keep_their_data_apart() {
+    let (cluster, shell) = single();
+    let has = |revision: u8, timelines: usize| {
+        wait_for("the copy", || {
+            let listed =
+                shell.run("quorum-etcd backups copies -o json | jq -c '[.recordings[].spans[].to.revision]'").out;
+            listed.split(',').count() == timelines && listed.contains(&revision.to_string())
+        });
+    };
+    // With etcd's default token, the cluster keeps its ID.
+    shell.ok("etcdctl put /a first; etcdctl snapshot save s.db");
+    shell.restore(&cluster, "s.db");
+    let _recorder = Recorder(shell.command("exec quorum-etcd record --dir own --to copies >log 2>&1").spawn().unwrap());
+    has(2, 1);
+
+    let before_the_mistake = quiet_second();
+    shell.ok("etcdctl put /a mistake");
+    has(3, 1);
+    go_back(&shell, &cluster, before_the_mistake);
+    has(2, 2);
+
+    shell.ok("etcdctl put /a good");
+    let before_the_deletion = quiet_second();
+    shell.ok("etcdctl del /a");
+    has(4, 2);
+    go_back(&shell, &cluster, before_the_deletion);
+    has(3, 3);
+
+    for at in [String::new(), format!("--at {before_the_deletion}")] {
+        assert_eq!(shell.ok(&format!("quorum-etcd get /a --from copies {at}")), "good");
+    }
+    let history = shell.run("quorum-etcd history /a --from copies");
+    assert!(history.err.contains("the data went back") && !history.err.contains("two clusters"), "{history:?}");
+    assert!(undos(&history.out).iter().all(|undo| undo.contains("--timeline")), "{history:?}");
+}
+
+#[test]
+fn two_clusters_with_one_id_in_a_destination_are_no_spare_copies() {
+    let ((first, shell), (second, _)) = (single(), single());
+    shell.ok("etcdctl snapshot save s.db");
+    let at = |cluster: &Cluster| format!("--endpoints {}", cluster.endpoints()[0]);
+    let _recorders = [(&first, "one"), (&second, "other")].map(|(cluster, key)| {
+        cluster.member(0).kill();
+        shell.ok(&format!(
+            "rm -r {0}; etcdutl snapshot restore s.db --data-dir {0}",
+            cluster.member(0).data_dir().display()
+        ));
+        cluster.member(0).start();
+        cluster.etcdctl(&["put", key, "1"]);
+        let line = format!("exec quorum-etcd record --dir {key} --to copies {} >{key}.log 2>&1", at(cluster));
+        Recorder(shell.command(&line).spawn().unwrap())
+    });
+
+    wait_for("the warning", || {
+        first.etcdctl(&["put", "one", "1"]);
+        second.etcdctl(&["put", "other", "1"]);
+        shell.run("quorum-etcd ls --from copies").err.contains("two clusters may have the ID")
+    });
 }
