@@ -11,8 +11,8 @@ use xtask_stage::collection::EXECUTABLES;
 const MAX_TARBALL: u64 = 18_000_000;
 
 // The sizes of one commit, which `make stage dist` prints. Measure both again after a change of a profile or of Rust.
-const MEASURED_STAGE: u64 = 38_816_808;
-const MEASURED_TARBALL: u64 = 13_440_599;
+const MEASURED_STAGE: u64 = 42_817_512;
+const MEASURED_TARBALL: u64 = 14_907_873;
 
 const MAX_STAGE: u64 = MEASURED_STAGE * MAX_TARBALL / MEASURED_TARBALL;
 
