@@ -69,7 +69,7 @@ fn every_kind_equals_that_of_kubectl(shell: &Shell) {
                 "{version} {kind}: {listed:?}"
             );
             lines.iter().for_each(|line| {
-                assert_eq!(line["object"], serde_json::from_str::<Value>(line["value"].as_str().unwrap()).unwrap())
+                assert_eq!(line["object"], serde_json::from_str::<Value>(line["value"].as_str().unwrap()).unwrap());
             });
             continue;
         }
