@@ -5,11 +5,11 @@ steps:
   - name: The static pod is backed up, and its snapshot passes a drill and is fetched
     prepare: |
       {{ tools }}
-      # The command line finds the certificates of a node that has nothing else of ours.
+      adopt
+      # The command line finds the certificates of a node that has no settings of ours.
       on etcd-1 sh -c 'cat >/root/quorum-etcd; chmod +x /root/quorum-etcd' \
         <{{ root }}/target/collection/ansible_collections/quorum/etcd/plugins/plugin_utils/_bin/"$(uname -m)"/quorum-etcd
       on etcd-1 /root/quorum-etcd get --object namespace/kube-system | grep -x 'kind: Namespace'
-      adopt
       touch {{ bed_dir }}/saved.ledger
     set: {etcd_backup_schedule: 2199-01-01 UTC}
     playbook: etcd-backup.yml
