@@ -109,14 +109,14 @@ impl<'a> Origin<'a> {
             (Self::Single(snapshot), _) => snapshot.clone().at(revision_of(target)),
             (Self::Cluster, Target::Time(_)) => return Err(without_times("a cluster")),
             (Self::Cluster, _) => {
-                let mut cluster = Cluster { connection: run.connection()?, revision: revision_of(target) };
+                let revision = revision_of(target);
                 run.output.working("reading the cluster");
-                if !cluster.lacks_leader()? {
-                    let (name, source) = ("the cluster".into(), Box::new(cluster));
+                if let Some(connection) = run.serving()? {
+                    let (name, source) = ("the cluster".into(), Box::new(Cluster { connection, revision }));
                     return Ok(Opened { name, source, is_live: true, scratch: Scratch::parent() });
                 }
                 run.output.warn("no endpoint has a leader, so this is the data of the first one that answers: other members may have later writes");
-                cluster.snapshot(run.scratch.path()?)?
+                Cluster { connection: run.connection()?, revision }.snapshot(run.scratch.path()?)?
             }
         };
         run.output.working(format_args!("reading {}", snapshot.name()));

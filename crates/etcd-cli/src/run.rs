@@ -8,6 +8,7 @@ use ansible_protocol::Failure;
 use etcd_advice::Code;
 use etcd_backup_program::Config;
 use etcd_cluster::connection::Connection;
+use etcd_sources::Cluster;
 use std::cell::OnceCell;
 use std::path::PathBuf;
 
@@ -19,6 +20,7 @@ pub(crate) struct Run {
     pub(crate) data_dir: OnceCell<PathBuf>,
     host: Option<Host>,
     connection: OnceCell<Connection>,
+    serving: OnceCell<Option<Connection>>,
 }
 
 impl Run {
@@ -30,6 +32,7 @@ impl Run {
             data_dir: OnceCell::new(),
             host,
             connection: OnceCell::new(),
+            serving: OnceCell::new(),
         }
     }
 
@@ -46,6 +49,15 @@ impl Run {
         }
         let connection = self.flags.connection(self.host.as_ref().map(|host| &host.connection))?;
         Ok(self.connection.get_or_init(|| connection))
+    }
+
+    /// The same for reading. `None` if no endpoint has a leader.
+    pub(crate) fn serving(&self) -> Result<Option<&Connection>, Failure> {
+        if let Some(serving) = self.serving.get() {
+            return Ok(serving.as_ref());
+        }
+        let serving = Cluster::serving_first(self.connection()?)?;
+        Ok(self.serving.get_or_init(|| serving).as_ref())
     }
 
     /// The settings of this host's backups, unless the endpoints are those of another cluster.

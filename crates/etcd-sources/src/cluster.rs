@@ -18,6 +18,7 @@ use etcd_host::files::{parent, unwritten};
 use etcd_keyspace::Live;
 use etcd_snapshots::scratch;
 use etcd_snapshots::unpack::Unpacking;
+use itertools::Itertools;
 use std::fs::File;
 use std::io::Seek;
 use std::path::Path;
@@ -34,22 +35,30 @@ pub struct Cluster<'a> {
 }
 
 impl Cluster<'_> {
-    /// Whether members answer, and none of them serves. They still send snapshots.
+    /// The same connection with an endpoint first that has a leader. `None` if members answer, and none of them has one. They still send
+    /// snapshots.
     ///
     /// # Errors
     ///
     /// If the certificates cannot be read.
-    pub fn lacks_leader(&self) -> Result<bool, Failure> {
-        let session = Session::new(self.connection)?.with_login(None);
-        block_on(async { Ok(serving(&session).await.is_err_and(|causes| causes.contains(&ErrorKind::NoLeader))) })
+    pub fn serving_first(connection: &Connection) -> Result<Option<Connection>, Failure> {
+        let (session, mut ordered) = (Session::new(connection)?.with_login(None), connection.clone());
+        let mut lacks_leader = false;
+        for endpoint in session.endpoints() {
+            match block_on(async { session.connect_briefly(endpoint).await?.read_linearizable().await }) {
+                Ok(()) => {
+                    ordered.endpoints = [endpoint].into_iter().chain(session.endpoints()).unique().cloned().collect();
+                    return Ok(Some(ordered));
+                }
+                Err(failure) => lacks_leader |= failure.kind == ErrorKind::NoLeader,
+            }
+        }
+        Ok((!lacks_leader).then_some(ordered))
     }
 
-    /// A member that serves, or else one that answers, and its snapshot in a file without a name.
+    /// A member that answers, and its snapshot in a file without a name.
     async fn stream(&self, session: &Session, scratch: &Path) -> Result<(MemberClient, File), Failure> {
-        let client = match serving(session).await {
-            Ok(endpoint) => session.connect(endpoint).await?,
-            Err(_) => session.connect_any().await?,
-        };
+        let client = session.connect_any().await?;
         let file = Box::pin(scratch::save(&client, &[scratch.to_owned()], session.deadline())).await?;
         Ok((client, file))
     }
@@ -76,18 +85,6 @@ impl Cluster<'_> {
         )?;
         Ok(Breakdown { source, quota, ..breakdown::of(&census, top) })
     }
-}
-
-/// The first endpoint that has a leader, or what each of them lacks.
-async fn serving(session: &Session) -> Result<&String, Vec<ErrorKind>> {
-    let mut causes = Vec::new();
-    for endpoint in session.endpoints() {
-        match async { session.connect_briefly(endpoint).await?.read_linearizable().await }.await {
-            Ok(()) => return Ok(endpoint),
-            Err(failure) => causes.push(failure.kind),
-        }
-    }
-    Err(causes)
 }
 
 impl Source for Cluster<'_> {
