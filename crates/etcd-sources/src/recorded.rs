@@ -14,6 +14,7 @@ use etcd_lineage::series::Series;
 use etcd_segments::rebuild::rebuild;
 use etcd_segments::{Recording, RecordingFiles, abridged};
 use etcd_stores::{destinations, place_of};
+use itertools::Itertools;
 use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
@@ -98,6 +99,22 @@ impl<'a> Recorded<'a> {
         (1..recording.timeline().pieces().len()).contains(&names.len()).then_some(Scan::Damaged(names, warning))
     }
 
+    /// Follows each base to the next one. A rebuild of the end reads only what follows the last.
+    fn rebuild_between_bases(&self, scratch: &Path) -> Result<(), Failure> {
+        let (timeline, dest) = (self.recording()?.timeline().clone(), scratch.join("between.db"));
+        for (base, next) in timeline.bases().tuple_windows() {
+            let reached = timeline.chain(base.last).last().map_or(base.last, |segment| segment.last).min(next.last);
+            if reached > base.last {
+                let mut recording = self.recording()?;
+                recording.prefer_base(&base.name);
+                let rebuilt = rebuild(&mut recording, Target::Revision(reached), &dest, self.settings.max_size);
+                let _ = std::fs::remove_file(&dest);
+                rebuilt?;
+            }
+        }
+        Ok(())
+    }
+
     /// The advice for a damaged file in a destination.
     fn repair(&self) -> &'static str {
         let mut all = destinations(&self.settings.copy_to).into_iter().flatten();
@@ -166,10 +183,12 @@ impl Source for Recorded<'_> {
     fn verify(&mut self, scratch: &Path) -> Result<etcd_database::Snapshot, Failure> {
         let failures =
             Vec::from_iter(self.unreadable(&mut self.recording()?, scratch)?.into_iter().map(|(_, failure)| failure));
-        match failures.first() {
-            Some(first) => Err(Failure { msg: abridged(&failures), ..first.clone() }),
-            None => self.snapshot(scratch)?.verify(scratch),
+        if let Some(first) = failures.first() {
+            return Err(Failure { msg: abridged(&failures), ..first.clone() });
         }
+
+        self.rebuild_between_bases(scratch)?;
+        self.snapshot(scratch)?.verify(scratch)
     }
 }
 
