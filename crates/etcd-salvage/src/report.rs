@@ -84,7 +84,10 @@ impl Display for Report {
         }
 
         let doubts = self.doubts.iter().flat_map(Doubts::sentences).collect();
-        for (label, lines) in [("missing", &self.missing), ("in doubt", &doubts), ("damage", &self.damage)] {
+        let certain = self.doubts.iter().flat_map(Doubts::certainties).map(String::from).collect();
+        for (label, lines) in
+            [("missing", &self.missing), ("in doubt", &doubts), ("not in doubt", &certain), ("damage", &self.damage)]
+        {
             lines.iter().try_for_each(|line| write!(formatter, "\n{label}: {line}"))?;
         }
         Ok(())
@@ -95,20 +98,25 @@ impl Doubts {
     fn sentences(&self) -> Vec<String> {
         let mut sentences = self.notes.clone();
         if !self.revisions.is_empty() {
-            sentences.push(format!("the changes of revisions {}", first_few(&self.revisions)));
+            sentences.push(format!(
+                "the changes of revisions {}, whose keys may not all be named",
+                first_few(&self.revisions)
+            ));
         }
         if !self.keys.is_empty() {
             sentences.push(format!("the keys {}", first_few(&self.keys)));
         }
-        sentences.push(match self.deleted_keys_may_be_back {
-            true => "deleted keys may be back".to_owned(),
-            false => "no deleted key is known to be back".to_owned(),
-        });
-        sentences.push(match self.users_may_be_back {
-            true => "removed users, passwords and permissions may be back, and others may be missing".to_owned(),
-            false => "users and roles are not damaged".to_owned(),
-        });
+        sentences.extend(self.deleted_keys_may_be_back.then(|| "deleted keys may be back".to_owned()));
+        sentences.extend(
+            self.users_may_be_back
+                .then(|| "removed users, passwords and permissions may be back, and others may be missing".to_owned()),
+        );
         sentences
+    }
+
+    fn certainties(&self) -> impl Iterator<Item = &'static str> {
+        let keys = (!self.deleted_keys_may_be_back).then_some("no deleted key is known to be back");
+        keys.into_iter().chain((!self.users_may_be_back).then_some("users and roles are not damaged"))
     }
 }
 

@@ -1,7 +1,7 @@
 //! `salvage`: a snapshot from the data directories of members that do not start.
 
 use crate::flags::SourceFlags;
-use crate::origin;
+use crate::origin::{self, Origin};
 use crate::output::Stop;
 use crate::restoring;
 use crate::run::Run;
@@ -54,8 +54,8 @@ impl Salvage {
             wal_dir: self.wal_dir.get(index).cloned(),
             host: None,
         });
-        let (etcd, backup) = (self.executable()?, self.backup(run)?);
-        let backups = backup.iter().map(|snapshot| Backup { path: snapshot.path().to_owned(), name: snapshot.name() });
+        let (etcd, backups) = (self.executable()?, self.backups(run)?);
+        let backups = backups.iter().map(|snapshot| Backup { path: snapshot.path().to_owned(), name: snapshot.name() });
 
         run.output.working("checking the databases, and applying the logs");
         let report = etcd_salvage::Salvage { directories: directories.collect(), backups: backups.collect(), etcd }
@@ -89,8 +89,21 @@ impl Salvage {
         })
     }
 
-    fn backup(&self, run: &Run) -> Result<Option<Snapshot>, Failure> {
-        let open = |_| origin::open(run, &self.source, Target::Latest)?.source.snapshot(run.scratch.path()?);
-        self.source.from.as_ref().map(open).transpose()
+    /// The one with the highest revision, and the one that was taken last. After a restore by hand, the log continues only that.
+    fn backups(&self, run: &Run) -> Result<Vec<Snapshot>, Failure> {
+        if self.source.from.is_none() {
+            return Ok(Vec::new());
+        }
+        let (origin, scratch) = (Origin::find(run, &self.source)?, run.scratch.path()?);
+        let mut all = vec![origin.at(run, Target::Latest)?.source.snapshot(scratch)?];
+
+        let Origin::Backups(backups) = &origin else { return Ok(all) };
+        let snapshots = &backups.index.snapshots;
+        let last = snapshots.iter().max_by_key(|one| (&one.taken_at, one.revision));
+        if let Some(last) = last.filter(|last| snapshots.iter().any(|other| other.revision > last.revision)) {
+            let flags = self.source.or_from(Some(&last.place));
+            all.push(origin::open(run, &flags, Target::Latest)?.source.snapshot(scratch)?);
+        }
+        Ok(all)
     }
 }

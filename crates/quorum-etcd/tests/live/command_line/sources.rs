@@ -204,3 +204,21 @@ fn a_directory_whose_database_is_lost_is_salvaged() {
     shell.restore(&cluster, "s.db");
     assert_eq!(shell.keys(), before);
 }
+
+#[test]
+fn a_salvage_finds_the_backup_that_follows_a_restore_by_hand() {
+    let (cluster, shell) = single();
+    shell.ok("etcdctl put /a 1; etcdctl snapshot save s.db");
+    shell.restore(&cluster, "s.db");
+    shell.ok("for value in 2 3 4; do etcdctl put /a $value; done; quorum-etcd backup --to backups");
+    super::jobs::quiet_second();
+    shell.restore(&cluster, "s.db");
+    shell.ok("etcdctl put /b 1; quorum-etcd backup --to backups; etcdctl put /c 1");
+
+    let (before, data) = (shell.keys(), cluster.member(0).data_dir().display().to_string());
+    cluster.member(0).kill();
+    let ran = shell.run(&format!("rm {data}/member/snap/db; quorum-etcd salvage {data} rescued.db --from backups"));
+    assert!(ran.code == 3 && ran.out.contains("-5.db has revisions up to 5"), "{ran:?}");
+    shell.restore(&cluster, "rescued.db");
+    assert_eq!(shell.keys(), before);
+}
