@@ -366,6 +366,9 @@ releases:
         in a circle between the recovery and the takeover.
       - A node of kubeadm that has a new address gets the steps by hand, instead of
         commands that are refused.
+      - A recorder notices other data in the last revision of its timeline also if
+        the member has compacted that revision, as a restored one has. Of two timelines
+        that meet at one revision, the later one is read.
       - A static pod that is not like kubeadm's is no longer told to be taken over,
         which is refused.
       - A suggested restore or recovery repeats ``-e etcd_data`` and ``-e etcd_binary``,
@@ -528,6 +531,7 @@ releases:
         are refused. An rpm may give that directory to ``etcd``.
     fragments:
     - 1.2.0.yml
+    - by-hand.yml
     - by-hand.yml
     - packed-executables.yml
     - rescue.yml

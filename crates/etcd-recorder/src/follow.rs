@@ -3,6 +3,7 @@
 use crate::dating::Probe;
 use crate::leases::Leases;
 use crate::questions::{self, Answer, Questions};
+use crate::recognition::has_other_data;
 use crate::spool::{Change, Spool, Stop};
 use crate::state::{Current, Shared, TICK, Task, new_timeline};
 use crate::tail::Tail;
@@ -28,7 +29,7 @@ const SILENCE: Duration = Duration::from_secs(60);
 /// How long changes gather in the socket, unless this many events and responses have arrived at once.
 const GATHER: Duration = Duration::from_millis(5);
 const BATCH: usize = 64;
-const BEHIND: &str = "catching up would hold up writers";
+const BEHIND: &str = "the member is too far ahead to catch up without holding up its writers";
 
 /// A timeline that cannot go on, and why.
 type Broken = (String, &'static str);
@@ -68,7 +69,13 @@ async fn session(shared: &Shared, broken: Option<&Broken>) -> Result<(), Stop> {
     let lineage = origin::record(client, false).await?;
     let tail = last_tail(shared, &lineage)?;
     let probe = questions::probe(client).await?;
-    let ending = tail.as_ref().and_then(|tail| ending(tail, probe, broken));
+    let differs = match &tail {
+        Some(tail) if questions::is_compacted(client, tail.revision).await? => {
+            has_other_data(shared, client, tail).await?
+        }
+        _ => false,
+    };
+    let ending = tail.as_ref().and_then(|tail| ending(tail, probe, broken, differs));
     let tail = resume(tail.filter(|_| ending.is_none()), probe, &lineage)?;
     let mut spool = Spool::open(shared, tail.clone())?;
     shared.state().notices.extend(ending);
@@ -100,10 +107,12 @@ fn last_tail(shared: &Shared, lineage: &Lineage) -> Result<Option<Tail>, Failure
 }
 
 /// Says why the timeline cannot go on, if so.
-fn ending(tail: &Tail, probe: Probe, broken: Option<&Broken>) -> Option<String> {
+fn ending(tail: &Tail, probe: Probe, broken: Option<&Broken>, differs: bool) -> Option<String> {
     let cause = match broken {
         Some((timeline, cause)) if *timeline == tail.of.timeline => cause,
-        _ if tail.of.cluster_id != probe.cluster_id || tail.revision > probe.revision => "the member has other data",
+        _ if differs || tail.of.cluster_id != probe.cluster_id || tail.revision > probe.revision => {
+            "the member has other data"
+        }
         _ if is_far_behind(tail, probe) => BEHIND,
         _ => return None,
     };

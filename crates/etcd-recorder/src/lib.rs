@@ -19,6 +19,8 @@ mod housekeeping;
 mod leases;
 /// What a watch does not deliver.
 mod questions;
+/// Whether a compacted member still has the data of a timeline.
+mod recognition;
 /// The space that must stay free.
 mod room;
 /// A snapshot of the member.

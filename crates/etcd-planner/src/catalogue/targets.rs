@@ -212,7 +212,7 @@ impl<'a> Catalogue<'a> {
             let Some((one, point)) = nearest else { continue };
             let mut option = instead(target, point.revision);
             let picked = pick(lineage, timelines, Target::Revision(point.revision));
-            if picked.is_some_and(|picked| picked.id() != one.id() || picked.supersedes(one)) {
+            if picked.is_some_and(|picked| picked.id() != one.id() || picked.supersedes(one) || picked.succeeds(one)) {
                 option = option.set(TIMELINE, &one.summary.timeline);
             }
             refusal = refusal.or(&format!("the nearest {side} state is {point}:"), option);
@@ -249,6 +249,11 @@ impl<'a> Catalogue<'a> {
             let (option, place) = (Command::again().set(TIMELINE, &one.summary.timeline), one.address());
             lines.push(if recorded.supersedes(one) || one.supersedes(recorded) {
                 format!("the data went back, and {place} has other data, up to {}: {option}", one.summary.end)
+            } else if recorded.succeeds(one) {
+                format!(
+                    "{place} has an earlier timeline, up to {}, with other data if a restore lay between: {option}",
+                    one.summary.end
+                )
             } else if target == Target::Latest {
                 format!("if a file is damaged, use {place}, up to {}: {option}", one.summary.end)
             } else if recorded.has_missed(target) && !one.has_missed(target) {

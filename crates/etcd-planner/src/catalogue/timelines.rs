@@ -118,6 +118,12 @@ impl<'a> Recorded<'a> {
         self.abandons(other.summary.end)
     }
 
+    /// Whether it has begun in the same place after the other one has ended. Even with the same revision, their data may differ.
+    pub(super) fn succeeds(&self, other: &Self) -> bool {
+        let is_beside = (self.host, &self.summary.place) == (other.host, &other.summary.place);
+        is_beside && self.first().is_some_and(|first| first.time > other.summary.end.time)
+    }
+
     /// Whether both were written to one place at the same time. The members of a cluster share a timeline there.
     pub(super) fn rivals(&self, other: &Self) -> bool {
         let together = |(own, theirs): (&Span, &Span)| {
@@ -192,8 +198,12 @@ impl<'a> Recorded<'a> {
 /// The one to read, of those timelines of one cluster ID that have the target with the same data.
 pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: Target) -> Option<&'a Recorded<'a>> {
     let having = timelines.iter().copied().filter(|one| one.has(target));
-    let current =
-        having.clone().filter(|one| !having.clone().any(|later| later.supersedes(one) && !later.has_missed(target)));
+    let replaces = |later: &Recorded<'_>, one: &Recorded<'_>| {
+        let is_at_its_end =
+            later.succeeds(one) && later.first().is_some_and(|first| first.revision == one.summary.end.revision);
+        (later.supersedes(one) || is_at_its_end) && !later.has_missed(target)
+    };
+    let current = having.clone().filter(|one| !having.clone().any(|later| replaces(later, one)));
     if target == Target::Latest {
         current.min_by_key(|one| Reverse(one.last().map(|last| last.revision)))
     } else {

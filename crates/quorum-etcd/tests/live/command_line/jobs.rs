@@ -17,7 +17,7 @@ impl Drop for Recorder {
 }
 
 /// A whole second that is after all that was written so far, and before all that follows.
-fn quiet_second() -> Timestamp {
+pub(super) fn quiet_second() -> Timestamp {
     let second = Timestamp::from_second(Timestamp::now().as_second() + 2).unwrap();
     wait_for("that second", || Timestamp::now().as_second() > second.as_second());
     second
@@ -126,8 +126,8 @@ fn restores_by_hand_that_repeat_a_revision_keep_their_data_apart() {
     let has = |revision: u8, timelines: usize| {
         wait_for("the copy", || {
             let listed =
-                shell.run("quorum-etcd backups copies -o json | jq -c '[.recordings[].spans[].to.revision]'").out;
-            listed.split(',').count() == timelines && listed.contains(&revision.to_string())
+                shell.run("quorum-etcd backups copies -o json | jq -c '[.recordings[].spans[].to] | sort_by(.time) | map(.revision)'").out;
+            listed.split(',').count() == timelines && listed.ends_with(&format!("{revision}]\n"))
         });
     };
     // With etcd's default token, the cluster keeps its ID.
@@ -138,6 +138,7 @@ fn restores_by_hand_that_repeat_a_revision_keep_their_data_apart() {
 
     let before_the_mistake = quiet_second();
     shell.ok("etcdctl put /a mistake");
+    let after_the_mistake = quiet_second();
     has(3, 1);
     go_back(&shell, &cluster, before_the_mistake);
     has(2, 2);
@@ -155,6 +156,14 @@ fn restores_by_hand_that_repeat_a_revision_keep_their_data_apart() {
     let history = shell.run("quorum-etcd history /a --from copies");
     assert!(history.err.contains("the data went back") && !history.err.contains("two clusters"), "{history:?}");
     assert!(undos(&history.out).iter().all(|undo| undo.contains("--timeline")), "{history:?}");
+
+    // The recording stands at revision 4, and the next restore has another one.
+    shell.ok("etcdctl put /a last");
+    has(4, 3);
+    shell.ok(&format!("quorum-etcd export other.db --from copies --at {after_the_mistake} --bump-revision 1"));
+    shell.restore(&cluster, "other.db");
+    has(4, 4);
+    assert_eq!(shell.ok("quorum-etcd get /a --from copies; quorum-etcd verify copies >&2"), "mistake");
 }
 
 #[test]
