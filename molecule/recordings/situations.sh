@@ -79,6 +79,9 @@ broken_before_takeover() {
     await plain_etcdctl 1 --endpoints http://192.0.2.11:2379 alarm disarm
     no_drop_in 1
 
+    # A leader that stops adds an entry to the logs of the others. So the first member leads, and all logs stay equal.
+    await hand_over
+    for n in 2 3; do await plain_etcdctl $n --endpoints http://192.0.2.1$n:2379 get /app/key; done
     for n in 2 3; do on $n systemctl stop etcd; done
     await is_alone
     for n in 2 3; do on $n mv /data/etcd /data/lost; done
@@ -109,6 +112,11 @@ broken_before_takeover() {
 }
 
 is_full() { [[ $(plain_etcdctl 1 --endpoints http://192.0.2.11:2379 put /app/more value 2>&1) == *'space exceeded'* ]]; }
+hand_over() {
+    local id
+    id=$(plain_etcdctl 1 --endpoints http://192.0.2.11:2379 member list | awk -F ', ' '$3 == "infra1" { print $1 }')
+    plain_etcdctl 1 --endpoints http://192.0.2.11:2379,http://192.0.2.12:2379,http://192.0.2.13:2379 move-leader "$id"
+}
 is_alone() { [[ $(plain_etcdctl 1 --endpoints http://192.0.2.11:2379 endpoint status) == *'no leader'* ]]; }
 
 http_cluster() {
