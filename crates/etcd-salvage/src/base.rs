@@ -128,6 +128,9 @@ impl<'a> Base<'a> {
         for (bucket, hole) in &self.buckets.holes {
             flaws.in_bucket(bucket, &hole.cause);
         }
+        for bucket in self.buckets.zeroed.iter().filter(|_| !self.has_checksums()) {
+            flaws.in_bucket(bucket, "an entry ends in a sector of zeros");
+        }
         if tables
             .alarms()
             .any(|alarm| alarm.kind == Alarm::CORRUPT && [member, Some(0)].contains(&Some(alarm.member_id)))

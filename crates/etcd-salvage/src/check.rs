@@ -16,6 +16,7 @@ use crate::log::Log;
 use crate::record::{Name, Record, hash, hash_put};
 use crate::report::{Revisions, shown};
 use crate::tables::{LEASES, Tables};
+use crate::zeros::{Stored, ZeroedEnds};
 use etcd_database::remains::{Element, Hole};
 use expected::{Expected, Key};
 use history::History;
@@ -93,6 +94,7 @@ pub(crate) struct Check<'a> {
     logged: HashMap<u64, (i64, u64)>,
     /// Keys whose last record so far is wrong. A later record replaces it.
     suspects: BTreeMap<Vec<u8>, &'static str>,
+    zeroed_ends: ZeroedEnds,
     /// The last put that the log does not have up to the applied index.
     unlogged: Option<(i64, Vec<u8>)>,
     /// Whether the last put is in the log only after the applied index.
@@ -113,7 +115,7 @@ impl<'a> Check<'a> {
         }
 
         let expected = log.map(|log| Expected::read(log, tables)).transpose()?.unwrap_or_default();
-        let (logged, suspects) = Default::default();
+        let (logged, suspects, zeroed_ends) = Default::default();
         Ok(Self {
             tables,
             has_checksums,
@@ -122,15 +124,16 @@ impl<'a> Check<'a> {
             flaws,
             logged,
             suspects,
+            zeroed_ends,
             unlogged: None,
             is_ahead: false,
         })
     }
 
     pub(crate) fn add_leaf(&mut self, leaf: &[Element<'_>]) {
-        for element in leaf {
+        for (element, stored) in Stored::all_of(leaf) {
             match Record::of(element) {
-                Some(record) => self.add(&record),
+                Some(record) => self.add(&record, &stored),
                 None => {
                     let revision = Name::parse(element.name).map_or(self.history.revision(), |name| name.revision);
                     self.flaws.in_revisions(
@@ -143,10 +146,11 @@ impl<'a> Check<'a> {
         }
     }
 
-    pub(crate) fn add(&mut self, record: &Record<'_>) {
+    pub(crate) fn add(&mut self, record: &Record<'_>, stored: &Stored<'_>) {
         self.history.add(record, &mut self.flaws);
         let (key, revision) = (record.fields.key, record.name.revision);
         self.suspects.remove(key);
+        self.zeroed_ends.forget(key);
         if !record.is_put() {
             self.logged.remove(&hash(key));
             return;
@@ -162,7 +166,13 @@ impl<'a> Check<'a> {
         }
         self.is_ahead = !is_logged && self.expected.later_puts.contains(&put);
 
-        if let Some(fault) = self.fault_if_last(record, is_logged) {
+        self.zeroed_ends.add(key, stored);
+        if is_logged || self.has_checksums {
+            self.zeroed_ends.forget(key);
+        } else if stored.has_zeroed_sector() {
+            self.suspects.insert(key.to_vec(), "has a whole sector of zeros in its value");
+        }
+        if let Some(fault) = self.fault_if_last(record) {
             self.suspects.insert(key.to_vec(), fault);
         }
     }
@@ -173,13 +183,16 @@ impl<'a> Check<'a> {
         for (key, fault) in &self.suspects {
             self.flaws.in_key(key, fault);
         }
+        for key in self.zeroed_ends.keys() {
+            self.flaws.in_key(key, "has a value that ends in a sector of zeros");
+        }
         self.check_names();
         self.check_logged_keys(revision);
         (revision, self.flaws)
     }
 
     /// What is wrong with a put if its key has no later record.
-    fn fault_if_last(&self, record: &Record<'_>, is_logged: bool) -> Option<&'static str> {
+    fn fault_if_last(&self, record: &Record<'_>) -> Option<&'static str> {
         let (key, lease) = (record.fields.key, record.fields.lease);
         if lease != 0 && !self.tables.has_lease(lease) {
             Some("has a lease that does not exist")
@@ -188,8 +201,7 @@ impl<'a> Check<'a> {
         } else if self.expected.superseded.contains(&(hash(key), record.name.revision)) {
             Some("lacks a change that the log has")
         } else {
-            (!is_logged && !self.has_checksums && record.has_zeroed_sector())
-                .then_some("has a whole sector of zeros in its value")
+            None
         }
     }
 

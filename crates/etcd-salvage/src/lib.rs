@@ -33,6 +33,8 @@ mod report;
 mod request;
 /// The small buckets of a database.
 mod tables;
+/// Zeroed sectors within values.
+mod zeros;
 
 pub use examine::LaterWrites;
 pub use report::{Doubts, Report, Revisions, Verdict};

@@ -5,8 +5,6 @@ use etcd_database::{KeyValue, key_value};
 use prost::encoding::encoded_len_varint;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
-/// What a disk writes, or loses, as a whole.
-const SECTOR: usize = 512;
 /// No cluster gets this far, so sums of revisions do not overflow.
 const MAX_REVISION: i64 = i64::MAX - (1 << 40);
 
@@ -72,12 +70,6 @@ impl<'a> Record<'a> {
 
     pub(crate) fn is_put(&self) -> bool {
         !self.name.deletes && !self.is_mark()
-    }
-
-    /// Whether a whole sector of the file is zero within it. Pages have no checksums, so only that shows a lost part of a value.
-    pub(crate) fn has_zeroed_sector(&self) -> bool {
-        let start = (self.offset.next_multiple_of(SECTOR as u64) - self.offset) as usize;
-        self.message.get(start..).is_some_and(|rest| rest.chunks_exact(SECTOR).any(|sector| sector == [0; SECTOR]))
     }
 }
 

@@ -11,6 +11,7 @@ use crate::record::{Name, Record, hash, hash_put};
 use crate::report::{Doubts, Revisions, shown};
 use crate::request::Write;
 use crate::tables::{AUTH, Buckets, LEASES, META, ROLES, Tables, USERS, fits};
+use crate::zeros::Stored;
 use etcd_database::Loader;
 use etcd_database::draft::FALLBACK_TTL;
 use etcd_database::remains::{self, Element, Hole};
@@ -59,6 +60,7 @@ impl<'a> Remains<'a> {
             remains.flaws.buckets.extend([AUTH, LEASES].map(str::to_owned));
         }
         remains.flaws.buckets.extend(buckets.holes.iter().map(|(bucket, _)| bucket.clone()));
+        remains.flaws.buckets.extend(buckets.zeroed.iter().cloned());
 
         let holes = remains.read_tree(base)?;
         remains.add_strays(&buckets, &holes)?;
@@ -147,7 +149,7 @@ impl<'a> Remains<'a> {
     fn check_history(&mut self) -> io::Result<()> {
         let mut check = Check::new(&self.tables, None, false)?;
         self.each(&self.records, |_, record| {
-            check.add(record);
+            check.add(record, &Stored { bytes: record.message, offset: record.offset, ends_leaf: true });
             Ok(())
         })?;
         self.flaws.merge(check.finish().1);

@@ -175,7 +175,7 @@ impl Replay<'_> {
     fn finish(&self, file: &File, cluster: &Tables, last: u64) -> io::Result<()> {
         let damaged = || io::Error::other("etcd has left a damaged database: check the disk");
         let bolt = Bolt::open(file).map_err(io::Error::other)?.ok_or_else(damaged)?;
-        let Buckets { mut tables, keys, holes } = Buckets::read(&mut Survey::new(&bolt))?;
+        let Buckets { mut tables, keys, holes, .. } = Buckets::read(&mut Survey::new(&bolt))?;
         let keys = keys.filter(|_| holes.is_empty()).ok_or_else(damaged)?;
 
         for bucket in [CLUSTER, MEMBERS, REMOVED] {

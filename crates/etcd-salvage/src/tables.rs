@@ -1,5 +1,6 @@
 //! All buckets of a database but that of the keys. They are small, and held in memory.
 
+use crate::zeros::{Stored, ZeroedEnds};
 use etcd_cluster::hex;
 use etcd_cluster::membership::parse_id;
 use etcd_config::version::Version;
@@ -45,6 +46,8 @@ pub(crate) struct Buckets {
     pub(crate) keys: Option<Bucket>,
     /// With the name of their bucket, which is empty for the list of buckets.
     pub(crate) holes: Vec<(String, Hole)>,
+    /// The buckets of users and roles in which an entry ends in a zeroed sector. That is no certain damage.
+    pub(crate) zeroed: Vec<String>,
 }
 
 impl Buckets {
@@ -66,16 +69,20 @@ impl Buckets {
                 continue;
             }
 
-            let (table, mut is_valid) = (found.tables.get_mut(&name), true);
+            let (table, mut is_valid, mut ends) = (found.tables.get_mut(&name), true, ZeroedEnds::default());
             let mut holes = survey.leaves(&bucket, &mut |leaf| {
                 let fitting = leaf.iter().filter(|element| fits(&name, element.name, element.value));
                 let before = table.len();
                 table.extend(fitting.map(|element| (element.name.to_vec(), element.value.to_vec())));
                 is_valid &= table.len() - before == leaf.len();
+                Stored::all_of(leaf).for_each(|(element, stored)| ends.add(element.name, &stored));
                 Ok(())
             })?;
             holes.extend((!is_valid).then(|| whole("an entry is invalid")));
             found.holes.extend(holes.into_iter().map(|hole| (name.clone(), hole)));
+            if [ROLES, USERS].contains(&name.as_str()) && ends.keys().next().is_some() {
+                found.zeroed.push(name);
+            }
         }
 
         // etcd creates all of them at its first start.
@@ -102,6 +109,8 @@ pub(crate) fn fits(bucket: &str, name: &[u8], value: &[u8]) -> bool {
         ALARMS => RaisedAlarm::decode(name).is_ok(),
         AUTH if name == b"authEnabled" => matches!(value, [0 | 1]),
         AUTH if name == b"authRevision" => value.len() == 8,
+        // It ends with a number, and none is written with a zero as its last byte.
+        LEASES if value.ends_with(&[0]) => false,
         LEASES => Lease::decode(value).is_ok_and(|lease| lease.id.to_be_bytes() == name && lease.ttl > 0),
         MEMBERS | REMOVED => parse_id(&String::from_utf8_lossy(name)).is_some(),
         META if [APPLIED, TERM].contains(&name) => value.len() == 8,
@@ -315,4 +324,17 @@ pub(crate) struct Permission {
 
 impl Permission {
     pub(crate) const READ_WRITE: i32 = 2;
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lease_with_a_zeroed_last_byte_is_invalid() {
+        let (name, mut value) = (7_i64.to_be_bytes(), Lease { id: 7, ttl: 36_000 }.encode_to_vec());
+        assert!(fits(LEASES, &name, &value));
+        *value.last_mut().unwrap() = 0;
+        assert!(Lease::decode(value.as_slice()).is_ok() && !fits(LEASES, &name, &value));
+    }
 }

@@ -8,7 +8,8 @@ use std::path::Path;
 
 /// The size of a page of the database.
 pub const PAGE: usize = 4096;
-const SECTOR: usize = 512;
+/// What a disk writes, or loses, as a whole.
+pub const SECTOR: usize = 512;
 
 /// A damage that was done.
 #[derive(Debug)]
