@@ -12,6 +12,8 @@ use crate::tree::{
 use std::fs::File;
 use std::io::{self, ErrorKind};
 
+/// The type of a page that lists the free ones.
+const FREELIST: u16 = 0x10;
 /// How many pages are read to find their size.
 const SAMPLE: u64 = 2000;
 
@@ -117,7 +119,7 @@ impl<'a> Survey<'a> {
             }
         };
 
-        match node(&page, id * self.bolt.page_size, bounds) {
+        match node(&page, id, self.bolt.page_size, bounds) {
             Ok(Node::Leaf(elements)) => visit(&elements)?,
             Ok(Node::Branch(children)) => {
                 for (index, &(from, child)) in children.iter().enumerate() {
@@ -149,13 +151,16 @@ impl<'a> Survey<'a> {
     }
 }
 
-fn node<'p>(page: &'p [u8], offset: u64, bounds: Bounds<'_>) -> Result<Node<'p>, Damage> {
+fn node<'p>(page: &'p [u8], id: u64, page_size: u64, bounds: Bounds<'_>) -> Result<Node<'p>, Damage> {
     let (node, first, last) = if number16(page, 8) == Some(BRANCH) {
         let children = branch(page)?;
         let (first, last) = (children.first().map(|child| child.0), children.last().map(|child| child.0));
         (Node::Branch(children), first, last)
     } else {
+        let offset = id * page_size;
         let elements = leaf(page, offset)?;
+        let used = elements.last().map_or(PAGE_HEADER, |last| (last.offset - offset) as usize + last.value.len());
+        check_overflow(page, id, page_size as usize, used)?;
         let (first, last) = (elements.first().map(|first| first.name), elements.last().map(|last| last.name));
         (Node::Leaf(elements), first, last)
     };
@@ -163,6 +168,20 @@ fn node<'p>(page: &'p [u8], offset: u64, bounds: Bounds<'_>) -> Result<Node<'p>,
     let starts = bounds.from.is_none_or(|from| first == Some(from));
     let ends = bounds.before.is_none_or(|before| last < Some(before));
     if starts && ends { Ok(node) } else { Err(Damage::structure("the keys are not those that its parent lists")) }
+}
+
+/// Overflow pages continue a leaf without a header, and bbolt fills the last one with zeros. One that has lost its last
+/// write usually has the header of the page that it was before, or that page's bytes in the place of those zeros.
+fn check_overflow(leaf: &[u8], id: u64, page_size: usize, used: usize) -> Result<(), Damage> {
+    for (number, page) in leaf.chunks(page_size).enumerate().skip(1) {
+        let id = id + number as u64;
+        let has_header = number64(page, 0) == Some(id) && matches!(number16(page, 8), Some(BRANCH | LEAF | FREELIST));
+        let mut padding = page.iter().skip(used.saturating_sub(number * page_size));
+        if has_header || padding.any(|byte| *byte != 0) {
+            return Err(Damage::structure(format!("the overflow page {id} is that of another write")));
+        }
+    }
+    Ok(())
 }
 
 fn branch(page: &[u8]) -> Result<Vec<(&[u8], u64)>, Damage> {

@@ -2,7 +2,7 @@
 
 mod refused;
 mod runs;
-mod zeros;
+mod values;
 
 use etcd_salvage::{Directory, Report, Verdict};
 use etcd_testbed::{Cluster, Options, Version};
