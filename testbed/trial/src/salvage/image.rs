@@ -1,5 +1,6 @@
 //! Data directories in memory. Most of their bytes are the zeros at the end of files that etcd allocates in advance.
 
+use super::damage::PAGE;
 use anyhow::Result;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -51,6 +52,12 @@ impl Content {
     #[must_use]
     pub fn used(&self) -> &[u8] {
         &self.bytes
+    }
+
+    /// The number of pages up to the last one that is not zero. That one usually ends in zeros.
+    #[must_use]
+    pub fn pages(&self) -> usize {
+        self.bytes.len().div_ceil(PAGE)
     }
 
     /// So many bytes from an offset, with zeros after the end.

@@ -47,7 +47,7 @@ fn a_loop_of_pages_and_absurd_lengths_are_damage() {
     let (dir, member) = (cluster.directory(), cluster.member(0));
     let whole = damage(member, |_| {});
     let db = &whole.0[Path::new(DB)];
-    let branches = (2..db.used().len() / PAGE).filter(|page| db.get(page * PAGE + 8, 2) == [1, 0]).collect::<Vec<_>>();
+    let branches = (2..db.pages()).filter(|page| db.get(page * PAGE + 8, 2) == [1, 0]).collect::<Vec<_>>();
     assert!(!branches.is_empty());
 
     // The page of the first child, the number of overflow pages, and the length of the first key.
