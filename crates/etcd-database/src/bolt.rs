@@ -75,6 +75,12 @@ impl<'a> Bolt<'a> {
         self.existing_pages() * self.page_size
     }
 
+    /// The size of one page in bytes.
+    #[must_use]
+    pub fn page_size(&self) -> u64 {
+        self.page_size
+    }
+
     /// The ID of its last transaction.
     #[must_use]
     pub fn transaction(&self) -> u64 {

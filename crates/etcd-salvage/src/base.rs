@@ -114,14 +114,19 @@ impl<'a> Base<'a> {
         holes.first().map_or(Ok(()), |hole| Err(io::Error::other(format!("{self} has changed: {}", hole.cause))))
     }
 
+    /// What its SHA-256 or its tree shows to be wrong, if it is a backup.
+    pub(crate) fn fault_of_backup(&self) -> Option<String> {
+        let backup = self.database().filter(|database| database.holder == Holder::Backup)?;
+        let failure = etcd_database::verify_with(&backup.path, "it", false, |_| Ok(())).err()?;
+        failure.msg.split("; ").next().map(str::to_owned)
+    }
+
     /// Reads all of it, and returns its revision and its flaws. `member` is the ID of the member that has it.
     pub(crate) fn check(&self, log: &Log, member: Option<u64>) -> io::Result<(i64, Flaws)> {
         let (tables, mut flaws) = (&self.buckets.tables, Flaws::default());
         let Some(database) = self.database() else { return Ok((1, flaws)) };
-        if database.holder == Holder::Backup
-            && let Err(failure) = etcd_database::verify_with(&database.path, "it", false, |_| Ok(()))
-        {
-            flaws.add(failure.msg.split("; ").next().unwrap_or_default());
+        if let Some(fault) = self.fault_of_backup() {
+            flaws.add(fault);
             return Ok((0, flaws));
         }
 

@@ -3,6 +3,7 @@
 use crate::base::{Base, Database, Holder};
 use crate::digest::Digest;
 use crate::log::Log;
+use crate::overflow;
 use crate::remains::Remains;
 use crate::replay::Replay;
 use crate::report::{Doubts, Report, Verdict, counted, shown};
@@ -161,7 +162,7 @@ impl<'a> Choice<'a> {
 
         let doubts = match results.as_slice() {
             [(first, other), .., (_, own)] => Some(self.disagreement(own, other, &self.bases[*first])?),
-            _ => None,
+            _ => overflow::doubts(&self.bases[current], log, &self.bases).map_err(unreadable)?,
         };
         Ok(Made { doubts, ..self.made(current) })
     }

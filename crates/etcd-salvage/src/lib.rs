@@ -21,6 +21,8 @@ mod inputs;
 mod log;
 /// The newest pages of a file.
 mod newest;
+/// Stale pages within values.
+mod overflow;
 /// The records of keys.
 mod record;
 /// A state from damaged databases.

@@ -131,6 +131,11 @@ impl Log {
         self.entry(index).map(|entry| Request::of(&entry))
     }
 
+    /// The requests of all entries that are there up to this index, on both sides of each gap.
+    pub(crate) fn requests_through(&self, last: u64) -> impl Iterator<Item = io::Result<Request>> {
+        self.merged.after(0).take_while(move |index| *index <= last).map(|index| self.request(index))
+    }
+
     /// The size of the entries from after the first index to the second one.
     pub(crate) fn bytes(&self, after: u64, last: u64) -> u64 {
         let length = |index| self.merged.find(&self.members, index).map(|(_, run)| run.place(index).length);

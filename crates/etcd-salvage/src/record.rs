@@ -54,13 +54,18 @@ impl<'a> Record<'a> {
 
         // Zeros and other garbage are often valid protobuf, but not in the shortest encoding of these fields.
         let numbers = [version, create_revision.cast_unsigned(), mod_revision.cast_unsigned(), lease.cast_unsigned()];
-        let number_length = |number: u64| if number == 0 { 0 } else { 1 + encoded_len_varint(number) };
-        let texts = [key, value].map(|text| number_length(text.len() as u64) + text.len());
-        let is_exact = numbers.map(number_length).iter().chain(&texts).sum::<usize>() == message.len();
+        let texts = [key, value].map(|text| field_length(text.len() as u64) + text.len());
+        let is_exact = numbers.map(field_length).iter().chain(&texts).sum::<usize>() == message.len();
 
         let is_put = mod_revision == name.revision && (1..=mod_revision).contains(&create_revision) && version > 0;
         let is_valid = message.is_empty() || (!key.is_empty() && (name.deletes || is_put));
         (is_exact && is_valid).then_some(Self { name, fields, message, offset })
+    }
+
+    /// The offset of the key's value in the file. Only the lease follows it.
+    pub(crate) fn value_offset(&self) -> u64 {
+        let rest = self.fields.value.len() + field_length(self.fields.lease.cast_unsigned());
+        self.offset + (self.message.len() - rest) as u64
     }
 
     /// Whether it only marks the revision with which a restored cluster starts.
@@ -71,6 +76,11 @@ impl<'a> Record<'a> {
     pub(crate) fn is_put(&self) -> bool {
         !self.name.deletes && !self.is_mark()
     }
+}
+
+/// The length of an encoded number with its tag. Zero is left out.
+fn field_length(number: u64) -> usize {
+    if number == 0 { 0 } else { 1 + encoded_len_varint(number) }
 }
 
 /// A number that stands for a key, or for anything else.

@@ -1,25 +1,45 @@
-//! Damage within a value or a role, which leaves its leaf readable, and which no log contradicts.
+//! Damage within a value or a role, which leaves its leaf readable, and which the entries that were applied last do not show.
 
 use super::runs::{damage, salvage_of};
-use etcd_salvage::{Report, Verdict};
+use etcd_salvage::{Backup, Report, Salvage, Verdict};
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::salvage::damage::{PAGE, SECTOR};
 use etcd_trial::salvage::image::{Content, DB};
 
-/// Salvages a changed database without its log. It has a value of `v`s over three pages, and a role with a key of `r`s.
-fn salvage(change: impl FnOnce(&mut Content)) -> Report {
+/// A stopped member with a value of `v`s over three pages, which `backup.db` has too, and then a role with a key of `r`s.
+fn stopped() -> Cluster {
     let cluster = Cluster::start(Version::Debian, 1, Options::default());
-    let member = cluster.member(0);
     cluster.etcdctl(&["put", "/large", &"v".repeat(9000)]);
+    cluster.etcdctl(&["snapshot", "save", cluster.directory().join("backup.db").to_str().unwrap()]);
     cluster.etcdctl(&["role", "add", "reader"]);
     cluster.etcdctl(&["role", "grant-permission", "reader", "read", &"r".repeat(1200)]);
-    member.stop();
+    cluster.member(0).stop();
+    cluster
+}
 
-    damage(member, |image| {
+/// Salvages its changed database without its log.
+fn salvage(change: impl FnOnce(&mut Content)) -> Report {
+    let cluster = stopped();
+    lose_log(&cluster, change);
+    salvage_with(&cluster, &[])
+}
+
+fn lose_log(cluster: &Cluster, change: impl FnOnce(&mut Content)) {
+    damage(cluster.member(0), |image| {
         image.0.retain(|path, _| !path.starts_with("member/wal"));
         change(image.file(DB));
     });
-    salvage_of(member.data_dir()).write(&cluster.directory().join("salvaged.db")).unwrap()
+}
+
+fn salvage_with(cluster: &Cluster, backups: &[&str]) -> Report {
+    let backups = backups.iter().map(|name| Backup::from(cluster.directory().join(name))).collect();
+    let dir = tempfile::tempdir().unwrap();
+    Salvage { backups, ..salvage_of(cluster.member(0).data_dir()) }.write(&dir.path().join("salvaged.db")).unwrap()
+}
+
+/// Gives the large value a middle page that only a copy can tell from the right one.
+fn replace_middle(db: &mut Content) {
+    ends(db, b'v', PAGE).into_iter().for_each(|last| db.set(last - PAGE, &[b'o'; PAGE]));
 }
 
 /// The start of each sector or page in which a run of this letter ends.
@@ -52,4 +72,34 @@ fn a_value_with_a_stale_overflow_page_is_in_doubt() {
     for report in [was_a_leaf, had_another_value] {
         super::is(&report, Verdict::Partial, &["is that of another write", "1 key", "/large"]);
     }
+}
+
+#[test]
+fn a_put_before_a_gap_in_the_log_shows_a_stale_page() {
+    let cluster = stopped();
+    damage(cluster.member(0), |image| {
+        let segment = super::log(image);
+        segment.set(segment.used().windows(6).position(|bytes| bytes == b"reader").unwrap(), &[0; 6]);
+    });
+    super::is(&salvage_with(&cluster, &[]), Verdict::Complete, &["is damaged at byte"]);
+
+    damage(cluster.member(0), |image| replace_middle(image.file(DB)));
+    super::is(&salvage_with(&cluster, &[]), Verdict::Partial, &["the log has other bytes there", "the keys /large"]);
+}
+
+#[test]
+fn a_backup_that_no_log_continues_shows_a_stale_page() {
+    let (cluster, from_database) = (stopped(), "member/snap/db");
+    let mut damaged = Content::read(&cluster.directory().join("backup.db")).unwrap();
+    replace_middle(&mut damaged);
+    let length = cluster.directory().join("backup.db").metadata().unwrap().len();
+    std::fs::write(cluster.directory().join("damaged.db"), damaged.get(0, length as usize)).unwrap();
+
+    lose_log(&cluster, |_| {});
+    super::is(&salvage_with(&cluster, &["backup.db"]), Verdict::Consistent, &[from_database]);
+    super::is(&salvage_with(&cluster, &["damaged.db"]), Verdict::Consistent, &[from_database]);
+
+    lose_log(&cluster, replace_middle);
+    let report = salvage_with(&cluster, &["backup.db"]);
+    super::is(&report, Verdict::Partial, &["backup.db has other bytes there", "the keys /large"]);
 }
