@@ -26,12 +26,12 @@ use scene::Scene;
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 use std::path::{Path, PathBuf};
-use undetectable::StaleValue;
+use undetectable::Undetectable;
 
 /// The outcome of a complete salvage whose log has lost its end without a trace.
 const UNNOTICED: &str = "complete, but the end of the log had vanished";
-/// The outcome of a salvage that ends with [`StaleValue`].
-const UNDETECTABLE: &str = "with a stale page in a value of which no other file has a copy";
+/// The outcome of a salvage that ends with [`Undetectable`].
+const UNDETECTABLE: &str = "with a stale page that nothing contradicts";
 
 /// How often each outcome has occurred.
 #[derive(Debug, Default)]
@@ -147,7 +147,7 @@ impl Sample {
         let moments = scene.journal.iter().filter(|moment| moment.revision == report.revision);
         let differences: Vec<_> = moments.map(|moment| moment.difference(&found)).collect();
         if !differences.contains(&None) && undetectable::explains(self, scene, report, &found)? {
-            return Err(StaleValue.into());
+            return Err(Undetectable.into());
         }
         ensure!(differences.contains(&None), "the cluster never had this state: {differences:?}");
 
@@ -178,7 +178,7 @@ pub fn run(scene: &Scene, samples: u32, seed: u64, outcomes: &mut Outcomes) -> R
                 Verdict::Consistent => "consistent",
                 Verdict::Partial => "partial",
             },
-            Err(error) if error.is::<StaleValue>() => UNDETECTABLE,
+            Err(error) if error.is::<Undetectable>() => UNDETECTABLE,
             Err(error) => {
                 wrong.push(format!("copy {number}, with {:?} and {:?}: {error:#}", sample.damage, sample.backups));
                 "wrong"

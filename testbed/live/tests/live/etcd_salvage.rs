@@ -10,7 +10,7 @@ use etcd_trial::salvage::damage::{PAGE, frames};
 use etcd_trial::salvage::image::{Content, DB, Image};
 use etcd_trial::salvage::judge::{Judge, restore};
 use etcd_trial::salvage::scene::{Scene, Start};
-use etcd_trial::salvage::undetectable::StaleValue;
+use etcd_trial::salvage::undetectable::Undetectable;
 use etcd_trial::salvage::{self, Outcomes, Sample};
 use std::path::Path;
 
@@ -102,7 +102,7 @@ fn the_judge_counts_only_a_stale_page_of_a_value_without_a_copy_as_undetectable(
         db.set(id * PAGE, &page);
         sample.stale_pages.push((id, page));
     }
-    assert!(sample.salvage(&scene, &mut judge).unwrap_err().is::<StaleValue>());
+    assert!(sample.salvage(&scene, &mut judge).unwrap_err().is::<Undetectable>());
 
     sample.stale_pages.clear();
     let error = format!("{:#}", sample.salvage(&scene, &mut judge).unwrap_err());

@@ -31,8 +31,7 @@ pub fn random(image: &mut Image, past: &Past, rng: &mut Rng) -> Option<Done> {
         _ => of_snap_file(image, rng)?,
     };
 
-    let segments = |image: &Image| image.paths("wal").iter().map(|path| image.0[path].clone()).collect::<Vec<_>>();
-    let hides_writes = segments(image).last().zip(segments(&before).last()).is_some_and(|(now, earlier)| {
+    let hides_writes = image.segments().last().zip(before.segments().last()).is_some_and(|(now, earlier)| {
         now != earlier && earlier.used().starts_with(now.used()) && ends_with_frame(now, earlier)
     });
     (*image != before).then_some(Done { what, hides_writes, stale_pages })

@@ -1,35 +1,45 @@
-//! An older page within a value looks like bytes that the client has written. If no other file has the value, the damaged
-//! directory is one that a sound cluster could have left. The judge counts exactly that case, and fails on any other.
+//! Some stale pages leave a directory that a sound cluster could have left: one within a value of which no other file has a
+//! copy, and a leaf of leases, users or roles that no log reaches. The judge knows them from the damage that was done, and
+//! counts them. Any other difference fails.
 
 use super::Sample;
 use super::damage::{PAGE, SECTOR};
-use super::image::{Content, DB};
+use super::image::{Content, DB, Image};
 use super::journal::Moment;
 use super::scene::Scene;
 use anyhow::Result;
-use etcd_salvage::Report;
+use etcd_salvage::{Report, Verdict};
 use std::fmt::{self, Display, Formatter};
 use std::path::Path;
 
 /// The fewest bytes by which a page is recognized in a value.
 const RECOGNIZED: usize = 4;
 
-/// A result whose only fault is such a page.
+/// A result whose only faults are such pages.
 #[derive(Debug)]
-pub struct StaleValue;
+pub struct Undetectable;
 
-impl Display for StaleValue {
+impl Display for Undetectable {
     fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        formatter.write_str("a value has a stale page, and no other file has a copy of that value")
+        formatter.write_str("it has a stale page that no other file contradicts")
     }
 }
 
-impl std::error::Error for StaleValue {}
+impl std::error::Error for Undetectable {}
+
+/// What a leaf without keys of clients has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Leaf {
+    Leases,
+    UsersOrRoles,
+}
 
 /// Whether a result is a state of the cluster but for such pages.
 pub(super) fn explains(sample: &Sample, scene: &Scene, report: &Report, found: &Moment) -> Result<bool> {
     let copies = other_files(sample, scene, report)?;
     let has_copy = |value: &[u8]| copies.iter().any(|file| position(file.used(), value).is_some());
+    let is_alone = is_without_log(sample, scene, report);
+    let has_stale = |leaf| is_alone && sample.stale_pages.iter().any(|(id, page)| leaf_of(*id, page) == Some(leaf));
 
     Ok(scene.journal.iter().filter(|moment| moment.revision == found.revision).any(|moment| {
         let mut mended = found.clone();
@@ -39,8 +49,36 @@ pub(super) fn explains(sample: &Sample, scene: &Scene, report: &Report, found: &
                 key.value.clone_from(right);
             }
         }
+
+        if has_stale(Leaf::Leases) {
+            mended.leases.clone_from(&moment.leases);
+        }
+        if has_stale(Leaf::UsersOrRoles) {
+            (mended.users, mended.roles) = (moment.users.clone(), moment.roles.clone());
+        }
         mended == *moment
     }))
+}
+
+/// Whether all logs are damaged, and the result is one database as it was.
+fn is_without_log(sample: &Sample, scene: &Scene, report: &Report) -> bool {
+    let is_whole = |image: &Image| scene.members.iter().any(|member| member.last.segments() == image.segments());
+    let is_unconfirmed = report.verdict == Verdict::Consistent && report.replayed == 0 && report.confirmed_by.is_none();
+    is_unconfirmed && !sample.members.iter().any(is_whole)
+}
+
+/// By the header of a page, and the flags and the length of the name of its first element.
+fn leaf_of(id: usize, page: &[u8]) -> Option<Leaf> {
+    let is_leaf = has_header(id, page) && page[8] == 2 && page[16] == 0;
+    match page[24] {
+        8 if is_leaf => Some(Leaf::Leases),
+        ..8 if is_leaf => Some(Leaf::UsersOrRoles),
+        _ => None,
+    }
+}
+
+fn has_header(id: usize, page: &[u8]) -> bool {
+    page.starts_with(&(id as u64).to_le_bytes())
 }
 
 /// The logs, the backups of this cluster, and the databases without damage.
@@ -51,7 +89,7 @@ fn other_files(sample: &Sample, scene: &Scene, report: &Report) -> Result<Vec<Co
 
     let is_whole = |db: &&Content| scene.members.iter().any(|member| member.last.0.get(Path::new(DB)) == Some(db));
     for image in &sample.members {
-        files.extend(image.paths("wal").iter().map(|path| image.0[path].clone()));
+        files.extend(image.segments());
         files.extend(image.0.get(Path::new(DB)).filter(is_whole).cloned());
     }
     Ok(files)
@@ -67,9 +105,8 @@ fn is_stale(sample: &Sample, value: &[u8], right: &[u8]) -> bool {
         let Some(start) = position(value, &page[..RECOGNIZED]) else { continue };
         let (within, padding) = page.split_at(PAGE.min(value.len() - start));
 
-        let has_header = page.starts_with(&(*id as u64).to_le_bytes());
         let has_zeroed_sector = within.chunks(SECTOR).any(|sector| sector.iter().all(|byte| *byte == 0));
-        if !has_header && !has_zeroed_sector && padding.iter().all(|byte| *byte == 0) {
+        if !has_header(*id, page) && !has_zeroed_sector && padding.iter().all(|byte| *byte == 0) {
             expected[start..][..within.len()].copy_from_slice(within);
         }
     }
