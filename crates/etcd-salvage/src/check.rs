@@ -5,6 +5,8 @@
 mod admission;
 /// What the log says that a database contains.
 mod expected;
+/// The roles and permissions that the log has left.
+mod grants;
 /// Whether records are a possible history.
 mod history;
 /// Sets of key ranges.
@@ -214,6 +216,9 @@ impl<'a> Check<'a> {
                     .map_or_else(|| shown(name), |id| format!("{:x}", u64::from_be_bytes(*id)));
                 self.flaws.in_bucket(bucket, format_args!("{name} is not as the log has left it"));
             }
+        }
+        for (bucket, name) in &self.expected.grants.wrong {
+            self.flaws.in_bucket(bucket, format_args!("{} lacks the last grant or revocation in the log", shown(name)));
         }
     }
 

@@ -1,5 +1,6 @@
 //! The requests in the entries of the log, as `etcdserverpb` defines them. Only what a salvage looks at is decoded.
 
+use crate::tables::Permission;
 use etcd_wal::Entry;
 use prost::Message;
 
@@ -36,17 +37,17 @@ pub(crate) struct Request {
     #[prost(message, optional, tag = "1103")]
     pub(crate) user_change_password: Option<Named>,
     #[prost(message, optional, tag = "1104")]
-    pub(crate) user_grant_role: Option<Named>,
+    pub(crate) user_grant_role: Option<UserRole>,
     #[prost(message, optional, tag = "1105")]
-    pub(crate) user_revoke_role: Option<Named>,
+    pub(crate) user_revoke_role: Option<UserRole>,
     #[prost(message, optional, tag = "1200")]
     pub(crate) role_add: Option<Named>,
     #[prost(message, optional, tag = "1201")]
     pub(crate) role_delete: Option<Named>,
     #[prost(message, optional, tag = "1203")]
-    pub(crate) role_grant_permission: Option<Named>,
+    pub(crate) role_grant_permission: Option<GrantPermission>,
     #[prost(message, optional, tag = "1204")]
-    pub(crate) role_revoke_permission: Option<Named>,
+    pub(crate) role_revoke_permission: Option<RevokePermission>,
     #[prost(message, optional, tag = "1300")]
     pub(crate) cluster_version_set: Option<Named>,
     #[prost(message, optional, tag = "1301")]
@@ -80,10 +81,19 @@ impl Request {
     }
 
     pub(crate) fn changes_access(&self) -> bool {
-        let of_users = [&self.user_add, &self.user_delete, &self.user_change_password, &self.user_grant_role];
-        let of_roles = [&self.role_add, &self.role_delete, &self.role_grant_permission, &self.role_revoke_permission];
-        let is_named = of_users.into_iter().chain(of_roles).chain([&self.user_revoke_role]).any(Option::is_some);
-        is_named || self.switches_auth()
+        self.changed_user().is_some() || self.changed_role().is_some() || self.switches_auth()
+    }
+
+    pub(crate) fn changed_user(&self) -> Option<&[u8]> {
+        let named = [&self.user_add, &self.user_delete, &self.user_change_password].into_iter().flatten();
+        let with_role = [&self.user_grant_role, &self.user_revoke_role].into_iter().flatten();
+        named.map(|named| &*named.name).chain(with_role.map(|change| &*change.user)).next()
+    }
+
+    pub(crate) fn changed_role(&self) -> Option<&[u8]> {
+        let named = [&self.role_add, &self.role_delete].into_iter().flatten().map(|named| &*named.name);
+        let granted = self.role_grant_permission.iter().map(|grant| &*grant.role);
+        named.chain(granted).chain(self.role_revoke_permission.iter().map(|revoke| &*revoke.role)).next()
     }
 
     pub(crate) fn switches_auth(&self) -> bool {
@@ -267,6 +277,33 @@ impl Alarm {
     pub(crate) const ACTIVATE: i32 = 1;
     pub(crate) const NOSPACE: i32 = 1;
     pub(crate) const CORRUPT: i32 = 2;
+}
+
+/// Grants a role to a user, or revokes it.
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct UserRole {
+    #[prost(bytes = "vec", tag = "1")]
+    pub(crate) user: Vec<u8>,
+    #[prost(bytes = "vec", tag = "2")]
+    pub(crate) role: Vec<u8>,
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct GrantPermission {
+    #[prost(bytes = "vec", tag = "1")]
+    pub(crate) role: Vec<u8>,
+    #[prost(message, optional, tag = "2")]
+    pub(crate) permission: Option<Permission>,
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct RevokePermission {
+    #[prost(bytes = "vec", tag = "1")]
+    pub(crate) role: Vec<u8>,
+    #[prost(bytes = "vec", tag = "2")]
+    pub(crate) key: Vec<u8>,
+    #[prost(bytes = "vec", tag = "3")]
+    pub(crate) end: Vec<u8>,
 }
 
 /// A request whose first field is a name, or a version.

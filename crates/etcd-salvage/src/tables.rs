@@ -312,7 +312,7 @@ pub(crate) struct Role {
 }
 
 /// An `authpb.Permission`.
-#[derive(Message)]
+#[derive(Clone, PartialEq, Message)]
 pub(crate) struct Permission {
     #[prost(int32, tag = "1")]
     pub(crate) kind: i32,

@@ -4,6 +4,7 @@
 //! overwritten with newer ones. Only the log shows that such a database lags behind its applied index, or is ahead of it.
 
 use super::admission::Admission;
+use super::grants::Grants;
 use super::ranges::Ranges;
 use crate::log::Log;
 use crate::record::{hash, hash_put};
@@ -48,6 +49,7 @@ pub(super) struct Expected {
     pub(super) superseded: HashSet<(u64, i64)>,
     /// Whether a lease, user or role exists, if that is known, by its bucket and name.
     pub(super) names: BTreeMap<(&'static str, Vec<u8>), Option<bool>>,
+    pub(super) grants: Grants,
     deleted: Ranges,
     perhaps_deleted: Ranges,
     /// Whether a lease was revoked later, which deletes keys.
@@ -59,7 +61,9 @@ impl Expected {
     pub(super) fn read(log: &Log, tables: &Tables) -> io::Result<Self> {
         let (mut expected, applied) = (Self::default(), tables.applied());
         for index in (applied..log.reach(applied)).map(|before| before + 1) {
-            expected.note_later(&log.request(index)?);
+            let request = log.request(index)?;
+            expected.note_later(&request);
+            expected.grants.note(&request, false, tables);
             if expected.later_puts.len() >= DEPTH {
                 break;
             }
@@ -69,7 +73,9 @@ impl Expected {
         for index in (log.gap_before(applied)..applied).rev().map(|before| before + 1) {
             let request = log.request(index)?;
             writes += request.operations().len();
-            expected.note(&request, admission.undo(&request));
+            let is_admitted = admission.undo(&request);
+            expected.note(&request, is_admitted);
+            expected.grants.note(&request, is_admitted, tables);
             if writes >= DEPTH {
                 break;
             }

@@ -1,5 +1,6 @@
 //! Salvage of real data directories. The judge is a client's journal of what it was told, and a server with the result.
 
+mod access;
 mod refused;
 mod runs;
 mod values;

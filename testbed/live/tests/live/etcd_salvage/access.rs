@@ -1,0 +1,57 @@
+//! Pages of users and roles that have the right names, and other grants than the log.
+
+use super::runs::{damage, salvage_of};
+use etcd_salvage::{Report, Salvage, Verdict};
+use etcd_testbed::{Cluster, Options, Version};
+use etcd_trial::salvage::image::DB;
+use test_case::test_case;
+
+const FIRST: &str = "role add one; role add two; user add app:secret; user grant-role app one; \
+    role grant-permission one read /a";
+
+/// Salvages a member after these commands, which may fail, with bytes of its database replaced.
+fn salvage(version: Version, commands: &str, replaced: Option<(&[u8], &[u8])>) -> Report {
+    let cluster = Cluster::start(version, 1, Options::default());
+    for command in [FIRST, commands].join("; ").split("; ") {
+        let result = cluster.etcdctl_as(None, &Vec::from_iter(command.split(' ')));
+        assert!(result.is_ok() || commands.contains(command), "{result:?}");
+    }
+    // etcd 3.4 saves the applied index with a put. After the restart, both meta pages have it.
+    cluster.etcdctl(&["put", "/key", "value"]);
+    cluster.member(0).restart();
+    cluster.member(0).stop();
+
+    damage(cluster.member(0), |image| {
+        let (db, Some((old, new))) = (image.file(DB), replaced) else { return };
+        let offsets = Vec::from_iter((0..db.used().len()).filter(|at| db.used()[*at..].starts_with(old)));
+        offsets.into_iter().for_each(|offset| db.set(offset, new));
+    });
+    let salvage = Salvage { etcd: version.executable("etcd"), ..salvage_of(cluster.member(0).data_dir()) };
+    salvage.write(&cluster.directory().join("salvaged.db")).unwrap()
+}
+
+#[test_case("user revoke-role app two", b"\x1a\x03one", b"\x1a\x03two", "authUsers, app"; "a revoked role")]
+#[test_case("user grant-role app two", b"\x1a\x03two", b"\x1a\x03old", "authUsers, app"; "a granted role")]
+#[test_case("role revoke-permission one /b", b"\x12\x02/a", b"\x12\x02/b", "authRoles, one"; "a revoked permission")]
+#[test_case("role grant-permission one read /b", b"\x12\x02/b", b"\x12\x02/c", "authRoles, one"; "a granted permission")]
+fn the_log_shows_a_lost_change(command: &str, old: &[u8], new: &[u8], place: &str) {
+    let cause = format!("db cannot be used: in the bucket {place} lacks the last grant or revocation");
+    super::is(&salvage(Version::Debian, command, Some((old, new))), Verdict::Complete, &[&cause]);
+}
+
+#[test]
+fn refused_and_replaced_grants_are_no_damage_by_version() {
+    let commands = [
+        "user add early:secret; user grant-role early later; role add later",
+        "user add unknown:secret; user grant-role unknown never",
+        "user add replaced:secret; user grant-role replaced two; role delete two; role add two",
+        "user grant-role absent one; user add absent:secret",
+        "user revoke-role app one; role grant-permission one write /a",
+        "role add empty; role grant-permission empty read /z /b",
+        "role add less; role grant-permission less read /a /c; role revoke-permission less /a",
+    ];
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
+        let report = salvage(version, &commands.join("; "), None);
+        assert!(report.verdict == Verdict::Complete && report.damage.is_empty(), "{report}");
+    }
+}
