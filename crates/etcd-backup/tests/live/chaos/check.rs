@@ -112,8 +112,7 @@ pub(super) fn gaps_are_reported(system: &System) {
     }
 }
 
-/// No file is lost, and only a compaction makes a gap. A member's gap lasts until its next base, so the bucket may have
-/// the start of that gap, with the compaction, from another member.
+/// No file is lost, and only a compaction makes a gap.
 pub(super) fn gaps_have_a_cause(system: &System) {
     let mut in_bucket = 0;
     for recorded in system.eras.iter().flat_map(|era| Recorded::all(system, era)) {
@@ -122,11 +121,8 @@ pub(super) fn gaps_have_a_cause(system: &System) {
             assert_eq!(timeline.missing(), [], "timeline {} in {place:?}", timeline.id);
             assert!(timeline.pieces().iter().all(|piece| piece.name.ends_with(".age") == (place == Place::Bucket)));
         }
-        let [_, members @ ..] = Recorded::all(system, era);
         for (after, before) in recorded.holes() {
-            let of_members = members.iter().filter(|_| place == Place::Bucket).flat_map(Recorded::holes);
-            let start = of_members.filter(|hole| hole.1 == before).map(|hole| hole.0).fold(after, i64::min);
-            let compaction = era.log.compactions.range(start + 1..=before).next();
+            let compaction = era.log.compactions.range(after + 1..=before).next();
             assert!(compaction.is_some(), "{place:?} has a needless gap from {after} to {before} in {:?}", era.times);
             in_bucket += usize::from(place == Place::Bucket);
         }
