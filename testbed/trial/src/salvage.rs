@@ -14,8 +14,6 @@ pub mod journal;
 pub mod judge;
 /// Clusters with a past, killed at its end.
 pub mod scene;
-/// Wrong results that no salvage can avoid.
-pub mod undetectable;
 
 use anyhow::{Context as _, Result, ensure};
 use etcd_salvage::{Backup, Directory, Report, Salvage, Verdict};
@@ -26,12 +24,9 @@ use scene::Scene;
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 use std::path::{Path, PathBuf};
-use undetectable::Undetectable;
 
 /// The outcome of a complete salvage whose log has lost its end without a trace.
 const UNNOTICED: &str = "complete, but the end of the log had vanished";
-/// The outcome of a salvage that ends with [`Undetectable`].
-const UNDETECTABLE: &str = "with a stale page that nothing contradicts";
 
 /// How often each outcome has occurred.
 #[derive(Debug, Default)]
@@ -56,8 +51,6 @@ pub struct Sample {
     pub damage: Vec<String>,
     /// Whether a log has lost its end in a way that leaves no trace in it.
     pub hides_writes: bool,
-    /// The older pages that were put back into databases, each with its ID.
-    pub stale_pages: Vec<(usize, Vec<u8>)>,
 }
 
 impl Sample {
@@ -65,14 +58,14 @@ impl Sample {
     #[must_use]
     pub fn whole(scene: &Scene) -> Self {
         let members = scene.members.iter().map(|member| member.last.clone()).collect();
-        Self { members, backups: Vec::new(), damage: Vec::new(), hides_writes: false, stale_pages: Vec::new() }
+        Self { members, backups: Vec::new(), damage: Vec::new(), hides_writes: false }
     }
 
     /// One to three damages. Of several members, each has up to two, and may be lost altogether.
     pub fn random(scene: &Scene, rng: &mut Rng) -> Self {
         let mut sample = Self { members: Vec::new(), ..Self::whole(scene) };
         while sample.damage.is_empty() || sample.members.is_empty() {
-            sample = Self { members: Vec::new(), ..Self::whole(scene) };
+            (sample.members, sample.damage, sample.hides_writes) = (Vec::new(), Vec::new(), false);
             for (number, member) in scene.members.iter().enumerate() {
                 let count = if scene.members.len() == 1 { rng.choice([1, 1, 2, 3]) } else { Some(rng.u32(..3)) };
                 if scene.members.len() > 1 && rng.u32(..4) == 0 {
@@ -84,7 +77,6 @@ impl Sample {
                 for done in (0..count.unwrap_or(1)).filter_map(|_| damage::random(&mut image, member, rng)) {
                     sample.damage.push(format!("member {number}: {}", done.what));
                     sample.hides_writes |= done.hides_writes;
-                    sample.stale_pages.extend(done.stale_pages);
                 }
                 sample.members.push(image);
             }
@@ -146,9 +138,6 @@ impl Sample {
 
         let moments = scene.journal.iter().filter(|moment| moment.revision == report.revision);
         let differences: Vec<_> = moments.map(|moment| moment.difference(&found)).collect();
-        if !differences.contains(&None) && undetectable::explains(self, scene, report, &found)? {
-            return Err(Undetectable.into());
-        }
         ensure!(differences.contains(&None), "the cluster never had this state: {differences:?}");
 
         let is_last = scene.journal.last().is_some_and(|last| last.difference(&found).is_none());
@@ -178,7 +167,6 @@ pub fn run(scene: &Scene, samples: u32, seed: u64, outcomes: &mut Outcomes) -> R
                 Verdict::Consistent => "consistent",
                 Verdict::Partial => "partial",
             },
-            Err(error) if error.is::<Undetectable>() => UNDETECTABLE,
             Err(error) => {
                 wrong.push(format!("copy {number}, with {:?} and {:?}: {error:#}", sample.damage, sample.backups));
                 "wrong"

@@ -11,7 +11,6 @@ use etcd_trial::salvage::damage::{PAGE, frames};
 use etcd_trial::salvage::image::{Content, DB, Image};
 use etcd_trial::salvage::judge::{Judge, restore};
 use etcd_trial::salvage::scene::{Scene, Start};
-use etcd_trial::salvage::undetectable::Undetectable;
 use etcd_trial::salvage::{self, Outcomes, Sample};
 use std::path::Path;
 
@@ -66,8 +65,8 @@ fn lose_leaf(sample: &mut Sample, scene: &Scene, nth_last: usize) {
 
 /// Adds the pages of another database as free ones. Each page starts with its ID.
 fn append_pages(db: &mut Content, other: &Content) {
-    let end = db.pages();
-    for id in 2..other.pages() {
+    let end = db.used().len().div_ceil(PAGE);
+    for id in 2..other.used().len().div_ceil(PAGE) {
         let mut page = other.get(id * PAGE, PAGE);
         if page.starts_with(&id.to_le_bytes()) {
             page[..8].copy_from_slice(&(end + id).to_le_bytes());
@@ -84,30 +83,6 @@ fn no_verdict_on_random_damage_is_wrong_by_version() {
         salvage::run(&scene, 8, 1, &mut outcomes).unwrap();
         assert!(outcomes.0.contains_key("complete"), "{outcomes}");
     }
-}
-
-#[test]
-fn the_judge_counts_only_a_stale_page_of_a_value_without_a_copy_as_undetectable() {
-    let scene = Scene::play(Version::Debian, 1, Start::Restored, 2).unwrap();
-    let mut judge = Judge::new(Version::Debian);
-    let mut sample = Sample { damage: vec!["by the test".to_owned()], ..Sample::whole(&scene) };
-    sample.members[0].0.retain(|path, _| !path.starts_with("member/wal"));
-    let keys = scene.journal.last().unwrap().keys.values();
-    let large = &keys.max_by_key(|key| key.value.len()).unwrap().value;
-    assert!(large.len() > 2 * PAGE);
-
-    let db = sample.members[0].file(DB);
-    let starts = (0..db.used().len()).filter(|at| db.used()[*at..].starts_with(large));
-    for id in Vec::from_iter(starts.map(|start| start / PAGE + 1)) {
-        let page = Vec::from_iter((0..=u8::MAX).cycle().take(PAGE));
-        db.set(id * PAGE, &page);
-        sample.stale_pages.push((id, page));
-    }
-    assert!(sample.salvage(&scene, &mut judge).unwrap_err().is::<Undetectable>());
-
-    sample.stale_pages.clear();
-    let error = format!("{:#}", sample.salvage(&scene, &mut judge).unwrap_err());
-    assert!(error.contains("the cluster never had this state"), "{error}");
 }
 
 #[test]

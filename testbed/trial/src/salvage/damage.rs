@@ -18,23 +18,22 @@ pub struct Done {
     pub what: String,
     /// Whether the log now ends earlier, and looks as if it had always ended there.
     pub hides_writes: bool,
-    /// The older pages that were put back into the database, each with its ID.
-    pub stale_pages: Vec<(usize, Vec<u8>)>,
 }
 
 /// Does one damage. `None` if it has changed nothing.
 pub fn random(image: &mut Image, past: &Past, rng: &mut Rng) -> Option<Done> {
-    let (before, mut stale_pages) = (image.clone(), Vec::new());
+    let before = image.clone();
     let what = match rng.u32(..20) {
-        0..11 => of_database(image, past, &mut stale_pages, rng)?,
+        0..11 => of_database(image, past, rng)?,
         11..19 => of_log(image, rng)?,
         _ => of_snap_file(image, rng)?,
     };
 
-    let hides_writes = image.segments().last().zip(before.segments().last()).is_some_and(|(now, earlier)| {
+    let segments = |image: &Image| image.paths("wal").iter().map(|path| image.0[path].clone()).collect::<Vec<_>>();
+    let hides_writes = segments(image).last().zip(segments(&before).last()).is_some_and(|(now, earlier)| {
         now != earlier && earlier.used().starts_with(now.used()) && ends_with_frame(now, earlier)
     });
-    (*image != before).then_some(Done { what, hides_writes, stale_pages })
+    (*image != before).then_some(Done { what, hides_writes })
 }
 
 /// Whether what is left of a segment ends where one of its frames did.
@@ -45,14 +44,9 @@ fn ends_with_frame(now: &Content, earlier: &Content) -> bool {
         .any(|frame| frame.end >= end && earlier.get(end, frame.end - end).iter().all(|byte| *byte == 0))
 }
 
-fn of_database(
-    image: &mut Image,
-    past: &Past,
-    stale_pages: &mut Vec<(usize, Vec<u8>)>,
-    rng: &mut Rng,
-) -> Option<String> {
+fn of_database(image: &mut Image, past: &Past, rng: &mut Rng) -> Option<String> {
     let db = image.0.get_mut(Path::new(DB))?;
-    let pages = db.pages().max(1);
+    let pages = db.used().len().div_ceil(PAGE).max(1);
     // A power cut mostly affects what was written last.
     let recent = &past.databases[past.databases.len().saturating_sub(if rng.bool() { 4 } else { usize::MAX })..];
     let earlier = rng.choice(recent)?;
@@ -73,8 +67,7 @@ fn of_database(
         4..9 => {
             let count = if rng.bool() { 1 } else { rng.usize(2..6) };
             let stale = rng.choose_multiple(changed, count);
-            stale_pages.extend(stale.iter().map(|page| (*page, earlier.get(page * PAGE, PAGE))));
-            stale_pages.iter().for_each(|(page, bytes)| db.set(page * PAGE, bytes));
+            stale.iter().for_each(|page| db.set(page * PAGE, &earlier.get(page * PAGE, PAGE)));
             Some(format!("pages {stale:?} stale"))
         }
         9 => {

@@ -152,12 +152,6 @@ impl Image {
         self.0.keys().filter(|path| path.extension().is_some_and(|end| end == extension)).cloned().collect()
     }
 
-    /// The files of the log, in order.
-    #[must_use]
-    pub fn segments(&self) -> Vec<Content> {
-        self.paths("wal").iter().map(|path| self.0[path].clone()).collect()
-    }
-
     /// A file, which is empty if it did not exist.
     pub fn file(&mut self, path: impl Into<PathBuf>) -> &mut Content {
         self.0.entry(path.into()).or_default()
