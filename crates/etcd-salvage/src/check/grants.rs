@@ -1,11 +1,10 @@
 //! Whether users have the roles, and roles the permissions, that the log has last granted or revoked. An older page often
 //! has the same names.
 
+use super::admission::ROOT;
 use crate::request::{Request, UserRole};
 use crate::tables::{Permission, ROLES, Tables, USERS};
 use std::collections::HashSet;
-
-const ROOT: &[u8] = b"root";
 
 /// Takes requests backwards, and compares the last one about each user and role with the database.
 #[derive(Debug, Default)]
