@@ -65,8 +65,8 @@ fn lose_leaf(sample: &mut Sample, scene: &Scene, nth_last: usize) {
 
 /// Adds the pages of another database as free ones. Each page starts with its ID.
 fn append_pages(db: &mut Content, other: &Content) {
-    let end = db.used().len().div_ceil(PAGE);
-    for id in 2..other.used().len().div_ceil(PAGE) {
+    let end = db.pages();
+    for id in 2..other.pages() {
         let mut page = other.get(id * PAGE, PAGE);
         if page.starts_with(&id.to_le_bytes()) {
             page[..8].copy_from_slice(&(end + id).to_le_bytes());

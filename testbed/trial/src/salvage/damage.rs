@@ -46,7 +46,7 @@ fn ends_with_frame(now: &Content, earlier: &Content) -> bool {
 
 fn of_database(image: &mut Image, past: &Past, rng: &mut Rng) -> Option<String> {
     let db = image.0.get_mut(Path::new(DB))?;
-    let pages = db.used().len().div_ceil(PAGE).max(1);
+    let pages = db.pages().max(1);
     // A power cut mostly affects what was written last.
     let recent = &past.databases[past.databases.len().saturating_sub(if rng.bool() { 4 } else { usize::MAX })..];
     let earlier = rng.choice(recent)?;
