@@ -25,6 +25,17 @@ pub fn since(file: &File, first: i64, mut visit: impl FnMut(i64, bool, &[u8]) ->
     })
 }
 
+/// Visits the changes of one revision like [`since`], as far as compactions have left them.
+///
+/// # Errors
+///
+/// Like [`since`].
+pub fn left_of(file: &File, one: i64, mut visit: impl FnMut(bool, &[u8]) -> io::Result<()>) -> Result<(), Damage> {
+    records(&open(file)?, &mut |Record { revision, deletes }, _, message| {
+        if revision != one || message.is_empty() { Ok(()) } else { Ok(visit(deletes, message)?) }
+    })
+}
+
 /// Visits the ID and the granted TTL of each lease.
 ///
 /// # Errors

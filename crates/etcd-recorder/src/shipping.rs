@@ -4,6 +4,8 @@
 //! given the leader time. So they make up for its gaps and failures, and overlaps are harmless. Without changes, only the leader makes
 //! a request, once an hour.
 
+/// Segments from a base, for a gap in a destination.
+mod bridge;
 /// What a destination has of a timeline on this host.
 mod held;
 /// The recording in a destination.

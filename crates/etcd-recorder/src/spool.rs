@@ -36,6 +36,10 @@ impl<'a> Change<'a> {
     pub(crate) fn add_to(&self, linker: &mut Linker) {
         linker.add(&self.fields.key, self.fields.version, self.message);
     }
+
+    pub(crate) fn record(&self) -> Record<'_> {
+        if self.message.is_empty() { Record::Delete(&self.fields.key) } else { Record::Put(self.message) }
+    }
 }
 
 /// Why nothing more can be appended.
@@ -100,11 +104,7 @@ impl<'a> Spool<'a> {
         }
         change.add_to(&mut self.begun.get_or_insert_with(|| (revision, Linker::default())).1);
         if revision > self.tail.revision {
-            self.write(if change.message.is_empty() {
-                Record::Delete(&change.fields.key)
-            } else {
-                Record::Put(change.message)
-            })?;
+            self.write(change.record())?;
         }
         Ok(())
     }

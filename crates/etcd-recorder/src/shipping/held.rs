@@ -24,6 +24,17 @@ pub(super) struct Held {
     pub(super) has_parted: bool,
 }
 
+/// Revisions that the destination lacks.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Gap {
+    /// The timeline that ends before them.
+    pub(super) timeline: String,
+    pub(super) from: Point,
+    /// The tag of that end, or 0.
+    pub(super) tag: u32,
+    pub(super) to: Point,
+}
+
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Step<'a> {
     /// The destination has the end of the span there.
@@ -37,7 +48,7 @@ pub(super) enum Step<'a> {
 /// Compares the timelines of the destination with a span of the same cluster ID. `tag` gives that of an own revision, or 0. With
 /// `is_latest`, the cluster had no revision after the span when the destination was listed.
 pub(super) fn held(timelines: &[Timeline], own: Span, is_latest: bool, tag: &mut impl FnMut(i64) -> u32) -> Vec<Held> {
-    let spans = Vec::from_iter(timelines.iter().flat_map(|one| one.spans().into_iter().map(move |span| (one, span))));
+    let spans = spans(timelines);
     let mut all = Vec::new();
     for &(remote, span) in spans.iter().filter(|(_, span)| span.overlaps(own)) {
         let mut ends: Vec<(i64, u32)> = remote.pieces().iter().map(|piece| (piece.last, piece.tag)).collect();
@@ -52,7 +63,7 @@ pub(super) fn held(timelines: &[Timeline], own: Span, is_latest: bool, tag: &mut
 
         // Nobody has seen what happened in between. A restore by hand may have come back to a revision of the span, or to its very end.
         let is_earlier = span.to.time < own.from.time;
-        if is_earlier && (has_parted || is_left(span, own, &spans) || has_only_one_tag(remote, span, own, tag)) {
+        if is_earlier && (has_parted || is_left(span, own.from, &spans) || has_only_one_tag(remote, span, own, tag)) {
             continue;
         }
 
@@ -63,9 +74,24 @@ pub(super) fn held(timelines: &[Timeline], own: Span, is_latest: bool, tag: &mut
     all
 }
 
+/// The gap that ends with this point, if the destination has anything before it.
+pub(super) fn gap_before(timelines: &[Timeline], to: Point) -> Option<Gap> {
+    let spans = spans(timelines);
+    let earlier = spans.iter().filter(|(_, span)| (span.from.time, span.from.revision) < (to.time, to.revision));
+    let (timeline, span) = earlier.filter(|(_, span)| !is_left(*span, to, &spans)).max_by_key(|(_, span)| span.to)?;
+
+    let mut tags = timeline.pieces().iter().filter(|piece| piece.last == span.to.revision).map(|piece| piece.tag);
+    let tag = tags.find(|tag| *tag != 0).unwrap_or(0);
+    (span.to.revision + 1 < to.revision).then(|| Gap { timeline: timeline.id.clone(), from: span.to, tag, to })
+}
+
+fn spans(timelines: &[Timeline]) -> Vec<(&Timeline, Span)> {
+    timelines.iter().flat_map(|one| one.spans().into_iter().map(move |span| (one, span))).collect()
+}
+
 /// Whether the data went back after a span, and before the own one began.
-fn is_left(span: Span, own: Span, all: &[(&Timeline, Span)]) -> bool {
-    let mut between = all.iter().map(|(_, other)| other.from).filter(|base| base.time < own.from.time);
+fn is_left(span: Span, own: Point, all: &[(&Timeline, Span)]) -> bool {
+    let mut between = all.iter().map(|(_, other)| other.from).filter(|base| base.time < own.time);
     between.any(|base| base.time > span.to.time && base.revision < span.to.revision)
 }
 
@@ -143,6 +169,19 @@ mod tests {
         assert_eq!(after_a_pause(&[], 30), 1);
         assert_eq!(after_a_pause(&[], 0), 0);
         assert_eq!(after_a_pause(&["19700101T013000Z-12-12-00000000.db"], 30), 0);
+    }
+
+    #[test]
+    fn a_gap_follows_the_last_timeline_that_no_restore_has_left() {
+        let gap = |others: &[&str], revision| {
+            let pieces = others.iter().map(|end| Piece::read("a", &format!("a-aaaaaaaa-dddddddd-{end}"), 0).unwrap());
+            let to = Point { revision, time: "1970-01-01T02:00:00Z".parse().unwrap() };
+            gap_before(&[vec![remote()], Timeline::group(pieces)].concat(), to).map(|gap| (gap.from.revision, gap.tag))
+        };
+        assert_eq!([5, 25, 31, 32].map(|revision| gap(&[], revision)), [None, None, None, Some((30, 30))]);
+        assert_eq!(gap(&["19700101T013000Z-12-12-00000007.db"], 40), Some((12, 7)));
+        // The data has gone back into the gap.
+        assert_eq!(gap(&["19700101T013000Z-50-50-00000007.db"], 40), None);
     }
 
     #[test]

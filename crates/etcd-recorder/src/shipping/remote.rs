@@ -12,7 +12,7 @@ use etcd_stores::{Access, Destination};
 use jiff::Timestamp;
 use std::collections::{BTreeSet, HashSet};
 use std::fs::File;
-use std::io;
+use std::io::{self, Read};
 use std::mem::take;
 use std::time::{Duration, Instant};
 
@@ -143,6 +143,11 @@ impl<'a> Remote<'a> {
     ) -> Result<Piece, Failure> {
         let sliced = slice(local, segment, after, timeline, &self.shared.dir);
         let (piece, file) = sliced.map_err(|error| self.unreadable(segment, &error))?;
+        self.put(piece, file)
+    }
+
+    /// Uploads a segment that was made for the destination.
+    pub(super) fn put(&mut self, piece: Piece, file: impl Read + Send) -> Result<Piece, Failure> {
         self.store.timeout = REQUEST + Duration::from_secs(piece.size / 100_000);
         let stored = self.store.put(piece, &self.destination.packing, || Ok(file))?;
         self.add(stored.clone());
@@ -156,6 +161,11 @@ impl<'a> Remote<'a> {
         self.store.timeout = self.shared.settings.timeout;
         let piece = Piece { timeline: timeline.to_owned(), size, ..base.clone() };
         self.store.put(piece, &self.destination.packing, move || unpacked(local, base))
+    }
+
+    /// Adds a line about the destination to the journal.
+    pub(super) fn notice(&self, text: &str) {
+        self.shared.state().notices.push(format!("{}: {text}", self.destination.place));
     }
 
     /// A store may forbid this, and have rules of its own. So only the journal tells, and only once.

@@ -1,5 +1,6 @@
 //! One round of uploads to a destination.
 
+use super::bridge::Bridges;
 use super::held::{Held, Step, held, step};
 use super::remote::Remote;
 use super::survey::Survey;
@@ -33,6 +34,7 @@ pub(super) struct Shipper<'a> {
     local: RecordingFiles,
     remote: Option<Remote<'a>>,
     survey: Survey,
+    bridges: Bridges<'a>,
     /// Whether another member may have uploaded since the last round.
     is_outdated: bool,
     /// The timeline in the destination that has the present one.
@@ -61,6 +63,7 @@ impl<'a> Shipper<'a> {
             local,
             remote: None,
             survey: Survey::new(shared),
+            bridges: Bridges::new(shared),
             is_outdated: true,
             followed: None,
             stands_in: false,
@@ -99,6 +102,7 @@ impl<'a> Shipper<'a> {
         let current = current.map(|current| current.timeline).unwrap_or_default();
         timelines.sort_by_key(|timeline| timeline.id == current);
         let (mut round, mut bases) = (Round { revision: None, is_complete: true, base: None }, Vec::new());
+        self.survey.awaits_others = false;
         for own in &timelines {
             for span in own.spans() {
                 let is_current = own.id == current && span.to.revision == own.end.revision;
@@ -110,6 +114,9 @@ impl<'a> Shipper<'a> {
                 let is_latest = is_current && confirmed >= Some(remote.listed);
                 let (held, has_uploaded) =
                     self.ship(&mut remote, own, (span, wanted), is_latest, due.filter(|_| is_current))?;
+                if wanted.from == span.from {
+                    self.survey.awaits_others |= self.bridges.close_gap(&mut remote, own, span, &held)?;
+                }
                 if is_current {
                     round.revision = Some(held.to);
                     round.base =
@@ -256,14 +263,10 @@ impl<'a> Shipper<'a> {
             if first.is_some_and(|segment| segment.tag == self.tag(own, segment.last)) {
                 let stored = remote.put_base(base, &timeline.id)?;
                 self.note_base(remote, stored);
-                self.notice(&format!("timeline {} had lost its bases, and got one again", timeline.id));
+                remote.notice(&format!("timeline {} had lost its bases, and got one again", timeline.id));
             }
         }
         Ok(())
-    }
-
-    fn notice(&self, text: &str) {
-        self.shared.state().notices.push(format!("{}: {text}", self.destination.place));
     }
 
     /// Begins a timeline in the destination, and uploads it up to this revision.
@@ -274,7 +277,7 @@ impl<'a> Shipper<'a> {
             Held { timeline: new_timeline()?, from: base.end(), to: base.last, proven: base.last, has_parted: false };
         let stored = remote.put_base(base, &held.timeline)?;
         self.note_base(remote, stored);
-        self.notice(&format!("timeline {} begins at revision {}", held.timeline, base.last));
+        remote.notice(&format!("timeline {} begins at revision {}", held.timeline, base.last));
         while held.to < revision {
             held = self.append(remote, own, &held)?;
         }

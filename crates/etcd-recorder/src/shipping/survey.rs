@@ -22,11 +22,14 @@ pub(super) struct Survey {
     per_page: Duration,
     /// The history that has got a base, so that its older files may have expired.
     pub(super) expires: Option<Lineage>,
+    /// Whether another member may be about to upload what narrows a gap.
+    pub(super) awaits_others: bool,
 }
 
 impl Survey {
     pub(super) fn new(shared: &Shared) -> Self {
-        Self { running: None, ended: Instant::now(), pages: 1, per_page: 2 * shared.settings.grace, expires: None }
+        let per_page = 2 * shared.settings.grace;
+        Self { running: None, ended: Instant::now(), pages: 1, per_page, expires: None, awaits_others: false }
     }
 
     /// Whether a round has to start one, or to take its result, although the cluster is idle.
@@ -34,7 +37,8 @@ impl Survey {
         match &self.running {
             Some(running) => running.is_finished(),
             None => {
-                self.expires.is_some() && self.has_paused(self.pages) || leads && self.has_paused(self.pages.max(IDLE))
+                let is_needed = self.expires.is_some() || self.awaits_others;
+                is_needed && self.has_paused(self.pages) || leads && self.has_paused(self.pages.max(IDLE))
             }
         }
     }

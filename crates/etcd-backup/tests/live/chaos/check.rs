@@ -70,9 +70,16 @@ impl<'a> Recorded<'a> {
         let all: BTreeSet<i64> = self.spans.iter().flat_map(|span| span.from.revision..=span.to.revision).collect();
         all.iter().copied().zip(all.iter().copied().skip(1)).filter(|(one, next)| one + 1 < *next).collect()
     }
+
+    /// Those that no compaction explains.
+    fn needless_holes(&self) -> Vec<(i64, i64)> {
+        let mut holes = self.holes();
+        holes.retain(|(after, before)| self.era.log.compactions.range(after + 1..=*before).next().is_none());
+        holes
+    }
 }
 
-/// Waits until each place has the last revision, and the bucket all that any member has.
+/// Waits until each place has the last revision, and the bucket all that any member has, in segments or in a base.
 pub(super) fn wait_for_the_bucket(system: &System) {
     let start = Instant::now();
     let last_era = system.eras.last().unwrap();
@@ -87,10 +94,11 @@ pub(super) fn wait_for_the_bucket(system: &System) {
             let [bucket, members @ ..] = Recorded::all(system, era);
             let spans = members.iter().flat_map(|member| &member.spans);
             let lacking: BTreeSet<i64> = spans.flat_map(|span| bucket.lacks(*span)).collect();
-            if lacking.is_empty() {
+            let holes = bucket.needless_holes();
+            if lacking.is_empty() && holes.is_empty() {
                 break;
             }
-            assert!(start.elapsed() < PATIENCE, "the bucket lacks {lacking:?} of {:?}", era.times);
+            assert!(start.elapsed() < PATIENCE, "the bucket lacks {lacking:?} and {holes:?} of {:?}", era.times);
             std::thread::sleep(Duration::from_millis(500));
         }
     }
@@ -121,11 +129,8 @@ pub(super) fn gaps_have_a_cause(system: &System) {
             assert_eq!(timeline.missing(), [], "timeline {} in {place:?}", timeline.id);
             assert!(timeline.pieces().iter().all(|piece| piece.name.ends_with(".age") == (place == Place::Bucket)));
         }
-        for (after, before) in recorded.holes() {
-            let compaction = era.log.compactions.range(after + 1..=before).next();
-            assert!(compaction.is_some(), "{place:?} has a needless gap from {after} to {before} in {:?}", era.times);
-            in_bucket += usize::from(place == Place::Bucket);
-        }
+        assert_eq!(recorded.needless_holes(), [], "{place:?} has needless gaps in {:?}", era.times);
+        in_bucket += usize::from(place == Place::Bucket && !recorded.holes().is_empty());
     }
     assert!(in_bucket > 0, "no gap was tested");
 }

@@ -16,6 +16,7 @@ use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::thread;
 use std::time::Duration;
+use test_case::test_case;
 
 /// Gives all members one directory as their destination.
 fn share(site: &Site, keep: u32) -> PathBuf {
@@ -128,6 +129,55 @@ fn a_follower_continues_the_timeline_of_the_leader_and_replaces_lost_segments() 
     reaches(shared, put(site, "/c"));
     assert_eq!(spans(&timelines(shared)), [(1, 4)]);
     assert_eq!(count(shared, |record| matches!(record, Record::Put(_))), 3);
+}
+
+#[test_case(1; "compacted before the end of the other one")]
+#[test_case(0; "compacted at that end")]
+fn a_base_closes_the_gap_after_what_another_member_uploads_later(retained: i64) {
+    let site = &start(Version::Debian, 3, Options::default());
+    let (shared, leader, follower) = (&share(site, 3600), site.cluster.leader(), site.cluster.follower());
+    site.configure(follower, &json!({ "grace": 1 }));
+    let recorders = [leader, follower].map(|member| record(site, member));
+    let first = put(site, "/a");
+    [shared, &site.dir(follower)].iter().for_each(|dir| reaches(dir, first));
+
+    let [early, late] = recorders;
+    drop(early);
+    let [.., end] = ["/b", "/c", "/d"].map(|key| put(site, key));
+    reaches(&site.dir(follower), end);
+    drop(late);
+    let deleted = revision(site, &["del", "/a"]);
+    let [.., last] = ["/e", "/f"].map(|key| put(site, key));
+    site.cluster.etcdctl(&["compact", "--physical", &(end - retained).to_string()]);
+    let _early = record(site, leader);
+    wait_for("a gap", || spans(&timelines(shared)) == [(1, first), (last, last)]);
+
+    // Without its member, the other one only uploads what it has.
+    site.cluster.member(follower).kill();
+    share(site, 3600);
+    let _late = spawn(site, follower);
+    wait_for("the end of the gap", || spans(&timelines(shared)) == [(1, last), (last, last)]);
+    let timeline = timelines(shared).into_iter().find(|timeline| timeline.spans()[0].from.revision == 1).unwrap();
+    let mut recording = Recording::open(RecordingFiles::local("main", shared), &timeline.id, None).unwrap();
+    let file = site.disks.path().join("rebuilt.db");
+    assert_eq!(rebuild(&mut recording, Target::Revision(deleted), &file, 1 << 30).unwrap().revision, deleted);
+    assert_eq!(etcd_database::verify(&file, false).unwrap().contents.total_keys, 3);
+}
+
+#[test]
+fn a_base_with_other_data_closes_no_gap() {
+    let site = &start(Version::Debian, 1, Options::default());
+    let (shared, member) = (&share(site, 3600), site.cluster.member(0));
+    let recorder = record(site, 0);
+    reaches(shared, put(site, "/a"));
+    drop(recorder);
+    member.kill();
+    fs::remove_dir_all(member.data_dir()).unwrap();
+    member.start();
+    let [.., last] = ["/x", "/y", "/z"].map(|key| put(site, key));
+    let _recorder = record(site, 0);
+    wait_for("the end of a round", || status(site, 0).destinations[0].revision == last);
+    assert_eq!(spans(&timelines(shared)), [(1, 2), (last, last)]);
 }
 
 #[test]
