@@ -1,7 +1,7 @@
 //! Checks whether files outlast a power cut: a file must be on disk before it gets its name, and the directory after that. Records the
 //! system calls of a process in their order.
 
-use crate::stepping::{Call, trace};
+use crate::stepping::{Call, held, release, trace};
 use anyhow::{Context as _, Result, ensure};
 use nix::libc;
 use nix::sys::ptrace;
@@ -9,11 +9,10 @@ use nix::unistd::Pid;
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
 use std::fs::{self, File};
-use std::io::Write as _;
 use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::Command;
 
 /// The file descriptor of the working directory.
 const HERE: u64 = libc::AT_FDCWD.cast_unsigned() as u64;
@@ -42,14 +41,8 @@ pub enum Event {
 ///
 /// When it cannot be traced, or fails.
 pub fn watch(command: &Command) -> Result<Vec<Event>> {
-    // It waits for the tracer, so that nothing is missed.
-    let mut held = Command::new("/bin/sh");
-    held.args(["-c", "read -r line && exec \"$@\"", "sh"]).arg(command.get_program()).args(command.get_args());
-    held.envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
-    let mut child = held.stdin(Stdio::piped()).stdout(Stdio::null()).spawn()?;
-    let begin = |child: &mut Child| Ok(child.stdin.take().context("its input")?.write_all(b"go\n")?);
     let (mut events, mut syncing) = (Vec::new(), BTreeMap::new());
-    let code = trace(&mut child, begin, |thread| {
+    let code = trace(&mut held(command)?, release, |thread| {
         match ptrace::syscall_info(thread)?.op {
             libc::PTRACE_SYSCALL_INFO_ENTRY => match event(thread)? {
                 Some(Event::Sync(path)) => drop(syncing.insert(thread, path)),

@@ -10,7 +10,8 @@ use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::Pid;
 use std::fs;
-use std::process::Child;
+use std::io::Write as _;
+use std::process::{Child, Command, Stdio};
 
 /// On all architectures.
 const CALLS: &[libc::c_long] = &[
@@ -39,6 +40,27 @@ pub struct Walked {
     pub steps: u64,
     /// Its exit code; none if it was killed.
     pub code: Option<i32>,
+}
+
+/// Starts the command without output. It waits for [`release`], so that a tracer misses nothing.
+///
+/// # Errors
+///
+/// When there is no shell.
+pub fn held(command: &Command) -> Result<Child> {
+    let mut held = Command::new("/bin/sh");
+    held.args(["-c", "read -r line && exec \"$@\"", "sh"]).arg(command.get_program()).args(command.get_args());
+    held.envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    Ok(held.stdin(Stdio::piped()).stdout(Stdio::null()).spawn()?)
+}
+
+/// Lets a process of [`held`] begin.
+///
+/// # Errors
+///
+/// When it has ended.
+pub fn release(child: &mut Child) -> Result<()> {
+    Ok(child.stdin.take().context("its input")?.write_all(b"go\n")?)
 }
 
 /// Lets a process that waits for its input continue with `begin`, and kills it at the step with that number, from 1, if there is one.

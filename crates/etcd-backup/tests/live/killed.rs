@@ -2,10 +2,10 @@
 
 use super::{Site, wait};
 use etcd_testbed::{Options, Version, wait_for};
+use etcd_trial::stepping::{held, release, walk};
 use serde_json::json;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
-use std::time::Duration;
 
 /// Killed at any moment: what looks like a snapshot is whole, and what is known is what was known before or after.
 #[test]
@@ -16,20 +16,20 @@ fn a_killed_run_leaves_no_partial_files() {
     }
     site.configure(0, &json!({ "window": 1, "grace": 2, "keep": 2 }));
     site.run(0, &[]).ok();
-    let (mut killed, mut whole) = (0, 0);
-    for round in 0..40_u64 {
-        let mut child = site.spawn(0);
-        std::thread::sleep(Duration::from_millis(5 + round * 83 % 700));
-        child.kill().unwrap();
-        let code = wait(child).code;
-        whole += u32::from(code == Some(0));
-        killed += u32::from(code.is_none());
+    let run = |kill_at| {
+        site.after_the_window(0);
+        walk(&mut held(&site.command(0, &[])).unwrap(), release, kill_at).unwrap()
+    };
+    // Later runs also delete files, so they have at least as many steps.
+    let whole = run(None);
+    assert_eq!(whole.code, Some(0));
+    for part in 1..=10 {
+        assert_eq!(run(Some((part * whole.steps).div_ceil(11))).code, None, "kill {part} of {whole:?}");
         assert!(!site.snapshots(0).is_empty());
         assert_eq!(site.status(0)["cluster"], "main");
         let metrics = fs::read_to_string(site.disk(0).join("etcd_backup.prom")).unwrap();
         assert!(metrics.contains("etcd_backup_info{") && metrics.ends_with("\"} 1\n"));
     }
-    assert!(killed > 5, "{killed} killed, {whole} not");
     site.after_the_window(0);
     site.run(0, &[]).ok();
     let left = fs::read_dir(site.dir(0))
