@@ -9,6 +9,8 @@ mod expected;
 mod grants;
 /// Whether records are a possible history.
 mod history;
+/// The leases, users and roles that the log has left.
+mod names;
 /// Sets of key ranges.
 mod ranges;
 
@@ -17,7 +19,7 @@ pub(crate) use expected::DEPTH;
 use crate::log::Log;
 use crate::record::{Name, Record, hash, hash_put};
 use crate::report::{Revisions, shown};
-use crate::tables::{LEASES, Tables};
+use crate::tables::Tables;
 use crate::zeros::{Stored, ZeroedEnds};
 use etcd_database::remains::{Element, Hole};
 use expected::{Expected, Key};
@@ -116,7 +118,7 @@ impl<'a> Check<'a> {
             ));
         }
 
-        let expected = log.map(|log| Expected::read(log, tables)).transpose()?.unwrap_or_default();
+        let expected = log.map(|log| Expected::read(log, tables, !has_checksums)).transpose()?.unwrap_or_default();
         let (logged, suspects, zeroed_ends) = Default::default();
         Ok(Self {
             tables,
@@ -188,7 +190,9 @@ impl<'a> Check<'a> {
         for key in self.zeroed_ends.keys() {
             self.flaws.in_key(key, "has a value that ends in a sector of zeros");
         }
-        self.check_names();
+        for (bucket, difference) in &self.expected.names.wrong {
+            self.flaws.in_bucket(bucket, difference);
+        }
         self.check_logged_keys(revision);
         (revision, self.flaws)
     }
@@ -204,21 +208,6 @@ impl<'a> Check<'a> {
             Some("lacks a change that the log has")
         } else {
             None
-        }
-    }
-
-    fn check_names(&mut self) {
-        for ((bucket, name), exists) in &self.expected.names {
-            if exists.is_some_and(|exists| exists != self.tables.get(bucket).contains_key(name)) {
-                let name = name
-                    .first_chunk()
-                    .filter(|_| *bucket == LEASES)
-                    .map_or_else(|| shown(name), |id| format!("{:x}", u64::from_be_bytes(*id)));
-                self.flaws.in_bucket(bucket, format_args!("{name} is not as the log has left it"));
-            }
-        }
-        for (bucket, name) in &self.expected.grants.wrong {
-            self.flaws.in_bucket(bucket, format_args!("{} lacks the last grant or revocation in the log", shown(name)));
         }
     }
 

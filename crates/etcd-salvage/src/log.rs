@@ -131,9 +131,9 @@ impl Log {
         self.entry(index).map(|entry| Request::of(&entry))
     }
 
-    /// The requests of all entries that are there up to this index, on both sides of each gap.
-    pub(crate) fn requests_through(&self, last: u64) -> impl Iterator<Item = io::Result<Request>> {
-        self.merged.after(0).take_while(move |index| *index <= last).map(|index| self.request(index))
+    /// The indexes of all entries that are there up to this one, on both sides of each gap.
+    pub(crate) fn indexes_through(&self, last: u64) -> impl DoubleEndedIterator<Item = u64> {
+        self.merged.through(last)
     }
 
     /// The size of the entries from after the first index to the second one.

@@ -71,11 +71,11 @@ impl<'a> Overflows<'a> {
     }
 
     fn compare_with_log(&mut self, log: &Log, applied: u64) -> io::Result<()> {
-        for request in log.requests_through(applied) {
+        for index in log.indexes_through(applied) {
             if self.places.is_empty() {
                 break;
             }
-            for write in request?.operations() {
+            for write in log.request(index)?.operations() {
                 if let Write::Put(put) = write {
                     self.compare(&put.key, &put.value, None, "the log")?;
                 }

@@ -235,7 +235,11 @@ impl Cluster {
     }
 
     /// The same for commands that may fail.
-    pub(crate) fn try_etcdctl(&self, arguments: &[&str]) -> Result<String, String> {
+    ///
+    /// # Errors
+    ///
+    /// The message of etcdctl.
+    pub fn try_etcdctl(&self, arguments: &[&str]) -> Result<String, String> {
         let user = self.root_password.map(|password| format!("root:{password}"));
         self.run_etcdctl(user.as_deref(), arguments, Stdio::null())
     }

@@ -4,13 +4,13 @@
 //! overwritten with newer ones. Only the log shows that such a database lags behind its applied index, or is ahead of it.
 
 use super::admission::Admission;
-use super::grants::Grants;
+use super::names::Names;
 use super::ranges::Ranges;
 use crate::log::Log;
 use crate::record::{hash, hash_put};
 use crate::request::{Operation, Put, Request, Txn, Write};
-use crate::tables::{LEASES, ROLES, Tables, USERS};
-use std::collections::{BTreeMap, HashMap, HashSet};
+use crate::tables::Tables;
+use std::collections::{HashMap, HashSet};
 use std::io;
 
 /// How many writes before and after the applied index are read. This bounds the memory.
@@ -47,9 +47,7 @@ pub(super) struct Expected {
     pub(super) touched: HashSet<u64>,
     /// A key with a revision that cannot be its last one, because a transaction would have changed it then.
     pub(super) superseded: HashSet<(u64, i64)>,
-    /// Whether a lease, user or role exists, if that is known, by its bucket and name.
-    pub(super) names: BTreeMap<(&'static str, Vec<u8>), Option<bool>>,
-    pub(super) grants: Grants,
+    pub(super) names: Names,
     deleted: Ranges,
     perhaps_deleted: Ranges,
     /// Whether a lease was revoked later, which deletes keys.
@@ -58,24 +56,31 @@ pub(super) struct Expected {
 }
 
 impl Expected {
-    pub(super) fn read(log: &Log, tables: &Tables) -> io::Result<Self> {
+    pub(super) fn read(log: &Log, tables: &Tables, crosses_gaps: bool) -> io::Result<Self> {
         let (mut expected, applied) = (Self::default(), tables.applied());
         for index in (applied..log.reach(applied)).map(|before| before + 1) {
             let request = log.request(index)?;
             expected.note_later(&request);
-            expected.grants.note(&request, false, tables);
+            expected.names.note_later(&request, tables);
             if expected.later_puts.len() >= DEPTH {
                 break;
             }
         }
 
+        // One lost entry can change any number of keys, but only one lease, user or role.
         let (mut admission, mut writes) = (Admission::new(tables), 0);
-        for index in (log.gap_before(applied)..applied).rev().map(|before| before + 1) {
+        let (gap, mut following) = (log.gap_before(applied), applied);
+        for index in log.indexes_through(applied).rev().take_while(|index| crosses_gaps || *index > gap) {
             let request = log.request(index)?;
-            writes += request.operations().len();
+            expected.names.note_lost(following - index);
+            following = index - 1;
+
             let is_admitted = admission.undo(&request);
-            expected.note(&request, is_admitted);
-            expected.grants.note(&request, is_admitted, tables);
+            expected.names.note(&request, is_admitted, tables);
+            if index > gap {
+                expected.note(&request, is_admitted);
+            }
+            writes += request.operations().len();
             if writes >= DEPTH {
                 break;
             }
@@ -94,15 +99,10 @@ impl Expected {
                 self.later_puts.insert(hash_put(&put.key, &put.value));
             }
         }
-        // etcd 3.4 saves the applied index only with some requests, so the database may have the results of later ones.
-        self.names.extend(names(request).map(|(name, _)| (name, None)));
     }
 
     /// Takes the requests backwards, so the first one that is about something decides.
     fn note(&mut self, request: &Request, is_admitted: bool) {
-        for (name, exists) in names(request) {
-            self.names.entry(name).or_insert(is_admitted.then_some(exists));
-        }
         self.is_before_revoke |= request.lease_revoke.is_some();
 
         let writes = request.operations();
@@ -155,24 +155,4 @@ fn guard(txn: &Txn) -> Option<(&[u8], i64)> {
     });
     let only_reads_otherwise = txn.failure.iter().all(|operation| operation.write().is_none());
     compare.requires_revision().filter(|_| changes_it && only_reads_otherwise).map(|revision| (&*compare.key, revision))
-}
-
-/// The lease, user or role that a request adds or removes, and whether it exists afterwards.
-fn names(request: &Request) -> impl Iterator<Item = ((&'static str, Vec<u8>), bool)> {
-    let granted = request.lease_grant.as_ref().map(|grant| (grant.id, true));
-    let revoked = request.lease_revoke.as_ref().map(|revoke| (revoke.id, false));
-    let lease = granted.or(revoked).map(|(id, exists)| ((LEASES, id.to_be_bytes().to_vec()), exists));
-
-    let of_access = [
-        (USERS, &request.user_add, true),
-        (USERS, &request.user_delete, false),
-        (ROLES, &request.role_add, true),
-        (ROLES, &request.role_delete, false),
-    ];
-    let of_access = of_access.into_iter().filter_map(|(bucket, named, exists)| {
-        // etcd refuses an empty name, and keeps root while authentication is on.
-        let name = named.as_ref().map(|named| &named.name).filter(|name| !name.is_empty() && *name != b"root")?;
-        Some(((bucket, name.clone()), exists))
-    });
-    lease.into_iter().chain(of_access)
 }

@@ -13,20 +13,22 @@ pub(super) struct Grants {
     changed: HashSet<(&'static str, Vec<u8>)>,
     /// Roles that were added or deleted later, so that they may not have existed.
     replaced: HashSet<Vec<u8>>,
-    /// Those that the database has otherwise.
-    pub(super) wrong: Vec<(&'static str, Vec<u8>)>,
 }
 
 impl Grants {
-    /// `is_carried_out` says that etcd has certainly admitted the request, and that the database has applied it.
-    pub(super) fn note(&mut self, request: &Request, is_carried_out: bool, tables: &Tables) {
+    /// Returns the bucket and the name of a user or role that the database has otherwise. `is_carried_out` says that etcd has
+    /// certainly admitted the request, and that the database has applied it.
+    pub(super) fn note(
+        &mut self,
+        request: &Request,
+        is_carried_out: bool,
+        tables: &Tables,
+    ) -> Option<(&'static str, Vec<u8>)> {
         self.replaced.extend(request.role_add.iter().chain(&request.role_delete).map(|role| role.name.clone()));
         let user = request.changed_user().map(|name| (USERS, name.to_vec()));
-        let Some(name) = user.or_else(|| request.changed_role().map(|name| (ROLES, name.to_vec()))) else { return };
+        let name = user.or_else(|| request.changed_role().map(|name| (ROLES, name.to_vec())))?;
 
-        if self.changed.insert(name.clone()) && is_carried_out && self.is_contradicted(request, tables) {
-            self.wrong.push(name);
-        }
+        (self.changed.insert(name.clone()) && is_carried_out && self.is_contradicted(request, tables)).then_some(name)
     }
 
     fn is_contradicted(&self, request: &Request, tables: &Tables) -> bool {

@@ -69,6 +69,11 @@ impl Merged {
         self.stretches.iter().flat_map(move |(first, stretch)| index.saturating_add(1).max(*first)..=stretch.last)
     }
 
+    /// The indexes of all entries up to this one.
+    pub(super) fn through(&self, index: u64) -> impl DoubleEndedIterator<Item = u64> {
+        self.stretches.iter().flat_map(move |(first, stretch)| *first..=stretch.last.min(index))
+    }
+
     pub(super) fn end(&self) -> u64 {
         self.stretches.last_key_value().map_or(0, |(_, stretch)| stretch.last)
     }

@@ -1,19 +1,26 @@
-//! Pages of users and roles that have the right names, and other grants than the log.
+//! Pages of users and roles that are not as the log has left them.
 
 use super::runs::{damage, salvage_of};
 use etcd_salvage::{Report, Salvage, Verdict};
 use etcd_testbed::{Cluster, Options, Version};
-use etcd_trial::salvage::image::DB;
+use etcd_trial::salvage::image::{Content, DB};
 use test_case::test_case;
 
 const FIRST: &str = "role add one; role add two; user add app:secret; user grant-role app one; \
     role grant-permission one read /a";
 
+/// The last entry of the log that has these bytes is lost.
+const LOST: &[u8] = b"lost";
+
+fn offsets(content: &Content, bytes: &[u8]) -> Vec<usize> {
+    Vec::from_iter((0..content.used().len()).filter(|at| content.used()[*at..].starts_with(bytes)))
+}
+
 /// Salvages a member after these commands, which may fail, with bytes of its database replaced.
-fn salvage(version: Version, commands: &str, replaced: Option<(&[u8], &[u8])>) -> Report {
-    let cluster = Cluster::start(version, 1, Options::default());
+fn salvage(version: Version, options: Options, commands: &str, replaced: Option<(&[u8], &[u8])>) -> Report {
+    let cluster = Cluster::start(version, 1, options);
     for command in [FIRST, commands].join("; ").split("; ") {
-        let result = cluster.etcdctl_as(None, &Vec::from_iter(command.split(' ')));
+        let result = cluster.try_etcdctl(&Vec::from_iter(command.split(' ')));
         assert!(result.is_ok() || commands.contains(command), "{result:?}");
     }
     // etcd 3.4 saves the applied index with a put. After the restart, both meta pages have it.
@@ -22,9 +29,12 @@ fn salvage(version: Version, commands: &str, replaced: Option<(&[u8], &[u8])>) -
     cluster.member(0).stop();
 
     damage(cluster.member(0), |image| {
+        let log = super::log(image);
+        if let Some(offset) = offsets(log, LOST).pop() {
+            log.set(offset, &[0; 4]);
+        }
         let (db, Some((old, new))) = (image.file(DB), replaced) else { return };
-        let offsets = Vec::from_iter((0..db.used().len()).filter(|at| db.used()[*at..].starts_with(old)));
-        offsets.into_iter().for_each(|offset| db.set(offset, new));
+        offsets(db, old).into_iter().for_each(|offset| db.set(offset, new));
     });
     let salvage = Salvage { etcd: version.executable("etcd"), ..salvage_of(cluster.member(0).data_dir()) };
     salvage.write(&cluster.directory().join("salvaged.db")).unwrap()
@@ -36,7 +46,22 @@ fn salvage(version: Version, commands: &str, replaced: Option<(&[u8], &[u8])>) -
 #[test_case("role grant-permission one read /b", b"\x12\x02/b", b"\x12\x02/c", "authRoles, one"; "a granted permission")]
 fn the_log_shows_a_lost_change(command: &str, old: &[u8], new: &[u8], place: &str) {
     let cause = format!("db cannot be used: in the bucket {place} lacks the last grant or revocation");
-    super::is(&salvage(Version::Debian, command, Some((old, new))), Verdict::Complete, &[&cause]);
+    super::is(&salvage(Version::Debian, Options::default(), command, Some((old, new))), Verdict::Complete, &[&cause]);
+}
+
+#[test_case(Options::default(), "role add kept-1; role add kept-2; put /lost 1"; "more than entries are lost")]
+#[test_case(Options::auth("secret"), "role add kept-1; put /a 1; put /lost 1"; "no user or role has changed since")]
+fn the_log_before_a_gap_shows_missing_roles(options: Options, commands: &str) {
+    let report = salvage(Version::Debian, options, commands, Some((b"kept-", b"kelp-")));
+    super::is(&report, Verdict::Consistent, &["db cannot be used: in the bucket authRoles, kept-1 is not as the log"]);
+}
+
+#[test_case(Options::default(); "without authentication")]
+#[test_case(Options::auth("secret"); "with authentication")]
+fn a_lost_entry_explains_a_missing_role(options: Options) {
+    let report = salvage(Version::Debian, options, "role add lost; put /a 1; role delete lost", None);
+    super::is(&report, Verdict::Complete, &["is damaged at byte"]);
+    assert_eq!(report.damage.len(), 1, "{report}");
 }
 
 #[test]
@@ -51,7 +76,7 @@ fn refused_and_replaced_grants_are_no_damage_by_version() {
         "role add less; role grant-permission less read /a /c; role revoke-permission less /a",
     ];
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
-        let report = salvage(version, &commands.join("; "), None);
+        let report = salvage(version, Options::default(), &commands.join("; "), None);
         assert!(report.verdict == Verdict::Complete && report.damage.is_empty(), "{report}");
     }
 }
