@@ -1,6 +1,6 @@
 //! Checks that the records of a database are a history that etcd can have written.
 //!
-//! After the last compaction, no revision is missing, and each change of a key follows from its previous one. Before it,
+//! After the last compaction, no revision is missing, and each change of a key follows from its previous one. Up to it,
 //! each key has one record.
 
 use super::Flaws;
@@ -44,7 +44,7 @@ impl History {
             false => self.keys.insert(hash(fields.key), generation(fields.version)),
         };
         let follows = match (name.deletes, fields.version) {
-            _ if name.revision < self.finished => previous.is_none(),
+            _ if name.revision <= self.finished => previous.is_none(),
             _ if name.revision <= self.compacted => true,
             (true, _) => previous.is_some(),
             (false, 1) => previous.is_none() && fields.create_revision == name.revision,

@@ -1,8 +1,8 @@
 //! Salvage of real data directories. The judge is a client's journal of what it was told, and a server with the result.
 
-mod access;
 mod refused;
 mod runs;
+mod stale;
 mod values;
 
 use etcd_salvage::{Directory, Report, Verdict};

@@ -1,4 +1,4 @@
-//! Pages of users and roles that are not as the log has left them.
+//! Pages that are valid, and are not as the log has left them.
 
 use super::runs::{damage, salvage_of};
 use etcd_salvage::{Report, Salvage, Verdict};
@@ -62,6 +62,14 @@ fn a_lost_entry_explains_a_missing_role(options: Options) {
     let report = salvage(Version::Debian, options, "role add lost; put /a 1; role delete lost", None);
     super::is(&report, Verdict::Complete, &["is damaged at byte"]);
     assert_eq!(report.damage.len(), 1, "{report}");
+}
+
+#[test]
+fn a_finished_compaction_leaves_nothing_that_its_own_revision_has_replaced() {
+    let [old, new] = [2_i64, 3].map(|revision| [&b"finishedCompactRev"[..], &revision.to_be_bytes()].concat());
+    let commands = "put /a 1; put /a 2; compact --physical 2";
+    let report = salvage(Version::Debian, Options::default(), commands, Some((&old, &new)));
+    super::is(&report, Verdict::Complete, &["db cannot be used: the key /a has a change at revision 3 that does not"]);
 }
 
 #[test]
