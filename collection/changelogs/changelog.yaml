@@ -366,6 +366,8 @@ releases:
         in a circle between the recovery and the takeover.
       - A node of kubeadm that has a new address gets the steps by hand, instead of
         commands that are refused.
+      - A recorder closes a gap in a destination with the changes in its base, if
+        another member had recorded further before a compaction.
       - A recorder notices other data in the last revision of its timeline also if
         the member has compacted that revision, as a restored one has. Of two timelines
         that meet at one revision, the later one is read.
