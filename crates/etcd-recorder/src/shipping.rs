@@ -2,7 +2,7 @@
 //!
 //! There is no election. Each member makes sure that the destination has what it has: the leader at once, and the others after they have
 //! given the leader time. So they make up for its gaps and failures, and overlaps are harmless. Without changes, only the leader makes
-//! a request, once an hour.
+//! a request, once an hour. For some minutes after a gap, all look whether another member has narrowed it.
 
 /// Segments from a base, for a gap in a destination.
 mod bridge;
