@@ -128,6 +128,21 @@ impl Sample {
         Ok(Some(report))
     }
 
+    /// Leaves its files in a new directory, beside those before the damage. No seed makes the same ones again.
+    ///
+    /// # Errors
+    ///
+    /// When they cannot be written.
+    pub fn keep(&self, scene: &Scene) -> Result<PathBuf> {
+        let dir = tempfile::Builder::new().prefix("wrong-salvage-").tempdir()?.keep();
+        self.write(scene, &dir.join("damaged"))?;
+        Self::whole(scene).write(scene, &dir.join("sound"))?;
+        for backup in &self.backups {
+            std::fs::copy(backup, dir.join(backup.file_name().context("a backup has no name")?))?;
+        }
+        Ok(dir)
+    }
+
     fn check(&self, scene: &Scene, judge: &mut Judge, snapshot: &Path, report: &Report) -> Result<()> {
         let found = judge.read(snapshot, report.verdict != Verdict::Partial)?;
         let Some(found) = found else { return Ok(()) };
@@ -150,7 +165,7 @@ impl Sample {
 ///
 /// # Errors
 ///
-/// With the number and the damage of each copy whose result is wrong.
+/// With the number, the files and the damage of each copy whose result is wrong.
 pub fn run(scene: &Scene, samples: u32, seed: u64, outcomes: &mut Outcomes) -> Result<()> {
     let mut judge = Judge::new(scene.version);
     let whole = Sample::whole(scene).salvage(scene, &mut judge).context("without damage")?.context("no data")?;
@@ -168,7 +183,8 @@ pub fn run(scene: &Scene, samples: u32, seed: u64, outcomes: &mut Outcomes) -> R
                 Verdict::Partial => "partial",
             },
             Err(error) => {
-                wrong.push(format!("copy {number}, with {:?} and {:?}: {error:#}", sample.damage, sample.backups));
+                let files = sample.keep(scene)?;
+                wrong.push(format!("copy {number} in {}, with {:?}: {error:#}", files.display(), sample.damage));
                 "wrong"
             }
         };
