@@ -51,6 +51,8 @@ pub(crate) struct Base<'a> {
     pub(crate) source: Option<(&'a Database, Bolt<'a>)>,
     /// Whether it is the transaction before the last one. The next one may have overwritten some of its pages.
     pub(crate) is_older: bool,
+    /// Whether transactions are missing between the meta pages of its file, which bbolt writes in turns.
+    pub(crate) has_lost_writes: bool,
     pub(crate) buckets: Buckets,
 }
 
@@ -62,10 +64,11 @@ impl<'a> Base<'a> {
             return Err("it does not start with a bbolt database".to_owned());
         }
 
+        let has_lost_writes = matches!(metas[..], [newer, older] if newer.transaction() - older.transaction() > 1);
         let count = if database.holder == Holder::Backup { 1 } else { 2 };
         let bases = metas.into_iter().take(count).enumerate().map(|(age, bolt)| {
             let buckets = Buckets::read(&mut Survey::new(&bolt)).map_err(|error| error.to_string())?;
-            Ok(Self { source: Some((database, bolt)), is_older: age > 0, buckets })
+            Ok(Self { source: Some((database, bolt)), is_older: age > 0, has_lost_writes, buckets })
         });
         let mut bases = bases.collect::<Result<Vec<Self>, String>>()?;
 
@@ -119,6 +122,14 @@ impl<'a> Base<'a> {
         let backup = self.database().filter(|database| database.holder == Holder::Backup)?;
         let failure = etcd_database::verify_with(&backup.path, "it", false, |_| Ok(())).err()?;
         failure.msg.split("; ").next().map(str::to_owned)
+    }
+
+    /// Whether a whole backup contradicts its users or roles. Each change of those makes a revision of the authentication.
+    pub(crate) fn has_other_access_than(&self, backup: &Base<'_>) -> bool {
+        let (own, other) = (&self.buckets.tables, &backup.buckets.tables);
+        let is_comparable = !self.has_checksums() && backup.has_checksums() && backup.database().is_some();
+        let differs = || own.auth_revision() == other.auth_revision() && own.hash_access() != other.hash_access();
+        is_comparable && differs() && backup.fault_of_backup().is_none()
     }
 
     /// Reads all of it, and returns its revision and its flaws. `member` is the ID of the member that has it.

@@ -31,6 +31,8 @@ pub(crate) struct Choice<'a> {
     databases: Vec<&'a Database>,
     /// The best one first.
     bases: Vec<Base<'a>>,
+    /// Backups with other members. The cluster may have been restored from one, and still have its values.
+    foreign: Vec<Base<'a>>,
     /// The ID of the member in each directory.
     owners: HashMap<usize, u64>,
     /// For the bases that were checked: the revision, and whether it is sound.
@@ -57,24 +59,22 @@ impl<'a> Choice<'a> {
             Some(Holder::Backup) => !members.is_empty() && !base.knows_any(&members),
             _ => false,
         };
-        damage.extend(
-            bases
-                .extract_if(.., |base| is_foreign(base))
-                .map(|base| format!("{base} has other members, and is not used")),
-        );
+        let foreign = bases.extract_if(.., |base| is_foreign(base)).collect_vec();
+        damage.extend(foreign.iter().map(|base| format!("{base} has other members, so the log cannot continue it")));
 
         bases.extend(log.starts_empty().then(Base::default));
+        // An older meta page with a later entry leads to a transaction that was not finished, and perhaps not all written.
         bases.sort_by_key(|base| {
             (
                 is_detached(base, log),
                 Reverse(log.reach(base.applied())),
                 base.has_checksums(),
-                Reverse(base.applied()),
                 base.is_older,
+                Reverse(base.applied()),
             )
         });
         damage.extend(log.damage());
-        Self { log, replay, databases, bases, owners, checked: BTreeMap::new(), damage }
+        Self { log, replay, databases, bases, foreign, owners, checked: BTreeMap::new(), damage }
     }
 
     /// Leaves the snapshot in the scratch directory.
@@ -160,11 +160,38 @@ impl<'a> Choice<'a> {
             results.push((current, digest));
         }
 
-        let doubts = match results.as_slice() {
-            [(first, other), .., (_, own)] => Some(self.disagreement(own, other, &self.bases[*first])?),
-            _ => overflow::doubts(&self.bases[current], log, &self.bases).map_err(unreadable)?,
-        };
-        Ok(Made { doubts, ..self.made(current) })
+        let [(first, other), .., (_, own)] = results.as_slice() else { return self.make_alone(current) };
+        Ok(Made { doubts: Some(self.disagreement(own, other, &self.bases[*first])?), ..self.made(current) })
+    }
+
+    /// For a result that no other file confirms. If the last transaction has lost a write, the one before it may be whole.
+    fn make_alone(&mut self, position: usize) -> Result<Made, Failure> {
+        let Some(doubts) = self.doubts(position)? else { return Ok(self.made(position)) };
+
+        let (log, last) = (self.log, self.log.reach(self.bases[position].applied()));
+        let older = self.first_sound(|base| base.is_older && log.reach(base.applied()) == last)?;
+        // With another auth revision, it could have the same stale users, and no backup would show that.
+        match older.filter(|older| *older != position && !doubts.users_may_be_back) {
+            Some(older) if self.doubts(older)?.is_none() => {
+                self.damage.extend(doubts.notes);
+                self.replay_base(older)?;
+                Ok(self.made(older))
+            }
+            _ => Ok(Made { doubts: Some(doubts), ..self.made(position) }),
+        }
+    }
+
+    /// What the copies of some of its parts say against a base.
+    fn doubts(&self, position: usize) -> Result<Option<Doubts>, Failure> {
+        let base = &self.bases[position];
+        let backups = self.bases.iter().chain(&self.foreign).filter(|other| other.has_checksums()).collect_vec();
+        let mut doubts = overflow::doubts(base, self.log, &backups, &self.databases).map_err(unreadable)?;
+        if let Some(backup) = self.bases.iter().find(|other| base.has_other_access_than(other)) {
+            let doubts = doubts.get_or_insert_default();
+            doubts.users_may_be_back = true;
+            doubts.notes.push(format!("{backup} has other users or roles than {base}, with the same auth revision"));
+        }
+        Ok(doubts)
     }
 
     fn made(&self, position: usize) -> Made {

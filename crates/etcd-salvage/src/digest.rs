@@ -2,7 +2,7 @@
 
 use crate::base::Base;
 use crate::record::{Record, hash, hash_put};
-use crate::tables::{LEASES, ROLES, USERS};
+use crate::tables::LEASES;
 use std::collections::{BTreeSet, HashMap};
 use std::io;
 
@@ -13,7 +13,6 @@ pub(crate) struct Digest {
     /// For the hash of each key, that of its last record.
     keys: HashMap<u64, u64>,
     leases: u64,
-    /// Without passwords, to which etcd 3.4 adds another salt each time that it applies them.
     pub(crate) access: u64,
 }
 
@@ -32,8 +31,7 @@ impl Digest {
             Ok(())
         })?;
 
-        let users = tables.get(USERS).keys().filter_map(|name| tables.user(name)).map(|user| (user.name, user.roles));
-        let access = hash((tables.is_auth_enabled(), Vec::from_iter(users), tables.get(ROLES)));
+        let access = hash((tables.is_auth_enabled(), tables.hash_access()));
         Ok(Self { revision, keys, leases: hash(Vec::from_iter(tables.get(LEASES).keys())), access })
     }
 

@@ -1,14 +1,16 @@
 //! Finds stale pages within values. An overflow page has neither a header nor a checksum, so only another copy of the
-//! value shows that: a put before a gap in the log, or the record in a backup, whether or not the log continues that.
+//! value shows that: a put before a gap in the log, or the record in a backup, in a freed leaf, or in the database of
+//! another member, whether or not the log continues those.
 
-use crate::base::Base;
+use crate::base::{Base, Database};
 use crate::log::Log;
 use crate::record::{Record, hash};
 use crate::report::{Doubts, shown};
 use crate::request::Write;
+use crate::zeros::Stored;
+use etcd_database::remains;
 use itertools::Itertools;
-use std::collections::{BTreeMap, HashMap};
-use std::fs::File;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io;
 use std::os::unix::fs::FileExt;
 
@@ -26,24 +28,38 @@ struct Place {
     length: usize,
 }
 
-/// The keys of a base whose values the log or a backup among the bases contradicts, if there are any.
-pub(crate) fn doubts(base: &Base<'_>, log: &Log, bases: &[Base<'_>]) -> io::Result<Option<Doubts>> {
+/// The keys of a base whose values a copy contradicts, if there are any. In a file that is known to have lost writes, also
+/// those that no copy confirms.
+pub(crate) fn doubts(
+    base: &Base<'_>,
+    log: &Log,
+    backups: &[&Base<'_>],
+    databases: &[&Database],
+) -> io::Result<Option<Doubts>> {
     let Some(mut overflows) = Overflows::of(base)? else { return Ok(None) };
     overflows.compare_with_log(log, base.applied())?;
-    bases.iter().filter(|base| base.has_checksums()).try_for_each(|backup| overflows.compare_with_backup(backup))?;
+    backups.iter().try_for_each(|backup| overflows.compare_with_backup(backup))?;
+    databases.iter().try_for_each(|database| overflows.compare_with_leaves(database))?;
 
     let note =
         |holder| format!("a page within a value of {base} is that of another write: {holder} has other bytes there");
-    Ok((!overflows.contradicted.is_empty()).then(|| Doubts {
-        keys: overflows.contradicted.keys().map(|key| shown(key)).collect(),
-        notes: overflows.contradicted.values().unique().map(note).collect(),
-        ..Doubts::default()
-    }))
+    let mut notes = overflows.contradicted.values().unique().map(note).collect_vec();
+    let mut keys = BTreeSet::from_iter(overflows.contradicted.keys().cloned());
+    if base.has_lost_writes && !overflows.places.is_empty() {
+        notes.push(format!(
+            "the meta pages of {} do not follow each other, so it has lost writes, and no copy confirms some large values",
+            overflows.database.name
+        ));
+        keys.extend(overflows.unconfirmed_keys(base)?);
+    }
+
+    let keys = keys.iter().map(|key| shown(key)).collect_vec();
+    Ok((!keys.is_empty()).then(|| Doubts { keys, notes, ..Doubts::default() }))
 }
 
 /// The values of a base that reach into an overflow page, and that no copy has confirmed so far.
 struct Overflows<'a> {
-    file: &'a File,
+    database: &'a Database,
     page_size: usize,
     /// By the hash of the key.
     places: HashMap<u64, Place>,
@@ -67,7 +83,7 @@ impl<'a> Overflows<'a> {
             }
             Ok(())
         })?;
-        Ok(Some(Self { file: &database.file, page_size, places, contradicted: BTreeMap::new() }))
+        Ok(Some(Self { database, page_size, places, contradicted: BTreeMap::new() }))
     }
 
     fn compare_with_log(&mut self, log: &Log, applied: u64) -> io::Result<()> {
@@ -101,12 +117,43 @@ impl<'a> Overflows<'a> {
         Ok(())
     }
 
+    /// A record never changes, but bbolt copies it with each change of its leaf. Those copies have no checksums either, so
+    /// they clear no value that another copy has contradicted.
+    fn compare_with_leaves(&mut self, database: &Database) -> io::Result<()> {
+        let Some(pages) = remains::pages(&database.file)?.filter(|_| !self.places.is_empty()) else { return Ok(()) };
+        let is_own = database.path == self.database.path;
+        let holder = format!("another leaf of {}", database.name);
+        remains::scan(&pages, &mut |leaf| {
+            for (element, stored) in Stored::all_of(leaf) {
+                let Some(copy) = Record::of(element) else { continue };
+                let key = copy.fields.key;
+                let is_other = |place: &Place| !is_own || place.offset != copy.value_offset();
+                let is_wanted =
+                    self.places.get(&hash(key)).is_some_and(is_other) && !self.contradicted.contains_key(key);
+                if is_wanted && !stored.has_zeroed_sector() {
+                    self.compare(key, copy.fields.value, Some(copy.name.revision), &holder)?;
+                }
+            }
+            Ok(())
+        })
+    }
+
+    fn unconfirmed_keys(&self, base: &Base<'_>) -> io::Result<BTreeSet<Vec<u8>>> {
+        let mut keys = BTreeSet::new();
+        base.leaves(&mut |leaf| {
+            let all = leaf.iter().filter_map(Record::of).map(|record| record.fields.key);
+            keys.extend(all.filter(|key| self.places.contains_key(&hash(key))).map(<[u8]>::to_vec));
+            Ok(())
+        })?;
+        Ok(keys)
+    }
+
     /// The log does not say which revision a put has made.
     fn compare(&mut self, key: &[u8], copy: &[u8], revision: Option<i64>, holder: &str) -> io::Result<()> {
         let fits = |place: &&Place| place.length == copy.len() && revision.is_none_or(|found| found == place.revision);
         let Some(place) = self.places.get(&hash(key)).filter(fits) else { return Ok(()) };
         let mut value = vec![0; place.length];
-        self.file.read_exact_at(&mut value, place.offset)?;
+        self.database.file.read_exact_at(&mut value, place.offset)?;
 
         if value == copy {
             self.places.remove(&hash(key));

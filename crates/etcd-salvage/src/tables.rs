@@ -1,5 +1,6 @@
 //! All buckets of a database but that of the keys. They are small, and held in memory.
 
+use crate::record::hash;
 use crate::zeros::{Stored, ZeroedEnds};
 use etcd_cluster::hex;
 use etcd_cluster::membership::parse_id;
@@ -178,6 +179,13 @@ impl Tables {
 
     pub(crate) fn role(&self, name: &[u8]) -> Option<Role> {
         Role::decode(self.get(ROLES).get(name)?.as_slice()).ok()
+    }
+
+    /// A number that stands for all users and roles. It leaves out the passwords, to which etcd 3.4 adds another salt each
+    /// time that it applies them.
+    pub(crate) fn hash_access(&self) -> u64 {
+        let users = self.get(USERS).keys().filter_map(|name| self.user(name)).map(|user| (user.name, user.roles));
+        hash((Vec::from_iter(users), self.get(ROLES)))
     }
 
     /// Adds root if authentication is on without it, which etcd never allows. No password fits its hash. Returns whether it was missing.

@@ -28,7 +28,7 @@ pub(super) fn salvage_of(data_dir: PathBuf) -> Salvage {
 }
 
 /// Writes a key, and waits until the database of the first member has it.
-fn put(cluster: &Cluster, key: &str) {
+pub(super) fn put(cluster: &Cluster, key: &str) {
     cluster.etcdctl(&["put", key, &"v".repeat(600)]);
     let db = cluster.member(0).data_dir().join(DB);
     let has_it = |file: &std::fs::File| etcd_database::read_keys(file, key.as_bytes());

@@ -1,10 +1,11 @@
 //! Damage within a value or a role, which leaves its leaf readable, and which the entries that were applied last do not show.
 
-use super::runs::{damage, salvage_of};
+use super::runs::{damage, put, salvage_of};
 use etcd_salvage::{Backup, Report, Salvage, Verdict};
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::salvage::damage::{PAGE, SECTOR};
 use etcd_trial::salvage::image::{Content, DB};
+use etcd_trial::salvage::judge::restore;
 
 /// A stopped member with a value of `v`s over three pages, which `backup.db` has too, and then a role with a key of `r`s.
 fn stopped() -> Cluster {
@@ -15,6 +16,37 @@ fn stopped() -> Cluster {
     cluster.etcdctl(&["role", "grant-permission", "reader", "read", &"r".repeat(1200)]);
     cluster.member(0).stop();
     cluster
+}
+
+/// The same member, restored from `backup.db`, so that its log lacks the large value. Its last transaction has added the key
+/// `/last` to the leaf of that value.
+fn restored() -> Cluster {
+    let cluster = stopped();
+    restore(&cluster.directory().join("backup.db"), cluster.member(0), &cluster).unwrap();
+    cluster.member(0).start();
+    put(&cluster, "/next-to-last");
+    put(&cluster, "/last");
+    cluster.member(0).kill();
+    cluster
+}
+
+/// Replaces the second page of the leaf that was written last, and of no other copy of the large value.
+fn replace_in_last_leaf(db: &mut Content) {
+    let last = db.used().windows(5).position(|bytes| bytes == b"/last").unwrap();
+    let start = db.used()[..last].windows(6).rposition(|bytes| bytes == b"/large").unwrap();
+    db.set(start.next_multiple_of(PAGE), &[b'o'; PAGE]);
+}
+
+/// Makes one meta page look two transactions older: that of the last one for an `age` of 0, the other one for 1.
+fn age_meta_page(db: &mut Content, age: usize) {
+    let transaction = |page: &usize| u64::from_le_bytes(db.get(page + 64, 8).try_into().unwrap());
+    let mut pages = [0, PAGE];
+    pages.sort_by_key(transaction);
+    let page = pages[1 - age];
+
+    db.set(page + 64, &(transaction(&page) - 2).to_le_bytes());
+    let fnv = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3);
+    db.set(page + 72, &db.get(page + 16, 56).into_iter().fold(0xCBF2_9CE4_8422_2325, fnv).to_le_bytes());
 }
 
 /// Salvages its changed database without its log.
@@ -102,4 +134,69 @@ fn a_backup_that_no_log_continues_shows_a_stale_page() {
     lose_log(&cluster, replace_middle);
     let report = salvage_with(&cluster, &["backup.db"]);
     super::is(&report, Verdict::Partial, &["backup.db has other bytes there", "the keys /large"]);
+}
+
+#[test]
+fn a_freed_leaf_shows_a_page_that_the_last_transaction_has_lost() {
+    let cluster = restored();
+    damage(cluster.member(0), |image| replace_in_last_leaf(image.file(DB)));
+    super::is(&salvage_with(&cluster, &[]), Verdict::Complete, &["from the older meta page", "another leaf of"]);
+    let salvaged = cluster.directory().join("salvaged.db");
+    salvage_of(cluster.member(0).data_dir()).write(&salvaged).unwrap();
+
+    lose_log(&cluster, |_| {});
+    super::is(&salvage_with(&cluster, &[]), Verdict::Partial, &["another leaf of", "the keys /large"]);
+
+    restore(&salvaged, cluster.member(0), &cluster).unwrap();
+    cluster.member(0).start();
+    assert_eq!(cluster.etcdctl(&["get", "/large", "--print-value-only"]).trim(), "v".repeat(9000));
+}
+
+#[test]
+fn a_transaction_that_was_not_finished_is_not_preferred() {
+    let cluster = restored();
+    damage(cluster.member(0), |image| age_meta_page(image.file(DB), 0));
+    let report = salvage_with(&cluster, &[]);
+    super::is(&report, Verdict::Complete, &["member/snap/db and"]);
+    assert!(!report.base.contains("older meta page"), "{report}");
+}
+
+#[test]
+fn a_file_that_has_lost_a_meta_page_needs_a_copy_of_each_large_value() {
+    let cluster = stopped();
+    cluster.member(0).start();
+    // No freed leaf is left.
+    cluster.etcdctl(&["defrag"]);
+    cluster.etcdctl(&["role", "add", "writer"]);
+    cluster.member(0).stop();
+    lose_log(&cluster, |db| age_meta_page(db, 1));
+    super::is(&salvage_with(&cluster, &[]), Verdict::Partial, &["do not follow each other", "the keys /large"]);
+    super::is(&salvage_with(&cluster, &["backup.db"]), Verdict::Consistent, &["member/snap/db"]);
+}
+
+#[test]
+fn the_backup_from_which_a_cluster_was_restored_shows_a_stale_page() {
+    let cluster = restored();
+    damage(cluster.member(0), |image| {
+        let db = image.file(DB);
+        let starts = Vec::from_iter((0..db.used().len()).filter(|at| db.used()[*at..].starts_with(b"/large")));
+        starts.into_iter().for_each(|start| db.set(start.next_multiple_of(PAGE), &[b'o'; PAGE]));
+    });
+    let report = salvage_with(&cluster, &["backup.db"]);
+    super::is(&report, Verdict::Partial, &["backup.db has other members", "backup.db has other bytes there"]);
+}
+
+#[test]
+fn a_backup_with_the_same_auth_revision_shows_a_stale_role() {
+    let cluster = stopped();
+    cluster.member(0).start();
+    cluster.etcdctl(&["snapshot", "save", cluster.directory().join("later.db").to_str().unwrap()]);
+    cluster.etcdctl(&["put", "/key", "value"]);
+    cluster.member(0).stop();
+    lose_log(&cluster, |_| {});
+    super::is(&salvage_with(&cluster, &["backup.db", "later.db"]), Verdict::Consistent, &["2 keys"]);
+
+    lose_log(&cluster, |db| ends(db, b'r', 1).into_iter().for_each(|at| db.set(at, b"o")));
+    let report = salvage_with(&cluster, &["backup.db", "later.db"]);
+    super::is(&report, Verdict::Partial, &["later.db has other users or roles", "permissions may be back"]);
 }
