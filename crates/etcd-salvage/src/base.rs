@@ -1,10 +1,11 @@
 //! The states from which a salvage can start.
 
 use crate::check::{Check, Flaws};
+use crate::freed;
 use crate::log::Log;
-use crate::newest::Newest;
+use crate::record::Name;
 use crate::request::Alarm;
-use crate::tables::{Buckets, MEMBERS, REMOVED};
+use crate::tables::{Buckets, MEMBERS, REMOVED, ROLES, USERS};
 use etcd_database::Loader;
 use etcd_database::bolt::Bolt;
 use etcd_database::remains::{Hole, Survey, Visit};
@@ -111,6 +112,24 @@ impl<'a> Base<'a> {
         }
     }
 
+    /// The revision of the last record that can be read.
+    pub(crate) fn last_revision(&self) -> io::Result<Option<i64>> {
+        let mut revision = None;
+        self.leaves(&mut |leaf| {
+            revision = revision.max(leaf.last().and_then(|last| Name::parse(last.name)).map(|name| name.revision));
+            Ok(())
+        })?;
+        Ok(revision)
+    }
+
+    /// The transaction before its last one, if its disk has lost the end of the log. Pages of the last one may then be lost
+    /// too, and no entry confirms them.
+    pub(crate) fn before_lost_end(&self, log: &Log) -> Option<Self> {
+        let database = self.database().filter(|_| !self.is_older)?;
+        database.directory().filter(|number| log.has_lost_end(*number, self.applied()))?;
+        Self::all_of(database).ok()?.into_iter().find(|base| base.is_older)
+    }
+
     pub(crate) fn copy_records(&self, loader: &mut Loader<'_>) -> io::Result<()> {
         let holes =
             self.leaves(&mut |leaf| leaf.iter().try_for_each(|record| loader.put(record.name, record.value)))?;
@@ -130,6 +149,14 @@ impl<'a> Base<'a> {
         let is_comparable = !self.has_checksums() && backup.has_checksums() && backup.database().is_some();
         let differs = || own.auth_revision() == other.auth_revision() && own.hash_access() != other.hash_access();
         is_comparable && differs() && backup.fault_of_backup().is_none()
+    }
+
+    /// Whether such a last transaction has changed users or roles in pages of their own. An earlier version of those looks
+    /// like a change that was taken back.
+    pub(crate) fn has_unconfirmed_access(&self, log: &Log) -> bool {
+        let differs = |older: Self| older.buckets.tables.auth_revision() != self.buckets.tables.auth_revision();
+        let is_paged = [ROLES, USERS].iter().any(|bucket| self.buckets.paged.contains(*bucket));
+        is_paged && self.before_lost_end(log).is_some_and(differs)
     }
 
     /// Reads all of it, and returns its revision and its flaws. `member` is the ID of the member that has it.
@@ -163,28 +190,28 @@ impl<'a> Base<'a> {
 
         let (revision, found) = check.finish();
         flaws.merge(found);
-        if flaws.cause.is_none() && !self.has_checksums() && log.term(self.applied()).is_none() {
-            self.check_without_log(database, revision, &mut flaws)?;
+        if flaws.cause.is_none() && !self.has_checksums() && log.lacks_entries_of(self.applied()) {
+            self.check_without_log(database, revision, log, &mut flaws)?;
         }
         Ok((revision, flaws))
     }
 
     /// A page that has lost its last write puts the keys at another moment than the leases and users. Without the entries
-    /// that were applied last, only the pages that bbolt has freed show that: the one before the lost write is among them.
-    fn check_without_log(&self, database: &Database, revision: i64, flaws: &mut Flaws) -> io::Result<()> {
-        if self.is_older {
+    /// that have made its last revisions, only the pages that bbolt has freed show that.
+    fn check_without_log(&self, database: &Database, revision: i64, log: &Log, flaws: &mut Flaws) -> io::Result<()> {
+        let lacks_last = log.term(self.applied()).is_none();
+        if self.is_older && lacks_last {
             flaws.add("the log lacks the entries that would confirm it");
             return Ok(());
         }
 
-        let latest = Newest::of(&database.file)?.revision;
-        if latest > revision {
+        if let Some(latest) = freed::later_revision(database, revision, self.applied(), log)? {
             flaws.add(format_args!("it ends at revision {revision}, although one of its pages has {latest}"));
         }
 
         // Free pages may be from before a restore, which counts the entries from 0 again.
         let applied = Base::all_of(database).unwrap_or_default().iter().map(Base::applied).max();
-        if let Some(applied) = applied.filter(|applied| *applied > self.applied()) {
+        if let Some(applied) = applied.filter(|applied| lacks_last && *applied > self.applied()) {
             flaws.add(format_args!(
                 "it has applied entry {}, although its older meta page has {applied}",
                 self.applied()

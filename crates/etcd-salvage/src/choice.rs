@@ -2,6 +2,7 @@
 
 use crate::base::{Base, Database, Holder};
 use crate::digest::Digest;
+use crate::freed;
 use crate::log::Log;
 use crate::overflow;
 use crate::remains::Remains;
@@ -186,12 +187,28 @@ impl<'a> Choice<'a> {
         let base = &self.bases[position];
         let backups = self.bases.iter().chain(&self.foreign).filter(|other| other.has_checksums()).collect_vec();
         let mut doubts = overflow::doubts(base, self.log, &backups, &self.databases).map_err(unreadable)?;
-        if let Some(backup) = self.bases.iter().find(|other| base.has_other_access_than(other)) {
+        if let Some(note) = self.doubt_of_access(base) {
             let doubts = doubts.get_or_insert_default();
             doubts.users_may_be_back = true;
-            doubts.notes.push(format!("{backup} has other users or roles than {base}, with the same auth revision"));
+            doubts.notes.push(note);
+        }
+        if let Some(id) = freed::later_lease(base, self.log).map_err(unreadable)? {
+            doubts.get_or_insert_default().notes.push(format!(
+                "the leases of {base} may be older than its keys: a freed leaf has a change of lease {id:x} that they lack"
+            ));
         }
         Ok(doubts)
+    }
+
+    fn doubt_of_access(&self, base: &Base<'_>) -> Option<String> {
+        if let Some(backup) = self.bases.iter().find(|other| base.has_other_access_than(other)) {
+            return Some(format!("{backup} has other users or roles than {base}, with the same auth revision"));
+        }
+        base.has_unconfirmed_access(self.log).then(|| {
+            format!(
+                "the log has lost its last writes, with which the last transaction of {base} has changed users or roles"
+            )
+        })
     }
 
     fn made(&self, position: usize) -> Made {

@@ -15,11 +15,13 @@ mod choice;
 mod digest;
 /// Questions about one data directory.
 mod examine;
+/// Stale leaves that only freed pages show.
+mod freed;
 /// Opens and locks the files.
 mod inputs;
 /// The log of the cluster.
 mod log;
-/// The newest pages of a file.
+/// The newest root page of a file.
 mod newest;
 /// Stale pages within values.
 mod overflow;

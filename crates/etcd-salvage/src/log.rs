@@ -136,6 +136,24 @@ impl Log {
         self.merged.through(last)
     }
 
+    /// The same for those after this one.
+    pub(crate) fn indexes_after(&self, index: u64) -> impl Iterator<Item = u64> {
+        self.merged.after(index)
+    }
+
+    /// Whether it lacks the entry that a database has applied last, or has a gap before it.
+    pub(crate) fn lacks_entries_of(&self, applied: u64) -> bool {
+        self.term(applied).is_none()
+            || self.merged.after(0).next().is_some_and(|first| first < self.gap_before(applied))
+    }
+
+    /// Whether the log in this directory has lost its end with an entry, which no other one has. Only a disk that loses
+    /// synced writes does that.
+    pub(crate) fn has_lost_end(&self, number: usize, index: u64) -> bool {
+        let is_short = |log: &MemberLog| log.number == number && log.has_segments() && log.last() < index;
+        !self.is_closed() && self.term(index).is_none() && self.members.iter().any(is_short)
+    }
+
     /// The size of the entries from after the first index to the second one.
     pub(crate) fn bytes(&self, after: u64, last: u64) -> u64 {
         let length = |index| self.merged.find(&self.members, index).map(|(_, run)| run.place(index).length);

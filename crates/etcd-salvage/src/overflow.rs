@@ -28,7 +28,7 @@ struct Place {
     length: usize,
 }
 
-/// The keys of a base whose values a copy contradicts, if there are any. In a file that is known to have lost writes, also
+/// The keys of a base whose values a copy contradicts, if there are any. On a disk that is known to have lost writes, also
 /// those that no copy confirms.
 pub(crate) fn doubts(
     base: &Base<'_>,
@@ -45,16 +45,26 @@ pub(crate) fn doubts(
         |holder| format!("a page within a value of {base} is that of another write: {holder} has other bytes there");
     let mut notes = overflows.contradicted.values().unique().map(note).collect_vec();
     let mut keys = BTreeSet::from_iter(overflows.contradicted.keys().cloned());
-    if base.has_lost_writes && !overflows.places.is_empty() {
-        notes.push(format!(
-            "the meta pages of {} do not follow each other, so it has lost writes, and no copy confirms some large values",
-            overflows.database.name
-        ));
-        keys.extend(overflows.unconfirmed_keys(base)?);
+    if let Some((revision, sign)) = lost_writes(base, overflows.database, log)? {
+        overflows.places.retain(|_, place| place.revision > revision);
+        let unconfirmed = overflows.unconfirmed_keys(base)?;
+        notes.extend((!unconfirmed.is_empty()).then(|| format!("{sign}, and no copy confirms some large values")));
+        keys.extend(unconfirmed);
     }
 
     let keys = keys.iter().map(|key| shown(key)).collect_vec();
     Ok((!keys.is_empty()).then(|| Doubts { keys, notes, ..Doubts::default() }))
+}
+
+/// The revision after which the disk may have lost writes of a database, and what shows that it loses some.
+fn lost_writes(base: &Base<'_>, database: &Database, log: &Log) -> io::Result<Option<(i64, String)>> {
+    let name = &database.name;
+    if base.has_lost_writes {
+        return Ok(Some((0, format!("the meta pages of {name} do not follow each other, so it has lost writes"))));
+    }
+    let Some(previous) = base.before_lost_end(log) else { return Ok(None) };
+    let sign = format!("the log has lost its last writes, so the last transaction of {name} may have lost some too");
+    Ok(previous.last_revision()?.map(|revision| (revision, sign)))
 }
 
 /// The values of a base that reach into an overflow page, and that no copy has confirmed so far.

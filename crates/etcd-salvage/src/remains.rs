@@ -6,7 +6,7 @@
 use crate::base::{Base, Database};
 use crate::check::{Check, DEPTH, Flaws};
 use crate::log::Log;
-use crate::newest::Newest;
+use crate::newest;
 use crate::record::{Name, Record, hash, hash_put};
 use crate::report::{Doubts, Revisions, shown};
 use crate::request::Write;
@@ -52,7 +52,7 @@ impl<'a> Remains<'a> {
         let base = base.filter(|base| base.buckets.holes_in(META).next().is_none());
         let buckets = match base {
             Some(base) => base.buckets.clone(),
-            None => Newest::of(&databases[0].file)?.buckets,
+            None => newest::buckets(&databases[0].file)?,
         };
         let (tables, flaws) = (buckets.tables.clone(), Flaws::default());
         let mut remains = Self { databases, tables, records: Vec::new(), flaws, notes: Vec::new(), rewound: None };

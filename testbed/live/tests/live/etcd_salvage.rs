@@ -1,5 +1,6 @@
 //! Salvage of real data directories. The judge is a client's journal of what it was told, and a server with the result.
 
+mod freed;
 mod refused;
 mod runs;
 mod stale;
@@ -42,6 +43,10 @@ fn is(report: &Report, verdict: Verdict, parts: &[&str]) {
 fn log(image: &mut Image) -> &mut Content {
     let path = image.paths("wal").pop().unwrap();
     image.file(path)
+}
+
+fn offsets(content: &Content, bytes: &[u8]) -> Vec<usize> {
+    Vec::from_iter((0..content.used().len()).filter(|at| content.used()[*at..].starts_with(bytes)))
 }
 
 fn make_database_old(sample: &mut Sample, scene: &Scene) {

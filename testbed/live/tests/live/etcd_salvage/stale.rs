@@ -1,9 +1,10 @@
 //! Pages that are valid, and are not as the log has left them.
 
+use super::offsets;
 use super::runs::{damage, salvage_of};
 use etcd_salvage::{Report, Salvage, Verdict};
 use etcd_testbed::{Cluster, Options, Version};
-use etcd_trial::salvage::image::{Content, DB};
+use etcd_trial::salvage::image::DB;
 use test_case::test_case;
 
 const FIRST: &str = "role add one; role add two; user add app:secret; user grant-role app one; \
@@ -11,10 +12,6 @@ const FIRST: &str = "role add one; role add two; user add app:secret; user grant
 
 /// The last entry of the log that has these bytes is lost.
 const LOST: &[u8] = b"lost";
-
-fn offsets(content: &Content, bytes: &[u8]) -> Vec<usize> {
-    Vec::from_iter((0..content.used().len()).filter(|at| content.used()[*at..].starts_with(bytes)))
-}
 
 /// Salvages a member after these commands, which may fail, with bytes of its database replaced.
 fn salvage(version: Version, options: Options, commands: &str, replaced: Option<(&[u8], &[u8])>) -> Report {

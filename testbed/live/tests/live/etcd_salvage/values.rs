@@ -174,6 +174,39 @@ fn a_file_that_has_lost_a_meta_page_needs_a_copy_of_each_large_value() {
     super::is(&salvage_with(&cluster, &["backup.db"]), Verdict::Consistent, &["member/snap/db"]);
 }
 
+/// Salvages a member whose log has lost its end, with the entries of the last two transactions of its database.
+fn salvage_after(last: &[&str]) -> Report {
+    let cluster = restored();
+    cluster.member(0).start();
+    cluster.etcdctl(&["role", "add", "reader"]);
+    put(&cluster, "/lost");
+    cluster.etcdctl(last);
+    let (db, written) = (cluster.member(0).data_dir().join(DB), &last[last.len() - 1].as_bytes()[..6]);
+    // A snapshot commits the open transaction.
+    cluster.etcdctl(&["snapshot", "save", cluster.directory().join("unused.db").to_str().unwrap()]);
+    assert!(!super::offsets(&Content::read(&db).unwrap(), written).is_empty());
+    cluster.member(0).kill();
+
+    damage(cluster.member(0), |image| {
+        let segment = super::log(image);
+        segment.truncate(super::offsets(segment, b"/lost")[0]);
+    });
+    salvage_with(&cluster, &[])
+}
+
+#[test]
+fn a_disk_that_has_lost_the_end_of_the_log_may_have_lost_pages_of_the_last_transaction() {
+    super::is(&salvage_after(&["del", "/next-to-last"]), Verdict::Consistent, &["3 keys"]);
+    super::is(&salvage_after(&["role", "add", "writer"]), Verdict::Consistent, &["4 keys"]);
+
+    let report = salvage_after(&["put", "/new", &"n".repeat(9000)]);
+    super::is(&report, Verdict::Partial, &["the log has lost its last writes", "users and roles are not damaged"]);
+    assert_eq!(report.doubts.unwrap().keys, ["/new"]);
+
+    let report = salvage_after(&["role", "grant-permission", "reader", "read", &"p".repeat(1200)]);
+    super::is(&report, Verdict::Partial, &["has changed users or roles", "permissions may be back"]);
+}
+
 #[test]
 fn the_backup_from_which_a_cluster_was_restored_shows_a_stale_page() {
     let cluster = restored();

@@ -1,0 +1,108 @@
+//! Leaves that have lost their last write, where the log has lost the entries that would show that.
+
+use super::offsets;
+use super::runs::{damage, killed, put, salvage_of};
+use etcd_salvage::{Report, Verdict};
+use etcd_testbed::{Cluster, Options, Version};
+use etcd_trial::salvage::damage::PAGE;
+use etcd_trial::salvage::image::{Content, DB, Image};
+
+/// Salvages a changed copy of the first member.
+fn salvage(cluster: &Cluster, change: impl FnOnce(&mut Image)) -> Report {
+    let (mut image, dir) = (Image::read(&cluster.member(0).data_dir()).unwrap(), tempfile::tempdir().unwrap());
+    change(&mut image);
+    image.write(&dir.path().join("data")).unwrap();
+    salvage_of(dir.path().join("data")).write(&dir.path().join("salvaged.db")).unwrap()
+}
+
+/// Takes the last elements from the leaf that starts at this offset, as if it were an earlier version.
+fn shorten(db: &mut Content, leaf: usize, count: u16) {
+    let old = db.get(leaf, PAGE);
+    let field = |at: usize| u32::from_le_bytes(old[at..at + 4].try_into().unwrap());
+    let kept = u16::from_le_bytes([old[10], old[11]]) - count;
+    let (headers, shift) = (16 + 16 * usize::from(kept), 16 * u32::from(count));
+
+    let data = headers + shift as usize..headers + field(headers + 4) as usize;
+    db.set(leaf, &[0; PAGE]);
+    db.set(leaf, &[&old[..headers], &old[data]].concat());
+    db.set(leaf + 10, &kept.to_le_bytes());
+    for position in (20..headers).step_by(16) {
+        db.set(leaf + position, &(field(position) - shift).to_le_bytes());
+    }
+}
+
+fn lose_entry(image: &mut Image, bytes: &[u8]) {
+    let log = super::log(image);
+    log.set(offsets(log, bytes).pop().unwrap(), &[0; 4]);
+}
+
+#[test]
+fn a_gap_before_the_last_entry_does_not_hide_a_tree_that_lags() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    ["/first", "/second", "/next-to-last", "/last"].iter().for_each(|key| put(&cluster, key));
+    cluster.etcdctl(&["role", "add", "reader"]);
+    cluster.member(0).stop();
+    damage(cluster.member(0), |image| [&b"/next-to-last"[..], b"/last"].iter().for_each(|key| lose_entry(image, key)));
+    super::is(&salvage(&cluster, |_| {}), Verdict::Complete, &["4 keys"]);
+
+    let report = salvage(&cluster, |image| {
+        let db = image.file(DB);
+        offsets(db, b"/last").into_iter().for_each(|at| shorten(db, at / PAGE * PAGE, 2));
+    });
+    let cause = "db cannot be used: it ends at revision 3, although one of its pages has 4";
+    super::is(&report, Verdict::Consistent, &["from the empty start", cause]);
+}
+
+#[test]
+fn a_transaction_that_was_not_finished_is_no_tree_that_lags() {
+    let (cluster, ..) = killed();
+    let report = salvage(&cluster, |image| {
+        lose_entry(image, b"/later/3");
+        let db = image.file(DB);
+        let transaction = |page: &usize| u64::from_le_bytes(db.get(page + 64, 8).try_into().unwrap());
+        db.set([0, PAGE].into_iter().max_by_key(transaction).unwrap(), &[0; PAGE]);
+    });
+    super::is(&report, Verdict::Complete, &["member/snap/db and 1 entry of the log"]);
+}
+
+/// Grants a lease, and returns its ID.
+fn grant(cluster: &Cluster) -> u64 {
+    u64::from_str_radix(cluster.etcdctl(&["lease", "grant", "36000"]).split(' ').nth(1).unwrap(), 16).unwrap()
+}
+
+#[test]
+fn a_freed_leaf_shows_leases_that_lag() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    // They no longer fit into the root page.
+    let next_to_last = (0..40).map(|_| grant(&cluster)).last().unwrap();
+    put(&cluster, "/next-to-last");
+    let last = grant(&cluster);
+    put(&cluster, "/last");
+    cluster.member(0).kill();
+
+    let lose_log = |image: &mut Image| image.0.retain(|path, _| !path.starts_with("member/wal"));
+    super::is(&salvage(&cluster, lose_log), Verdict::Consistent, &["2 keys"]);
+
+    let report = salvage(&cluster, |image| {
+        lose_log(image);
+        let db = image.file(DB);
+        offsets(db, &last.to_be_bytes()).into_iter().for_each(|at| shorten(db, at / PAGE * PAGE, 2));
+    });
+    super::is(&report, Verdict::Partial, &["may be older than its keys", &format!("lease {next_to_last:x}")]);
+}
+
+#[test]
+fn the_log_explains_the_freed_leaf_of_a_revoked_lease() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    let last = (0..40).map(|_| grant(&cluster)).last().unwrap();
+    put(&cluster, "/lost");
+    cluster.etcdctl(&["lease", "revoke", &format!("{last:x}")]);
+    put(&cluster, "/last");
+    cluster.member(0).kill();
+
+    let report = salvage(&cluster, |image| {
+        assert!(!offsets(image.file(DB), &last.to_be_bytes()).is_empty());
+        lose_entry(image, b"/lost");
+    });
+    super::is(&report, Verdict::Complete, &["2 keys"]);
+}
