@@ -21,7 +21,7 @@ pub(crate) const MAX_PAGE: u64 = 256 << 20;
 pub type Visit<'v> = dyn FnMut(&[u8], &[u8]) -> Result<(), Damage> + 'v;
 
 /// A top-level bucket.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bucket {
     /// Its name.
     pub name: Vec<u8>,

@@ -5,7 +5,7 @@ use crate::freed;
 use crate::log::Log;
 use crate::record::Name;
 use crate::request::Alarm;
-use crate::tables::{Buckets, MEMBERS, REMOVED, ROLES, USERS};
+use crate::tables::{Buckets, LEASES, MEMBERS, REMOVED, ROLES, USERS};
 use etcd_database::Loader;
 use etcd_database::bolt::Bolt;
 use etcd_database::remains::{Hole, Survey, Visit};
@@ -151,12 +151,13 @@ impl<'a> Base<'a> {
         is_comparable && differs() && backup.fault_of_backup().is_none()
     }
 
-    /// Whether such a last transaction has changed users or roles in pages of their own. An earlier version of those looks
-    /// like a change that was taken back.
-    pub(crate) fn has_unconfirmed_access(&self, log: &Log) -> bool {
-        let differs = |older: Self| older.buckets.tables.auth_revision() != self.buckets.tables.auth_revision();
-        let is_paged = [ROLES, USERS].iter().any(|bucket| self.buckets.paged.contains(*bucket));
-        is_paged && self.before_lost_end(log).is_some_and(differs)
+    /// Those of the leases, roles and users that such a last transaction has written to pages of their own. An earlier
+    /// version of such a page looks like a change that was taken back.
+    pub(crate) fn unconfirmed_buckets(&self, log: &Log) -> Vec<&'static str> {
+        let Some(older) = self.before_lost_end(log) else { return Vec::new() };
+        let is_written =
+            |name: &&str| self.buckets.paged.get(*name).is_some_and(|own| older.buckets.paged.get(*name) != Some(own));
+        [LEASES, ROLES, USERS].into_iter().filter(is_written).collect()
     }
 
     /// Reads all of it, and returns its revision and its flaws. `member` is the ID of the member that has it.
@@ -205,8 +206,9 @@ impl<'a> Base<'a> {
             return Ok(());
         }
 
-        if let Some(latest) = freed::later_revision(database, revision, self.applied(), log)? {
-            flaws.add(format_args!("it ends at revision {revision}, although one of its pages has {latest}"));
+        let last = self.last_revision()?.unwrap_or(1);
+        if let Some(latest) = freed::later_revision(database, last..=revision, self.applied(), log)? {
+            flaws.add(format_args!("it ends at revision {last}, although one of its pages has {latest}"));
         }
 
         // Free pages may be from before a restore, which counts the entries from 0 again.

@@ -8,6 +8,7 @@ use crate::overflow;
 use crate::remains::Remains;
 use crate::replay::Replay;
 use crate::report::{Doubts, Report, Verdict, counted, shown};
+use crate::tables::LEASES;
 use ansible_protocol::Failure;
 use etcd_advice::refused;
 use itertools::Itertools;
@@ -187,28 +188,24 @@ impl<'a> Choice<'a> {
         let base = &self.bases[position];
         let backups = self.bases.iter().chain(&self.foreign).filter(|other| other.has_checksums()).collect_vec();
         let mut doubts = overflow::doubts(base, self.log, &backups, &self.databases).map_err(unreadable)?;
-        if let Some(note) = self.doubt_of_access(base) {
+        let mut add = |note: String, is_of_access: bool| {
             let doubts = doubts.get_or_insert_default();
-            doubts.users_may_be_back = true;
+            doubts.users_may_be_back |= is_of_access;
             doubts.notes.push(note);
+        };
+
+        if let Some(backup) = self.bases.iter().find(|other| base.has_other_access_than(other)) {
+            add(format!("{backup} has other users or roles than {base}, with the same auth revision"), true);
+        }
+        for bucket in base.unconfirmed_buckets(self.log) {
+            let note = format!("the log has lost its last writes, which would confirm the bucket {bucket} of {base}");
+            add(note, bucket != LEASES);
         }
         if let Some(id) = freed::later_lease(base, self.log).map_err(unreadable)? {
-            doubts.get_or_insert_default().notes.push(format!(
-                "the leases of {base} may be older than its keys: a freed leaf has a change of lease {id:x} that they lack"
-            ));
+            let sign = format!("a freed leaf has a change of lease {id:x} that they lack");
+            add(format!("the leases of {base} may be older than its keys: {sign}"), false);
         }
         Ok(doubts)
-    }
-
-    fn doubt_of_access(&self, base: &Base<'_>) -> Option<String> {
-        if let Some(backup) = self.bases.iter().find(|other| base.has_other_access_than(other)) {
-            return Some(format!("{backup} has other users or roles than {base}, with the same auth revision"));
-        }
-        base.has_unconfirmed_access(self.log).then(|| {
-            format!(
-                "the log has lost its last writes, with which the last transaction of {base} has changed users or roles"
-            )
-        })
     }
 
     fn made(&self, position: usize) -> Made {

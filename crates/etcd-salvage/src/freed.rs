@@ -7,26 +7,36 @@ use crate::record::{Record, hash};
 use crate::request::Write;
 use crate::tables::{LEASES, fits};
 use etcd_database::remains::{self, Element};
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::io;
 use std::ops::Bound::{Excluded, Included};
+use std::ops::RangeInclusive;
 
 /// The bits of a lease's ID that etcd counts up. Those above stand for the member that has granted it.
 const COUNTER: i64 = (1 << 48) - 1;
 
-/// The highest revision in any leaf, if that is later than the revision of the tree. A transaction that was not finished
-/// leaves such leaves too, but only with the writes of entries after the applied one.
-pub(crate) fn later_revision(database: &Database, revision: i64, applied: u64, log: &Log) -> io::Result<Option<i64>> {
+/// The highest revision in any leaf, if the tree lacks changes up to it. `end` goes from its last record to its revision, which
+/// is later if a compaction has removed deleted keys. A transaction that was not finished leaves later leaves too, but only
+/// with the writes of entries after the applied one.
+pub(crate) fn later_revision(
+    database: &Database,
+    end: RangeInclusive<i64>,
+    applied: u64,
+    log: &Log,
+) -> io::Result<Option<i64>> {
     let Some(pages) = remains::pages(&database.file)? else { return Ok(None) };
-    let (mut latest, mut keys) = (revision, HashSet::new());
+    let ((last, revision), mut changes) = (end.into_inner(), HashMap::new());
     remains::scan(&pages, &mut |leaf| {
-        for record in leaf.iter().rev().filter_map(Record::of).take_while(|record| record.name.revision > revision) {
-            latest = latest.max(record.name.revision);
-            keys.extend(record.is_put().then(|| hash(record.fields.key)));
+        for record in leaf.iter().rev().filter_map(Record::of).take_while(|record| record.name.revision > last) {
+            let change = (record.name, record.is_put());
+            let newest = changes.entry(hash(record.fields.key)).or_insert(change);
+            *newest = change.max(*newest);
         }
         Ok(())
     })?;
 
+    let latest = changes.values().map(|(name, _)| name.revision).max().unwrap_or(last);
+    let mut keys: HashSet<u64> = changes.into_iter().filter_map(|(key, (_, is_put))| is_put.then_some(key)).collect();
     let (mut explained, mut later) = (revision, log.indexes_after(applied));
     while explained < latest || !keys.is_empty() {
         let Some(index) = later.next() else { return Ok(Some(latest)) };
@@ -44,7 +54,8 @@ pub(crate) fn later_revision(database: &Database, revision: i64, applied: u64, l
 /// A lease by which a freed leaf seems later than the leases of a base. That is no proof: the newest lease may have been
 /// revoked by a lost entry, and clients may choose IDs in any order.
 pub(crate) fn later_lease(base: &Base<'_>, log: &Log) -> io::Result<Option<i64>> {
-    let is_open = base.buckets.paged.contains(LEASES) && !base.has_checksums() && log.lacks_entries_of(base.applied());
+    let is_open =
+        base.buckets.paged.contains_key(LEASES) && !base.has_checksums() && log.lacks_entries_of(base.applied());
     let Some(database) = base.database().filter(|_| is_open) else { return Ok(None) };
     let Some(pages) = remains::pages(&database.file)? else { return Ok(None) };
 

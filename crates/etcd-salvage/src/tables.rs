@@ -50,7 +50,7 @@ pub(crate) struct Buckets {
     /// The buckets of users and roles in which an entry ends in a zeroed sector. That is no certain damage.
     pub(crate) zeroed: Vec<String>,
     /// The buckets that are too large for the root page, so that they can be older than the applied index in it.
-    pub(crate) paged: BTreeSet<String>,
+    pub(crate) paged: BTreeMap<String, Bucket>,
 }
 
 impl Buckets {
@@ -71,7 +71,7 @@ impl Buckets {
                 found.keys = Some(bucket);
                 continue;
             }
-            found.paged.extend((!bucket.is_inline()).then(|| name.clone()));
+            found.paged.extend((!bucket.is_inline()).then(|| (name.clone(), bucket.clone())));
 
             let (table, mut is_valid, mut ends) = (found.tables.get_mut(&name), true, ZeroedEnds::default());
             let mut holes = survey.leaves(&bucket, &mut |leaf| {

@@ -1,7 +1,7 @@
 //! Leaves that have lost their last write, where the log has lost the entries that would show that.
 
-use super::offsets;
 use super::runs::{damage, killed, put, salvage_of};
+use super::{append_pages, offsets};
 use etcd_salvage::{Report, Verdict};
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::salvage::damage::PAGE;
@@ -31,6 +31,17 @@ fn shorten(db: &mut Content, leaf: usize, count: u16) {
     }
 }
 
+/// Takes the last two elements from each leaf with these bytes. Copies stay as free pages, since bbolt may have reused its own.
+fn make_stale(image: &mut Image, bytes: &[u8]) {
+    let (sound, db) = (image.file(DB).clone(), image.file(DB));
+    offsets(db, bytes).into_iter().for_each(|at| shorten(db, at / PAGE * PAGE, 2));
+    append_pages(db, &sound);
+}
+
+fn lose_log(image: &mut Image) {
+    image.0.retain(|path, _| !path.starts_with("member/wal"));
+}
+
 fn lose_entry(image: &mut Image, bytes: &[u8]) {
     let log = super::log(image);
     log.set(offsets(log, bytes).pop().unwrap(), &[0; 4]);
@@ -45,12 +56,22 @@ fn a_gap_before_the_last_entry_does_not_hide_a_tree_that_lags() {
     damage(cluster.member(0), |image| [&b"/next-to-last"[..], b"/last"].iter().for_each(|key| lose_entry(image, key)));
     super::is(&salvage(&cluster, |_| {}), Verdict::Complete, &["4 keys"]);
 
-    let report = salvage(&cluster, |image| {
-        let db = image.file(DB);
-        offsets(db, b"/last").into_iter().for_each(|at| shorten(db, at / PAGE * PAGE, 2));
-    });
-    let cause = "db cannot be used: it ends at revision 3, although one of its pages has 4";
+    let report = salvage(&cluster, |image| make_stale(image, b"/last"));
+    let cause = "db cannot be used: it ends at revision 3, although one of its pages has 5";
     super::is(&report, Verdict::Consistent, &["from the empty start", cause]);
+}
+
+#[test]
+fn a_compaction_does_not_hide_a_tree_that_lags() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    ["/first", "/second", "/next-to-last", "/last"].iter().for_each(|key| put(&cluster, key));
+    cluster.etcdctl(&["compact", "--physical", "5"]);
+    cluster.member(0).stop();
+    damage(cluster.member(0), lose_log);
+    super::is(&salvage(&cluster, |_| {}), Verdict::Consistent, &["4 keys"]);
+
+    let report = salvage(&cluster, |image| make_stale(image, b"/last"));
+    super::is(&report, Verdict::Partial, &["it ends at revision 3, although one of its pages has 5"]);
 }
 
 #[test]
@@ -80,13 +101,11 @@ fn a_freed_leaf_shows_leases_that_lag() {
     put(&cluster, "/last");
     cluster.member(0).kill();
 
-    let lose_log = |image: &mut Image| image.0.retain(|path, _| !path.starts_with("member/wal"));
     super::is(&salvage(&cluster, lose_log), Verdict::Consistent, &["2 keys"]);
 
     let report = salvage(&cluster, |image| {
         lose_log(image);
-        let db = image.file(DB);
-        offsets(db, &last.to_be_bytes()).into_iter().for_each(|at| shorten(db, at / PAGE * PAGE, 2));
+        make_stale(image, &last.to_be_bytes());
     });
     super::is(&report, Verdict::Partial, &["may be older than its keys", &format!("lease {next_to_last:x}")]);
 }
@@ -96,12 +115,13 @@ fn the_log_explains_the_freed_leaf_of_a_revoked_lease() {
     let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let last = (0..40).map(|_| grant(&cluster)).last().unwrap();
     put(&cluster, "/lost");
+    let before = Content::read(&cluster.member(0).data_dir().join(DB)).unwrap();
     cluster.etcdctl(&["lease", "revoke", &format!("{last:x}")]);
     put(&cluster, "/last");
     cluster.member(0).kill();
 
     let report = salvage(&cluster, |image| {
-        assert!(!offsets(image.file(DB), &last.to_be_bytes()).is_empty());
+        append_pages(image.file(DB), &before);
         lose_entry(image, b"/lost");
     });
     super::is(&report, Verdict::Complete, &["2 keys"]);

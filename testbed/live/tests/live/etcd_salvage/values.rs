@@ -204,7 +204,7 @@ fn a_disk_that_has_lost_the_end_of_the_log_may_have_lost_pages_of_the_last_trans
     assert_eq!(report.doubts.unwrap().keys, ["/new"]);
 
     let report = salvage_after(&["role", "grant-permission", "reader", "read", &"p".repeat(1200)]);
-    super::is(&report, Verdict::Partial, &["has changed users or roles", "permissions may be back"]);
+    super::is(&report, Verdict::Partial, &["would confirm the bucket authRoles", "permissions may be back"]);
 }
 
 #[test]
