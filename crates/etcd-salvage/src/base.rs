@@ -5,7 +5,7 @@ use crate::freed;
 use crate::log::Log;
 use crate::record::Name;
 use crate::request::Alarm;
-use crate::tables::{Buckets, LEASES, MEMBERS, REMOVED, ROLES, USERS};
+use crate::tables::{Buckets, MEMBERS, REMOVED};
 use etcd_database::Loader;
 use etcd_database::bolt::Bolt;
 use etcd_database::remains::{Hole, Survey, Visit};
@@ -122,11 +122,10 @@ impl<'a> Base<'a> {
         Ok(revision)
     }
 
-    /// The transaction before its last one, if its disk has lost the end of the log. Pages of the last one may then be lost
-    /// too, and no entry confirms them.
+    /// The transaction before its last one, if the log has lost its end. What has caused that may have lost pages of the
+    /// last one too, and no entry confirms them.
     pub(crate) fn before_lost_end(&self, log: &Log) -> Option<Self> {
-        let database = self.database().filter(|_| !self.is_older)?;
-        database.directory().filter(|number| log.has_lost_end(*number, self.applied()))?;
+        let database = self.database().filter(|_| !self.is_older && log.has_lost_end(self.applied()))?;
         Self::all_of(database).ok()?.into_iter().find(|base| base.is_older)
     }
 
@@ -141,23 +140,6 @@ impl<'a> Base<'a> {
         let backup = self.database().filter(|database| database.holder == Holder::Backup)?;
         let failure = etcd_database::verify_with(&backup.path, "it", false, |_| Ok(())).err()?;
         failure.msg.split("; ").next().map(str::to_owned)
-    }
-
-    /// Whether a whole backup contradicts its users or roles. Each change of those makes a revision of the authentication.
-    pub(crate) fn has_other_access_than(&self, backup: &Base<'_>) -> bool {
-        let (own, other) = (&self.buckets.tables, &backup.buckets.tables);
-        let is_comparable = !self.has_checksums() && backup.has_checksums() && backup.database().is_some();
-        let differs = || own.auth_revision() == other.auth_revision() && own.hash_access() != other.hash_access();
-        is_comparable && differs() && backup.fault_of_backup().is_none()
-    }
-
-    /// Those of the leases, roles and users that such a last transaction has written to pages of their own. An earlier
-    /// version of such a page looks like a change that was taken back.
-    pub(crate) fn unconfirmed_buckets(&self, log: &Log) -> Vec<&'static str> {
-        let Some(older) = self.before_lost_end(log) else { return Vec::new() };
-        let is_written =
-            |name: &&str| self.buckets.paged.get(*name).is_some_and(|own| older.buckets.paged.get(*name) != Some(own));
-        [LEASES, ROLES, USERS].into_iter().filter(is_written).collect()
     }
 
     /// Reads all of it, and returns its revision and its flaws. `member` is the ID of the member that has it.

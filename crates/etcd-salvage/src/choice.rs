@@ -1,14 +1,12 @@
 //! Chooses the base that gets furthest, makes the snapshot from it, and says how far that can be trusted.
 
 use crate::base::{Base, Database, Holder};
+use crate::copies::Copies;
 use crate::digest::Digest;
-use crate::freed;
 use crate::log::Log;
-use crate::overflow;
 use crate::remains::Remains;
 use crate::replay::Replay;
 use crate::report::{Doubts, Report, Verdict, counted, shown};
-use crate::tables::LEASES;
 use ansible_protocol::Failure;
 use etcd_advice::refused;
 use itertools::Itertools;
@@ -185,27 +183,10 @@ impl<'a> Choice<'a> {
 
     /// What the copies of some of its parts say against a base.
     fn doubts(&self, position: usize) -> Result<Option<Doubts>, Failure> {
-        let base = &self.bases[position];
-        let backups = self.bases.iter().chain(&self.foreign).filter(|other| other.has_checksums()).collect_vec();
-        let mut doubts = overflow::doubts(base, self.log, &backups, &self.databases).map_err(unreadable)?;
-        let mut add = |note: String, is_of_access: bool| {
-            let doubts = doubts.get_or_insert_default();
-            doubts.users_may_be_back |= is_of_access;
-            doubts.notes.push(note);
-        };
-
-        if let Some(backup) = self.bases.iter().find(|other| base.has_other_access_than(other)) {
-            add(format!("{backup} has other users or roles than {base}, with the same auth revision"), true);
-        }
-        for bucket in base.unconfirmed_buckets(self.log) {
-            let note = format!("the log has lost its last writes, which would confirm the bucket {bucket} of {base}");
-            add(note, bucket != LEASES);
-        }
-        if let Some(id) = freed::later_lease(base, self.log).map_err(unreadable)? {
-            let sign = format!("a freed leaf has a change of lease {id:x} that they lack");
-            add(format!("the leases of {base} may be older than its keys: {sign}"), false);
-        }
-        Ok(doubts)
+        let [backups, foreign] =
+            [&self.bases, &self.foreign].map(|all| all.iter().filter(|other| other.has_checksums()).collect_vec());
+        let copies = Copies { log: self.log, backups, foreign, databases: &self.databases };
+        copies.doubts(&self.bases[position]).map_err(unreadable)
     }
 
     fn made(&self, position: usize) -> Made {

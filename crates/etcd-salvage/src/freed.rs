@@ -2,11 +2,12 @@
 //! leaf in place, so the versions between the stale one and the lost one are in pages that it has freed.
 
 use crate::base::{Base, Database};
+use crate::check::DEPTH;
 use crate::log::Log;
 use crate::record::{Record, hash};
 use crate::request::Write;
-use crate::tables::{LEASES, fits};
-use etcd_database::remains::{self, Element};
+use crate::tables::{LEASES, ROLES, USERS, fits};
+use etcd_database::remains::{self, Element, Survey};
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::io;
 use std::ops::Bound::{Excluded, Included};
@@ -78,6 +79,44 @@ pub(crate) fn later_lease(base: &Base<'_>, log: &Log) -> io::Result<Option<i64>>
         }
     }
     Ok(suspects.pop_first())
+}
+
+/// Whether lost entries have changed the users or roles of a base, and bbolt still has another version of one of their
+/// leaves. Nothing says which version is the later one.
+pub(crate) fn has_other_access(base: &Base<'_>, log: &Log) -> io::Result<bool> {
+    let paged = Vec::from_iter([ROLES, USERS].iter().filter_map(|name| base.buckets.paged.get(*name)));
+    let is_open = !paged.is_empty() && !base.has_checksums() && log.has_lost_end(base.applied());
+    let Some((database, bolt)) = base.source.filter(|_| is_open) else { return Ok(false) };
+    if logged_auth_revision(log, base.applied())? == Some(base.buckets.tables.auth_revision()) {
+        return Ok(false);
+    }
+
+    let mut own = HashSet::new();
+    for bucket in &paged {
+        Survey::new(&bolt).leaves(bucket, &mut |leaf| {
+            own.extend(leaf.first().map(|first| first.offset));
+            Ok(())
+        })?;
+    }
+
+    let Some(pages) = remains::pages(&database.file)? else { return Ok(false) };
+    let mut has_other = false;
+    remains::scan(&pages, &mut |leaf| {
+        let is_of = |name: &&str| leaf.iter().all(|element| fits(name, element.name, element.value));
+        has_other |= leaf.first().is_some_and(|first| !own.contains(&first.offset)) && [ROLES, USERS].iter().any(is_of);
+        Ok(())
+    })?;
+    Ok(has_other)
+}
+
+/// The auth revision with which the last user before this index has made a request.
+fn logged_auth_revision(log: &Log, applied: u64) -> io::Result<Option<u64>> {
+    for index in log.indexes_through(applied).rev().take(DEPTH) {
+        if let Some(revision @ 1..) = log.request(index)?.header.map(|header| header.auth_revision) {
+            return Ok(Some(revision));
+        }
+    }
+    Ok(None)
 }
 
 /// The IDs in a leaf, or in the whole bucket.

@@ -11,6 +11,8 @@ mod base;
 mod check;
 /// Chooses a base, and gives the verdict.
 mod choice;
+/// The doubts about a base that no other file confirms.
+mod copies;
 /// Compares two results.
 mod digest;
 /// Questions about one data directory.

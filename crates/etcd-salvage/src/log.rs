@@ -147,11 +147,9 @@ impl Log {
             || self.merged.after(0).next().is_some_and(|first| first < self.gap_before(applied))
     }
 
-    /// Whether the log in this directory has lost its end with an entry, which no other one has. Only a disk that loses
-    /// synced writes does that.
-    pub(crate) fn has_lost_end(&self, number: usize, index: u64) -> bool {
-        let is_short = |log: &MemberLog| log.number == number && log.has_segments() && log.last() < index;
-        !self.is_closed() && self.term(index).is_none() && self.members.iter().any(is_short)
+    /// Whether it has lost its end with this entry. A damaged last entry that a database has applied is no such loss.
+    pub(crate) fn has_lost_end(&self, index: u64) -> bool {
+        !self.is_closed() && self.term(index).is_none()
     }
 
     /// The size of the entries from after the first index to the second one.

@@ -28,7 +28,7 @@ struct Place {
     length: usize,
 }
 
-/// The keys of a base whose values a copy contradicts, if there are any. On a disk that is known to have lost writes, also
+/// The keys of a base whose values a copy contradicts, if there are any. After a sign of lost writes, also
 /// those that no copy confirms.
 pub(crate) fn doubts(
     base: &Base<'_>,

@@ -123,10 +123,6 @@ impl MemberLog {
         Ok(log)
     }
 
-    pub(super) fn has_segments(&self) -> bool {
-        !self.files.is_empty()
-    }
-
     /// The highest index that the log has reached, by an entry or by a snapshot.
     pub(super) fn last(&self) -> u64 {
         self.runs.last().map_or(0, Run::last).max(self.last_snapshot())

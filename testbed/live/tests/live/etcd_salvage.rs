@@ -68,19 +68,6 @@ fn lose_leaf(sample: &mut Sample, scene: &Scene, nth_last: usize) {
     offsets.into_iter().for_each(|offset| db.set(offset / PAGE * PAGE, &[0; PAGE]));
 }
 
-/// Adds the pages of another database as free ones. Each page starts with its ID.
-fn append_pages(db: &mut Content, other: &Content) {
-    let end = db.pages();
-    for id in 2..other.pages() {
-        let mut page = other.get(id * PAGE, PAGE);
-        if page.starts_with(&id.to_le_bytes()) {
-            page[..8].copy_from_slice(&(end + id).to_le_bytes());
-        }
-        db.grow((end + id + 1) * PAGE);
-        db.set((end + id) * PAGE, &page);
-    }
-}
-
 #[test]
 fn no_verdict_on_random_damage_is_wrong_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_6, Version::V3_7]) {
@@ -151,27 +138,6 @@ fn a_gap_in_the_log_is_never_skipped() {
         segment.truncate(offset_of_value(segment, scene, 0)[0]);
     });
     is(&report, Verdict::Consistent, &["the end of the log is damaged or missing"]);
-}
-
-#[test]
-fn without_a_log_the_freed_pages_show_a_tree_that_lags() {
-    let mut trial = Trial::new(1, Start::Restored);
-    let lose_log = |sample: &mut Sample, scene: &Scene| {
-        make_database_old(sample, scene);
-        sample.members[0].0.retain(|path, _| !path.starts_with("member/wal"));
-    };
-    is(&trial.salvage(lose_log), Verdict::Consistent, &["from /"]);
-
-    let report = trial.salvage(|sample, scene| {
-        let newest = sample.members[0].file(DB).clone();
-        lose_log(sample, scene);
-        append_pages(sample.members[0].file(DB), &newest);
-    });
-    is(
-        &report,
-        Verdict::Partial,
-        &["although one of its pages has", "the log lacks the entries that would confirm it"],
-    );
 }
 
 #[test]

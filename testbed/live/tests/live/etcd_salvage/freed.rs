@@ -1,8 +1,8 @@
 //! Leaves that have lost their last write, where the log has lost the entries that would show that.
 
+use super::offsets;
 use super::runs::{damage, killed, put, salvage_of};
-use super::{append_pages, offsets};
-use etcd_salvage::{Report, Verdict};
+use etcd_salvage::{Report, Salvage, Verdict};
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::salvage::damage::PAGE;
 use etcd_trial::salvage::image::{Content, DB, Image};
@@ -13,6 +13,19 @@ fn salvage(cluster: &Cluster, change: impl FnOnce(&mut Image)) -> Report {
     change(&mut image);
     image.write(&dir.path().join("data")).unwrap();
     salvage_of(dir.path().join("data")).write(&dir.path().join("salvaged.db")).unwrap()
+}
+
+/// Adds the pages of another database as free ones. Each page starts with its ID.
+fn append_pages(db: &mut Content, other: &Content) {
+    let end = db.pages();
+    for id in 2..other.pages() {
+        let mut page = other.get(id * PAGE, PAGE);
+        if page.starts_with(&id.to_le_bytes()) {
+            page[..8].copy_from_slice(&(end + id).to_le_bytes());
+        }
+        db.grow((end + id + 1) * PAGE);
+        db.set((end + id) * PAGE, &page);
+    }
 }
 
 /// Takes the last elements from the leaf that starts at this offset, as if it were an earlier version.
@@ -45,6 +58,21 @@ fn lose_log(image: &mut Image) {
 fn lose_entry(image: &mut Image, bytes: &[u8]) {
     let log = super::log(image);
     log.set(offsets(log, bytes).pop().unwrap(), &[0; 4]);
+}
+
+#[test]
+fn without_a_log_the_freed_pages_show_a_tree_that_lags() {
+    let (cluster, older, _) = killed();
+    let newest = Content::read(&cluster.member(0).data_dir().join(DB)).unwrap();
+    damage(cluster.member(0), |image| {
+        lose_log(image);
+        *image.file(DB) = older;
+    });
+    super::is(&salvage(&cluster, |_| {}), Verdict::Consistent, &["from /"]);
+
+    let report = salvage(&cluster, |image| append_pages(image.file(DB), &newest));
+    let causes = ["although one of its pages has", "the log lacks the entries that would confirm it"];
+    super::is(&report, Verdict::Partial, &causes);
 }
 
 #[test]
@@ -98,10 +126,10 @@ fn a_freed_leaf_shows_leases_that_lag() {
     let next_to_last = (0..40).map(|_| grant(&cluster)).last().unwrap();
     put(&cluster, "/next-to-last");
     let last = grant(&cluster);
-    put(&cluster, "/last");
+    ["/after", "/last"].iter().for_each(|key| put(&cluster, key));
     cluster.member(0).kill();
 
-    super::is(&salvage(&cluster, lose_log), Verdict::Consistent, &["2 keys"]);
+    super::is(&salvage(&cluster, lose_log), Verdict::Consistent, &["3 keys"]);
 
     let report = salvage(&cluster, |image| {
         lose_log(image);
@@ -125,4 +153,33 @@ fn the_log_explains_the_freed_leaf_of_a_revoked_lease() {
         lose_entry(image, b"/lost");
     });
     super::is(&report, Verdict::Complete, &["2 keys"]);
+}
+
+#[test]
+fn a_freed_leaf_of_roles_needs_the_log_or_a_backup() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::auth("secret"));
+    let (db, backup) = (cluster.member(0).data_dir().join(DB), cluster.directory().join("backup.db"));
+    cluster.etcdctl(&["role", "add", "reader"]);
+    // They no longer fit into the root page.
+    cluster.etcdctl(&["role", "grant-permission", "reader", "read", &"r".repeat(1200)]);
+    put(&cluster, "/before");
+    let before = Content::read(&db).unwrap();
+    cluster.etcdctl(&["role", "add", "writer"]);
+    ["/after", "/next-to-last", "/last"].iter().for_each(|key| put(&cluster, key));
+    cluster.etcdctl(&["snapshot", "save", backup.to_str().unwrap()]);
+    cluster.member(0).kill();
+    damage(cluster.member(0), |image| append_pages(image.file(DB), &before));
+
+    let cut_at = |bytes: &[u8], image: &mut Image| {
+        let log = super::log(image);
+        log.truncate(offsets(log, bytes)[0]);
+    };
+    super::is(&salvage(&cluster, |image| cut_at(b"/last", image)), Verdict::Consistent, &["4 keys"]);
+
+    damage(cluster.member(0), |image| cut_at(b"writer", image));
+    super::is(&salvage(&cluster, |_| {}), Verdict::Partial, &["two versions of its users or roles", "may be back"]);
+
+    let with_backup = Salvage { backups: vec![backup.into()], ..salvage_of(cluster.member(0).data_dir()) };
+    let report = with_backup.write(&cluster.directory().join("salvaged.db")).unwrap();
+    super::is(&report, Verdict::Consistent, &["4 keys", "member/snap/db"]);
 }

@@ -14,6 +14,8 @@ fn stopped() -> Cluster {
     cluster.etcdctl(&["snapshot", "save", cluster.directory().join("backup.db").to_str().unwrap()]);
     cluster.etcdctl(&["role", "add", "reader"]);
     cluster.etcdctl(&["role", "grant-permission", "reader", "read", &"r".repeat(1200)]);
+    // Neither is written by the last transaction then.
+    cluster.member(0).restart();
     cluster.member(0).stop();
     cluster
 }
@@ -167,7 +169,7 @@ fn a_file_that_has_lost_a_meta_page_needs_a_copy_of_each_large_value() {
     cluster.member(0).start();
     // No freed leaf is left.
     cluster.etcdctl(&["defrag"]);
-    cluster.etcdctl(&["role", "add", "writer"]);
+    cluster.etcdctl(&["lease", "grant", "36000"]);
     cluster.member(0).stop();
     lose_log(&cluster, |db| age_meta_page(db, 1));
     super::is(&salvage_with(&cluster, &[]), Verdict::Partial, &["do not follow each other", "the keys /large"]);
