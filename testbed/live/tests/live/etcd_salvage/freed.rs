@@ -123,7 +123,7 @@ fn grant(cluster: &Cluster) -> u64 {
 fn a_freed_leaf_shows_leases_that_lag() {
     let cluster = Cluster::start(Version::Debian, 1, Options::default());
     // They no longer fit into the root page.
-    let next_to_last = (0..40).map(|_| grant(&cluster)).last().unwrap();
+    let next_to_last = (0..40).map(|_| grant(&cluster)).max().unwrap();
     put(&cluster, "/next-to-last");
     let last = grant(&cluster);
     ["/after", "/last"].iter().for_each(|key| put(&cluster, key));
@@ -141,7 +141,7 @@ fn a_freed_leaf_shows_leases_that_lag() {
 #[test]
 fn the_log_explains_the_freed_leaf_of_a_revoked_lease() {
     let cluster = Cluster::start(Version::Debian, 1, Options::default());
-    let last = (0..40).map(|_| grant(&cluster)).last().unwrap();
+    let last = (0..40).map(|_| grant(&cluster)).max().unwrap();
     put(&cluster, "/lost");
     let before = Content::read(&cluster.member(0).data_dir().join(DB)).unwrap();
     cluster.etcdctl(&["lease", "revoke", &format!("{last:x}")]);
