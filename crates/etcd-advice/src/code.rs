@@ -236,6 +236,8 @@ codes! {
             "the member could crash; the message says how much to free, as for a snapshot or a new member that would leave no room for the WAL";
         BackupImpossible: Conflict, "backups on hosts without a member, or of a cluster that is stopped or uses http",
             "their timers could only fail, and are not installed";
+        UnencryptedCopies: Conflict, "a new destination off the host without `recipients`, encryption by the store, or `plain: true`",
+            "a snapshot has every secret of the cluster; the message has the commands that create a key";
         NoBackup: Conflict, "fetching a snapshot while no host has an undamaged one",
             "`./etcd-backup.yml` takes one";
         SingleVoter: QuorumRisk, "a cluster with a single voting member; for a reboot, also one with two",
