@@ -84,8 +84,10 @@ impl Directory {
 
 impl Store for Directory {
     fn page(&self, start: &str, after: &str) -> Result<Page, Failure> {
-        let entries = existing(fs::read_dir(&self.path)).map_err(|error| self.failure("list", error))?;
-        Ok(Page::of_all(entries.into_iter().flatten().flatten().filter_map(|entry| object(&entry)), start, after))
+        // A listing that breaks off is no listing: the newest copy may be in its rest.
+        let entries = existing(fs::read_dir(&self.path)).and_then(|entries| entries.into_iter().flatten().collect());
+        let entries: Vec<DirEntry> = entries.map_err(|error| self.failure("list", error))?;
+        Ok(Page::of_all(entries.iter().filter_map(object), start, after))
     }
 
     fn read(&self, name: &str, _version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure> {

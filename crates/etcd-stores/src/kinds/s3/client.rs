@@ -6,7 +6,7 @@ use crate::credentials::Credentials;
 use crate::place::Place;
 use crate::store::Access;
 use ansible_protocol::{Failure, Fault};
-use etcd_advice::Setting;
+use etcd_advice::{Setting, quoted};
 use futures_util::TryStreamExt;
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::path::Path as Key;
@@ -138,7 +138,15 @@ impl Client {
     pub(super) fn open(&self, name: &str, version: Option<&str>) -> Result<impl Read + use<'_>, Failure> {
         let (key, options) =
             (self.key(name), GetOptions { version: version.map(str::to_owned), ..GetOptions::default() });
-        let mut stream = self.call(&format!("read {name} in"), self.store.get_opts(&key, options))?.into_stream();
+        let get = async {
+            match self.store.get_opts(&key, options).await {
+                Err(error) if element(&error.to_string(), "Code") == Some("InvalidObjectState") => Ok(None),
+                answer => answer.map(Some),
+            }
+        };
+        let object = self.call(&format!("read {name} in"), get)?;
+
+        let mut stream = object.ok_or_else(|| self.archived(name, version))?.into_stream();
         let next = move || {
             let chunk = self.runtime.block_on(async { tokio::time::timeout(self.limit, stream.try_next()).await });
             let chunk = chunk.map_err(|_| io::Error::other(self.lateness()))?;
@@ -147,10 +155,30 @@ impl Client {
         Ok(Chunks { next, current: io::Cursor::default() })
     }
 
+    /// The failure to read an object that a lifecycle rule has moved to Glacier, or to a like class of another store.
+    fn archived(&self, name: &str, version: Option<&str>) -> Failure {
+        let (bucket, key) = (&self.bucket, self.key(name));
+        let flags = [
+            ("bucket", Some(bucket.name.as_str())),
+            ("key", Some(key.as_ref())),
+            ("version-id", version),
+            ("endpoint-url", bucket.endpoint.as_deref()),
+            ("region", bucket.region.as_deref()),
+        ];
+        let flags = flags.into_iter().filter_map(|(flag, value)| Some(format!(" --{flag} {}", quoted(value?))));
+
+        let msg = format!(
+            "cannot read {name} in {bucket}: it is in an archive storage class such as Glacier (InvalidObjectState); have the store \
+             restore it, which may take hours, and then try again: aws s3api restore-object{} --restore-request Days=7",
+            flags.collect::<String>()
+        );
+        Failure::new(Fault::Io, msg)
+    }
+
     /// The code and the message of the store, or why it was not reached. The rest of its answer may have keys and signed requests.
     pub(super) fn cause(&self, error: &object_store::Error) -> String {
         let text = error.to_string();
-        let element = |name: &str| Some(text.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
+        let element = |name: &str| element(&text, name);
         self.was_denied.store(element("Code") == Some("AccessDenied"), Ordering::Relaxed);
         let Some(code) = element("Code") else {
             let store = self.bucket.endpoint.as_deref().unwrap_or("the store");
@@ -181,6 +209,11 @@ impl Client {
             self.access_key_id.as_ref().map_or_else(|| message.to_owned(), |id| message.replace(id, "(the key)"))
         )
     }
+}
+
+/// The content of an element in the XML of a store's error.
+fn element<'a>(error: &'a str, name: &str) -> Option<&'a str> {
+    Some(error.split_once(&format!("<{name}>"))?.1.split_once('<')?.0)
 }
 
 /// For a store that was not reached.

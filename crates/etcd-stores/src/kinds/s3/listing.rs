@@ -18,7 +18,9 @@ struct Page {
     contents: Vec<Object>,
     version: Vec<Object>,
     encoding_type: String,
-    is_truncated: bool,
+    /// Every listing has this, or the name of its bucket.
+    is_truncated: Option<bool>,
+    name: Option<String>,
     next_continuation_token: String,
     next_key_marker: String,
     next_version_id_marker: String,
@@ -48,12 +50,24 @@ impl Page {
     /// The parameters that ask for the next page; empty after the last one.
     fn next(&self) -> Vec<(&'static str, String)> {
         let mut next = vec![("continuation-token", self.next_continuation_token.clone())];
-        if self.is_truncated {
+        if self.is_truncated == Some(true) {
             next.push(("key-marker", self.decoded(&self.next_key_marker)));
             next.push(("version-id-marker", self.next_version_id_marker.clone()));
         }
         next.retain(|(_, value)| !value.is_empty());
         next
+    }
+
+    /// Why a listing that ends with this page, or goes on from it, would lack objects. `position` is what has asked for it.
+    fn defect(&self, position: &[(&str, String)]) -> Option<&'static str> {
+        let has_position = !self.next_continuation_token.is_empty() || !self.next_key_marker.is_empty();
+        if self.is_truncated.is_none() && self.name.is_none() && self.contents.is_empty() && self.version.is_empty() {
+            Some("its answer is no listing of objects")
+        } else if self.is_truncated == Some(true) && !has_position {
+            Some("its listing is truncated, and has no token for the rest")
+        } else {
+            (!position.is_empty() && self.next() == position).then_some("its listing is truncated, and repeats a page")
+        }
     }
 
     /// Those directly below the prefix, by their names there.
@@ -97,8 +111,8 @@ impl Client {
 
     /// The versions that were deleted or overwritten, if the keys may list those.
     pub(super) fn noncurrent(&self, start: &str) -> Result<Vec<Version>, Failure> {
-        let versions =
-            self.objects(("versions", ""), start)?.into_iter().flatten().filter(|version| !version.is_latest);
+        let versions = self.objects(("versions", ""), start)?.into_iter().flatten();
+        let versions = versions.filter(|version| !version.is_latest && !version.version_id.is_empty());
         Ok(Vec::from_iter(versions.map(|found| Version {
             name: found.key,
             id: found.version_id,
@@ -119,7 +133,9 @@ impl Client {
         loop {
             let page = match self.one_page(operation, &start, &next)? {
                 Ok(page) => page,
-                Err(rejection) => return Ok(Err(rejection)),
+                Err(rejection) if next.is_empty() => return Ok(Err(rejection)),
+                // The keys may list, so this is no reason to go on without the listing.
+                Err(rejection) => return Err(rejection),
             };
             next = page.next();
             objects.extend(page.below(&prefix));
@@ -137,7 +153,19 @@ impl Client {
     ) -> Result<Answer<Page>, Failure> {
         let mut query = vec![operation, ("prefix", start), ("delimiter", "/"), ("encoding-type", "url")];
         query.extend(position.iter().map(|(name, value)| (*name, value.as_str())));
-        self.ask(&query)
+        let answer = self.ask::<Page>(&query)?;
+
+        match answer.as_ref().ok().and_then(|page| page.defect(position)) {
+            None => Ok(answer),
+            Some(defect) => Err(Failure::new(
+                Fault::Io,
+                format!(
+                    "cannot list {}: {defect}, so newer backups may be missing from it; check that the endpoint is the store's, and \
+                     that the store and any proxy support ListObjectsV2",
+                    self.bucket
+                ),
+            )),
+        }
     }
 
     /// Reads a document about the bucket. It fails if the store gives no answer that counts.
