@@ -7,8 +7,6 @@ identity: [-e, "etcd_backup_identity={{ bed_dir }}/identity"]
 keys_back: [-t, etcd_keys, -e, etcd_restore_prefix=/app/, -e, "@{{ bed_dir }}/object.yml"]
 second: [-e, "@{{ bed_dir }}/second.yml"]
 same_keys: etcdctl etcd-2 get --prefix /app/ | cmp - {{ bed_dir }}/keys
-# The restore tool of Debian 12's etcd 3.4 cannot, and the run warns of that.
-raises_revisions: "{{ (etcd, flavour) != ('package', 'debian-12') }}"
 
 steps:
   - name: A cluster with a user and 10,000 keys, and a store
@@ -207,12 +205,11 @@ steps:
       - the snapshot is rebuilt from timeline
       - in {{ bucket }}/recording
       - 3 members with equal hashes
-      - "{{ '' if raises_revisions else 'cannot raise revisions' }}"
     omits: [AGE-SECRET-KEY, snapshot.db]
     unscheduled: [backup, recorder]
     pending: true
     proves: |
       {{ same_keys }}
       revision=$(etcdctl etcd-1 get /app/late -w json | jq .header.revision)
-      ((revision >= $(<{{ bed_dir }}/deleted) {{ '+ 1000000000' if raises_revisions else '- 1' }}))
+      ((revision >= $(<{{ bed_dir }}/deleted) + 1000000000))
       etcdctl etcd-1 lease timetolive --keys "$(<{{ bed_dir }}/lease)" | grep 'TTL(3600s).*/app/lock'

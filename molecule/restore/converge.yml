@@ -25,9 +25,8 @@
         - name: A run changes nothing, and the keys are those of the snapshot
           prepare: |
             [[ $(etcdctl etcd-1 get --prefix key --print-value-only | sort | uniq -c) =~ ^\ *5\ before$ ]]
-            # No revision is used twice. The tool supports that from 3.5.10.
-            [[ $(own etcd-1 version) == *' 3.4.'* ]] ||
-              (($(own etcd-1 endpoint status --write-out json | sed 's/.*"revision":\([0-9]*\).*/\1/') > 1000000000))
+            # No revision is used twice.
+            (($(own etcd-1 endpoint status --write-out json | sed 's/.*"revision":\([0-9]*\).*/\1/') > 1000000000))
             for host in etcd-1 etcd-2 etcd-3; do
               [[ $(on $host sh -c 'ls -d /data/etcd.*' | wc -l) == 1 ]]
               on $host sh -c '! ls /var/lib/etcd-restore/.quorum-restore-*'

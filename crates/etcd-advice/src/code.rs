@@ -342,8 +342,6 @@ codes! {
             "the data would go where the member does not read it, or the members would not find each other";
         EncryptionKeyMissing: Conflict, "objects of Kubernetes that are encrypted with a key that an API server lacks",
             "it could not read them; `-e etcd_force=encryption` overrides it";
-        RevisionGoesBack: Conflict, "a restore of Kubernetes with a tool that cannot raise revisions",
-            "its controllers would keep what they have read, and miss changes; name `etcd_archive`, or set `etcd_restore_bump` to 0";
         RestoreRunning: Conflict, "an interrupted run that still works on a host",
             "two would change the same directory";
         RestoreInterrupted: Conflict, "`./etcd.yml` or `./etcd-recover.yml` after an interrupted restore",

@@ -3,6 +3,7 @@
 /// The users and roles of a running cluster.
 mod access;
 pub mod bolt;
+mod bump;
 mod census;
 pub mod changes;
 #[doc(hidden)] // Public for tests/live.
@@ -25,6 +26,7 @@ pub mod tree;
 /// Verification of snapshot files.
 mod verify;
 
+pub use bump::write_bumped;
 pub use census::{Census, Records};
 pub use contents::{Contents, KeyValue, SavedMember, key_value};
 pub use damage::{Damage, read_file};

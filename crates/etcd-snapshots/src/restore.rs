@@ -70,7 +70,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
     check_token(&wanted, &snapshot, path)?;
     let tool = Tool::predicted(params).filter(|_| context.check_mode).map_or_else(|| Tool::of(params), Ok)?;
     check_version(&tool, &snapshot, path)?;
-    target.check_room(&wanted.data_dir, snapshot.size, comes.then_some(path))?;
+    target.check_room(&wanted.data_dir, snapshot.size, tool.needs_bumped_copy(&wanted), comes.then_some(path))?;
     let time = params.rename_time.clone().unwrap_or_else(|| clock::compact(clock::now()));
     if clock::read_compact(&time).is_none() {
         let msg =
@@ -78,14 +78,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
         return Err(Failure::invalid_option(msg));
     }
     let plan = plan_rename(&seen, &time)?;
-    let bump = tool.bump(&wanted);
-    if bump < wanted.bump {
-        outcome.warn(format!(
-            "{} cannot raise revisions: restart clients that have seen later revisions than {}",
-            tool.path.display(),
-            snapshot.contents.revision
-        ));
-    }
+    let bump = wanted.bump;
     let text = |path: &Path| path.display().to_string();
     restored = Restored {
         revision: Some(snapshot.contents.revision.saturating_add_unsigned(bump)),
@@ -162,11 +155,9 @@ fn check_origin(params: &Restore, wanted: &Wanted, seen: &Seen, snapshot: &Snaps
     let started = datadir::wal_end(&wanted.data_dir, wal).is_none_or(|end| end.term > 1);
     let revision = member::revision(&wanted.data_dir);
     let saved = snapshot.contents.revision;
-    // If the tool is gone, assumes that it could raise revisions, like most versions.
-    let bump = || Tool::of(params).map_or(wanted.bump, |tool| tool.bump(wanted));
     let matches = match &revision {
         Ok(revision) if started => *revision >= saved,
-        Ok(revision) => *revision == saved.saturating_add_unsigned(bump()),
+        Ok(revision) => *revision == saved.saturating_add_unsigned(wanted.bump),
         // A running member may change the file while it is read.
         Err(_) => started,
     };

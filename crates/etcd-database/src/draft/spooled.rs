@@ -8,7 +8,7 @@ use std::io::{self, BufRead, BufReader, BufWriter, Read, Seek, Write};
 use std::path::Path;
 
 /// The name of a record that is no deletion.
-pub(super) fn name_of(revision: i64, position: i64) -> Vec<u8> {
+pub(crate) fn name_of(revision: i64, position: i64) -> Vec<u8> {
     [&revision.to_be_bytes()[..], b"_", &position.to_be_bytes()].concat()
 }
 

@@ -11,8 +11,9 @@ use std::collections::BTreeMap;
 /// How a snapshot takes the place of a member's data.
 pub(crate) const RESTORE: &str = "stop all members, copy one snapshot to all, and on each: move its data directory \
     away, run etcdutl snapshot restore FILE with the --data-dir, --name, --initial-cluster and \
-    --initial-advertise-peer-urls of its settings (from etcd 3.5.10 on, add --bump-revision 1000000000 \
-    --mark-compacted, so that watchers notice), and give the result the old owner; then start all at once";
+    --initial-advertise-peer-urls of its settings, and with --bump-revision 1000000000 --mark-compacted, so that watchers \
+    notice (if your tool lacks these two, restore the result of quorum-etcd export BUMPED.db --from FILE \
+    --bump-revision without them), and give the result the old owner; then start all at once";
 
 /// How a host becomes a member. With the state `new`, several such hosts would found an empty cluster of their own.
 pub(crate) const JOIN: &str = "run etcdctl member add NAME --peer-urls URL, give the host the initial-cluster that this \

@@ -2,7 +2,7 @@
 //! have the snapshot.
 
 use super::Plan;
-use etcd_advice::{Command, Refusal, refusal};
+use etcd_advice::{Refusal, refusal};
 use etcd_facts::Restored;
 use itertools::Itertools;
 use serde::Deserialize;
@@ -68,19 +68,12 @@ impl Plan {
         let Ok(Some(revision)) = self.notes.keys().map(|host| of(host)?.revision).all_equal_value() else {
             return Err(refusal!(RevisionsDiffer, "";
                 "{}: the members would start with different revisions, and so serve different data ({each}): install the \
-                 same etcdutl on all hosts, 3.5.10 or newer",
+                 same etcdutl on all hosts",
                 self.otherwise));
         };
         let mut plan = self.clone();
         let saved = plan.snapshot.as_ref().map_or(revision, |snapshot| snapshot.revision);
         let bump = u64::try_from(revision.saturating_sub(saved)).unwrap_or_default();
-        if bump == 0 && self.bump > 0 && !self.kubernetes.pods.is_empty() {
-            return Err(refusal!(RevisionGoesBack, "", archive = Command::again().set("etcd_archive", "FILE"),
-                anyway = Command::again().set("etcd_restore_bump", 0);
-                "{}: the tools of the pods cannot raise revisions ({each}), so kube-proxy and controllers would miss changes: \
-                 name a recent release archive of the same series: {archive}; or restore with {anyway}, and restart all pods",
-                self.otherwise));
-        }
         (plan.revision, plan.bump) = (Some(revision), bump);
         for (host, note) in &mut plan.notes {
             (note.revision, note.bump) = (Some(revision), bump);

@@ -71,15 +71,22 @@ impl<'a> Target<'a> {
     }
 
     /// Checks the free space for a database of this size and its log, and for the snapshot file if that is yet to be
-    /// copied.
-    pub(crate) fn check_room(&self, data_dir: &Path, database: u64, file: Option<&Path>) -> Result<(), Failure> {
+    /// copied. A bumped copy is beside the database until the restore ends.
+    pub(crate) fn check_room(
+        &self,
+        data_dir: &Path,
+        database: u64,
+        bumps_copy: bool,
+        file: Option<&Path>,
+    ) -> Result<(), Failure> {
         let (data, _) = self.data.home("member");
         let log = self.home_of_log().map_or_else(|| data.clone(), |(log, _)| log);
         let (what, file) = match file {
             Some(file) => ("the member's data plus a copy of the snapshot", Some((parent(file).to_owned(), database))),
             None => ("the member's data", None),
         };
-        let all: Vec<(PathBuf, u64)> = [(data, database + MORE), (log, LOG)].into_iter().chain(file).collect();
+        let bumped = if bumps_copy { database } else { 0 };
+        let all: Vec<(PathBuf, u64)> = [(data, database + bumped + MORE), (log, LOG)].into_iter().chain(file).collect();
         // The member that is replaced stops, and the log of the new one is counted above. A drill runs beside it.
         let configured = space::configured(Path::new(space::CONFIG_FILE));
         let replaces = configured.is_some_and(|settings| settings.data_dir == data_dir);
@@ -115,6 +122,9 @@ impl<'a> Target<'a> {
             Log::Below(below) => Some(new.join(below)),
             _ => log.as_ref().map(Stage::new_dir),
         };
+        let bumped = tool.needs_bumped_copy(wanted).then(|| data.bumped_copy(path, wanted.bump));
+        let bumped = bumped.transpose().map_err(failed)?;
+        let (path, sealed) = bumped.as_deref().map_or((path, sealed), |copy| (copy, true));
         tool.restore(wanted, path, sealed, (&new, wal.as_deref()), data.tool_lock().map_err(failed)?)?;
         let tool = tool.path.display();
         match datadir::observe(&new, wal.as_deref()) {

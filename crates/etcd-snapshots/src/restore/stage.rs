@@ -49,6 +49,14 @@ impl Stage {
         self.path.join("new")
     }
 
+    /// Writes a copy of the snapshot with a higher revision, and returns its path.
+    pub(crate) fn bumped_copy(&self, snapshot: &Path, bump: u64) -> io::Result<PathBuf> {
+        let path = self.path.join("bumped.db");
+        let copy = OpenOptions::new().read(true).write(true).create_new(true).mode(0o600).open(&path)?;
+        etcd_database::write_bumped(&File::open(snapshot)?, bump, &copy).map_err(io::Error::other)?;
+        Ok(path)
+    }
+
     /// A locked file for the tool, which shows that the tool still uses the directory.
     pub(crate) fn tool_lock(&self) -> io::Result<Stdio> {
         let file = OpenOptions::new().read(true).write(true).create_new(true).mode(0o600).open(self.path.join(TOOL))?;

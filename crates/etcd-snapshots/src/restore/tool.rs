@@ -79,9 +79,9 @@ impl Tool {
         })
     }
 
-    /// By how much it raises revisions.
-    pub(crate) fn bump(&self, wanted: &Wanted) -> u64 {
-        if self.bumps { wanted.bump } else { 0 }
+    /// Whether it needs a copy of the snapshot whose revision is raised already.
+    pub(crate) fn needs_bumped_copy(&self, wanted: &Wanted) -> bool {
+        wanted.bump > 0 && !self.bumps
     }
 
     /// Restores to directories that do not exist yet. `lock` is passed to the tool as standard input, which it does not
@@ -106,9 +106,8 @@ impl Tool {
         command.arg(option("name", &wanted.name)).arg(option("initial-cluster", &wanted.initial_cluster));
         command.arg(option("initial-cluster-token", &wanted.token));
         command.arg(option("initial-advertise-peer-urls", &wanted.peer_urls.join(",")));
-        let bump = self.bump(wanted);
-        if bump > 0 {
-            command.arg(format!("--bump-revision={bump}")).arg("--mark-compacted");
+        if wanted.bump > 0 && self.bumps {
+            command.arg(format!("--bump-revision={}", wanted.bump)).arg("--mark-compacted");
         }
         command.args((!sealed).then_some("--skip-hash-check"));
         let failed = |said: String| {

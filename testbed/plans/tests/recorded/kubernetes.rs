@@ -1,11 +1,10 @@
 //! Plans for a real kubeadm, whose facts its scenarios have recorded.
 
-use crate::run::{Run, call, merged};
+use crate::run::{Run, merged};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND, THIRD};
 use ansible_protocol::{Failure, Object, Outcome};
 use etcd_advice::Code;
-use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -116,20 +115,6 @@ fn manifests_that_were_moved_away_have_to_return() {
     });
     let message = restore(&run).refused(&[Code::ManifestUnusable; 3], &["manifests back"]);
     assert!(!message.contains("etcd_install"), "{message}");
-}
-
-#[test]
-fn revisions_of_kubernetes_do_not_go_back() {
-    let plan = restore(&on("healthy")).accepted();
-    let restored =
-        etcd_facts::Restored { revision: plan["restore"]["snapshot"]["revision"].as_i64(), ..Default::default() };
-    let predicted: Object = HOSTS.iter().map(|host| ((*host).to_owned(), json!({ "restored": restored }))).collect();
-    let ready =
-        call::<EtcdPlan>(json!({ "state": "restore_ready", "restore": plan["restore"], "predicted": predicted }))
-            .accepted();
-    assert_eq!(ready["refusals"][0]["code"], Code::RevisionGoesBack.to_string());
-    assert!(steps(&ready).starts_with("give_up"));
-    says(&ready["restore"]["refused"], &["-e etcd_archive=FILE"]);
 }
 
 #[test_case("3.5", "3.6"; "an inventory from before an upgrade")]

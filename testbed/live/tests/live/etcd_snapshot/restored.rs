@@ -161,7 +161,7 @@ fn restored_clusters_of_all_versions_serve_the_saved_data_by_version() {
         source.members().iter().for_each(Member::kill);
 
         let cluster = fresh(version, 3, auth);
-        let bump: u64 = if version == Version::V3_4 { 0 } else { 1_000_000_000 };
+        let bump: u64 = 1_000_000_000;
         let results: Vec<Value> =
             cluster.members().iter().map(|member| restore(&options(&cluster, member, &file))).collect();
         for (member, result) in cluster.members().iter().zip(&results) {
@@ -170,14 +170,14 @@ fn restored_clusters_of_all_versions_serve_the_saved_data_by_version() {
             assert_eq!(restored["cluster_id"], format!("{:x}", found.cluster_id), "{version:?}");
             assert!(found.had_leader && !found.by_etcd, "{version:?} {found:?}");
             assert_eq!((&restored["aside"], &restored["bumped_by"]), (&Value::Null, &json!(bump)), "{version:?}");
-            assert_eq!(restored["marked_compacted"], bump > 0);
+            assert_eq!(restored["marked_compacted"], true);
             assert_eq!(restored["revision"], result["snapshot"]["revision"].as_u64().unwrap() + bump, "{version:?}");
             assert!(restored["tool_version"].as_str().unwrap().starts_with(version.series()), "{restored}");
             assert_eq!(result["diff"][0]["before"], "");
             assert_eq!(result["snapshot"]["members"], members, "{version:?}");
             assert_eq!(result["diff"][0]["after"], format!("data of {found}\n"));
             let warned = result["warnings"].as_array().map_or(0, Vec::len);
-            assert_eq!(warned, usize::from(bump == 0), "{}", result["warnings"]);
+            assert_eq!(warned, 0, "{}", result["warnings"]);
             for (path, _, mode, _) in tree(&member.data_dir()) {
                 assert_eq!(mode, if path.is_dir() { 0o700 } else { 0o600 }, "{}", path.display());
             }
@@ -204,19 +204,49 @@ fn restored_clusters_of_all_versions_serve_the_saved_data_by_version() {
         assert!(cluster.etcdctl_as(Some("app:xyzzy"), &["get", "key2"]).unwrap_err().contains("permission denied"));
         // Old revisions are compacted, so clients cannot confuse them with new ones.
         let watch = ["watch", "key1", "--rev", "5"];
-        if bump > 0 {
-            let refused = cluster.etcdctl_as(Some("root:S3cret!"), &watch);
-            let refused = format!("{refused:?}");
-            assert!(refused.contains("canceled"), "{version:?} {refused}");
-            let refused = cluster.etcdctl_as(Some("root:S3cret!"), &["get", "key1", "--rev", "5"]).unwrap_err();
-            assert!(refused.contains("required revision has been compacted"), "{version:?} {refused}");
-        }
+        let refused = cluster.etcdctl_as(Some("root:S3cret!"), &watch);
+        let refused = format!("{refused:?}");
+        assert!(refused.contains("canceled"), "{version:?} {refused}");
+        let refused = cluster.etcdctl_as(Some("root:S3cret!"), &["get", "key1", "--rev", "5"]).unwrap_err();
+        assert!(refused.contains("required revision has been compacted"), "{version:?} {refused}");
         cluster.etcdctl(&["put", "key7", "value 7"]);
         // A snapshot of the restored cluster has the right number of keys.
         let again = cluster.directory().join("again.db");
         let login = json!({ "path": again, "login_user": "root", "login_password": "S3cret!" });
         assert_eq!(ok(&cluster, &login)["snapshot"]["total_keys"], 30, "{version:?}");
     }
+}
+
+/// As on a host with an etcdutl before 3.5.10, among hosts with a later one.
+#[test]
+fn a_tool_that_cannot_bump_yields_the_same_data_as_one_that_can() {
+    let source = Cluster::start(Version::Debian, 1, Options::default());
+    for arguments in [["put", "kept", "1"], ["put", "kept", "2"], ["put", "gone", "1"], ["del", "gone", "--prefix"]] {
+        source.etcdctl(&arguments);
+    }
+    let file = source.directory().join("saved.db");
+    ok(&source, &json!({ "path": file }));
+
+    let (cluster, old_tool) = (fresh(Version::Debian, 3, Options::default()), source.directory().join("etcdutl"));
+    let script = format!(
+        "#!/bin/bash\nset -o pipefail\n[[ $* != *--bump-revision* ]] && {} \"$@\" | /bin/sed /bump-revision/d\n",
+        Version::Debian.executable("etcdutl").display()
+    );
+    std::fs::write(&old_tool, script).unwrap();
+    std::fs::set_permissions(&old_tool, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
+    restore(&with(&options(&cluster, cluster.member(0), &file), &json!({ "tool": old_tool })));
+    for member in &cluster.members()[1..] {
+        restore(&options(&cluster, member, &file));
+    }
+
+    cluster.members().iter().for_each(Member::spawn);
+    cluster.wait_healthy();
+    assert_eq!(each(&cluster, &["endpoint", "status"], "/Status/header/revision"), [1_000_000_005; 3]);
+    etcd_testbed::wait_for("equal hashes", || {
+        let hashes = each(&cluster, &["endpoint", "hashkv"], "/HashKV/hash");
+        hashes.iter().all(|hash| *hash == hashes[0])
+    });
+    assert_eq!(cluster.etcdctl(&["get", "", "--from-key"]).trim(), "kept\n2");
 }
 
 /// Each restore replaces the data of the previous one.

@@ -204,13 +204,8 @@ fn another_bump_with_the_same_token_is_refused_by_version() {
         let raised = |bump: u64| with(&options(&cluster, member, &file), &json!({ "bump_revision": bump }));
         for (done, wrong) in [(0, 7), (7, 0), (7, 8)] {
             restore(&raised(done));
-            if version == Version::V3_4 {
-                // This tool cannot raise revisions.
-                assert_eq!(run(&raised(wrong)).unwrap()["changed"], false);
-            } else {
-                let parts = ["already contains a restored member ", "it is at revision", "the same etcd_restore_bump"];
-                refused(&raised(wrong), ErrorKind::Conflict, &parts);
-            }
+            let parts = ["already contains a restored member ", "it is at revision", "the same etcd_restore_bump"];
+            refused(&raised(wrong), ErrorKind::Conflict, &parts);
             assert_eq!(run(&raised(done)).unwrap()["changed"], false);
             fs::remove_dir_all(member.data_dir()).unwrap();
         }
