@@ -88,6 +88,7 @@ pub(crate) fn supervise(
         signal_hook::flag::register(signal, Arc::clone(&is_stopped))
             .map_err(|error| Failure::io("handle signals", error))?;
     }
+    etcd_host::signals::leave_stop_to_caller();
 
     loop {
         if is_stopped.load(Ordering::Relaxed) {

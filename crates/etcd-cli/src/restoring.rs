@@ -5,13 +5,33 @@ use etcd_database::{SavedMember, read_file, read_members};
 use itertools::Itertools;
 use std::path::Path;
 
-/// A command for each of its members. Without their names and URLs, etcdutl makes a member that only listens on localhost.
-pub(crate) fn steps(file: &Path) -> Vec<String> {
-    let mut members = read_file(file, read_members).unwrap_or_default();
+/// By how much a restore raises the revision, as etcd's documentation advises for Kubernetes.
+pub(crate) const BUMP: &str = "1000000000";
+
+/// The steps that restore a snapshot. Unless it `is_bumped` already, they raise its revision, because clients that watch would
+/// otherwise see revisions twice, and keep stale caches.
+pub(crate) fn steps(file: &Path, is_bumped: bool) -> Vec<String> {
+    let members = read_file(file, read_members).unwrap_or_default();
+    let file = quoted(&file.to_string_lossy());
+    let restore = format!("etcdutl snapshot restore {file} --data-dir NEW_DIRECTORY");
+    if is_bumped {
+        return for_each_member(&restore, members);
+    }
+
+    let mut steps = for_each_member(&format!("{restore} --bump-revision {BUMP} --mark-compacted"), members);
+    steps.push(format!(
+        "if your tool does not know --bump-revision, follow the steps that this prints instead: {} export bumped.db --from {file} \
+         --bump-revision",
+        quoted(&std::env::args_os().next().unwrap_or_default().to_string_lossy())
+    ));
+    steps
+}
+
+/// A command for each member. Without their names and URLs, etcdutl makes a member that only listens on localhost.
+fn for_each_member(restore: &str, mut members: Vec<SavedMember>) -> Vec<String> {
     members.retain(|member| !member.name.is_empty() && !member.peer_urls.is_empty());
     members.sort_by(|one, other| one.name.cmp(&other.name));
 
-    let restore = format!("etcdutl snapshot restore {} --data-dir NEW_DIRECTORY", quoted(&file.to_string_lossy()));
     let peers = |member: &SavedMember| member.peer_urls.iter().map(|url| format!("{}={url}", member.name)).join(",");
     let cluster = quoted(&members.iter().map(peers).join(","));
     let commands = members.iter().map(|SavedMember { name, peer_urls, .. }| {
@@ -25,6 +45,3 @@ pub(crate) fn steps(file: &Path) -> Vec<String> {
     let heading = "to restore it, stop all members, and start each one with the directory that its line makes:";
     [heading.to_owned()].into_iter().chain(commands).collect()
 }
-
-/// For a snapshot whose revision was not raised.
-pub(crate) const BUMP: &str = "later revisions repeat after that: for Kubernetes and other clients that watch, add --bump-revision 1000000000 --mark-compacted";

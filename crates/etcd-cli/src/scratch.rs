@@ -1,18 +1,13 @@
 //! The directory for temporary files. They have all keys of a cluster, so only its owner can enter it, and a signal removes it too.
 
 use ansible_protocol::{ErrorKind, Failure};
-use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
-use signal_hook::iterator::Signals;
+use etcd_host::temporary::Directory;
 use std::cell::OnceCell;
-use std::fs::Permissions;
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use std::thread;
-use tempfile::TempDir;
 
 /// It is created by its first use.
 #[derive(Default)]
-pub(crate) struct Scratch(OnceCell<TempDir>);
+pub(crate) struct Scratch(OnceCell<Directory>);
 
 impl Scratch {
     /// Where it is created. /tmp is often in memory.
@@ -29,21 +24,7 @@ impl Scratch {
         let failed = |error| {
             Failure::io(format_args!("create a directory in {}", parent.display()), format_args!("{error}; set TMPDIR"))
         };
-        let mut signals = Signals::new([SIGHUP, SIGINT, SIGTERM]).map_err(failed)?;
-        let directory = tempfile::Builder::new()
-            .prefix("quorum-etcd-")
-            .permissions(Permissions::from_mode(0o700))
-            .tempdir_in(&parent);
-        let directory = directory.map_err(failed)?;
-
-        let path = directory.path().to_owned();
-        thread::spawn(move || {
-            for signal in signals.forever() {
-                // The process ends either way.
-                let _ = std::fs::remove_dir_all(&path);
-                let _ = signal_hook::low_level::emulate_default_handler(signal);
-            }
-        });
+        let directory = Directory::create(&parent, "etcd").map_err(failed)?;
         Ok(self.0.get_or_init(|| directory).path())
     }
 

@@ -17,7 +17,6 @@ use std::io::{self, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, chown, fchown};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
-use tempfile::NamedTempFile;
 
 /// The suffix of temporary files.
 pub const END: &str = ".tmp";
@@ -67,12 +66,12 @@ pub fn stage(path: &Path, content: &[u8], owner: Option<(u32, u32)>, mode: u32) 
     let name = path.file_name().ok_or_else(|| io::Error::new(io::ErrorKind::InvalidInput, "not a file name"))?;
     let name = name.to_string_lossy();
     temporary::sweep(parent(path), Some(&name), END);
-    let file = temporary::create(parent(path), &name, END)?;
+    let mut file = temporary::create(parent(path), &name, END)?;
     if let Some((user, group)) = owner {
         fchown(file.as_file(), Some(user), Some(group))?;
     }
     file.as_file().set_permissions(Permissions::from_mode(mode))?;
-    file.as_file().write_all(content)?;
+    file.write_all(content)?;
     file.as_file().sync_all()?;
     Ok(Staged { file, target: path.to_owned() })
 }
@@ -81,7 +80,7 @@ pub fn stage(path: &Path, content: &[u8], owner: Option<(u32, u32)>, mode: u32) 
 #[derive(Debug)]
 #[must_use]
 pub struct Staged {
-    file: NamedTempFile,
+    file: temporary::Temporary,
     target: PathBuf,
 }
 

@@ -10,6 +10,8 @@ pub mod beside;
 pub mod daemons;
 /// The identity and the log of a data directory.
 pub mod datadir;
+/// Orders runs that add snapshots to one directory.
+pub mod directory_lock;
 /// Directories for large files.
 pub mod disk;
 /// The etcdutl that belongs to an etcd.
@@ -52,6 +54,8 @@ pub mod release;
 pub mod running;
 /// The directories of scratch servers.
 pub mod scratch;
+/// Removes temporary files when a signal ends the process.
+pub mod signals;
 /// Free space.
 pub mod space;
 /// Diagnosis of members that do not start.

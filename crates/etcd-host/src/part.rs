@@ -1,20 +1,22 @@
 //! A snapshot file under a temporary name, which gets its final name once it is complete and synced.
 
-use crate::files::{parent, sync_dir};
+use crate::files::{existing, parent, sync_dir, unwritten};
 use crate::paced::Paced;
-use crate::temporary;
+use crate::temporary::{self, Temporary};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use std::fs::{File, Permissions};
 use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
-use tempfile::{NamedTempFile, PersistError};
+use tempfile::PersistError;
 
 /// The suffix of the temporary name.
-const END: &str = ".part";
+pub(crate) const END: &str = ".part";
 
 /// The file. It is deleted when dropped.
 #[derive(Debug)]
-pub struct Part(NamedTempFile);
+pub struct Part(Temporary);
 
 impl Part {
     /// Creates an empty file in the directory, to which only its owner has access.
@@ -24,6 +26,11 @@ impl Part {
     /// Returns the error of creating the file.
     pub fn create(dir: &Path, name: &str) -> io::Result<Self> {
         temporary::create(dir, name, END).map(Self)
+    }
+
+    /// Takes over a complete file in a temporary directory, which must be on the file system of its target.
+    pub fn adopt(path: &Path) -> io::Result<Self> {
+        temporary::adopt(path).map(Self)
     }
 
     /// The open file.
@@ -72,11 +79,28 @@ impl Part {
                 return Ok(Err(Self(file)));
             }
             // Some file systems support neither this kind of rename nor links.
-            Err(PersistError { file, .. }) if !target.try_exists()? => drop(file.persist(target)?),
-            Err(error) => return Err(error.into()),
+            Err(PersistError { file, .. }) if existing(target.symlink_metadata())?.is_none() => {
+                drop(file.persist(target)?)
+            }
+            Err(PersistError { error, .. }) => return Err(error),
         }
         sync_dir(parent(target)).map(Ok)
     }
+
+    /// Syncs it, and gives it the name of a new file that only its owner can read. Refuses if a file has appeared there meanwhile.
+    pub fn publish(self, target: &Path) -> Result<(), Failure> {
+        let placed = self.complete(0o600).and_then(|()| self.place(target));
+        placed.map_err(|error| unwritten(target, error))?.map_err(|_| exists_already(target))
+    }
+}
+
+/// Refuses a name that [`Part::publish`] would refuse, before the work begins.
+pub fn check_unused(target: &Path) -> Result<(), Failure> {
+    if target.symlink_metadata().is_ok() { Err(exists_already(target)) } else { Ok(()) }
+}
+
+fn exists_already(target: &Path) -> Failure {
+    refused!(UnusablePath; "{} exists already: name another file", target.display())
 }
 
 /// Deletes the files of interrupted runs in the directory.

@@ -2,6 +2,7 @@
 //! drill, which locks it. Files found in it while it was unlocked belong to a killed process.
 
 use crate::disk;
+use crate::signals::RemovalOnSignal;
 use ansible_protocol::Failure;
 use etcd_advice::refused;
 use nix::fcntl::OFlag;
@@ -10,11 +11,13 @@ use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, fchown};
 use std::path::{Path, PathBuf};
 
-/// The directory, empty when created, and removed when dropped.
+/// The directory, empty when created, and removed when dropped or by a signal.
 #[derive(Debug)]
 pub struct Scratch {
     path: PathBuf,
     work: &'static str,
+    /// Dropped before the lock, after which the directory may belong to another process.
+    _removal: RemovalOnSignal,
     /// Locked while open.
     lock: File,
     /// The user and group that own it, unless it belongs to this process.
@@ -52,7 +55,7 @@ impl Scratch {
             }
             let locked = lock.metadata().map_err(failed)?;
             if path.symlink_metadata().is_ok_and(|there| there.ino() == locked.ino()) {
-                let scratch = Self { path: path.clone(), work, lock, owner };
+                let scratch = Self { path: path.clone(), work, _removal: RemovalOnSignal::of(&path), lock, owner };
                 scratch.prepare().map_err(failed)?;
                 return Ok(scratch);
             }

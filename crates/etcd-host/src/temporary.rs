@@ -1,27 +1,67 @@
-//! Temporary files next to their targets, named `.NAME.quorum-XXXXXX` with a suffix, until they are complete.
+//! Temporary files and directories next to their targets, named `.NAME.quorum-XXXXXX` with a suffix, until they are complete.
 //!
-//! The tempfile crate names them, renames them to their targets, and removes them when they are dropped, but not if the
-//! process is killed. So each file is locked while it is open, and the kernel releases the lock when the process ends.
-//! The next run removes all files that are not locked.
+//! They are removed when they are dropped, and when a signal ends the process ([`crate::signals`]), but not after SIGKILL. So
+//! each one is locked while it is open, and the kernel releases the lock when the process ends. The next run removes all that
+//! are not locked.
 
+use crate::signals::RemovalOnSignal;
 use itertools::Itertools;
-use std::fs::{OpenOptions, TryLockError};
+use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
 use std::io;
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::os::fd::{AsFd, BorrowedFd};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
-use tempfile::{Builder, NamedTempFile};
+use tempfile::{Builder, NamedTempFile, TempPath};
 
 const MARK: &str = ".quorum-";
+
+/// A temporary file. It is removed when dropped.
+pub type Temporary = NamedTempFile<Open>;
+
+/// The open file of a [`Temporary`].
+#[derive(Debug, derive_more::Deref)]
+pub struct Open {
+    #[deref]
+    file: File,
+    _removal: RemovalOnSignal,
+}
+
+impl AsFd for Open {
+    fn as_fd(&self) -> BorrowedFd<'_> {
+        self.file.as_fd()
+    }
+}
+
+impl io::Write for Open {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.file.write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.file.flush()
+    }
+}
 
 /// Creates an empty temporary file for the target `name`. Only its owner can read and write it.
 ///
 /// # Errors
 ///
 /// Fails if the file cannot be created.
-pub fn create(dir: &Path, name: &str, end: &str) -> io::Result<NamedTempFile> {
-    let prefix = format!(".{name}{MARK}");
+pub fn create(dir: &Path, name: &str, end: &str) -> io::Result<Temporary> {
     // With tempfile's default, errors would contain the temporary name.
     let open = |path: &Path| OpenOptions::new().read(true).write(true).create_new(true).mode(0o600).open(path);
+    create_locked(dir, name, end, open)
+}
+
+/// Takes over a file that was written in a temporary directory.
+pub(crate) fn adopt(path: &Path) -> io::Result<Temporary> {
+    let open = Open { _removal: RemovalOnSignal::of(path), file: File::open(path)? };
+    Ok(NamedTempFile::from_parts(open, TempPath::try_from_path(path)?))
+}
+
+fn create_locked(dir: &Path, name: &str, end: &str, make: fn(&Path) -> io::Result<File>) -> io::Result<Temporary> {
+    let prefix = format!(".{name}{MARK}");
+    let open = |path: &Path| Ok(Open { _removal: RemovalOnSignal::of(path), file: make(path)? });
     loop {
         let file = Builder::new().prefix(&prefix).suffix(end).make_in(dir, open)?;
         match file.as_file().try_lock() {
@@ -34,22 +74,69 @@ pub fn create(dir: &Path, name: &str, end: &str) -> io::Result<NamedTempFile> {
     }
 }
 
+/// A temporary directory that only its owner can enter. It is removed with its content when dropped.
+#[derive(Debug)]
+pub struct Directory(Temporary);
+
+impl Directory {
+    /// Creates an empty one, after it has removed those with this name that killed runs have left.
+    pub fn create(parent: &Path, name: &str) -> io::Result<Self> {
+        sweep(parent, Some(name), crate::part::END);
+        create_locked(parent, name, crate::part::END, make_directory).map(Self)
+    }
+
+    /// Its absolute path.
+    #[must_use]
+    pub fn path(&self) -> &Path {
+        self.0.path()
+    }
+}
+
+impl Drop for Directory {
+    fn drop(&mut self) {
+        // The next run removes what is left over.
+        let _ = std::fs::remove_dir_all(self.path());
+    }
+}
+
+fn make_directory(path: &Path) -> io::Result<File> {
+    DirBuilder::new().mode(0o700).create(path)?;
+    match File::open(path) {
+        // Another run has removed it before it was locked. This kind makes tempfile try another name.
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Err(io::ErrorKind::AlreadyExists.into()),
+        opened => opened,
+    }
+}
+
 /// The files that killed runs left in the directory, for one target or for all.
 #[must_use]
 pub fn left(dir: &Path, name: Option<&str>, end: &str) -> Vec<PathBuf> {
-    let is_meant = |found: &str| target(found, end).is_some_and(|target| name.is_none_or(|name| name == target));
-    let is_free = |path: &PathBuf| OpenOptions::new().write(true).open(path).is_ok_and(|file| file.try_lock().is_ok());
-    // If the directory cannot be listed, there is nothing to remove.
-    let meant = crate::files::entries(dir).filter(|entry| entry.file_name().to_str().is_some_and(is_meant));
-    meant.map(|entry| entry.path()).filter(is_free).sorted().collect()
+    named(dir, name, end).filter(|path| lock_if_unused(path).is_some()).sorted().collect()
 }
 
 /// Removes the files that killed runs left in the directory, for one target or for all.
 pub fn sweep(dir: &Path, name: Option<&str>, end: &str) {
-    for path in left(dir, name, end) {
+    for path in named(dir, name, end) {
+        // The lock lasts until the file is gone, so that a run which has only just created it notices.
+        let Some(_lock) = lock_if_unused(&path) else { continue };
         // Another run may have removed the file. A file that cannot be removed does no harm.
-        let _ = std::fs::remove_file(path);
+        let _ = if path.is_dir() { std::fs::remove_dir_all(path) } else { std::fs::remove_file(path) };
     }
+}
+
+/// The temporary files in the directory, whether they are in use or not. None if it cannot be listed.
+fn named(dir: &Path, name: Option<&str>, end: &str) -> impl Iterator<Item = PathBuf> {
+    let is_meant = move |found: &str| target(found, end).is_some_and(|target| name.is_none_or(|name| name == target));
+    let meant = crate::files::entries(dir).filter(move |entry| entry.file_name().to_str().is_some_and(is_meant));
+    meant.map(|entry| entry.path())
+}
+
+/// Opens neither links nor pipes, which other users can put into /var/tmp.
+fn lock_if_unused(path: &Path) -> Option<File> {
+    let kind = path.symlink_metadata().ok()?.file_type();
+    let mut options = OpenOptions::new();
+    options.read(kind.is_dir()).write(kind.is_file()).custom_flags(nix::libc::O_NOFOLLOW | nix::libc::O_NONBLOCK);
+    options.open(path).ok().filter(|file| file.try_lock().is_ok())
 }
 
 /// The name of the target, if this is the name of a temporary file.
@@ -89,5 +176,21 @@ mod tests {
         assert_eq!(left(dir.path(), None, ".part"), [own, other]);
         sweep(dir.path(), None, ".part");
         assert!(used.path().exists() && std::fs::read_dir(dir.path()).unwrap().count() == 2);
+    }
+
+    #[test]
+    fn a_directory_goes_with_its_owner_or_with_the_next_run() {
+        let parent = tempfile::tempdir().unwrap();
+        let killed = parent.path().join(".export.quorum-k3Fx9a.part");
+        std::fs::create_dir_all(killed.join("data")).unwrap();
+
+        let first = Directory::create(parent.path(), "export").unwrap();
+        std::fs::write(first.path().join("keys"), "secret").unwrap();
+        let second = Directory::create(parent.path(), "export").unwrap();
+        assert!(!killed.exists() && first.path().join("keys").exists());
+        assert_eq!(second.path().metadata().unwrap().mode() & 0o777, 0o700);
+
+        drop((first, second));
+        assert_eq!(std::fs::read_dir(parent.path()).unwrap().count(), 0);
     }
 }

@@ -86,7 +86,7 @@ impl Attempt<'_> {
                 "the snapshot of revision {} has {} bytes, more than {}: raise {}",
                 reached.revision, snapshot.size, self.max_size, Setting::MaxSize));
         }
-        part.replace(self.dest).map_err(|error| self.failure(error))?;
+        etcd_snapshots::target::replace(part, self.dest)?;
         Ok(Rebuilt::new(&self.base, reached, snapshot, &checked, &written, warnings))
     }
 

@@ -11,6 +11,8 @@ mod choose;
 /// The member to save from, with a connection.
 mod chosen;
 pub mod digest;
+/// Names that promise another content.
+pub mod file_name;
 /// The keys of files.
 pub mod keys;
 /// Where the data of a cluster or a snapshot came from.

@@ -1,6 +1,7 @@
 //! The state `saved`: saves the database of a member to a file.
 
 use crate::chosen::Chosen;
+use crate::file_name::Content;
 use crate::params::{Save, Wanted};
 use ansible_protocol::{Context, Diff, Failure, Fault, Outcome, clock};
 use etcd_advice::refused;
@@ -8,6 +9,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
 use etcd_cluster::snapshot::{Patience, SEAL_LENGTH, Sink, Streamed, stream};
 use etcd_database::{Contents, Damage, read_contents};
+use etcd_host::directory_lock::DirectoryLock;
 use etcd_host::disk;
 use etcd_host::files::{is_missing, parent, sync_dir};
 use etcd_host::part::{Part, sweep};
@@ -50,6 +52,9 @@ pub struct Written {
     total_keys: u64,
     cluster_version: Option<String>,
     duration_seconds: f64,
+    /// Until this is dropped, no other run in the directory lets the snapshot expire.
+    #[serde(skip)]
+    _lock: Option<DirectoryLock>,
 }
 
 /// Saves a snapshot and deletes the expired ones or, in check mode, predicts that.
@@ -60,12 +65,13 @@ pub struct Written {
 pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), Failure> {
     let wanted = params.wanted()?;
     match params.path {
-        Some(_) => crate::target::check_file(&wanted.path)?,
+        Some(_) => Content::Snapshot.check_name(&wanted.path).and_then(|()| crate::target::check_file(&wanted.path))?,
         None => crate::target::check_dir(&wanted.path)?,
     }
     let session = Session::new(&params.connection)?;
     let source = Chosen::find(params, &session).await?;
     let target = Target::of(params, &wanted.path, &source);
+    let lock = if context.check_mode { None } else { target.prepare(&session).await? };
     let before = target.names()?;
     let (begin, taken) = (Instant::now(), clock::now());
     let mut outcome = Outcome::new(true);
@@ -75,15 +81,13 @@ pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), 
         let name = target.series.as_ref().map(|series| series.name(taken, source.revision));
         (name.unwrap_or_else(|| target.stem.clone()), size, source.revision, None)
     } else {
-        disk::make_dir(&target.dir, 0o700)?;
-        sweep(&target.dir);
         let patience = Patience { deadline: session.deadline(), silence: SILENCE };
         let (part, Streamed { size, sha256, .. }, contents) = fetch(&source, &target, wanted.mode, patience).await?;
         let Contents { revision, total_keys, cluster_version, .. } = contents;
         let name = place(part, &target, taken, revision)?;
         let duration_seconds = (begin.elapsed().as_secs_f64() * 1000.0).round() / 1000.0;
         outcome.warnings = source.doubts();
-        (name, size, revision, Some(Written { sha256, total_keys, cluster_version, duration_seconds }))
+        (name, size, revision, Some(Written { sha256, total_keys, cluster_version, duration_seconds, _lock: lock }))
     };
     let expired = target.expired(params, &wanted, &name)?;
     let deleted = if context.check_mode { expired } else { delete(&target.dir, expired, &mut outcome.warnings) };
@@ -119,6 +123,13 @@ impl Target {
         }
         let (prefix, cluster) = (&params.prefix, params.cluster_name.clone().unwrap_or_else(|| hex(source.cluster_id)));
         Self { dir: path.to_owned(), stem: format!("{prefix}-{cluster}"), series: Some(Series::new(prefix, &cluster)) }
+    }
+
+    /// Creates the directory, removes what killed runs have left there, and for a series waits for the other runs.
+    async fn prepare(&self, session: &Session) -> Result<Option<DirectoryLock>, Failure> {
+        disk::make_dir(&self.dir, 0o700)?;
+        sweep(&self.dir);
+        Ok(if self.series.is_some() { DirectoryLock::wait(&self.dir, session.deadline().into()).await } else { None })
     }
 
     /// The names of existing snapshots that this run may change, newest first.
@@ -193,7 +204,7 @@ async fn fetch(
 fn place(mut part: Part, target: &Target, taken: Timestamp, revision: i64) -> Result<String, Failure> {
     let failed = |error: io::Error| target.failure("rename the snapshot", &error);
     let Some(series) = &target.series else {
-        part.replace(&target.dir.join(&target.stem)).map_err(failed)?;
+        crate::target::replace(part, &target.dir.join(&target.stem))?;
         return Ok(target.stem.clone());
     };
     // A concurrent run may use the same name first.

@@ -3,7 +3,8 @@
 use ansible_protocol::Failure;
 use etcd_advice::refused;
 use etcd_database::is_other_file;
-use etcd_host::files::{is_missing, parent};
+use etcd_host::files::{is_missing, parent, unwritten};
+use etcd_host::part::Part;
 use std::path::Path;
 
 /// Refuses to replace anything but a snapshot.
@@ -28,6 +29,13 @@ pub fn check_file(path: &Path) -> Result<(), Failure> {
         return refuse("exists and is not a snapshot: use another path, or remove it");
     }
     Ok(())
+}
+
+/// Gives a complete snapshot its name. It replaces only a snapshot, also if another file has appeared there since [`check_file`].
+pub fn replace(part: Part, path: &Path) -> Result<(), Failure> {
+    let Err(part) = part.place(path).map_err(|error| unwritten(path, error))? else { return Ok(()) };
+    check_file(path)?;
+    part.replace(path).map_err(|error| unwritten(path, error))
 }
 
 /// Refuses a path that is not a directory, or cannot become one.

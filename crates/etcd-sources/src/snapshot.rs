@@ -12,12 +12,12 @@ use etcd_facts::usage::Breakdown;
 use etcd_host::disk;
 use etcd_host::files::{parent, unwritten};
 use etcd_host::part::{Part, sweep};
+use etcd_host::temporary;
 use etcd_snapshots::target;
 use etcd_snapshots::unpack::Unpacking;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use tempfile::TempPath;
 
 /// A plain snapshot, or the database of a stopped member. It is verified whenever it is read.
 #[derive(Clone, Debug)]
@@ -28,7 +28,7 @@ pub struct Snapshot {
     /// `None` for its last one.
     revision: Option<i64>,
     /// Deletes a temporary file after its last use.
-    _temporary: Option<Rc<TempPath>>,
+    _temporary: Option<Rc<temporary::Directory>>,
     /// What the user should know about it.
     pub warnings: Vec<String>,
 }
@@ -45,12 +45,13 @@ impl Snapshot {
         scratch: &Path,
         save: impl FnOnce(&Path) -> Result<Saved, Failure>,
     ) -> Result<Self, Failure> {
-        let unused = tempfile::Builder::new().prefix(".quorum-source-").make_in(scratch, |_| Ok(()));
-        let path = unused.map_err(|error| unwritten(scratch, error))?.into_temp_path();
+        disk::make_dir(scratch, 0o700)?;
+        let directory = temporary::Directory::create(scratch, "source").map_err(|error| unwritten(scratch, error))?;
+        let path = directory.path().join("snapshot.db");
         let Saved { warnings, .. } = save(&path)?;
 
-        let file = Self::of_file(path.to_path_buf(), name, true);
-        Ok(Self { _temporary: Some(Rc::new(path)), warnings, ..file })
+        let file = Self::of_file(path, name, true);
+        Ok(Self { _temporary: Some(Rc::new(directory)), warnings, ..file })
     }
 
     /// The same at this revision, or without one at its last.
@@ -94,7 +95,7 @@ impl Snapshot {
         let written = history.write_as(&checked, bumped, part.file()).map_err(|damage| unwritten(dest, damage))?;
         part.complete(0o600).map_err(|error| unwritten(dest, error))?;
         let found = written.verify(part.path())?;
-        part.replace(dest).map_err(|error| unwritten(dest, error))?;
+        target::replace(part, dest)?;
         Ok(Saved::of(found))
     }
 

@@ -7,7 +7,6 @@ use etcd_database::{Keys, Stored};
 use etcd_facts::changes::{Changes, Query};
 use etcd_facts::timelines::Recipe;
 use etcd_facts::usage::Breakdown;
-use etcd_host::files;
 use etcd_segments::rebuild::Rebuilt;
 use etcd_snapshots::target;
 use etcd_snapshots::unpack::Unpacking;
@@ -113,8 +112,7 @@ impl Saved {
         let (part, found) = unpacking.beside(dest, input)?;
         let is_unchanged = etcd_stores::digest(dest).is_ok_and(|present| present.sha256 == found.sha256);
         if !is_unchanged {
-            target::check_file(dest)?;
-            part.replace(dest).map_err(|error| files::unwritten(dest, error))?;
+            target::replace(part, dest)?;
         }
 
         Ok(Self { is_unchanged, ..Self::of(found) })

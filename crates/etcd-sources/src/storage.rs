@@ -9,6 +9,7 @@ use etcd_facts::backup::Form;
 use etcd_facts::changes::Query;
 use etcd_facts::location::Location;
 use etcd_facts::timelines::Selection;
+use etcd_snapshots::file_name::Content;
 use serde::Deserialize;
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -39,6 +40,9 @@ pub enum Params {
 ///
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    if let Params::Saved(request) = &params {
+        Content::Snapshot.check_name(&request.dest)?;
+    }
     match params {
         Params::Listed(search) => search.on_host(),
         Params::BucketsListed(search) => search.in_buckets(),

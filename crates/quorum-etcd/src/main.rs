@@ -2,8 +2,9 @@
 //! After the last module of a removal, it deletes itself.
 
 use etcd_advice::Invocation;
+use etcd_host::signals;
 use quorum_etcd::MODULES;
-use std::ffi::OsStr;
+use std::ffi::{OsStr, OsString};
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -15,7 +16,20 @@ static ALLOCATOR: dlmalloc::GlobalDlmalloc = dlmalloc::GlobalDlmalloc;
 fn main() -> ExitCode {
     let mut words = std::env::args_os().skip(1);
     let name = words.next();
-    match name.as_deref().and_then(OsStr::to_str) {
+    let name = name.as_deref().and_then(OsStr::to_str);
+    // The scripts leave Ctrl-C to the playbook that they call.
+    if let Some(name) = name.filter(|name| etcd_scripts::SCRIPTS.contains(name)) {
+        return etcd_scripts::main(name, words);
+    }
+
+    signals::watch();
+    let code = run(name, words);
+    signals::remove_temporary_files();
+    code
+}
+
+fn run(name: Option<&str>, words: impl Iterator<Item = OsString>) -> ExitCode {
+    match name {
         Some(etcd_backup_program::NAME) => {
             Invocation::unknown().set();
             etcd_backup_program::main(words)
@@ -28,7 +42,6 @@ fn main() -> ExitCode {
             Invocation::unknown().set();
             etcd_metrics_program::main(words)
         }
-        Some(name) if etcd_scripts::SCRIPTS.contains(&name) => etcd_scripts::main(name, words),
         _ if !names_module() => etcd_cli::main(std::env::args_os(), MODULES),
         _ => {
             let hooks = ansible_protocol::Hooks {

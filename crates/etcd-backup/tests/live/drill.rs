@@ -302,7 +302,8 @@ fn a_killed_drill_leaves_no_process() {
         ),
     );
     site.configure_drill(&json!({ "etcd": fake, "timeout": 50 }));
-    for signal in [nix::sys::signal::Signal::SIGKILL, nix::sys::signal::Signal::SIGTERM] {
+    for (signal, leaves_data) in [(nix::sys::signal::Signal::SIGTERM, false), (nix::sys::signal::Signal::SIGKILL, true)]
+    {
         let child = site.command(0, &["--drill"]).spawn().unwrap();
         // No longer the script.
         let is_etcd = |words: &String| words.starts_with(etcd.to_str().unwrap());
@@ -311,7 +312,7 @@ fn a_killed_drill_leaves_no_process() {
         nix::sys::signal::kill(nix::unistd::Pid::from_raw(child.id().cast_signed()), signal).unwrap();
         assert_eq!(wait(child).code, None);
         wait_for("the end of its etcd", || servers(&site.scratch()).is_empty());
-        assert!(site.scratch().join("data").exists());
+        assert_eq!((site.scratch().exists(), site.scratch().join("data").exists()), (leaves_data, leaves_data));
     }
     site.configure_drill(&json!({}));
     site.run(0, &["--drill"]).ok();

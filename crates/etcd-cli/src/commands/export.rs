@@ -4,23 +4,21 @@ use super::ls::with_key;
 use crate::flags::{At, KeyFlags, SourceFlags};
 use crate::origin::{self, Opened};
 use crate::output::{Stop, field, inert_json, unprinted};
-use crate::restoring;
+use crate::restoring::{self, BUMP};
 use crate::run::Run;
 use ansible_protocol::Failure;
 use clap::{Args, ValueEnum, value_parser};
-use etcd_advice::refused;
 use etcd_database::Stored;
 use etcd_host::files::{parent, unwritten};
-use etcd_host::part::{Part, sweep};
+use etcd_host::part::{Part, check_unused, sweep};
+use etcd_host::temporary;
 use etcd_objects::Content;
+use etcd_snapshots::file_name;
 use etcd_sources::Scope;
 use etcd_sources::listing::Listing;
 use serde_json::{Value, json};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
-
-/// What etcd's documentation advises for Kubernetes.
-const BUMP: &str = "1000000000";
 
 const EXAMPLES: &str = "\
 Examples:
@@ -40,7 +38,7 @@ UTF-8; and for Kubernetes, the object.";
 pub(crate) struct Export {
     /// A file that does not exist yet; - is standard output
     file: PathBuf,
-    /// What to write [default: jsonl for - and for a FILE that ends with .jsonl or .json, otherwise snapshot]
+    /// What to write [default: jsonl for - and for a FILE that ends with .jsonl, .ndjson or .json, otherwise snapshot]
     #[arg(long, value_enum)]
     format: Option<Kind>,
     /// Raises the revision of the snapshot by this much, a billion without a number, and marks it as compacted
@@ -83,8 +81,7 @@ impl Export {
 
     /// Refuses what cannot be written, before anything is read.
     fn kind(&self, has_all_keys: bool) -> Result<Kind, Failure> {
-        let is_json =
-            self.is_printed() || self.file.extension().is_some_and(|ending| ending == "jsonl" || ending == "json");
+        let is_json = self.is_printed() || file_name::says_json(&self.file);
         let kind = self.format.unwrap_or(if is_json { Kind::Jsonl } else { Kind::Snapshot });
         let problem = match kind {
             Kind::Snapshot if !has_all_keys => "a snapshot has all keys: for some of them, add --format jsonl",
@@ -92,24 +89,34 @@ impl Export {
             Kind::Jsonl if self.bump_revision.is_some() => {
                 "--bump-revision is for a snapshot: name a file that ends with .db"
             }
-            _ if !self.is_printed() && self.file.symlink_metadata().is_ok() => return Err(exists(&self.file)),
-            _ if !parent(&self.file).is_dir() => return Err(unwritten(&self.file, "its directory does not exist")),
-            _ => return Ok(kind),
+            _ if self.is_printed() => return Ok(kind),
+            Kind::Snapshot => return self.check_file(file_name::Content::Snapshot).map(|()| kind),
+            Kind::Jsonl => return self.check_file(file_name::Content::JsonLines).map(|()| kind),
         };
         Err(Failure::invalid_option(problem))
     }
 
+    fn check_file(&self, content: file_name::Content) -> Result<(), Failure> {
+        content.check_name(&self.file)?;
+        check_unused(&self.file)?;
+        if parent(&self.file).is_dir() { Ok(()) } else { Err(unwritten(&self.file, "its directory does not exist")) }
+    }
+
     fn write_snapshot(&self, run: &Run, mut opened: Opened<'_>) -> Result<(), Stop> {
+        // A source replaces a snapshot at its destination, and keeps temporary files beside it.
+        let failed = |error: io::Error| unwritten(&self.file, error);
+        let staging = temporary::Directory::create(parent(&self.file), "export").map_err(failed)?;
+        let staged = staging.path().join("snapshot.db");
         let saved = match self.bump_revision {
-            Some(bump) => opened.source.snapshot(run.scratch.path()?)?.rewrite(&self.file, bump)?,
-            None => opened.source.save(&self.file)?,
+            Some(bump) => opened.source.snapshot(run.scratch.path()?)?.rewrite(&staged, bump)?,
+            None => opened.source.save(&staged)?,
         };
+        Part::adopt(&staged).map_err(failed)?.publish(&self.file)?;
 
         let (file, revision) = (self.file.to_string_lossy(), saved.revision);
         let bumped = self.bump_revision.map(|bump| format!(", bumped from {}", revision - bump)).unwrap_or_default();
         let mut lines = vec![format!("{file} has {} keys at revision {revision}{bumped}", saved.total_keys)];
-        lines.extend(restoring::steps(&self.file));
-        lines.extend(self.bump_revision.is_none().then(|| restoring::BUMP.to_owned()));
+        lines.extend(restoring::steps(&self.file, self.bump_revision.is_some()));
 
         let mut json = json!(saved);
         json["path"] = file.as_ref().into();
@@ -121,16 +128,11 @@ impl Export {
         sweep(parent(&self.file));
         let part = Part::create(parent(&self.file), "export").map_err(failed)?;
         let Listing { revision, keys } = write_lines(run, opened, scope, part.file(), failed)?;
-        part.complete(0o600).map_err(failed)?;
-        part.place(&self.file).map_err(failed)?.map_err(|_| exists(&self.file))?;
+        part.publish(&self.file)?;
 
         let json = json!({ "path": self.file.to_string_lossy(), "revision": revision, "total_keys": keys.len() });
         run.output.result(json, [format!("{} has {} keys at revision {revision}", self.file.display(), keys.len())])
     }
-}
-
-fn exists(file: &Path) -> Failure {
-    refused!(UnusablePath; "{} exists already: name another file", file.display())
 }
 
 /// The first pass verifies the source, so that nothing of a damaged one is written.

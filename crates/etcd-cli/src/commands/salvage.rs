@@ -9,6 +9,7 @@ use ansible_protocol::{Failure, Fault};
 use clap::Args;
 use etcd_lineage::recording::Target;
 use etcd_salvage::{Backup, Directory, Verdict};
+use etcd_snapshots::file_name::Content;
 use etcd_sources::{Snapshot, Source};
 use serde_json::json;
 use std::path::PathBuf;
@@ -48,6 +49,7 @@ impl Salvage {
         if !self.wal_dir.is_empty() && self.wal_dir.len() != self.directories.len() {
             return Err(Failure::invalid_option("give --wal-dir once for each data directory, in their order").into());
         }
+        Content::Snapshot.check_name(&self.file)?;
         let directories = self.directories.iter().enumerate();
         let directories = directories.map(|(index, path)| Directory {
             data_dir: path.clone(),
@@ -63,8 +65,7 @@ impl Salvage {
 
         let (file, mut json) = (self.file.to_string_lossy(), json!(report));
         json["path"] = file.as_ref().into();
-        let lines =
-            [vec![format!("{file} is {report}")], restoring::steps(&self.file), vec![restoring::BUMP.to_owned()]];
+        let lines = [vec![format!("{file} is {report}")], restoring::steps(&self.file, false)];
         run.output.result(json, lines.concat())?;
         Ok(match report.verdict {
             Verdict::Complete => 0,

@@ -1,9 +1,11 @@
 //! The command line, as a person types it. etcdctl, etcdutl and kubectl say whether it is right.
 
+mod files;
 mod jobs;
 mod kubernetes;
 mod sources;
 mod status;
+mod stores;
 mod undo;
 
 use etcd_testbed::{Cluster, Options, Version};

@@ -113,6 +113,8 @@ fn go_back(shell: &Shell, cluster: &Cluster, moment: Timestamp) {
     let member = cluster.member(0);
     let printed = shell.ok(&format!("rm -f then.db; quorum-etcd export then.db --from copies --at {moment}"));
     let restore = printed.lines().find(|line| line.contains("etcdutl")).unwrap();
+    // Without the bump, so that revisions repeat.
+    let restore = restore.replace("--bump-revision 1000000000 --mark-compacted", "");
 
     member.kill();
     std::fs::remove_dir_all(member.data_dir()).unwrap();
