@@ -18,6 +18,7 @@ pub mod kubernetes;
 mod load;
 /// The facts in the database of a member.
 pub mod member;
+pub mod packing;
 pub mod remains;
 #[cfg(test)]
 mod tests;

@@ -80,8 +80,9 @@ fn every_problem_is_reported() {
     let (foreign, short) = (b"-----BEGIN CERTIFICATE-----\n".repeat(50), b"PK");
     for bytes in [&foreign[..], &short[..], &[]] {
         let (trouble, msg) = trouble(bytes);
-        let wanted = format!("is not a snapshot of etcd: it does not start with a bbolt database{next}");
-        assert_eq!((trouble, msg), (json!(Trouble::NoSnapshot), wanted));
+        let wanted = "is not a snapshot of etcd: it does not start with a bbolt database; if it is packed or encrypted, unpack it \
+                      first; otherwise use another one";
+        assert_eq!((trouble, msg), (json!(Trouble::NoSnapshot), wanted.to_owned()));
     }
     let (long, mut damaged) = ([sample, b"x"].concat(), sample.to_vec());
     assert_eq!(trouble(&long).1, format!("is damaged: 33 bytes follow its database, instead of a SHA-256 of 32{next}"));

@@ -4,13 +4,14 @@ use crate::bolt::Bolt;
 use crate::contents::{Contents, KeyValue, Record, SavedMember, entries};
 use crate::damage::Damage;
 use crate::keys::pass_change;
+use crate::packing::{Packing, START};
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_cluster::snapshot::{SEAL_LENGTH, Seal};
 use etcd_host::progress;
 use serde::Serialize;
 use std::fs::File;
-use std::io;
+use std::io::{self, Read};
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::thread;
@@ -99,8 +100,15 @@ pub fn verify_with<T: Send>(
         Damage::Structure(what) => troubled(Trouble::Damaged, format!("is damaged: {what}")),
     };
     let Some(bolt) = Bolt::open(&file).map_err(damaged)? else {
-        let what = "is not a snapshot of etcd: it does not start with a bbolt database".to_owned();
-        return Err(troubled(Trouble::NoSnapshot, what));
+        let mut start = Vec::new();
+        (&file).take(START).read_to_end(&mut start).map_err(unreadable)?;
+        return Err(match Packing::of(&start) {
+            Some(packing) => refused!(InvalidSnapshot; "{name} {}", packing.advice(name)),
+            None => refused!(InvalidSnapshot;
+                "{name} is not a snapshot of etcd: it does not start with a bbolt database; if it is packed or encrypted, unpack it \
+                 first; otherwise use another one"),
+        }
+        .with("trouble", Trouble::NoSnapshot));
     };
     let sealed = match shape(size, bolt.size()) {
         Shape::Sealed => true,

@@ -1,74 +1,172 @@
-//! Finds the snapshot in an archive of another tool: the first entry of a zip, as k3s and RKE2 write it, or the database in a tar, as k0s does.
+//! Finds the one snapshot in a copy, which may be an archive of another tool: a zip, as k3s and RKE2 write it, or a tar, as k0s does.
 //!
 //! Archives are read as streams, so that one in a bucket needs no disk. The SHA-256 of the snapshot takes the place of their checksums.
 
-use etcd_advice::Setting;
-use etcd_stores::damaged;
-use std::io::{self, Cursor, Read};
+/// The entries of a zip.
+mod zip;
 
-/// The size of a header of tar.
-const BLOCK: u64 = 512;
+use crate::unpack::Unpacking;
+use ansible_protocol::{Failure, listed};
+use etcd_advice::Setting;
+use etcd_database::packing::{AGE, GZIP, Packing, START, TAR, ZIP, ZSTD};
+use etcd_keyspace::shown;
+use etcd_stores::{damaged, layers};
+use std::io::{Cursor, Read};
+use zip::Zip;
+
+/// How many archives and compressions may be within each other.
+const DEPTH: usize = 4;
+/// What follows the header of the first page of a bbolt file.
+const BOLT_MAGIC: [u8; 4] = 0xED0C_DAED_u32.to_le_bytes();
 
 type Input<'a> = Box<dyn Read + 'a>;
 
-/// The snapshot in the input, or all of it if it is no archive. A tar is searched for `max_size` bytes at most.
-pub(crate) fn snapshot_in(mut input: Input<'_>, max_size: u64) -> Result<Input<'_>, String> {
-    let mut start = Vec::new();
-    input.by_ref().take(BLOCK).read_to_end(&mut start).map_err(|error| damaged(&error))?;
-    let (is_zip, is_tar) = (start.starts_with(b"PK\x03\x04"), start.get(257..262) == Some(b"ustar"));
+/// A callback that takes the bytes of the snapshot.
+pub(crate) type Sink<'s> = dyn FnMut(&mut dyn Read) -> Result<(), Failure> + 's;
 
-    let whole = Box::new(Cursor::new(start).chain(input));
-    match (is_zip, is_tar) {
-        (true, _) => first_of_zip(whole),
-        (_, true) => database_of_tar(whole, max_size),
-        _ => Ok(whole),
-    }
+struct Search<'a, 's> {
+    unpacking: &'a Unpacking<'a>,
+    sink: &'a mut Sink<'s>,
+    /// The entries that are snapshots, or look like packed ones, each with the result of reading it. The sink gets only the first.
+    candidates: Vec<(String, Result<(), Failure>)>,
+    /// An entry that has the name of a snapshot, and other content.
+    misnamed: Option<String>,
+    /// Whether a part of an archive was not searched, because of its size.
+    is_too_large: bool,
 }
 
-/// Go writes the sizes after the content, which libraries accept only in a file. A deflated stream ends by itself.
-fn first_of_zip(mut input: Input<'_>) -> Result<Input<'_>, String> {
-    let mut header = [0; 30];
-    input.read_exact(&mut header).map_err(|error| damaged(&error))?;
-    let number = |at: usize| u64::from(u16::from_le_bytes([header[at], header[at + 1]]));
-    let (is_encrypted, method, size) = (number(6) & 1 == 1, number(8), number(18) | number(20) << 16);
+/// Passes on the snapshot in the input, or all of it if it is no archive. What the sink has got counts only if this succeeds.
+pub(crate) fn extract(unpacking: &Unpacking<'_>, input: Input<'_>, sink: &mut Sink<'_>) -> Result<(), Failure> {
+    let mut search = Search { unpacking, sink, candidates: Vec::new(), misnamed: None, is_too_large: false };
+    let searched = search.open(input, None, 0);
 
-    let name_and_extra = number(26) + number(28);
-    io::copy(&mut input.by_ref().take(name_and_extra), &mut io::sink()).map_err(|error| damaged(&error))?;
-    match method {
-        8 if !is_encrypted => Ok(Box::new(flate2::read::DeflateDecoder::new(input))),
-        0 if !is_encrypted && size > 0 => Ok(Box::new(input.take(size))),
-        _ => Err("the first entry of this zip is no plain or deflated file: unzip it, and name the snapshot".into()),
-    }
+    let cause = match search.candidates.len() {
+        2.. => {
+            let names = Vec::from_iter(search.candidates.iter().map(|(name, _)| name.as_str()));
+            format!("this archive has several snapshots, {}: unpack it with tar -xf or unzip, and name one", listed(&names))
+        }
+        _ if search.is_too_large => too_large(unpacking.max_size),
+        // The end of an archive may be lost, and its snapshot sound.
+        1 => return search.candidates.swap_remove(0).1,
+        0 => searched.map(|()| match search.misnamed {
+            Some(name) => format!("its file {name} is not a snapshot of etcd: it does not start with a bbolt database"),
+            None => "this archive has no file that ends with .db, or begins like a snapshot: unpack it, and name the snapshot".into(),
+        })?,
+    };
+    Err(unpacking.unreadable(cause))
 }
 
-fn database_of_tar(input: Input<'_>, max_size: u64) -> Result<Input<'_>, String> {
-    let mut archive = tar::Archive::new(input.take(max_size));
-    let found = find_database(&mut archive);
-    let rest = archive.into_inner();
-    match found {
-        Ok(Some(size)) if size <= rest.limit() => Ok(Box::new(rest.take(size))),
-        Ok(Some(_)) => Err(too_large(max_size)),
-        _ if rest.limit() == 0 => Err(too_large(max_size)),
-        Ok(None) => Err(
-            "this archive has no file that ends with .db, such as etcd-snapshot.db: unpack it, and name the snapshot"
-                .into(),
-        ),
-        Err(error) => Err(damaged(&error)),
-    }
-}
+impl Search<'_, '_> {
+    /// Searches the whole copy, or its entry with this name.
+    fn open(&mut self, input: Input<'_>, name: Option<&str>, depth: usize) -> Result<(), Failure> {
+        let unpacking = self.unpacking;
+        let (outer, input) = self.peek(input)?;
+        let (start, mut input) =
+            self.peek(layers(input, unpacking.identity).map_err(|cause| unpacking.unreadable(cause))?)?;
 
-/// Reads up to its content, and returns its size.
-fn find_database(archive: &mut tar::Archive<impl Read>) -> io::Result<Option<u64>> {
-    for entry in archive.entries()? {
-        let entry = entry?;
-        let path = entry.path_bytes();
-        // A member keeps what a leader has sent as INDEX.snap.db.
-        let is_database = path.ends_with(b".db") && !path.ends_with(b".snap.db") || path.ends_with(b"member/snap/db");
-        if is_database && entry.header().entry_type().is_file() {
-            return Ok(Some(entry.size()));
+        match (Packing::of(&start), name) {
+            (Some(TAR), _) if depth < DEPTH => return self.search_tar(input, depth),
+            (Some(ZIP), _) if depth < DEPTH => return self.search_zip(input, depth),
+            (Some(GZIP | ZSTD | AGE), _) if depth < DEPTH => return self.open(input, name, depth + 1),
+            (Some(packing), _) => {
+                let cause = self.unknown_form(packing, Packing::of(&outer).filter(|_| outer != start), name);
+                return Err(unpacking.unreadable(cause));
+            }
+            (None, Some(name)) if !begins_like_database(&start, name) => {
+                self.misnamed = Some(name.to_owned());
+                return Ok(());
+            }
+            (None, _) => {}
+        }
+
+        let result = if self.candidates.is_empty() { (self.sink)(&mut input) } else { Ok(()) };
+        self.candidates.push((name.unwrap_or(unpacking.origin).to_owned(), result));
+        Ok(())
+    }
+
+    /// The cause and the next step for a form that is not read. `outer` is the one around it.
+    fn unknown_form(&self, packing: Packing, outer: Option<Packing>, name: Option<&str>) -> String {
+        let (origin, form, then) = (self.unpacking.origin, packing.form, packing.command(""));
+        match (name, outer) {
+            (Some(name), _) => format!(
+                "its file {name} is {form}: unpack the archive with tar -xf or unzip, and then that file: {then}"
+            ),
+            (None, Some(outer)) => format!("its content is {form}, and it {}", outer.advice(origin)),
+            (None, None) => format!("it {}", packing.advice(origin)),
         }
     }
-    Ok(None)
+
+    /// Searches one file of an archive.
+    fn visit(&mut self, path: &[u8], content: Input<'_>, depth: usize) -> Result<(), Failure> {
+        let name = shown(path);
+        let file = name.rsplit('/').next().unwrap_or_default();
+        // macOS adds a file ._NAME with the attributes of each. A member keeps what a leader has sent as INDEX.snap.db.
+        if file.starts_with("._") || file.ends_with(".snap.db") {
+            return Ok(());
+        }
+
+        let (start, content) = self.peek(content)?;
+        let is_packed = Packing::of(&start).is_some() && [".db", "snapshot"].iter().any(|part| file.contains(part));
+        if (is_packed || has_database_name(&name) || begins_like_database(&start, &name))
+            && let Err(failure) = self.open(content, Some(&name), depth + 1)
+        {
+            self.candidates.push((name, Err(failure)));
+        }
+        Ok(())
+    }
+
+    fn search_tar(&mut self, input: Input<'_>, depth: usize) -> Result<(), Failure> {
+        let (unpacking, mut archive) = (self.unpacking, tar::Archive::new(input.take(self.unpacking.max_size)));
+        let searched =
+            archive.entries().map_err(|error| unpacking.unreadable(damaged(&error))).and_then(|mut entries| {
+                entries.try_for_each(|entry| {
+                    let entry = entry.map_err(|error| unpacking.unreadable(damaged(&error)))?;
+                    let (kind, path) = (entry.header().entry_type(), entry.path_bytes().into_owned());
+                    if kind.is_file() || kind.is_gnu_sparse() {
+                        self.visit(&path, Box::new(entry), depth)
+                    } else {
+                        Ok(())
+                    }
+                })
+            });
+        self.is_too_large |= archive.into_inner().limit() == 0;
+        searched
+    }
+
+    fn search_zip(&mut self, input: Input<'_>, depth: usize) -> Result<(), Failure> {
+        let (unpacking, mut zip, mut left) = (self.unpacking, Zip::new(input), self.unpacking.max_size);
+        while let Some((path, content)) = zip.next_entry().map_err(|cause| unpacking.unreadable(cause))? {
+            let mut content = content.take(left);
+            self.visit(&path, Box::new(&mut content), depth)?;
+            std::io::copy(&mut content, &mut std::io::sink()).map_err(|error| unpacking.unreadable(damaged(&error)))?;
+            left = content.limit();
+            if left == 0 {
+                self.is_too_large = true;
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// The bytes that tell the form of the input, and all of it.
+    fn peek<'i>(&self, mut input: Input<'i>) -> Result<(Vec<u8>, Input<'i>), Failure> {
+        let mut start = Vec::new();
+        input
+            .by_ref()
+            .take(START)
+            .read_to_end(&mut start)
+            .map_err(|error| self.unpacking.unreadable(damaged(&error)))?;
+        Ok((start.clone(), Box::new(Cursor::new(start).chain(input))))
+    }
+}
+
+/// A database begins with the number of its first page, 0. If the rest of that page is damaged, its name decides.
+fn begins_like_database(start: &[u8], name: &str) -> bool {
+    start.starts_with(&[0; 8]) && (start.get(16..20) == Some(&BOLT_MAGIC) || has_database_name(name))
+}
+
+fn has_database_name(name: &str) -> bool {
+    name.as_bytes().ends_with(b".db") || name.ends_with("snap/db")
 }
 
 pub(crate) fn too_large(max_size: u64) -> String {

@@ -7,8 +7,9 @@ use etcd_database::bolt::Bolt;
 use etcd_host::part::{Part, sweep};
 use etcd_host::space::FileSystem;
 use etcd_host::{disk, files, progress};
-use etcd_stores::{BUFFER, damaged, layers};
+use etcd_stores::{BUFFER, damaged};
 use secrecy::SecretString;
+use std::fmt::Display;
 use std::fs::File;
 use std::io::{self, BufWriter, Read, Write};
 use std::path::Path;
@@ -38,24 +39,37 @@ impl Unpacking<'_> {
     pub fn beside(&self, dest: &Path, input: impl Read) -> Result<(Part, etcd_database::Snapshot), Failure> {
         let origin = self.origin;
         let directory = files::parent(dest);
-        let unwritable =
-            |error: io::Error| Failure::io(format_args!("unpack {origin} into {}", directory.display()), error);
-        let unreadable = |cause: String| refused!(InvalidSnapshot; "cannot unpack {origin}: {cause}");
+        let unwritable = |error| self.unwritable(directory, error);
 
         disk::make_dir(directory, 0o700)?;
         sweep(directory);
         let part =
             Part::create(directory, &dest.file_name().unwrap_or_default().to_string_lossy()).map_err(unwritable)?;
 
-        let input = layers(Box::new(input), self.identity).map_err(unreadable)?;
-        let mut input = archive::snapshot_in(input, self.max_size).map_err(unreadable)?;
+        archive::extract(self, Box::new(input), &mut |snapshot| self.write(snapshot, &part, directory))?;
+        part.complete(0o600).map_err(unwritable)?;
+        let found = etcd_database::verify_as(part.path(), origin, self.without_hash)?;
+        Ok((part, found))
+    }
+
+    pub(crate) fn unreadable(&self, cause: impl Display) -> Failure {
+        refused!(InvalidSnapshot; "cannot unpack {}: {cause}", self.origin)
+    }
+
+    fn unwritable(&self, directory: &Path, error: io::Error) -> Failure {
+        Failure::io(format_args!("unpack {} into {}", self.origin, directory.display()), error)
+    }
+
+    /// Copies a plain snapshot, within the limits of size and room.
+    fn write(&self, input: &mut dyn Read, part: &Part, directory: &Path) -> Result<(), Failure> {
+        let (origin, unwritable) = (self.origin, |error| self.unwritable(directory, error));
         let (mut output, mut buffer, mut size) = (BufWriter::with_capacity(BUFFER, part.file()), vec![0; BUFFER], 0);
         let mut allowed = 0;
         loop {
-            let count = input.read(&mut buffer).map_err(|error| unreadable(damaged(&error)))?;
+            let count = input.read(&mut buffer).map_err(|error| self.unreadable(damaged(&error)))?;
             size += count as u64;
             if size > self.max_size {
-                return Err(unreadable(archive::too_large(self.max_size)));
+                return Err(self.unreadable(archive::too_large(self.max_size)));
             }
             // The rest of a file that does not begin like a database would change nothing about the result.
             if count == 0 || size > allowed && allowed == STEP && !begins_like_database(part.file()) {
@@ -72,10 +86,7 @@ impl Unpacking<'_> {
             output.write_all(&buffer[..count]).map_err(unwritable)?;
         }
 
-        output.flush().and_then(|()| part.complete(0o600)).map_err(unwritable)?;
-        drop(output);
-        let found = etcd_database::verify_as(part.path(), origin, self.without_hash)?;
-        Ok((part, found))
+        output.flush().map_err(unwritable)
     }
 }
 
