@@ -1,5 +1,6 @@
 //! Closes the gap before a new timeline with the changes that its first base has not compacted. Unlike a watch, that holds up no writer.
 
+use crate::recognition::fork;
 use crate::spool::{Change, Spool, Stop};
 use crate::state::{Current, Shared};
 use crate::tail::Tail;
@@ -12,6 +13,9 @@ use std::io;
 
 /// Continues the previous timeline of the cluster up to this base, as far as its changes follow from that.
 pub(crate) fn fill(shared: &Shared, current: &Current, base: &File, end: Point) -> Result<(), Failure> {
+    if fork(shared, &current.timeline).is_some() {
+        return Ok(());
+    }
     let mut store = shared.store();
     let previous = store.timelines()?.into_iter().rfind(|timeline| {
         timeline.id != current.timeline && timeline.lineage.id() == current.lineage.id() && timeline.has_base()

@@ -3,9 +3,9 @@
 use crate::dating::Probe;
 use crate::leases::Leases;
 use crate::questions::{self, Answer, Questions};
-use crate::recognition::has_other_data;
+use crate::recognition::{has_other_data, has_other_hash, note_fork};
 use crate::spool::{Change, Spool, Stop};
-use crate::state::{Current, Shared, TICK, Task, new_timeline};
+use crate::state::{Current, Shared, TICK, Task, new_timeline, patiently};
 use crate::tail::Tail;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_cluster::client::watch::{Arrived, Watch};
@@ -68,8 +68,14 @@ async fn session(shared: &Shared, broken: Option<&Broken>) -> Result<(), Stop> {
     questions::status(shared, client).await?;
     let lineage = origin::record(client, false).await?;
     let tail = last_tail(shared, &lineage)?;
+    let forked = match &tail {
+        Some(tail) if has_other_hash(shared, client, tail).await? => Some(tail.clone()),
+        _ => None,
+    };
+    let client = &patiently(client);
     let probe = questions::probe(client).await?;
     let differs = match &tail {
+        _ if forked.is_some() => true,
         Some(tail) if questions::is_compacted(client, tail.revision).await? => {
             has_other_data(shared, client, tail).await?
         }
@@ -77,6 +83,9 @@ async fn session(shared: &Shared, broken: Option<&Broken>) -> Result<(), Stop> {
     };
     let ending = tail.as_ref().and_then(|tail| ending(tail, probe, broken, differs));
     let tail = resume(tail.filter(|_| ending.is_none()), probe, &lineage)?;
+    if let Some(earlier) = &forked {
+        note_fork(shared, &tail.of.timeline, earlier)?;
+    }
     let mut spool = Spool::open(shared, tail.clone())?;
     shared.state().notices.extend(ending);
     // Otherwise it would confirm a revision that has not been compared yet.

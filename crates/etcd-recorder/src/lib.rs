@@ -19,7 +19,7 @@ mod housekeeping;
 mod leases;
 /// What a watch does not deliver.
 mod questions;
-/// Whether a compacted member still has the data of a timeline.
+/// Whether a member still has the data of a timeline.
 mod recognition;
 /// The space that must stay free.
 mod room;

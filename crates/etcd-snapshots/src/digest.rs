@@ -28,8 +28,12 @@ pub async fn of_member(
     of_file(&file, revision).map_err(|damage| Failure::io("read the snapshot of a member", damage))
 }
 
-/// It leaves out earlier versions, so it does not depend on how far a compaction has come.
-fn of_file(file: &File, revision: i64) -> Result<Option<u32>, Damage> {
+/// The digest of a database's keys at a revision. It leaves out earlier versions, so it does not depend on how far a compaction has come.
+///
+/// # Errors
+///
+/// If the file is not a valid etcd database.
+pub fn of_file(file: &File, revision: i64) -> Result<Option<u32>, Damage> {
     if !(read_compacted(file)?..=read_revision(file)?).contains(&revision) {
         return Ok(None);
     }

@@ -3,6 +3,7 @@
 
 use super::held::{Gap, Held, gap_before};
 use super::remote::Remote;
+use crate::recognition::fork;
 use crate::room::Room;
 use crate::spool::Change;
 use crate::state::{Current, Shared};
@@ -42,7 +43,7 @@ impl<'a> Bridges<'a> {
         let Some((gap, base)) = gap.zip(own.base_for(Target::Revision(span.from.revision))) else { return Ok(false) };
 
         let key = (gap.timeline.clone(), gap.from.revision, base.name.clone());
-        if gap.tag != 0 && !self.open.contains(&key) {
+        if gap.tag != 0 && !self.open.contains(&key) && fork(self.shared, &own.id).is_none() {
             let what = format!("the gap between revisions {} and {}", gap.from.revision, gap.to.revision);
             match segment(self.shared, base, &gap) {
                 Ok(Some((piece, file))) => {

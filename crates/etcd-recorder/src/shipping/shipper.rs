@@ -5,6 +5,7 @@ use super::held::{Held, Step, held, step};
 use super::remote::Remote;
 use super::survey::Survey;
 use super::{slice, view};
+use crate::recognition::fork;
 use crate::state::{Progress, Shared, new_timeline};
 use ansible_protocol::Failure;
 use etcd_lineage::recording::{Piece, Span, Target, Timeline};
@@ -235,7 +236,12 @@ impl<'a> Shipper<'a> {
         due: Option<i64>,
     ) -> Result<(Held, bool), Failure> {
         self.replace_base(remote, own, wanted)?;
-        let mut all = held(&remote.timelines(&own.lineage), span, is_latest, &mut |revision| self.tag(own, revision));
+        let mut timelines = remote.timelines(&own.lineage);
+        if let Some(fork) = fork(self.shared, &own.id) {
+            // Those with the earlier data may have the same tags.
+            timelines.retain(|one| one.end.time > span.from.time || one.pieces().iter().all(|piece| piece.time > fork));
+        }
+        let mut all = held(&timelines, span, is_latest, &mut |revision| self.tag(own, revision));
         let mut has_uploaded = false;
         loop {
             let added = match step(&all, wanted) {
