@@ -14,10 +14,13 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("key", Kind::Raw, &["Exactly this key, or those of a list."]),
-        Opt::new("prefix", Kind::Str, &["The start of the keys. With O(namespace), the C(--etcd-prefix) of the API server, by default C(/registry)."]),
+        Opt::new("prefix", Kind::Str, &["The start of the keys. With O(namespace), the C(--etcd-prefix) of the API server, by default C(/registry), or those of OpenShift."]),
         Opt::new("namespace", Kind::Str, &["A namespace of Kubernetes, to put back with its objects under all resources."]),
         Opt::new("object", Kind::Str, &["One object of Kubernetes, such as V(configmap/web). Without O(namespace), a cluster-scoped one."]),
-        Opt::new("until_revision", Kind::Int, &["Undo only the changes up to this revision. A key that was deleted later stays deleted."]),
+        Opt::new("until_revision", Kind::Int, &[
+            "Undo only the changes up to this revision. A key that was written or deleted later stays as it is.",
+            "So does a missing key whose later history is compacted and not in O(recorded); the task then fails.",
+        ]),
         Opt::new("until_path", Kind::Path, &["A snapshot of that revision, if the cluster has compacted it."]),
         Opt::new("recorded", Kind::List(&Kind::Dict), &["The C(changes) that M(quorum.etcd.etcd_storage) has found in the recording after that revision."])
             .default(Default::Strs(&[])),

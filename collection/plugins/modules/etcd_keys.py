@@ -30,7 +30,7 @@ options:
     description:
       - >
         The start of the keys. With O(namespace), the C(--etcd-prefix) of the API server, by default
-        C(/registry).
+        C(/registry), or those of OpenShift.
     type: str
   namespace:
     description:
@@ -42,7 +42,8 @@ options:
     type: str
   until_revision:
     description:
-      - Undo only the changes up to this revision. A key that was deleted later stays deleted.
+      - Undo only the changes up to this revision. A key that was written or deleted later stays as it is.
+      - So does a missing key whose later history is compacted and not in O(recorded); the task then fails.
     type: int
   until_path:
     description:
@@ -148,7 +149,7 @@ report:
 differences:
   description: >
     All keys that differed, in the lists C(created), C(overwritten) and C(deleted), and, left as they
-    are, C(conflicting), C(too_large), C(leased), C(differing) and C(extra).
+    are, C(conflicting), C(too_large), C(changed_later), C(unproven), C(leased), C(differing) and C(extra).
   type: dict
   returned: success
 """

@@ -35,6 +35,7 @@ const FLAGS: &[(&str, &str)] = &[
     ("etcd_timeout", "--command-timeout"),
     ("etcd_tls", "--cacert, and the scheme in --endpoints"),
     ("etcd_usage_dir", "TMPDIR"),
+    ("fingerprint", "--fingerprint"),
     ("instance_credentials: true", "--s3-option instance_credentials=true"),
 ];
 

@@ -55,6 +55,7 @@ settings! {
     Namespace: "etcd_restore_namespace", [];
     Overwrite: "etcd_restore_overwrite", [];
     Delete: "etcd_restore_delete", [];
+    UndoUntil: "etcd_restore_until", [option("until_revision")];
     Since: "etcd_history_since", [];
     Until: "etcd_history_until", [];
     HistoryLimit: "etcd_history_limit", [];

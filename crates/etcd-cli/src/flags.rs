@@ -19,7 +19,7 @@ use clap::{ArgMatches, Args, Command};
 pub(crate) use cluster::ClusterFlags;
 use etcd_advice::Program;
 use etcd_cluster::connection::Connection;
-pub(crate) use keys::KeyFlags;
+pub(crate) use keys::{KeyFlags, key_name};
 pub(crate) use moment::{Moment, duration};
 pub(crate) use source::{At, Side, SourceFlags};
 pub(crate) use target::TargetFlags;

@@ -5,7 +5,7 @@ mod key;
 /// The metadata in values.
 mod object;
 
-pub use key::{Key, Root, check_namespace};
+pub use key::{Key, Root, Roots, check_namespace};
 pub use object::ENCRYPTED;
 pub use object::claimed_volume;
 pub use object::{Metadata, is_encrypted};

@@ -1,6 +1,7 @@
 //! What has happened to keys, according to a recording. Times are milliseconds since 1970.
 
 use crate::KeySelection;
+use crate::key_names::{bytes_of, exact, unescaped};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -48,6 +49,9 @@ pub struct Changes {
     /// The deletions after `until_revision`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub later: Option<LaterDeletions>,
+    /// The first and the last revision of each gap between those that were read.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub gaps: Vec<[i64; 2]>,
 }
 
 /// All keys of a selection that some revisions have deleted.
@@ -88,8 +92,9 @@ pub struct Event {
     pub object: Vec<String>,
     /// What to put back. `None` if the key is new, or has a lease.
     pub scope: Option<Scope>,
-    /// Its timeline, if the revisions were used again since.
-    pub timeline: Option<String>,
+    /// What its undo reads.
+    #[serde(default)]
+    pub basis: Basis,
 }
 
 /// Related keys that were deleted in one revision, or in quick succession.
@@ -105,8 +110,9 @@ pub struct Deletion {
     pub last: i64,
     /// The revision that has created the newest of its keys; 0 if that is long ago.
     pub created: i64,
-    /// Its timeline, if the revisions were used again since.
-    pub timeline: Option<String>,
+    /// What its undo reads.
+    #[serde(default)]
+    pub basis: Basis,
     /// The number of its keys.
     pub count: u64,
     /// What to put back.
@@ -117,13 +123,28 @@ pub struct Deletion {
     pub is_open: bool,
 }
 
-/// The keys of a deletion.
+/// What ties the revisions of an undo to its change. After a restore, other changes can have the same revisions.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Basis {
+    /// Only the numbers, because the change spans two timelines.
+    #[default]
+    Revisions,
+    /// The timeline of a recording that has them.
+    Timeline(String),
+    /// The fingerprint of the keys before and after the change.
+    Fingerprint(String),
+    /// A segment is lost, so the state before the change cannot be rebuilt.
+    Lost,
+}
+
+/// The keys of a deletion. Keys and prefixes are written by [`exact`].
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(rename_all = "snake_case")]
 pub enum Scope {
     /// The only one.
     Key(String),
-    /// Their common prefix, as far as a variable can hold it. It may be empty.
+    /// Their common prefix. It may be empty.
     Prefix(String),
     /// Objects of several resources in a namespace.
     Objects(Namespace),
@@ -141,17 +162,22 @@ pub struct Namespace {
 }
 
 impl Scope {
+    /// The keys with this common prefix. Half a character at its end is left out.
+    #[must_use]
+    pub fn of_prefix(prefix: &[u8]) -> Self {
+        let half = str::from_utf8(prefix).err().filter(|error| error.error_len().is_none());
+        Self::Prefix(exact(&prefix[..half.map_or(prefix.len(), |error| error.valid_up_to())]))
+    }
+
     /// Selects the keys of a row that ends with this revision.
     #[must_use]
     pub fn selection(&self, last: i64) -> KeySelection {
-        let (unset, until_revision) = (KeySelection::default(), Some(last));
-        match self {
-            Self::Key(key) => KeySelection { keys: vec![key.clone()], ..unset },
-            Self::Prefix(prefix) => KeySelection { prefix: prefix.clone(), until_revision, ..unset },
-            Self::Objects(namespace) => KeySelection { until_revision, ..namespace.selection() },
-            // Its deletion takes all objects, also those that are still there.
-            Self::Namespace(namespace) => namespace.selection(),
-        }
+        let keys = match self {
+            Self::Key(key) => KeySelection { keys: vec![key.clone()], ..KeySelection::default() },
+            Self::Prefix(prefix) => KeySelection { prefix: prefix.clone(), ..KeySelection::default() },
+            Self::Objects(namespace) | Self::Namespace(namespace) => namespace.selection(),
+        };
+        KeySelection { until_revision: Some(last), ..keys }
     }
 }
 
@@ -204,6 +230,7 @@ impl Changes {
             all.deletions.extend(part.deletions);
             all.left_out += part.left_out;
             all.routine += part.routine;
+            all.gaps.extend(part.gaps);
         }
         all.truncate(limit);
         all
@@ -240,27 +267,30 @@ impl Deletion {
             (Scope::Namespace(_) | Scope::Objects(_), Scope::Namespace(_)) => later.before < self.last,
             (Scope::Objects(_), Scope::Objects(_)) => later.time.latest - self.ended <= PAUSE,
             (Scope::Key(one) | Scope::Prefix(one), Scope::Key(other) | Scope::Prefix(other)) => {
+                let group = unescaped(&self.group).unwrap_or_default();
                 later.time.latest - self.ended <= PAUSE
-                    && one.starts_with(&self.group)
-                    && other.starts_with(&self.group)
+                    && [one, other].iter().all(|name| bytes_of(name).starts_with(&group))
             }
             _ => false,
         };
         let is_undone_with_it = later.created <= self.before || matches!(later.scope, Scope::Namespace(_));
-        is_same && is_undone_with_it && self.group == later.group && self.last < later.last
+        let is_readable = later.basis != Basis::Lost;
+        is_same && is_undone_with_it && is_readable && self.group == later.group && self.last < later.last
     }
 
     fn extend(&mut self, later: Self) {
         if let (Scope::Key(prefix) | Scope::Prefix(prefix), Scope::Key(other) | Scope::Prefix(other)) =
             (&self.scope, &later.scope)
         {
-            let same = prefix.chars().zip(other.chars()).take_while(|(one, other)| one == other);
-            self.scope = Scope::Prefix(same.map(|(character, _)| character).collect());
+            let same = bytes_of(prefix).into_iter().zip(bytes_of(other)).take_while(|(one, other)| one == other);
+            self.scope = Scope::of_prefix(&Vec::from_iter(same.map(|(byte, _)| byte)));
         } else {
             self.scope = later.scope;
         }
         self.before = self.before.min(later.before);
-        self.timeline = later.timeline;
+        if self.basis != later.basis && self.basis != Basis::Lost {
+            self.basis = Basis::Revisions;
+        }
         self.count += later.count;
         (self.ended, self.last, self.is_open) = (later.ended, later.last, later.is_open);
     }

@@ -35,6 +35,8 @@ mod instance;
 mod inventory;
 /// The table of jobs.
 mod job;
+/// Keys of any bytes as text.
+pub mod key_names;
 /// The parts of Kubernetes on a host.
 pub mod kubernetes;
 /// Where a source of keys is.

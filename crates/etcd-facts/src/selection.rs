@@ -5,7 +5,7 @@ use serde_json::Value;
 use serde_with::{As, DefaultOnNull};
 use std::fmt::{self, Display, Formatter};
 
-/// The keys that meet all conditions that are set.
+/// The keys that meet all conditions that are set. Keys and the prefix are [names](crate::key_names).
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(default)]
 pub struct KeySelection {

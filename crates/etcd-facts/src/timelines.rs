@@ -61,6 +61,9 @@ pub struct Selection {
     /// Whether the data went back after these changes, so that only the timeline tells their revisions from later ones.
     #[serde(default)]
     pub is_abandoned: bool,
+    /// The first and the last revision of a gap in the recording that ends where these changes begin.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gap: Option<[i64; 2]>,
 }
 
 /// A part of a timeline.

@@ -89,7 +89,7 @@ impl Live {
     }
 
     /// The keys with the prefix at one revision; 0 stands for the current one.
-    pub async fn read(&self, prefix: &str, revision: i64) -> Result<Keys, Failure> {
+    pub async fn read(&self, prefix: &[u8], revision: i64) -> Result<Keys, Failure> {
         let mut keys = Keys::new();
         self.visit(prefix, revision, &mut |key, stored| drop(keys.insert(key, stored))).await?;
         Ok(keys)
@@ -98,14 +98,14 @@ impl Live {
     /// The same without keeping them.
     pub async fn visit(
         &self,
-        prefix: &str,
+        prefix: &[u8],
         mut revision: i64,
         visit: &mut impl FnMut(Vec<u8>, Stored),
     ) -> Result<(), Failure> {
-        let (mut limit, mut from, mut end) = (PAGE, prefix.as_bytes().to_vec(), range_end(prefix));
+        let (mut limit, mut from, end) = (PAGE, prefix.to_vec(), range_end(prefix));
         if prefix.is_empty() {
             // For etcd, that range has all keys.
-            (from, end) = (vec![0], vec![0]);
+            from = vec![0];
         }
         loop {
             let page = self.get(&from, GetOptions::new().with_range(end.clone()).with_limit(limit), revision).await?;
@@ -121,8 +121,8 @@ impl Live {
     }
 
     /// This key if it exists, and the revision at which it was read.
-    pub async fn read_one(&self, key: &str, revision: i64) -> Result<(Keys, i64), Failure> {
-        let page = self.get(key.as_bytes(), GetOptions::new(), revision).await?;
+    pub async fn read_one(&self, key: &[u8], revision: i64) -> Result<(Keys, i64), Failure> {
+        let page = self.get(key, GetOptions::new(), revision).await?;
         Ok((page.kvs().iter().map(entry).collect(), read_at(&page, revision)))
     }
 
@@ -131,9 +131,9 @@ impl Live {
         Ok(read_at(&self.get(key, GetOptions::new().with_count_only(), 0).await?, 0))
     }
 
-    /// Those of these keys that exist, at one revision. It needs no permission for the keys between them.
-    pub(crate) async fn read_each(&self, mut names: &[&[u8]]) -> Result<Keys, Failure> {
-        let (mut keys, mut revision, mut most) = (Keys::new(), 0, OPERATIONS);
+    /// Those of these keys that exist, at one revision; 0 stands for the current one. It needs no permission for the keys between them.
+    pub async fn read_each(&self, mut names: &[&[u8]], mut revision: i64) -> Result<Keys, Failure> {
+        let (mut keys, mut most) = (Keys::new(), OPERATIONS);
         while !names.is_empty() {
             let (batch, rest) = names.split_at(most.min(names.len()));
             let what = &format!("read {}", named(batch.iter().copied()).unwrap_or_default());
@@ -196,13 +196,13 @@ async fn serving(session: &Session, endpoint: &str) -> Result<MemberClient, Fail
     Ok(client)
 }
 
-/// The first key after those with the prefix.
+/// The first key after those with the prefix. If there is none, the zero byte, which etcd takes for the end of all keys.
 #[must_use]
-pub fn range_end(prefix: &str) -> Vec<u8> {
-    let mut end = prefix.as_bytes().to_vec();
-    // Text never has the byte 255.
-    end.iter_mut().rev().take(1).for_each(|last| *last += 1);
-    end
+pub fn range_end(prefix: &[u8]) -> Vec<u8> {
+    match prefix.iter().rposition(|byte| *byte < u8::MAX) {
+        Some(last) => [&prefix[..last], &[prefix[last] + 1]].concat(),
+        None => vec![0],
+    }
 }
 
 fn read_at(page: &GetResponse, requested: i64) -> i64 {

@@ -77,7 +77,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let desired = Keys::from_iter((state == State::Present).then(|| (key.clone().into_bytes(), stored)));
     block_on(Box::pin(async {
         let live = Live::connect(&connection).await?;
-        let (now, _) = live.read_one(&key, 0).await?;
+        let (now, _) = live.read_one(key.as_bytes(), 0).await?;
         let (changes, old) = (differences(&desired, &now), now.values().next());
         let mut outcome = Outcome::new(!Box::pin(write(&live, &changes, false, context.check_mode)).await?.is_empty());
         if outcome.changed && state == State::Present && old.is_some_and(|old| old.has_lease) {

@@ -26,8 +26,8 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     block_on(Box::pin(async {
         let live = Live::connect(&params.connection).await?;
         let now = match request.whole {
-            Some(prefix) => live.read(prefix, 0).await?,
-            None => live.read_each(&Vec::from_iter(request.named.keys().map(Vec::as_slice))).await?,
+            Some(prefix) => live.read(prefix.as_bytes(), 0).await?,
+            None => live.read_each(&Vec::from_iter(request.named.keys().map(Vec::as_slice)), 0).await?,
         };
         if params.state == State::Read {
             return report::entries(&params, &now, context.is_lookup);
@@ -54,7 +54,7 @@ pub(crate) async fn write<'a>(
     }
     let [written, conflicting, large] = [None, Some(&Unwritten::Conflicting), Some(&Unwritten::TooLarge)]
         .map(|fate| Vec::from_iter(changes.iter().filter(|change| left.get(change.key) == fate)));
-    let now = live.read_each(&Vec::from_iter(conflicting.iter().map(|change| change.key))).await?;
+    let now = live.read_each(&Vec::from_iter(conflicting.iter().map(|change| change.key)), 0).await?;
     match too_large(&large, others).or_else(|| conflict(&conflicting, &now, any_value)) {
         Some(failure) => Err(failure.with("changed", writes && !written.is_empty())),
         None => Ok(written),

@@ -3,7 +3,7 @@
 use crate::text::columns;
 use etcd_advice::{Command, Setting};
 use etcd_facts::KeySelection;
-use etcd_facts::changes::{Changes, Deletion, Event, Interval, Query, Scope};
+use etcd_facts::changes::{Basis, Changes, Deletion, Event, Interval, Query, Scope};
 use jiff::Timestamp;
 
 /// An interval of more milliseconds is shown with both ends.
@@ -18,6 +18,16 @@ pub fn lines(changes: &Changes, query: &Query, restore: &Command) -> Vec<String>
     if times.chain(changes.deletions.iter().map(|deletion| deletion.time)).any(is_wide) {
         lines.push("A row with two times happened between them, and was recorded late. Its revision is exact.".into());
     }
+    lines.extend(changes.gaps.iter().map(|[first, last]| {
+        format!("Revisions {first} to {last} are missing from the recording, so their changes are not shown.")
+    }));
+    let bases = changes.events.iter().map(|event| &event.basis);
+    if bases.chain(changes.deletions.iter().map(|deletion| &deletion.basis)).any(|basis| *basis == Basis::Lost) {
+        lines.push(format!(
+            "The rows after a lost segment have no undo until the next base. Put their keys back from a snapshot, with {}.",
+            Setting::Snapshot
+        ));
+    }
     lines
 }
 
@@ -28,31 +38,60 @@ pub fn more(changes: &Changes) -> Option<String> {
     (changes.left_out > 0).then(|| format!("to see others, raise {limit}, or set {since} and {until}"))
 }
 
-/// The command that puts exactly its keys back.
+/// The command that puts exactly its keys back. `None` if their earlier state is lost, or the deletion of a namespace has not ended.
 #[must_use]
-pub fn undo(deletion: &Deletion, restore: &Command) -> Command {
-    putting_back(restore, deletion.timeline.as_deref(), deletion.before, &deletion.scope.selection(deletion.last))
+pub fn undo(deletion: &Deletion, restore: &Command) -> Option<Command> {
+    let selection = Some(deletion.scope.selection(deletion.last)).filter(|_| !is_terminating(deletion))?;
+    putting_back(restore, &deletion.basis, deletion.before, &selection)
 }
 
-/// The same for one change. `None` if it has created its key, or that has a lease.
+/// The command that undoes one change. `None` if it has created its key, that has a lease, or the earlier state is lost.
 #[must_use]
 pub fn undo_event(event: &Event, restore: &Command) -> Option<Command> {
     let selection = event.scope.as_ref()?.selection(event.revision);
-    let command = putting_back(restore, event.timeline.as_deref(), event.revision - 1, &selection);
+    let command = putting_back(restore, &event.basis, event.revision - 1, &selection)?;
     Some(if event.size.is_some() { command.set("etcd_restore_overwrite", true) } else { command })
 }
 
-fn putting_back(restore: &Command, timeline: Option<&str>, revision: i64, selection: &KeySelection) -> Command {
-    let variables = timeline.map(|id| ("etcd_restore_timeline", id.into())).into_iter().chain(selection.variables());
-    let command = variables.fold(restore.clone().tag("etcd_keys"), |command, (name, value)| command.set(name, value));
-    command.set("etcd_restore_revision", revision)
+fn putting_back(restore: &Command, basis: &Basis, revision: i64, selection: &KeySelection) -> Option<Command> {
+    let keys = restore.clone().tag("etcd_keys");
+    let command = selection.variables().into_iter().fold(keys, |command, (name, value)| command.set(name, value));
+    let command = command.set("etcd_restore_revision", revision);
+    match basis {
+        Basis::Revisions => Some(command),
+        Basis::Timeline(id) => Some(command.set("etcd_restore_timeline", id)),
+        Basis::Fingerprint(fingerprint) => Some(command.set("fingerprint", fingerprint)),
+        Basis::Lost => None,
+    }
+}
+
+fn is_terminating(deletion: &Deletion) -> bool {
+    deletion.is_open && matches!(deletion.scope, Scope::Namespace(_))
+}
+
+/// The line below the row of a deletion.
+fn next_step(deletion: &Deletion, restore: &Command) -> Option<String> {
+    if is_terminating(deletion) {
+        return Some(format!(
+            "its deletion has not ended here: when it is gone, a later history has its undo; or put it back with {} and {} {}",
+            Setting::Namespace,
+            Setting::Revision,
+            deletion.before
+        ));
+    }
+    undo(deletion, restore).map(|command| format!("undo: {command}"))
+}
+
+/// What a sentence about an empty table speaks of.
+fn extent(changes: &Changes) -> &'static str {
+    if changes.gaps.is_empty() { "recorded in this period" } else { "among the revisions that could be read" }
 }
 
 fn events(changes: &Changes, query: &Query, restore: &Command) -> Vec<String> {
     let Changes { events, left_out, routine, .. } = changes;
     let mut lines = Vec::new();
     if events.is_empty() && *left_out == 0 {
-        lines.push("No change of these keys is recorded in this period.".into());
+        lines.push(format!("No change of these keys is {}.", extent(changes)));
     } else {
         let rows = events.iter().map(|event| {
             let value = event.value.as_ref().map(|value| format!("value: {value}"));
@@ -87,11 +126,10 @@ fn deletions(changes: &Changes, restore: &Command) -> Vec<String> {
     let mut lines = Vec::new();
     if deletions.is_empty() && *left_out == 0 {
         let except = if *routine > 0 { ", except for routine ones" } else { "" };
-        lines.push(format!("No deletion is recorded in this period{except}."));
+        lines.push(format!("No deletion is {}{except}.", extent(changes)));
     } else {
-        let rows = deletions
-            .iter()
-            .map(|deletion| (deletion_cells(deletion), vec![format!("undo: {}", undo(deletion, restore))]));
+        let rows =
+            deletions.iter().map(|deletion| (deletion_cells(deletion), Vec::from_iter(next_step(deletion, restore))));
         lines = table(&["TIME", "REVISIONS", "KEYS", "DELETED"], rows);
     }
     lines.extend((*left_out > 0).then(|| format!("Smaller or recurring deletions that are left out: {left_out}.")));
@@ -109,7 +147,7 @@ fn deletion_cells(deletion: &Deletion) -> Vec<String> {
     let revisions = if first == last { last.to_string() } else { format!("{first}-{last}") };
     let what = match &deletion.scope {
         Scope::Key(key) => format!("key {key}"),
-        Scope::Prefix(prefix) if prefix.is_empty() => "keys without a common printable prefix".into(),
+        Scope::Prefix(prefix) if prefix.is_empty() => "keys without a common prefix".into(),
         Scope::Prefix(prefix) => format!("prefix {prefix}"),
         Scope::Objects(namespace) => format!("objects in namespace {}", namespace.name),
         Scope::Namespace(namespace) if deletion.is_open => format!("namespace {} (Terminating)", namespace.name),

@@ -35,7 +35,7 @@ use later::Later;
 use std::ops::ControlFlow;
 use std::path::Path;
 
-/// Answers a query for the revisions that follow `after`, up to `last`. They must be within one span.
+/// Answers a query for the revisions that follow `after`, up to `last`. No segment between them may be missing.
 ///
 /// For deletions, a base of at most `max_size` bytes is unpacked in the directory `scratch`, and removed again.
 ///
@@ -68,9 +68,11 @@ pub fn scan(
     if !query.is_for_deletions() {
         return collect(recording, after, last, until, events);
     }
-    let base = recording.timeline().base_for(Target::Revision(after)).cloned();
-    let base = base.ok_or_else(|| lacks(recording, after))?;
     let mut deletions = Deletions::new(query, after);
+    // After a lost segment, nothing is known about the earlier keys, so all their deletions are shown.
+    let Some(base) = recording.timeline().base_for(Target::Revision(after)).cloned() else {
+        return collect(recording, after, last, until, deletions);
+    };
     let (file, _) = recording.unpack_base(&base, &scratch.join("base.db"), max_size)?;
     read_base(file.path(), &base, &mut deletions)?;
     drop(file);

@@ -105,7 +105,7 @@ impl Source for Cluster<'_> {
             let live = Live::connect(self.connection).await?;
             let revision = match self.revision {
                 Some(revision) => revision,
-                None => *self.revision.insert(live.revision(scope.first_key().as_bytes()).await?),
+                None => *self.revision.insert(live.revision(scope.first_key()).await?),
             };
             scope.visit(&live, revision, &mut |key, stored| visit(&key, Some(stored))).await.map(|()| revision)
         }))

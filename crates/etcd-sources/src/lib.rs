@@ -11,6 +11,10 @@ mod breakdown;
 pub mod changes;
 /// A running cluster.
 mod cluster;
+/// The keys of a running Kubernetes.
+pub mod control_plane;
+/// Tells a change from another one with the same revisions.
+pub mod fingerprint;
 /// What the stores have.
 mod index;
 /// The keys of a source without their values.

@@ -1,5 +1,7 @@
 //! The keys of a selection without their values, so that those of two large databases fit into memory.
 
+use crate::control_plane::is_object;
+use crate::fingerprint::checksum;
 use crate::scope::Scope;
 use crate::source::Source;
 use ansible_protocol::Failure;
@@ -34,6 +36,10 @@ pub struct Entry {
     pub mod_revision: i64,
     /// Whether it ends with a lease.
     pub has_lease: bool,
+    /// Whether an API server of Kubernetes has written it.
+    pub(crate) is_object: bool,
+    /// What its value adds to a fingerprint.
+    pub(crate) checksum: u16,
     digest: u64,
 }
 
@@ -55,6 +61,8 @@ impl Entry {
             size,
             mod_revision: stored.mod_revision,
             has_lease: stored.has_lease,
+            is_object: is_object(&stored.value),
+            checksum: checksum(&stored.value),
             digest: HASHER.hash_one(&stored.value),
         }
     }
@@ -99,7 +107,7 @@ impl Listing {
         // One revision may put a key twice.
         let is_listed = |key: &[u8], stored: &Stored| {
             self.get(key).is_some_and(|entry| {
-                entry.mod_revision == stored.mod_revision && entry.digest == Entry::of(stored).digest
+                entry.mod_revision == stored.mod_revision && entry.digest == HASHER.hash_one(&stored.value)
             })
         };
         let walked = source.walk(scope, scratch, &mut |key, stored| {

@@ -5,37 +5,50 @@ mod notes;
 /// The order of the writes.
 mod order;
 
-use ansible_protocol::{Failure, listed};
+use ansible_protocol::{ErrorKind, Failure, listed};
 use etcd_advice::{Setting, refused};
-use etcd_database::kubernetes::{Metadata, Root, claimed_volume};
+use etcd_database::kubernetes::{Metadata, Root, Roots, claimed_volume};
 use etcd_database::{Keys, Stored};
 use etcd_keyspace::{Difference, Live, range_end};
+use itertools::Itertools;
 pub(crate) use notes::of_strays;
 
 pub(crate) struct Namespace<'a> {
-    root: Root,
+    roots: Roots,
     pub(crate) name: &'a str,
 }
 
 impl<'a> Namespace<'a> {
     pub(crate) fn new(prefix: &str, name: &'a str) -> Self {
-        Self { root: Root::new(prefix), name }
+        Self { roots: Roots::new(prefix), name }
     }
 
-    /// The key of the Namespace object.
-    pub(crate) fn key(&self) -> String {
-        self.root.join("namespaces", self.name)
+    /// The key that the Namespace object has below a root.
+    fn key(&self, root: &Root) -> String {
+        root.join("namespaces", self.name)
+    }
+
+    /// The Namespace objects among these keys, each with its root.
+    fn objects<'k>(&self, keys: &'k Keys) -> Vec<(&Root, &'k Stored)> {
+        self.roots.iter().filter_map(|root| Some((root, keys.get(self.key(root).as_bytes())?))).collect()
     }
 
     pub(crate) fn has(&self, key: &[u8]) -> bool {
-        self.root.parse(key).is_some_and(|key| key.belongs_to(self.name))
+        self.roots.parse(key).is_some_and(|key| key.belongs_to(self.name))
     }
 
     /// Reads one resource after the other, so that the member sends no value of another namespace.
     pub(crate) async fn read(&self, live: &Live, revision: i64) -> Result<Keys, Failure> {
-        let (mut keys, revision) = live.read_one(&self.key(), revision).await?;
-        for directory in directories(&self.root, live, revision).await? {
-            keys.extend(live.read(&(self.root.join(&directory, self.name) + "/"), revision).await?);
+        let (mut keys, mut revision) = (Keys::new(), revision);
+        for (root, directory) in directories(&self.roots, live, revision).await? {
+            if revision == 0 {
+                revision = live.revision(root.as_str().as_bytes()).await?;
+            }
+            let path = root.join(&directory, self.name);
+            if directory == "namespaces" {
+                keys.extend(live.read_one(path.as_bytes(), revision).await?.0);
+            }
+            keys.extend(live.read((path + "/").as_bytes(), revision).await?);
         }
         keys.retain(|key, _| self.has(key));
         Ok(keys)
@@ -43,12 +56,22 @@ impl<'a> Namespace<'a> {
 
     /// Refuses unless the source has the namespace, and Kubernetes would leave its objects alone.
     pub(crate) fn check(&self, source: &str, then: &Keys, now: &Keys) -> Result<(), Failure> {
-        let (name, key) = (self.name, self.key());
-        let Some(saved) = then.get(key.as_bytes()) else {
-            return Err(refused!(KeysNotFound;
-                "{source} has no namespace {name}, whose key would be {key}: correct the name, use an earlier snapshot \
-                 or revision, or set {} to the --etcd-prefix of the API server; nothing was changed",
-                Setting::RestorePrefix));
+        let name = self.name;
+        let saved = match self.objects(then)[..] {
+            [(_, saved)] => saved,
+            [] => {
+                let keys =
+                    self.roots.iter().filter(|root| **root == root.main()).map(|root| self.key(root)).join(" or ");
+                return Err(refused!(KeysNotFound;
+                    "{source} has no namespace {name}, whose key would be {keys}: correct the name, use an earlier snapshot \
+                     or revision, or set {} to the --etcd-prefix of the API server; nothing was changed",
+                    Setting::RestorePrefix));
+            }
+            [(one, _), (other, _), ..] => {
+                return Err(refused!(KeysNotFound;
+                    "two API servers have a namespace {name} in {source}: set {} to {} or {}; nothing was changed",
+                    Setting::RestorePrefix, one.as_str(), other.as_str()));
+            }
         };
         if is_terminating(saved) {
             return Err(refused!(NamespaceTerminating;
@@ -56,7 +79,7 @@ impl<'a> Namespace<'a> {
                  snapshot or a revision from before its deletion, which began at revision {} or earlier; nothing was \
                  changed", saved.mod_revision));
         }
-        if now.get(key.as_bytes()).is_some_and(is_terminating) {
+        if self.objects(now).iter().any(|(_, stored)| is_terminating(stored)) {
             return Err(refused!(NamespaceTerminating;
                 "namespace {name} is still Terminating, so Kubernetes would delete what is put back: run this again \
                  when it is gone; kubectl describe namespace {name} shows what it waits for; nothing was changed"));
@@ -64,9 +87,20 @@ impl<'a> Namespace<'a> {
         Ok(())
     }
 
+    /// Refuses to put objects back into a namespace that is gone, and is not put back with them.
+    pub(crate) fn check_exists(&self, due: &[&Difference<'_>], now: &Keys) -> Result<(), Failure> {
+        let returns = due.iter().filter_map(|one| self.roots.parse(one.key)).any(|key| key.directory == "namespaces");
+        if due.is_empty() || returns || !self.objects(now).is_empty() {
+            return Ok(());
+        }
+        Err(refused!(KeysNotFound;
+            "namespace {} does not exist, so no object can return to it: create it, or put all of it back; nothing was changed",
+            self.name))
+    }
+
     /// Refuses to take a claim away from its volume. Kubernetes would release that, and usually delete its data.
     pub(crate) fn check_claims(&self, due: &[&Difference<'_>]) -> Result<(), Failure> {
-        let keys = due.iter().filter(|one| releases_volume(one)).filter_map(|one| self.root.parse(one.key));
+        let keys = due.iter().filter(|one| releases_volume(one)).filter_map(|one| self.roots.parse(one.key));
         let claims: Vec<&str> =
             keys.filter(|key| key.directory == "persistentvolumeclaims").map(|key| key.name).collect();
         if claims.is_empty() {
@@ -79,14 +113,35 @@ impl<'a> Namespace<'a> {
     }
 }
 
-/// The resources that have objects, as they are stored. It skips from one to the next.
-pub(crate) async fn directories(root: &Root, live: &Live, revision: i64) -> Result<Vec<String>, Failure> {
-    let (mut found, mut from, end) = (Vec::new(), root.as_str().as_bytes().to_vec(), range_end(root.as_str()));
+/// The resources that have objects, each with its root. A user may be allowed to read only the root of their own API server.
+pub(crate) async fn directories<'a>(
+    roots: &'a Roots,
+    live: &Live,
+    revision: i64,
+) -> Result<Vec<(&'a Root, String)>, Failure> {
+    let (mut found, mut denied) = (Vec::new(), None);
+    for root in roots.iter() {
+        match directories_of(root, live, revision).await {
+            Ok(directories) => found.extend(directories.into_iter().map(|directory| (root, directory))),
+            Err(failure) if failure.kind == ErrorKind::Auth && *root == root.main() => denied = Some(failure),
+            Err(failure) if failure.kind == ErrorKind::Auth && found.iter().all(|(own, _)| **own != root.main()) => {
+                denied = Some(failure);
+            }
+            Err(failure) => return Err(failure),
+        }
+    }
+    denied.filter(|_| found.is_empty()).map_or(Ok(found), Err)
+}
+
+/// The resources below a root, as they are stored. It skips from one to the next.
+async fn directories_of(root: &Root, live: &Live, revision: i64) -> Result<Vec<String>, Failure> {
+    let (mut found, mut from, end) =
+        (Vec::new(), root.as_str().as_bytes().to_vec(), range_end(root.as_str().as_bytes()));
     while let Some(first) = live.first_key(&from, &end, revision).await? {
         from = match root.split(&first) {
             Some((directory, _)) => {
                 found.push(directory.to_owned());
-                range_end(&root.join(directory, ""))
+                range_end(root.join(directory, "").as_bytes())
             }
             None => [first.as_slice(), &[0]].concat(),
         };

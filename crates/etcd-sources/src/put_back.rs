@@ -10,15 +10,17 @@ mod undo;
 use crate::scope::Scope;
 use crate::source::Source;
 use ansible_protocol::Failure;
+use etcd_advice::refused;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use etcd_database::Keys;
 use etcd_facts::changes::Changes;
-use etcd_keyspace::{Left, Live, Unwritten, Writer, differences};
+use etcd_keyspace::{Difference, Left, Live, Unwritten, Writer, differences};
 pub use module::{Params, run};
 use report::Fates;
 pub use report::{Allowed, Fate, Report};
 use std::path::Path;
+use undo::{Spared, Undo};
 
 /// The collection's own keys describe the runs of their time.
 const OWN: &[u8] = etcd_cluster::claim::PREFIX.as_bytes();
@@ -29,7 +31,7 @@ pub struct PutBack<'a> {
     pub connection: &'a Connection,
     /// The keys.
     pub scope: &'a Scope<'a>,
-    /// What a recording knows of the deletions after [`Past::until`].
+    /// What a recording or a snapshot knows of the deletions after [`Past::until`].
     pub recorded: &'a [Changes],
     /// What may be written besides missing keys.
     pub allowed: Allowed,
@@ -55,8 +57,18 @@ pub struct Past {
     origin: Option<String>,
     revision: i64,
     keys: Keys,
-    /// The revision with which the changes to undo end, and its keys.
-    pub until: Option<(i64, Keys)>,
+    /// Where the changes to undo end.
+    pub until: Option<Until>,
+}
+
+/// The state that the changes to undo have left.
+pub struct Until {
+    /// Its revision.
+    pub revision: i64,
+    /// Its keys.
+    pub keys: Keys,
+    /// Whether it was read from the cluster's own history.
+    pub is_own: bool,
 }
 
 impl Past {
@@ -90,6 +102,21 @@ impl Past {
         )))
     }
 
+    /// Refuses other changes than those for which an undo was printed.
+    ///
+    /// # Errors
+    ///
+    /// If the selected keys at both ends have another fingerprint.
+    pub fn check_fingerprint(&self, scope: &Scope<'_>, expected: &str) -> Result<(), Failure> {
+        let Some(until) = &self.until else { return Ok(()) };
+        if crate::fingerprint::of_keys([&self.keys, &until.keys], &scope.selector) == expected {
+            return Ok(());
+        }
+        Err(refused!(KeysNotFound;
+            "the changes from {} to revision {} are not those with the fingerprint {expected}: a restore has used these revisions \
+             again, or the command was edited; run history or diff again; nothing was changed", self.described(), until.revision))
+    }
+
     fn described(&self) -> String {
         let revision = self.revision;
         self.origin
@@ -116,7 +143,10 @@ impl PutBack<'_> {
         for keys in [&mut then, &mut now] {
             keys.retain(|key, _| !key.starts_with(OWN));
         }
-        scope.check(&source, &then, &now)?;
+        // The changes to undo may have created all of the keys.
+        if then.keys().any(|key| scope.selects(key)) || !self.allowed.delete || past.until.is_none() {
+            scope.check(&source, &then, &now)?;
+        }
 
         // A scope also has the keys that only the checks need.
         then.retain(|key, _| scope.selector.has(key));
@@ -125,16 +155,22 @@ impl PutBack<'_> {
 
         let (selection, same) =
             (scope.selector.selection, then.len() - differences.iter().filter(|one| one.then.is_some()).count());
-        let mut intro = vec![format!(
+        let intro = [format!(
             "{source} has {} keys {selection}; the cluster has {same} of them with the same value",
             then.len()
         )];
-        if let Some((until, later)) = &past.until {
-            intro.extend(Box::pin(undo::leave_later(&live, *until, later, self.recorded, &mut differences)).await);
-        }
+        let spared = match &past.until {
+            Some(until) => {
+                let undo = Undo { before: past.revision, until, recorded: self.recorded };
+                Box::pin(undo.spare(&live, &differences, &now)).await
+            }
+            None => Spared::default(),
+        };
+        let fate = |one: &Difference<'_>| spared.fates.get(one.key).copied().unwrap_or(Fate::of(one, self.allowed));
 
-        let mut due = Vec::from_iter(differences.iter().filter(|one| Fate::of(one, self.allowed).writes()));
+        let mut due = Vec::from_iter(differences.iter().filter(|one| fate(one).writes()));
         let notes = if let Some(namespace) = &scope.namespace {
+            namespace.check_exists(&due, &now)?;
             namespace.check_claims(&due)?;
             namespace.order(&mut due);
             namespace.notes(&live, &due, &now).await?
@@ -146,13 +182,12 @@ impl PutBack<'_> {
             let fates = Fates::new(&differences, |one| match left.get(one.key) {
                 Some(Unwritten::Conflicting) => Fate::Conflicting,
                 Some(Unwritten::TooLarge) => Fate::TooLarge,
-                None => Fate::of(one, self.allowed),
+                None => fate(one),
             });
             let notes = notes.iter().map(|note| format!("NOTE: {note}"));
-            fates.report(
-                intro.iter().cloned().chain(fates.lines(is_predicted, self.show_values)).chain(notes).collect(),
-                is_predicted,
-            )
+            let until = past.until.as_ref().map_or(0, |until| until.revision);
+            let lines = intro.iter().cloned().chain(fates.lines(is_predicted, self.show_values, until)).chain(notes);
+            fates.report(lines.collect(), is_predicted, &spared.doubt)
         };
         let writer = Box::pin(Writer::check(&live, &due, self.quota, own_revision)).await?;
         match mode {

@@ -5,7 +5,7 @@ use crate::source::{Rebuild, Saved, Scan, Source};
 use crate::{archive, changes};
 use ansible_protocol::Failure;
 use etcd_advice::{Code, Playbook, Setting, refused};
-use etcd_facts::changes::Query;
+use etcd_facts::changes::{Basis, Query};
 use etcd_facts::timelines::{Extent, Recipe, Selection};
 use etcd_host::disk;
 use etcd_host::files::parent;
@@ -174,9 +174,20 @@ impl Source for Recorded<'_> {
             scanned => scanned?,
         };
 
-        let timeline = self.selection.is_abandoned.then(|| self.selection.timeline.clone());
-        changes.deletions.iter_mut().for_each(|deletion| deletion.timeline.clone_from(&timeline));
-        changes.events.iter_mut().for_each(|event| event.timeline.clone_from(&timeline));
+        let spans = recording.timeline().spans();
+        let basis = |before: i64| {
+            if spans.iter().any(|span| span.has(Target::Revision(before))) {
+                Basis::Timeline(self.selection.timeline.clone())
+            } else if spans.first().is_some_and(|first| before < first.from.revision) && !self.selection.is_abandoned {
+                // An object was marked for its deletion before this timeline began.
+                Basis::Revisions
+            } else {
+                Basis::Lost
+            }
+        };
+        changes.deletions.iter_mut().for_each(|deletion| deletion.basis = basis(deletion.before));
+        changes.events.iter_mut().for_each(|event| event.basis = basis(event.revision - 1));
+        changes.gaps.extend(self.selection.gap);
         Ok(Scan::Changes(changes))
     }
 
@@ -216,9 +227,9 @@ fn target(extent: Extent) -> Target {
 /// The files that reading it takes.
 fn needed(timeline: &Timeline, extent: Extent) -> Vec<Piece> {
     if let Extent::Changes { after, last } = extent {
-        let Some(base) = timeline.base_for(Target::Revision(after)) else { return Vec::new() };
-        let segments = timeline.chain(base.last).into_iter().filter(|segment| segment.after < last);
-        return std::iter::once(base).chain(segments).cloned().collect();
+        let base = timeline.base_for(Target::Revision(after));
+        let chain = timeline.chain(base.map_or(after, |base| base.last));
+        return base.into_iter().chain(chain.into_iter().filter(|segment| segment.after < last)).cloned().collect();
     }
     let target = target(extent);
     let mut pieces: Vec<Piece> = timeline.needed(target).into_iter().cloned().collect();

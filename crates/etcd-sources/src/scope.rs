@@ -6,6 +6,7 @@ use ansible_protocol::Failure;
 use etcd_advice::{Setting, refused};
 use etcd_database::{Keys, Stored};
 use etcd_facts::KeySelection;
+use etcd_facts::key_names::readings;
 use etcd_keyspace::Live;
 
 /// A selection of keys, as a source reads it.
@@ -37,9 +38,9 @@ impl<'a> Scope<'a> {
     }
 
     /// A key that a user who may read the scope may read too.
-    pub(crate) fn first_key(&self) -> &str {
-        let selection = self.selector.selection;
-        selection.keys.iter().chain([&selection.prefix]).find(|key| !key.is_empty()).map_or("/", String::as_str)
+    pub(crate) fn first_key(&self) -> &[u8] {
+        let Selector { keys, prefixes, .. } = &self.selector;
+        keys.iter().chain(prefixes).find(|key| !key.is_empty()).map_or(b"/", Vec::as_slice)
     }
 
     /// Like [`Self::read`]. Those of a prefix are not kept.
@@ -49,9 +50,12 @@ impl<'a> Scope<'a> {
         revision: i64,
         visit: &mut impl FnMut(Vec<u8>, Stored),
     ) -> Result<(), Failure> {
-        let Selector { selection, object, .. } = &self.selector;
-        if self.namespace.is_none() && object.is_none() && selection.keys.is_empty() {
-            return live.visit(&selection.prefix, revision, visit).await;
+        let Selector { prefixes, keys, object, .. } = &self.selector;
+        if self.namespace.is_none() && object.is_none() && keys.is_empty() {
+            for prefix in prefixes {
+                live.visit(prefix, revision, visit).await?;
+            }
+            return Ok(());
         }
         self.read(live, revision).await?.into_iter().for_each(|(key, stored)| visit(key, stored));
         Ok(())
@@ -59,19 +63,23 @@ impl<'a> Scope<'a> {
 
     /// Its keys in the cluster at one revision; 0 stands for the current one.
     pub(crate) async fn read(&self, live: &Live, revision: i64) -> Result<Keys, Failure> {
-        let Selector { selection, root, object } = &self.selector;
-        let names = match (&self.namespace, object) {
+        let Selector { roots, prefixes, object, .. } = &self.selector;
+        let (mut keys, mut names) = (Keys::new(), Vec::new());
+        match (&self.namespace, object) {
             (Some(namespace), _) => return Box::pin(namespace.read(live, revision)).await,
             (None, Some((_, name))) => {
-                let directories = Box::pin(directories(root, live, revision)).await?;
-                directories.iter().map(|directory| root.join(directory, name)).collect()
+                let directories = Box::pin(directories(roots, live, revision)).await?;
+                names.extend(directories.iter().map(|(root, directory)| root.join(directory, name).into_bytes()));
             }
-            (None, None) if selection.keys.is_empty() => return live.read(&selection.prefix, revision).await,
-            (None, None) => selection.keys.clone(),
-        };
+            (None, None) if self.selector.keys.is_empty() => {
+                for prefix in prefixes {
+                    keys.append(&mut live.read(prefix, revision).await?);
+                }
+            }
+            (None, None) => names.clone_from(&self.selector.keys),
+        }
 
-        let mut keys = Keys::new();
-        for name in names.iter().filter(|name| self.has(name.as_bytes())) {
+        for name in names.iter().filter(|name| self.has(name)) {
             keys.extend(live.read_one(name, revision).await?.0);
         }
         Ok(keys)
@@ -82,28 +90,21 @@ impl<'a> Scope<'a> {
         let selection = self.selector.selection;
         if let Some(namespace) = &self.namespace {
             namespace.check(source, then, now)?;
-            let key = namespace.key();
-            if !now.contains_key(key.as_bytes())
-                && (!self.selector.has(key.as_bytes()) || selection.until_revision.is_some())
-            {
-                return Err(refused!(KeysNotFound;
-                    "namespace {} does not exist, so no object can return to it: create it, or put all of it back; nothing \
-                     was changed", namespace.name));
-            }
         }
 
         let has = |key: &[u8]| then.contains_key(key) && self.selector.has(key);
-        let problem = match (selection.keys.iter().find(|key| !has(key.as_bytes())), &selection.object) {
-            (Some(key), _) => format!("no key {key}: correct its name"),
-            _ if then.keys().any(|key| has(key)) => return Ok(()),
-            (None, Some(_)) => {
-                format!(
-                    "no key {selection}: correct its name or {}, add the group of a custom resource",
-                    Setting::Namespace
-                )
-            }
-            (None, None) => format!("no key that begins with {}: correct the prefix", selection.prefix),
-        };
+        let problem =
+            match (selection.keys.iter().find(|name| !readings(name).iter().any(|key| has(key))), &selection.object) {
+                (Some(key), _) => format!("no key {key}: correct its name"),
+                _ if then.keys().any(|key| has(key)) => return Ok(()),
+                (None, Some(_)) => {
+                    format!(
+                        "no key {selection}: correct its name or {}, add the group of a custom resource",
+                        Setting::Namespace
+                    )
+                }
+                (None, None) => format!("no key that begins with {}: correct the prefix", selection.prefix),
+            };
         Err(
             refused!(KeysNotFound; "{source} has {problem}, or use an earlier snapshot or revision; nothing was changed"),
         )

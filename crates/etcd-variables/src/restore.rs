@@ -51,7 +51,7 @@ const UNTIL: Variable = Variable::new(
     "etcd_restore_until",
     Kind::Int,
     &[
-        "With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted later stays deleted.",
+        "With C(-t etcd_keys), the last revision whose changes are undone. A key that was written or deleted later stays as it is.",
 "To find those that were deleted twice, the run reads a temporary snapshot in C(/var/tmp) of a member, and after a compaction the recording.",
         "The commands of C(-t etcd_history) set it to the end of their row.",
     ],

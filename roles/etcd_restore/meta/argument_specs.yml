@@ -46,7 +46,7 @@ argument_specs:
           - >
             With C(-t etcd_keys), the prefix of the keys to put back into the running cluster; with C(-t
             etcd_history), to show. With C(etcd_restore_namespace), the C(--etcd-prefix) of the API server, by default
-            C(/registry).
+            C(/registry), or those of OpenShift.
         type: str
       etcd_restore_namespace:
         description:
@@ -68,8 +68,8 @@ argument_specs:
       etcd_restore_until:
         description:
           - >
-            With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted later
-            stays deleted.
+            With C(-t etcd_keys), the last revision whose changes are undone. A key that was written or deleted
+            later stays as it is.
           - >
             To find those that were deleted twice, the run reads a temporary snapshot in C(/var/tmp) of a
             member, and after a compaction the recording.

@@ -1,7 +1,7 @@
 //! `diff`: what differs between two sources or moments, and the command that undoes it.
 
 use super::ls::{described, with_key};
-use crate::flags::{KeyFlags, Side, SourceFlags};
+use crate::flags::{KeyFlags, Side, SourceFlags, key_name};
 use crate::origin::{self, Opened};
 use crate::output::Stop;
 use crate::run::Run;
@@ -12,8 +12,8 @@ use etcd_cluster::claim;
 use etcd_facts::KeySelection;
 use etcd_keyspace::shown;
 use etcd_lineage::recording::Target;
-use etcd_sources::Scope;
 use etcd_sources::listing::{Change, Listing};
+use etcd_sources::{Scope, control_plane, fingerprint};
 use itertools::Itertools;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,6 +24,9 @@ Examples:
   quorum-etcd diff snapshot.db                      against the running cluster
   quorum-etcd diff 4700 4711 --values               two revisions of the running cluster
   quorum-etcd diff 2h 1h --from s3://backups/etcd --namespace shop --values";
+
+const NO_REWIND: &str = "no undo, because it would rewind the control plane of Kubernetes while that runs: compare one --object, or \
+the --namespace of an application; only a restore takes all of it back";
 
 /// Shows what differs between two sources or moments, with the command that undoes it
 #[derive(Debug, Args)]
@@ -36,7 +39,7 @@ pub(crate) struct Diff {
     #[arg(value_name = "B")]
     later: Option<Side>,
     /// Compares only the keys that begin with this
-    #[arg(long)]
+    #[arg(long, value_parser = key_name())]
     prefix: Option<String>,
     /// Shows the lines of the values that differ. They may be secrets
     #[arg(long)]
@@ -74,7 +77,12 @@ impl Diff {
             if self.values { etcd_objects::difference(before, after) } else { Vec::new() }
         };
 
-        let (changes, undo) = (|| earlier.listing.changes(&later.listing), undo(&earlier, &later, &selection));
+        let changes = || earlier.listing.changes(&later.listing);
+        let mut undo = undo(&earlier, &later, &selection);
+        if undo.is_some() && control_plane::is_rewound_by(changes().filter(is_undone), &selection, &earlier.listing) {
+            run.output.say(NO_REWIND);
+            undo = None;
+        }
         if run.output.is_json() {
             let [before, after] = [&earlier, &later]
                 .map(|state| json!({ "source": state.opened.name, "revision": state.listing.revision }));
@@ -137,14 +145,15 @@ fn kind(change: &Change<'_>) -> &'static str {
     }
 }
 
+/// Whether put-back writes such a key.
+fn is_undone(change: &Change<'_>) -> bool {
+    let is_leased = change.before.into_iter().chain(change.after).any(|entry| entry.has_lease);
+    !is_leased && !change.key.starts_with(claim::PREFIX.as_bytes())
+}
+
 /// It names revisions, because an age or the newest state moves on. `None` if put-back would write nothing.
 fn undo(earlier: &State<'_>, later: &State<'_>, selection: &KeySelection) -> Option<Command> {
-    let is_leased = |one: &Change<'_>| one.before.into_iter().chain(one.after).any(|entry| entry.has_lease);
-    let changes = earlier
-        .listing
-        .changes(&later.listing)
-        .filter(|one| !is_leased(one) && !one.key.starts_with(claim::PREFIX.as_bytes()));
-    let kinds = BTreeSet::from_iter(changes.map(|one| kind(&one)));
+    let kinds = BTreeSet::from_iter(earlier.listing.changes(&later.listing).filter(is_undone).map(|one| kind(&one)));
     if kinds.is_empty() || earlier.listing.revision >= later.listing.revision && !later.opened.is_live {
         return None;
     }
@@ -155,17 +164,15 @@ fn undo(earlier: &State<'_>, later: &State<'_>, selection: &KeySelection) -> Opt
         .set("etcd_snapshot", earlier.side.from.as_deref().unwrap_or_default())
         .set("etcd_restore_revision", earlier.listing.revision);
     let revision = later.listing.revision;
-    match &later.side.from {
-        from if *from == earlier.side.from && revision > earlier.listing.revision => {
-            command = command.set("etcd_restore_until", revision);
-        }
-        Some(from) => command = command.set("etcd_restore_until", format!("{from}@{revision}")),
-        None => {}
-    }
+    command = if later.side.from == earlier.side.from && revision > earlier.listing.revision {
+        command.set("etcd_restore_until", revision)
+    } else {
+        command.set("etcd_restore_until", format!("{}@{revision}", later.side.from.as_deref().unwrap_or_default()))
+    };
     for (kind, variable) in [("changed", "etcd_restore_overwrite"), ("created", "etcd_restore_delete")] {
         if kinds.contains(kind) {
             command = command.set(variable, true);
         }
     }
-    Some(command)
+    Some(command.set("fingerprint", fingerprint::of_listings([&earlier.listing, &later.listing])))
 }

@@ -45,7 +45,7 @@ pub(crate) struct Export {
     #[arg(long, value_name = "COUNT", num_args = 0..=1, default_missing_value = BUMP, value_parser = value_parser!(i64).range(1..))]
     bump_revision: Option<i64>,
     /// For JSON lines: only the keys that begin with this
-    #[arg(long)]
+    #[arg(long, value_parser = crate::flags::key_name())]
     prefix: Option<String>,
     #[command(flatten)]
     keys: KeyFlags,

@@ -1,7 +1,7 @@
 //! `get`: one value. An object of Kubernetes is shown as by kubectl.
 
 use super::export::with_value;
-use crate::flags::{At, KeyFlags, SourceFlags};
+use crate::flags::{At, KeyFlags, SourceFlags, key_name};
 use crate::origin;
 use crate::output::Stop;
 use crate::run::Run;
@@ -28,7 +28,7 @@ stored, and without a resourceVersion. With -o json, any other value is a field 
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Get {
     /// The key; with --namespace, RESOURCE/NAME
-    #[arg(value_name = "KEY", required_unless_present = "object")]
+    #[arg(value_name = "KEY", required_unless_present = "object", value_parser = key_name())]
     name: Option<String>,
     /// Prints the stored bytes of an object too
     #[arg(long)]
@@ -57,6 +57,10 @@ impl Get {
         let mut opened = origin::open(run, &self.source, self.at.target())?;
         let (revision, mut keys) = opened.source.keys(&scope, &opened.scratch)?;
         keys.retain(|key, _| scope.selects(key));
+        // A name with backslashes may also be that of a binary key in a listing.
+        if let Some(literal) = selection.keys.first().and_then(|name| keys.remove_entry(name.as_bytes())) {
+            keys = [literal].into();
+        }
 
         let (key, stored) = keys.iter().exactly_one().map_err(|found| match found.map(|(key, _)| shown(key)).join(", ") {
             names if names.is_empty() => refused!(KeysNotFound; "{} has no key {selection} at revision {revision}: the command ls shows those \

@@ -1,6 +1,6 @@
 //! `history`: the changes of some keys, or the largest deletions, each with the command that undoes it.
 
-use crate::flags::{KeyFlags, Moment, SourceFlags};
+use crate::flags::{KeyFlags, Moment, SourceFlags, key_name};
 use crate::origin::{Origin, revision_of, without_times};
 use crate::output::Stop;
 use crate::run::Run;
@@ -11,7 +11,7 @@ use etcd_backup_program::Config;
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_lineage::recording::Target;
 use etcd_report::changes::{lines, more, undo, undo_event};
-use etcd_sources::{Scan, Source};
+use etcd_sources::{Scan, Source, fingerprint};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use std::num::NonZeroUsize;
@@ -32,6 +32,7 @@ directory has those since the last compaction, without times.";
 #[command(after_help = EXAMPLES)]
 pub(crate) struct History {
     /// The start of the keys. Without it, the largest deletions are shown
+    #[arg(value_parser = key_name())]
     prefix: Option<String>,
     /// PREFIX is a whole key
     #[arg(long, requires = "prefix")]
@@ -108,7 +109,10 @@ impl History {
         let scratch = if opened.is_live { run.scratch.path()? } else { &opened.scratch };
         let mut snapshot = opened.source.snapshot(scratch).map_err(without_root)?;
         let contents = snapshot.verify(scratch)?.contents;
-        let Scan::Changes(changes) = snapshot.changes(query, scratch)? else { return Err(without_times(&opened.name)) };
+        let Scan::Changes(mut changes) = snapshot.changes(query, scratch)? else {
+            return Err(without_times(&opened.name));
+        };
+        fingerprint::add_to_rows(&mut changes, snapshot.path())?;
 
         run.output.say(match (contents.compacted, contents.revision) {
             (compacted, last) if compacted >= last => {
@@ -150,10 +154,13 @@ fn described(changes: &Changes, restore: &Command) -> Value {
     let deletions = changes.deletions.iter().map(|deletion| {
         json!({
             "time": time(deletion.time), "first_revision": deletion.before + 1, "last_revision": deletion.last, "keys": deletion.count,
-            "deleted": deletion.scope, "undo": undo(deletion, restore).to_string(),
+            "deleted": deletion.scope, "undo": undo(deletion, restore).map(|command| command.to_string()),
         })
     });
-    json!({ "changes": Vec::from_iter(events), "deletions": Vec::from_iter(deletions), "left_out": changes.left_out, "routine": changes.routine })
+    json!({
+        "changes": Vec::from_iter(events), "deletions": Vec::from_iter(deletions), "left_out": changes.left_out, "routine": changes.routine,
+        "gaps": changes.gaps,
+    })
 }
 
 /// The latest time at which it may have happened.

@@ -1,6 +1,6 @@
 //! `ls`: keys without their values.
 
-use crate::flags::{At, KeyFlags, SourceFlags};
+use crate::flags::{At, KeyFlags, SourceFlags, key_name};
 use crate::origin;
 use crate::output::{Stop, field};
 use crate::run::Run;
@@ -21,6 +21,7 @@ Examples:
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Ls {
     /// The start of the keys [default: all]
+    #[arg(value_parser = key_name())]
     prefix: Option<String>,
     #[command(flatten)]
     keys: KeyFlags,

@@ -1,6 +1,6 @@
 //! `put-back`: writes keys of an earlier state into the running cluster, after it has shown its plan.
 
-use crate::flags::{At, KeyFlags, Side, SourceFlags};
+use crate::flags::{At, KeyFlags, Side, SourceFlags, key_name};
 use crate::origin::{self, Origin};
 use crate::output::Stop;
 use crate::run::Run;
@@ -9,8 +9,8 @@ use clap::Args;
 use etcd_advice::refused;
 use etcd_facts::KeySelection;
 use etcd_facts::changes::{Changes, Query};
-use etcd_sources::put_back::{Allowed, Mode, Past, Report};
-use etcd_sources::{Scope, put_back};
+use etcd_sources::put_back::{Allowed, Mode, Past, Report, Until};
+use etcd_sources::{Scan, Scope, Source, put_back};
 use serde_json::json;
 use std::io::{self, IsTerminal, Write};
 
@@ -28,6 +28,7 @@ writes meanwhile, are left as they are. The commands history and diff print the 
 #[command(after_help = EXAMPLES)]
 pub(crate) struct PutBack {
     /// The start of the keys
+    #[arg(value_parser = key_name())]
     prefix: Option<String>,
     /// PREFIX is a whole key
     #[arg(long, requires = "prefix")]
@@ -41,9 +42,13 @@ pub(crate) struct PutBack {
     /// Also deletes the keys that the source does not have
     #[arg(long)]
     delete: bool,
-    /// Undoes only what had happened by then: a moment, or a later source
+    /// Undoes only what had happened by then, and leaves keys that have changed since: a moment, a later source, or @REVISION of the
+    /// running cluster
     #[arg(long, value_name = "MOMENT")]
     until: Option<Side>,
+    /// With --until, refuses other changes than those for which history or diff has printed this, as after a restore
+    #[arg(long)]
+    fingerprint: Option<String>,
     /// Accepts a source that belongs to another cluster
     #[arg(long)]
     other_cluster: bool,
@@ -66,7 +71,7 @@ pub(crate) struct PutBack {
 
 impl PutBack {
     pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
-        let mut selection = self.keys.selection(self.prefix.as_deref(), self.exact)?;
+        let selection = self.keys.selection(self.prefix.as_deref(), self.exact)?;
         if selection.is_unset() && !self.all {
             return Err(Failure::invalid_option(
                 "name the keys to put back: a prefix such as /app/, --namespace, --object, or --all",
@@ -81,9 +86,15 @@ impl PutBack {
         }
 
         let connection = run.connection()?;
-        let past = self.read(run, &Scope::new(&selection)?)?;
-        selection.until_revision = past.until.as_ref().map(|(revision, _)| *revision);
-        let (scope, recorded) = (&Scope::new(&selection)?, &self.later_deletions(run, &selection));
+        let scope = &Scope::new(&selection)?;
+        let mut past = self.read(run, scope)?;
+        let recorded = &match &self.until {
+            Some(side) => self.read_until(run, side, &selection, &mut past)?,
+            None => Vec::new(),
+        };
+        if let Some(fingerprint) = &self.fingerprint {
+            past.check_fingerprint(scope, fingerprint)?;
+        }
         let allowed = Allowed { overwrite: self.overwrite, delete: self.delete };
 
         let mut has_declined = false;
@@ -102,7 +113,7 @@ impl PutBack {
 
         let json = json!({ "changed": report.changed, "dry_run": self.dry_run, "differences": report.differences, "report": report.lines });
         run.output.result(json, report.lines)?;
-        report.too_large.map_or(Ok(()), |failure| Err(failure.into()))
+        report.failure.map_or(Ok(()), |failure| Err(failure.into()))
     }
 
     fn read(&self, run: &Run, scope: &Scope<'_>) -> Result<Past, Failure> {
@@ -112,29 +123,46 @@ impl PutBack {
             etcd_snapshots::origin::refuse_foreign(run.connection()?, snapshot.path(), &opened.name)?;
         }
         let name = (!opened.is_live).then_some(opened.name);
-        let mut past = Past::read(opened.source.as_mut(), name, scope, &opened.scratch)?;
-
-        if let Some(Side { from, target }) = &self.until {
-            let mut opened = origin::open(run, &self.source.or_from(from.as_deref()), *target)?;
-            let (revision, keys) = opened.source.keys(scope, &opened.scratch)?;
-            past.check_until(revision)?;
-            past.until = Some((revision, keys));
-        }
-        Ok(past)
+        Past::read(opened.source.as_mut(), name, scope, &opened.scratch)
     }
 
-    /// What a recording knows of the time after `--until`. Without that, the plan says which keys are in doubt.
-    fn later_deletions(&self, run: &Run, selection: &KeySelection) -> Vec<Changes> {
-        let may_record = self.source.from.as_ref().is_none_or(|from| !std::path::Path::new(from).is_file());
-        if selection.until_revision.is_none() || !may_record {
-            return Vec::new();
+    /// Adds the state of `--until` to the past. Returns what its source, or this host's recording, knows of later deletions.
+    fn read_until(
+        &self,
+        run: &Run,
+        side: &Side,
+        selection: &KeySelection,
+        past: &mut Past,
+    ) -> Result<Vec<Changes>, Failure> {
+        let flags = self.source.or_from(side.from.as_deref());
+        let mut opened = origin::open(run, &flags, side.target)?;
+        let (revision, keys) = opened.source.keys(&Scope::new(selection)?, &opened.scratch)?;
+        // A cluster that was restored or recreated may have a lower revision than an earlier snapshot.
+        if !opened.is_live || side.from.is_none() {
+            past.check_until(revision)?;
         }
-        match Origin::find_saved(run, &self.source) {
-            Ok(Some(Origin::Backups(mut backups))) if backups.has_recording() => {
-                backups.changes(&Query { selection: selection.clone(), ..Query::default() }).unwrap_or_default()
-            }
-            _ => Vec::new(),
+        past.until = Some(Until { revision, keys, is_own: opened.is_live });
+
+        let query = Query {
+            selection: KeySelection { until_revision: Some(revision), ..selection.clone() },
+            ..Query::default()
+        };
+        let mut later = Vec::new();
+        if !opened.is_live
+            && let Scan::Changes(changes) =
+                opened.source.snapshot(&opened.scratch)?.at(None).changes(&query, &opened.scratch)?
+        {
+            later.push(changes);
         }
+        // Without a recording, the cluster's own history decides.
+        let is_file = flags.from.as_ref().is_some_and(|from| std::path::Path::new(from).is_file());
+        let places = if is_file { flags.or_from(Some("")) } else { flags };
+        if let Ok(Some(Origin::Backups(mut backups))) = Origin::find_saved(run, &places)
+            && backups.has_recording()
+        {
+            later.extend(backups.changes(&query).unwrap_or_default());
+        }
+        Ok(later)
     }
 }
 

@@ -2,12 +2,18 @@
 
 use ansible_protocol::Failure;
 use clap::Args;
-use etcd_facts::KeySelection;
+use clap::builder::{OsStringValueParser, TypedValueParser};
+use etcd_facts::{KeySelection, key_names};
+
+/// Reads a key or a prefix, which may have any bytes.
+pub(crate) fn key_name() -> impl TypedValueParser<Value = String> {
+    OsStringValueParser::new().map(|argument| key_names::of_argument(argument.as_encoded_bytes()))
+}
 
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Objects of Kubernetes")]
 pub(crate) struct KeyFlags {
-    /// The objects in this namespace. A prefix is then the --etcd-prefix of the API server, by default /registry
+    /// The objects in this namespace. A prefix is then the --etcd-prefix of the API server, by default /registry, or those of OpenShift
     #[arg(short, long)]
     namespace: Option<String>,
     /// One object, as for kubectl: deployment/web, node/a. With --namespace, the flag itself may be left out

@@ -50,7 +50,7 @@ impl At {
     }
 }
 
-/// A source, a moment of the usual source, or `SOURCE@MOMENT`.
+/// A source, a moment of the usual source, or `SOURCE@MOMENT`. An empty source is the running cluster.
 #[derive(Clone, Debug)]
 pub(crate) struct Side {
     pub(crate) from: Option<String>,
@@ -75,6 +75,9 @@ impl From<&str> for Side {
 impl SourceFlags {
     /// The same with the source that an argument names, if there is one.
     pub(crate) fn or_from(&self, argument: Option<&str>) -> Self {
+        if argument == Some("") {
+            return Self { from: None, cluster_id: None, timeline: None, ..self.clone() };
+        }
         Self { from: argument.map(str::to_owned).or_else(|| self.from.clone()), ..self.clone() }
     }
 }

@@ -1,9 +1,16 @@
 //! The layout of keys: `ROOT/RESOURCE/NAME`, or `ROOT/RESOURCE/NAMESPACE/NAME`. No name has a slash.
 //!
 //! A built-in resource is one segment without a dot, except for `services/specs` and `services/endpoints`. A custom one
-//! is `GROUP/PLURAL`, and its group always has a dot.
+//! is `GROUP/PLURAL`, and its group always has a dot. OpenShift has two roots: one for Kubernetes, and one for its own API servers.
 
 use ansible_protocol::Failure;
+
+/// The root of the API server of Kubernetes in OpenShift.
+const OPENSHIFT_KUBERNETES: &str = "/kubernetes.io/";
+/// The root of OpenShift's own resources, such as routes. Their namespaces are those of [`OPENSHIFT_KUBERNETES`].
+const OPENSHIFT: &str = "/openshift.io/";
+/// The directories in [`OPENSHIFT`] that have a further one for each resource.
+const OPENSHIFT_GROUPS: [&str; 3] = ["authorization", "oauth", "registry"];
 
 /// Resources that are stored under another name: `SpecialDefaultResourcePrefixes` in `pkg/kubeapiserver`.
 const RENAMED: [(&str, &str); 6] = [
@@ -16,11 +23,14 @@ const RENAMED: [(&str, &str); 6] = [
 ];
 
 /// The short names of kubectl that people type most.
-const SHORT: [(&str, &str); 10] = [
+const SHORT: [(&str, &str); 13] = [
+    ("bc", "buildconfigs"),
     ("cm", "configmaps"),
+    ("dc", "deploymentconfigs"),
     ("deploy", "deployments"),
     ("ds", "daemonsets"),
     ("ing", "ingresses"),
+    ("is", "imagestreams"),
     ("ns", "namespaces"),
     ("pv", "persistentvolumes"),
     ("pvc", "persistentvolumeclaims"),
@@ -33,6 +43,10 @@ const SHORT: [(&str, &str); 10] = [
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Root(String);
 
+/// The roots that may have the objects of one cluster.
+#[derive(Clone, Debug)]
+pub struct Roots(Vec<Root>);
+
 /// The key of an object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Key<'a> {
@@ -42,6 +56,26 @@ pub struct Key<'a> {
     pub namespace: Option<&'a str>,
     /// The name of the object.
     pub name: &'a str,
+}
+
+impl Roots {
+    /// An empty prefix stands for the defaults of Kubernetes and of OpenShift.
+    pub fn new(prefix: &str) -> Self {
+        let mut roots = vec![Root::new(prefix)];
+        roots.extend(prefix.is_empty().then(|| Root::new(OPENSHIFT_KUBERNETES)));
+        roots.extend(roots.last().and_then(Root::companion));
+        Self(roots)
+    }
+
+    /// Each root, the named or the usual one first.
+    pub fn iter(&self) -> impl Iterator<Item = &Root> {
+        self.0.iter()
+    }
+
+    /// `None` if it is not the key of an object below one of them.
+    pub fn parse<'a>(&self, key: &'a [u8]) -> Option<Key<'a>> {
+        self.iter().find_map(|root| root.parse(key))
+    }
 }
 
 impl Root {
@@ -60,10 +94,22 @@ impl Root {
             roots.extend(prefix.map(|prefix| Self(format!("{prefix}/"))));
         }
         roots.extend(has_events.then(|| Self::new("")));
+        roots.extend(roots.iter().find_map(Self::companion));
         roots.sort();
         // A namespace or a custom resource may be called `namespaces`.
         roots.dedup_by(|inner, outer| inner.0.starts_with(&outer.0));
         roots
+    }
+
+    /// The other root with objects in the namespaces of this one.
+    pub fn companion(&self) -> Option<Self> {
+        (self.0 == OPENSHIFT_KUBERNETES).then(|| Self::new(OPENSHIFT))
+    }
+
+    /// The root that has the Namespace objects for this one.
+    #[must_use]
+    pub fn main(&self) -> Self {
+        if self.0 == OPENSHIFT { Self::new(OPENSHIFT_KUBERNETES) } else { self.clone() }
     }
 
     /// The prefix.
@@ -87,7 +133,7 @@ impl Root {
     pub fn split<'a>(&self, key: &'a [u8]) -> Option<(&'a str, &'a str)> {
         let path = str::from_utf8(key.strip_prefix(self.0.as_bytes())?).ok()?;
         let (first, mut rest) = path.split_once('/')?;
-        if first == "services" || first.contains('.') {
+        if first == "services" || first.contains('.') || self.0 == OPENSHIFT && OPENSHIFT_GROUPS.contains(&first) {
             rest = rest.split_once('/')?.1;
         }
         Some((&path[..path.len() - rest.len() - 1], rest))
@@ -107,7 +153,8 @@ impl Key<'_> {
         let [(plural, own_group), (word, group)] =
             [&resource, name].map(|name| name.split_once('.').unwrap_or((name, "")));
         // The keys of built-in resources have no group.
-        let is_built_in = own_group.is_empty() && (!group.contains('.') || group.ends_with(".k8s.io"));
+        let is_known_group = [".k8s.io", ".openshift.io"].iter().any(|end| group.ends_with(end));
+        let is_built_in = own_group.is_empty() && (!group.contains('.') || is_known_group);
         let is_named = matches!(plural.strip_prefix(word), Some("" | "s" | "es"))
             || word.strip_suffix('y').is_some_and(|stem| plural.strip_prefix(stem) == Some("ies"))
             || SHORT.contains(&(word, plural));
@@ -118,6 +165,11 @@ impl Key<'_> {
     pub fn definition(&self) -> Option<String> {
         let (group, plural) = self.directory.split_once('/').filter(|(group, _)| group.contains('.'))?;
         Some(format!("{plural}.{group}"))
+    }
+
+    /// Whether the control plane keeps its own state in it: leaders, heartbeats, and allocated addresses.
+    pub fn is_control_state(&self) -> bool {
+        ["leases", "masterleases", "peerserverleases", "ranges", "rangeallocations"].contains(&self.directory)
     }
 
     /// Whether it is this namespace, or in it.

@@ -22,7 +22,7 @@ pub(super) fn eras<'a>(timelines: &[&'a Recorded<'a>]) -> Vec<Era<'a>> {
 
 /// The spans of a timeline, cut wherever it has left another one behind.
 fn cut(recorded: &Recorded<'_>, others: &[&Recorded<'_>]) -> Vec<Span> {
-    let mut spans = recorded.spans.clone();
+    let mut spans = recorded.readable();
     for fork in others.iter().filter_map(|other| recorded.fork(other.summary.end)).sorted().dedup() {
         let has_it =
             |span: &&mut Span| span.has(Target::Revision(fork.from.revision)) && span.has(Target::Time(fork.to.time));

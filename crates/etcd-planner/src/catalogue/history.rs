@@ -30,6 +30,8 @@ struct Part<'a> {
     last: i64,
     /// Whether the data went back after them.
     is_abandoned: bool,
+    /// The revisions right before them that no timeline has.
+    gap: Option<[i64; 2]>,
 }
 
 /// Each revision of these spans once, in order, from the easiest place that has it.
@@ -43,7 +45,10 @@ fn cover<'a>(spans: &[(&'a Recorded<'a>, Span)]) -> Vec<Part<'a>> {
         let Some(&(recorded, span)) = next else { return parts };
         let easier = open.filter(|(one, _)| one.effort() < recorded.effort());
         let last = easier.map(|(_, span)| span.from.revision).fold(span.to.revision, i64::min);
-        parts.push(Part { recorded, after: span.from.revision.max(reached), last, is_abandoned: false });
+        let after = span.from.revision.max(reached);
+        let gap = (reached > 0 && after > reached).then_some([reached + 1, after]);
+        let lost = recorded.summary.missing.iter().copied().find(|[_, lost]| *lost == after && reached == 0);
+        parts.push(Part { recorded, after, last, is_abandoned: false, gap: gap.or(lost) });
         reached = last;
     }
 }
@@ -67,8 +72,8 @@ impl<'a> Catalogue<'a> {
         findings: &mut Findings,
     ) -> Result<(Vec<Location>, Vec<String>), Refusal> {
         let (lineage, timelines) = self.eligible()?;
-        let all = timelines.iter().flat_map(|one| &one.spans);
-        if !all.clone().any(|span| overlaps(span, query)) {
+        let all = timelines.iter().flat_map(|one| one.readable());
+        if !all.clone().any(|span| overlaps(&span, query)) {
             let ends = all.flat_map(|span| [span.from, span.to]).minmax_by_key(|point| point.time).into_option();
             let ends = ends.map(|(from, to)| format!(", and goes from {from} to {to}"));
             return Err(refusal!(NotRecorded, self.name, list = self.list_command();
@@ -121,7 +126,9 @@ impl<'a> Reads<'a> {
 impl Part<'_> {
     fn location(&self) -> Location {
         let mut location = self.recorded.location(Extent::Changes { after: self.after, last: self.last }, None);
-        location.selection.iter_mut().for_each(|selection| selection.is_abandoned = self.is_abandoned);
+        if let Some(selection) = &mut location.selection {
+            (selection.is_abandoned, selection.gap) = (self.is_abandoned, self.gap);
+        }
         location
     }
 

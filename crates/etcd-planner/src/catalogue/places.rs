@@ -69,7 +69,7 @@ impl Places {
         })
     }
 
-    /// The source for a moment. A snapshot stands in for what is earlier than all recordings, and may then be later than the revision.
+    /// The source for a moment. A snapshot stands in for what no recording has, and may then be later than the revision.
     ///
     /// # Errors
     ///
@@ -77,7 +77,9 @@ impl Places {
     pub fn choose(&self, target: Target) -> Result<Answer<Location>, Failure> {
         self.answer(|catalogue, findings| {
             let has_begun = catalogue.timelines.iter().filter_map(Recorded::first).any(|first| target.admits(first));
-            let is_recorded = has_begun || catalogue.histories.newest().is_empty() || !self.request.timeline.is_empty();
+            let is_recorded = has_begun && !catalogue.has_only_snapshot_of(target)
+                || catalogue.histories.newest().is_empty()
+                || !self.request.timeline.is_empty();
             let (form, path) = match target {
                 Target::Latest => (Form::Time, String::new()),
                 Target::Time(time) => (if is_recorded { Form::Recorded } else { Form::Time }, time.to_string()),
@@ -133,6 +135,26 @@ impl<'a> Catalogue<'a> {
             )
         });
         sentences.collect()
+    }
+
+    /// Whether no recording has the target, but a snapshot: one of exactly that revision, or one after the end of all recordings.
+    fn has_only_snapshot_of(&'a self, target: Target) -> bool {
+        if self.timelines.iter().any(|one| one.has(target)) {
+            return false;
+        }
+        let Ok(newest) = self.choose("") else { return false };
+        let mut snapshots = newest.lineage.ids().iter().flat_map(|id| self.histories.of(id)).map(|one| &one.entry);
+        let ends = || self.timelines.iter().map(|one| one.summary.end);
+        match target {
+            Target::Latest => false,
+            Target::Revision(revision) if ends().all(|end| end.revision < revision) => {
+                snapshots.any(|entry| entry.revision >= revision)
+            }
+            Target::Revision(revision) => snapshots.any(|entry| entry.revision == revision),
+            Target::Time(time) => {
+                snapshots.any(|entry| entry.taken <= time && ends().all(|end| end.time < entry.taken))
+            }
+        }
     }
 
     /// The one that is least likely to have compacted it.

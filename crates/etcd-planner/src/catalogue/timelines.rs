@@ -166,7 +166,7 @@ impl<'a> Recorded<'a> {
 
     pub(super) fn location(&self, extent: Extent, base: Option<String>) -> Location {
         let Summary { place, timeline, encrypted, .. } = self.summary.clone();
-        let selection = Some(Selection { place, timeline, encrypted, extent, base, is_abandoned: false });
+        let selection = Some(Selection { place, timeline, encrypted, extent, base, is_abandoned: false, gap: None });
         Location {
             host: self.host.to_owned(),
             path: self.path(),
@@ -182,6 +182,22 @@ impl<'a> Recorded<'a> {
         let mut lost = self.summary.missing.iter().copied().chain(self.spans.is_empty().then_some([end, end]));
         let spans = others.iter().flat_map(|other| &other.spans);
         lost.all(|ends| spans.clone().any(|span| ends.iter().all(|revision| span.has(Target::Revision(*revision)))))
+    }
+
+    /// The revisions whose changes can be read: its spans, and what follows a lost segment. The times of the latter are outer bounds.
+    pub(super) fn readable(&self) -> Vec<Span> {
+        let (missing, end) = (&self.summary.missing, self.summary.end);
+        let mut readable = self.spans.clone();
+        for (index, [_, lost]) in missing.iter().enumerate() {
+            let last = missing.get(index + 1).map_or(end.revision, |[first, _]| first - 1);
+            let Some(earlier) = self.spans.iter().rfind(|span| span.from.revision <= *lost) else { continue };
+            let next = self.spans.iter().map(|span| span.from).find(|base| base.revision > *lost).unwrap_or(end);
+            if earlier.to.revision < *lost {
+                let from = Point { revision: *lost, time: earlier.to.time };
+                readable.push(Span { from, to: Point { revision: last.min(next.revision), time: next.time } });
+            }
+        }
+        readable
     }
 
     /// A sentence for each of its files that is lost.

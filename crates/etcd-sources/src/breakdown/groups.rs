@@ -14,6 +14,7 @@ const DEPTH: usize = 8;
 /// A breakdown that has only the largest groups of each kind.
 pub(super) fn of(census: &Census, top: usize) -> Breakdown {
     let roots = Root::find(census.keys.iter().map(|(key, _)| &**key));
+    let mains = Vec::from_iter(roots.iter().map(|root| roots.binary_search(&root.main()).unwrap_or_default()));
     let kept = top.max(KEPT);
     let mut prefixes = Prefixes { kept, ..Prefixes::default() };
     let (mut resources, mut namespaces) = (BTreeMap::new(), BTreeMap::new());
@@ -26,6 +27,7 @@ pub(super) fn of(census: &Census, top: usize) -> Breakdown {
         let resource = resources.entry((root, object.directory));
         add(resource.or_insert_with(|| named(&object.resource(), &roots[root])), records);
         if let Some(namespace) = object.namespace {
+            let root = mains[root];
             add(namespaces.entry((root, namespace)).or_insert_with(|| named(namespace, &roots[root])), records);
         }
     }

@@ -3,6 +3,8 @@
 use super::collector::{Collector, Revision};
 use super::deletions::Deletions;
 use super::events::Events;
+use super::later::Later;
+use crate::selector::Selector;
 use ansible_protocol::Failure;
 use etcd_database::{Damage, read_file, walk_changes};
 use etcd_facts::changes::{Changes, Interval, PAUSE, Query};
@@ -16,8 +18,12 @@ const PAUSE_IN_REVISIONS: i64 = 100;
 /// Answers a query for the revisions that follow `compacted`, up to `last`.
 pub(crate) fn of_database(path: &Path, compacted: i64, last: i64, query: &Query) -> Result<Changes, Failure> {
     let (after, last) = query.within(compacted, last);
-    let events = Events::new(query)?;
+    let (events, selector) = (Events::new(query)?, Selector::new(&query.selection)?);
     let mut changes = read_file(path, |file| {
+        if let Some(until) = query.selection.until_revision {
+            let after = after.max(until);
+            return collect(file, after + 1..=last, Later::new(selector, after));
+        }
         if !query.is_for_deletions() {
             return collect(file, after + 1..=last, events);
         }

@@ -3,10 +3,10 @@
 use super::collector::{Collector, Revision};
 use super::keyspace::{Former, Keyspace};
 use super::tally::Tally;
-use super::text::{Excerpt, escaped, settable};
+use super::text::{Excerpt, escaped};
 use etcd_database::KeyValue;
 use etcd_database::kubernetes::{check_namespace, is_encrypted};
-use etcd_facts::changes::{Changes, Deletion, Interval, Namespace, PAUSE, Query, Scope};
+use etcd_facts::changes::{Basis, Changes, Deletion, Interval, Namespace, PAUSE, Query, Scope};
 use std::collections::BTreeMap;
 use std::mem::take;
 
@@ -72,7 +72,7 @@ impl<'a> Deletions<'a> {
         let name = key.namespace.or((key.directory == "namespaces").then_some(key.name))?;
         check_namespace(name)
             .is_ok()
-            .then(|| (Namespace { root: root.as_str().into(), name: name.into() }, key.namespace.is_none()))
+            .then(|| (Namespace { root: root.main().as_str().into(), name: name.into() }, key.namespace.is_none()))
     }
 
     fn count_routine(&mut self, revision: Revision) {
@@ -164,12 +164,11 @@ impl<'a> Deletions<'a> {
         if last.number <= self.after || !self.query.overlaps(Interval { latest: last.time.latest, ..first.time }) {
             return None;
         }
-        let prefix = settable(&tally.prefix);
         let scope = match group {
             Group::Namespace(namespace) => Scope::Namespace(namespace.clone()),
-            Group::Objects(namespace) if !self.is_within_namespace(prefix) => Scope::Objects(namespace.clone()),
+            Group::Objects(namespace) if !self.is_within_namespace(&tally.prefix) => Scope::Objects(namespace.clone()),
             _ if count == 1 => Excerpt::of(&tally.prefix).scope(),
-            _ => Scope::Prefix(prefix.into()),
+            _ => Scope::of_prefix(&tally.prefix),
         };
         let group = match group {
             Group::Keys(directory) | Group::Ranges(directory) => escaped(directory),
@@ -184,7 +183,7 @@ impl<'a> Deletions<'a> {
             before: first.number - 1,
             last: last.number,
             created,
-            timeline: None,
+            basis: Basis::default(),
             count,
             scope,
             group,
@@ -193,8 +192,8 @@ impl<'a> Deletions<'a> {
     }
 
     /// Whether all keys with this prefix are objects in the same namespace.
-    fn is_within_namespace(&self, prefix: &str) -> bool {
-        matches!(self.namespace(format!("{prefix}name").as_bytes()), Some((_, false)))
+    fn is_within_namespace(&self, prefix: &[u8]) -> bool {
+        matches!(self.namespace(&[prefix, b"name"].concat()), Some((_, false)))
     }
 }
 

@@ -2,10 +2,11 @@
 
 use super::collector::{Collector, OWN, Revision};
 use super::text::Excerpt;
+use crate::control_plane::is_control_state;
 use crate::selector::Selector;
 use ansible_protocol::Failure;
 use etcd_database::KeyValue;
-use etcd_facts::changes::{Changes, Event, Query};
+use etcd_facts::changes::{Basis, Changes, Event, Query};
 use etcd_objects::Content;
 use std::collections::{HashMap, VecDeque};
 
@@ -51,7 +52,7 @@ impl<'a> Events<'a> {
     fn add(&mut self, revision: Revision, key: &[u8], put: Option<&KeyValue<'_>>) {
         let (value, namespace) = (put.map(|put| put.value), self.query.selection.namespace.as_deref());
         let is_its_end = put.is_none()
-            && namespace.is_some_and(|name| key == self.selector.root.join("namespaces", name).as_bytes());
+            && self.selector.parse(key).is_some_and(|key| key.directory == "namespaces" && Some(key.name) == namespace);
         if is_its_end {
             // Its objects come back only together with it.
             self.rows.iter_mut().for_each(|row| row.can_be_undone = false);
@@ -65,7 +66,7 @@ impl<'a> Events<'a> {
                 key: Excerpt::of(key),
                 size: value.map(<[u8]>::len),
                 value: value.filter(|_| self.query.show_values).map(<[u8]>::to_vec),
-                can_be_undone: put.is_none_or(|put| put.version > 1 && put.lease == 0)
+                can_be_undone: put.is_none_or(|put| put.version > 1 && put.lease == 0 && !is_control_state(key))
                     && !key.starts_with(OWN)
                     && !is_its_end,
             }),
@@ -107,7 +108,7 @@ impl Collector for Events<'_> {
                 value,
                 object,
                 scope,
-                timeline: None,
+                basis: Basis::default(),
             });
         }
         Changes { events, ..self.counts }

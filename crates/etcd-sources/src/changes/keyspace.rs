@@ -3,9 +3,9 @@
 //! The tables hold hashes, and have limits. A key that they lack counts as old and ordinary, so its deletion is shown.
 
 use super::collector::{OWN, Revision};
-use super::text::settable;
 use etcd_database::KeyValue;
 use etcd_database::kubernetes::{Key, Metadata, Root};
+use etcd_facts::key_names::exact;
 use std::collections::{HashMap, HashSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
@@ -76,15 +76,15 @@ impl Keyspace {
 
     /// Notes the root of an API server, if this key shows one.
     pub(super) fn find_root(&mut self, key: &[u8]) {
-        let root = if key.starts_with(b"/registry/namespaces/") {
-            Some(Root::new(""))
-        } else {
-            Root::find(std::iter::once(key)).pop()
-        };
+        let usual = ["/registry/", "/kubernetes.io/"]
+            .into_iter()
+            .find(|root| key.strip_prefix(root.as_bytes()).is_some_and(|path| path.starts_with(b"namespaces/")));
+        let root = usual.map(Root::new).or_else(|| Root::find(std::iter::once(key)).into_iter().next());
         if let Some(root) = root.filter(|_| self.roots.len() < ROOTS && self.object(key).is_none())
-            && settable(root.as_str().as_bytes()) == root.as_str()
+            && exact(root.as_str().as_bytes()) == root.as_str()
             && !self.roots.contains(&root)
         {
+            self.roots.extend(root.companion());
             self.roots.push(root);
         }
     }

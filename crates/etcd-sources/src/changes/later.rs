@@ -30,7 +30,7 @@ impl Collector for Later<'_> {
 
     fn commit(&mut self, revision: Revision) {
         if self.found.digests.len() < MOST {
-            self.found.last = revision.number;
+            self.found.last = self.found.last.max(revision.number);
         }
     }
 

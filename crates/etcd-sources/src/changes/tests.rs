@@ -4,7 +4,7 @@ use super::*;
 use etcd_advice::{Invocation, Playbook};
 use etcd_database::KeyValue;
 use etcd_facts::KeySelection;
-use etcd_facts::changes::{Namespace, Scope};
+use etcd_facts::changes::{Basis, Namespace, Scope};
 use etcd_report::changes::{lines, undo};
 use std::collections::HashMap;
 use test_case::test_case;
@@ -114,7 +114,7 @@ fn rows(changes: &Changes) -> Vec<(Scope, u64, i64)> {
 }
 
 fn command(changes: &Changes) -> String {
-    undo(&changes.deletions[0], &Playbook::Restore.run()).render(&Invocation::default())
+    undo(&changes.deletions[0], &Playbook::Restore.run()).unwrap().render(&Invocation::default())
 }
 
 #[test]
@@ -167,10 +167,9 @@ fn a_pause_or_a_newer_key_begins_another_row() {
 
 #[test_case("/a/ /b/ /c/ /d/ /e/ /f/ /g/", "/"; "many directories")]
 #[test_case("/a/1 /a/2 b", ""; "nothing in common")]
-#[test_case("/a/{{x}}1 /a/{{x}}2", "/a/"; "a template")]
-#[test_case("/a/{{x}}", "/a/"; "one key that no variable can hold")]
+#[test_case("/a/{{x}}1 /a/{{x}}2", r"escaped:/a/\x7b\x7bx\x7d\x7d"; "a template")]
 #[test_case("/a/é /a/è", "/a/"; "half a character")]
-#[test_case("\u{1b}1 \u{1b}2", ""; "binary")]
+#[test_case("\u{1b}1 \u{1b}2", r"escaped:\x1b"; "binary")]
 fn a_revision_is_one_row_whose_undo_ends_with_it(keys: &str, wanted: &str) {
     let mut script = Script::default();
     script.push(Change::Delete(keys.split(' ').map(Into::into).collect()));
@@ -185,10 +184,30 @@ fn the_undo_of_a_key_or_of_an_overwrite_names_that_key() {
     ["/a", "/users/10", "/users/1", "/users/1"].iter().for_each(|key| script.put(key, b"v"));
     script.delete("/users/1");
 
-    let start = "./etcd-restore.yml -t etcd_keys -e etcd_restore_key=/users/1 -e etcd_restore_revision";
-    assert_eq!(command(&script.deletions()), format!("{start}=4"));
+    let start = "./etcd-restore.yml -t etcd_keys -e etcd_restore_key=/users/1 -e etcd_restore_until";
+    assert_eq!(command(&script.deletions()), format!("{start}=5 -e etcd_restore_revision=4"));
     let table = script.table(&Query { selection: key("/users/1").selection(0), ..query("") });
-    assert_eq!((table.len(), &table[3]), (6, &format!("  undo: {start}=3 -e etcd_restore_overwrite=true")));
+    let overwrite = format!("  undo: {start}=4 -e etcd_restore_revision=3 -e etcd_restore_overwrite=true");
+    assert_eq!((table.len(), &table[3]), (6, &overwrite));
+
+    let mut script = Script::default();
+    script.delete("/a/{{x}}");
+    assert!(command(&script.deletions()).contains(r#"'{"etcd_restore_key": "escaped:/a/\\x7b\\x7bx\\x7d\\x7d"}'"#));
+}
+
+#[test]
+fn no_undo_takes_back_a_heartbeat_or_a_deletion_that_goes_on() {
+    let mut script = Script::default();
+    script.fill("/other/*", 2);
+    for key in ["/registry/leases/kube-system/kube-scheduler", "/registry/namespaces/shop"] {
+        script.put(key, b"");
+        script.put(key, TERMINATING);
+    }
+    script.delete("/registry/secrets/shop/web");
+
+    assert!(!script.table(&query("/registry/leases/")).concat().contains("undo:"));
+    let table = lines(&script.deletions(), &query(""), &Playbook::Restore.run());
+    assert!(table[1].ends_with("(Terminating)") && table[2].ends_with("etcd_restore_revision 5"), "{table:?}");
 }
 
 #[test]
@@ -260,7 +279,7 @@ fn the_table_has_the_newest_changes_as_inert_text() {
             r"2027-01-15T08:00:00Z                          5         put     16     /app/\xff\x1b[2J",
             r"  value: {\x7b 1 }}{\x25 é\n\xe2\x80\xae",
             "2027-01-15T08:00:00Z to 2027-01-15T08:01:00Z  6         delete  -      /app/0",
-            "  undo: ./etcd-restore.yml -t etcd_keys -e etcd_restore_key=/app/0 -e etcd_restore_revision=5",
+            "  undo: ./etcd-restore.yml -t etcd_keys -e etcd_restore_key=/app/0 -e etcd_restore_until=6 -e etcd_restore_revision=5",
             "Earlier changes that are left out: 3.",
             "A row with two times happened between them, and was recorded late. Its revision is exact.",
         ]
@@ -311,7 +330,7 @@ fn a_key_that_is_younger_than_a_deletion_has_a_row_of_its_own_in_any_part() {
     }
     for mut changes in [script.deletions(), script.deletions_in_parts(2), script.deletions_in_parts(3)] {
         assert_eq!(Vec::from_iter(changes.deletions.iter().map(|row| row.before)), [3, 1]);
-        changes.deletions[1].timeline = Some("c0ffee00".into());
+        changes.deletions[1].basis = Basis::Timeline("c0ffee00".into());
         let table = lines(&changes, &query(""), &Playbook::Restore.run());
         assert_eq!([2, 4].map(|row| table[row].contains("-e etcd_restore_timeline=c0ffee00")), [false, true]);
     }

@@ -1,6 +1,7 @@
 //! Keys and values as text. Any client of the cluster chooses them, so a terminal or Jinja must not act on them.
 
 use etcd_facts::changes::Scope;
+use etcd_facts::key_names::{exact, is_printable};
 
 /// How many bytes of a key or a value are shown.
 pub(super) const SHOWN: usize = 4096;
@@ -16,12 +17,9 @@ impl Excerpt {
         Self { start: bytes[..bytes.len().min(SHOWN)].to_vec(), size: bytes.len() }
     }
 
-    /// The key, or as much of its start as a variable can hold.
+    /// The key, or the start of a long one.
     pub(super) fn scope(&self) -> Scope {
-        match settable(&self.start) {
-            key if key.len() == self.size && self.size < SHOWN => Scope::Key(key.into()),
-            prefix => Scope::Prefix(prefix.into()),
-        }
+        if self.size < SHOWN { Scope::Key(exact(&self.start)) } else { Scope::of_prefix(&self.start) }
     }
 
     pub(super) fn shown(&self) -> String {
@@ -46,15 +44,4 @@ pub(super) fn escaped(bytes: &[u8]) -> String {
         text += &chunk.invalid().escape_ascii().to_string();
     }
     text
-}
-
-/// As much of a prefix as reaches a module unchanged through `-e`, where Ansible evaluates templates.
-pub(super) fn settable(prefix: &[u8]) -> &str {
-    let text = prefix.utf8_chunks().next().map_or("", |chunk| chunk.valid());
-    let end = text.find(|character| !is_printable(character) || matches!(character, '{' | '}'));
-    text[..end.unwrap_or(text.len())].trim_end()
-}
-
-fn is_printable(character: char) -> bool {
-    character.is_ascii_graphic() || character.escape_debug().len() == 1
 }

@@ -3,7 +3,7 @@
 use super::{Namespace, is_terminating};
 use ansible_protocol::{Failure, listed};
 use etcd_advice::Setting;
-use etcd_database::kubernetes::{Key, Metadata, Root, claimed_volume, is_encrypted};
+use etcd_database::kubernetes::{Key, Metadata, Root, Roots, claimed_volume, is_encrypted};
 use etcd_database::{Keys, Stored};
 use etcd_keyspace::{Difference, Live};
 use std::collections::BTreeSet;
@@ -38,14 +38,15 @@ struct Object<'a> {
 impl Namespace<'_> {
     /// What the user has to know about these writes.
     pub(crate) async fn notes(&self, live: &Live, due: &[&Difference<'_>], now: &Keys) -> Result<Vec<String>, Failure> {
+        let Some(root) = due.first().and_then(|one| root_of(&self.roots, one.key)) else { return Ok(Vec::new()) };
         let objects: Vec<Object<'_>> = due.iter().filter_map(|one| self.object(one)).collect();
         let definitions = objects.iter().filter_map(|object| object.key.definition()).collect();
         let claims = objects.iter().filter(|object| object.key.directory == "persistentvolumeclaims");
         let volumes = claims.filter_map(|claim| claimed_volume(claim.value)).collect();
         let uids = uids_afterwards(&objects, due, now);
         let notes = [
-            (self.missing(live, DEFINITIONS, definitions).await?, NO_DEFINITION),
-            (self.missing(live, "persistentvolumes", volumes).await?, NO_VOLUME),
+            (missing(live, &root, DEFINITIONS, definitions).await?, NO_DEFINITION),
+            (missing(live, &root, "persistentvolumes", volumes).await?, NO_VOLUME),
             (names(&objects, |object| is_encrypted(object.value)), ENCRYPTED),
             (names(&objects, |object| !object.metadata.owners.is_empty() && !object.has_owner(&uids)), NO_OWNER),
             (names(&objects, |object| object.has_owner(&uids)), OWNED),
@@ -62,19 +63,24 @@ impl Namespace<'_> {
 
     fn object<'a>(&self, one: &Difference<'a>) -> Option<Object<'a>> {
         let value = &one.then?.value;
-        Some(Object { key: self.root.parse(one.key)?, value, metadata: Metadata::read(value).unwrap_or_default() })
+        Some(Object { key: self.roots.parse(one.key)?, value, metadata: Metadata::read(value).unwrap_or_default() })
     }
+}
 
-    /// Those of these cluster-scoped objects that do not exist now.
-    async fn missing(&self, live: &Live, directory: &str, names: BTreeSet<String>) -> Result<Vec<String>, Failure> {
-        let mut missing = Vec::new();
-        for name in names {
-            if live.read_one(&self.root.join(directory, &name), 0).await?.0.is_empty() {
-                missing.push(name);
-            }
+/// The root with the Namespace and the cluster-scoped objects for this key.
+fn root_of(roots: &Roots, key: &[u8]) -> Option<Root> {
+    roots.iter().find(|root| root.parse(key).is_some()).map(Root::main)
+}
+
+/// Those of these cluster-scoped objects that do not exist now.
+async fn missing(live: &Live, root: &Root, directory: &str, names: BTreeSet<String>) -> Result<Vec<String>, Failure> {
+    let mut missing = Vec::new();
+    for name in names {
+        if live.read_one(root.join(directory, &name).as_bytes(), 0).await?.0.is_empty() {
+            missing.push(name);
         }
-        Ok(missing)
     }
+    Ok(missing)
 }
 
 impl Object<'_> {
@@ -99,17 +105,22 @@ fn names(objects: &[Object<'_>], matches: impl Fn(&Object<'_>) -> bool) -> Vec<S
 
 /// For keys that were selected without their namespace: those that Kubernetes will not keep or serve as they are.
 pub(crate) async fn of_strays(live: &Live, due: &[&Difference<'_>]) -> Vec<String> {
-    let root = Root::new("");
+    let roots = Roots::new("");
     let is_object = |stored: &Stored| is_encrypted(&stored.value) || Metadata::read(&stored.value).is_some();
-    let keys = due.iter().filter(|one| one.then.is_some_and(is_object)).filter_map(|one| root.parse(one.key));
+    let keys = due
+        .iter()
+        .filter(|one| one.then.is_some_and(is_object))
+        .filter_map(|one| root_of(&roots, one.key).zip(roots.parse(one.key)));
     // Events may have an etcd of their own.
-    let names = BTreeSet::from_iter(keys.filter(|key| key.directory != "events").filter_map(|key| key.namespace));
+    let names = BTreeSet::from_iter(
+        keys.filter(|(_, key)| key.directory != "events").filter_map(|(root, key)| Some((root, key.namespace?))),
+    );
 
     let mut notes = Vec::new();
-    for name in names {
+    for (root, name) in names {
         let key = root.join("namespaces", name);
         // The user may not be allowed to read it.
-        let Ok((found, _)) = live.read_one(&key, 0).await else { continue };
+        let Ok((found, _)) = live.read_one(key.as_bytes(), 0).await else { continue };
         let written = due.iter().find(|one| one.key == key.as_bytes());
         let state = match written.map_or_else(|| found.values().next(), |one| one.then) {
             None => "does not exist",

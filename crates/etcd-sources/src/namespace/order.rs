@@ -31,7 +31,7 @@ impl Namespace<'_> {
     }
 
     fn rank(&self, one: &Difference<'_>) -> usize {
-        match self.root.parse(one.key).and_then(|key| FIRST.iter().position(|first| *first == key.directory)) {
+        match self.roots.parse(one.key).and_then(|key| FIRST.iter().position(|first| *first == key.directory)) {
             Some(rank) if rank == 0 || metadata(one).is_some_and(|metadata| metadata.owners.is_empty()) => rank,
             _ => FIRST.len(),
         }

@@ -1,6 +1,6 @@
 //! The work of the module `etcd_keys`: its options, and its result.
 
-use super::{Allowed, Mode, Past, PutBack, Report};
+use super::{Allowed, Mode, Past, PutBack, Report, Until};
 use crate::cluster::Cluster;
 use crate::plain::Plain;
 use crate::settings::Settings;
@@ -57,17 +57,15 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Past::read(params.source(params.path.as_deref(), *revision, &settings).as_mut(), origin, &scope, &scratch)?;
     if let Some(until) = selection.until_revision {
         past.check_until(until)?;
-        past.until = Some((
-            until,
-            params.source(params.until_path.as_deref(), Some(until), &settings).keys(&scope, &scratch)?.1,
-        ));
+        let (_, keys) = params.source(params.until_path.as_deref(), Some(until), &settings).keys(&scope, &scratch)?;
+        past.until = Some(Until { revision: until, keys, is_own: params.until_path.is_none() });
     }
 
     let put_back =
         PutBack { connection, scope: &scope, recorded, allowed: *allowed, show_values: *show_values, quota: *quota };
-    let Report { lines, differences, changed, too_large } =
+    let Report { lines, differences, changed, failure } =
         put_back.run(past, if context.check_mode { Mode::Predict } else { Mode::Write })?;
-    match too_large {
+    match failure {
         Some(failure) => Err(failure.with("changed", changed).with("differences", differences).with("report", lines)),
         None => Ok(Outcome::new(changed).with("differences", differences).with("report", lines)),
     }

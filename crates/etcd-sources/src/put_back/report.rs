@@ -1,7 +1,7 @@
 //! What becomes of each key, and the lines that say so.
 
 use ansible_protocol::{Failure, grouped};
-use etcd_advice::Setting;
+use etcd_advice::{Setting, refused};
 use etcd_database::Stored;
 use etcd_keyspace::{Difference, shown, too_large};
 use etcd_objects::Content;
@@ -35,6 +35,10 @@ pub enum Fate {
     Conflicting,
     /// No member accepts a request of its size.
     TooLarge,
+    /// Its last change is not one of those to undo.
+    ChangedLater,
+    /// It is missing, and may have been created and deleted again after the changes to undo.
+    Unproven,
     /// It has or had a lease.
     Leased,
     /// It has another value, and stays.
@@ -52,8 +56,8 @@ pub struct Report {
     pub differences: BTreeMap<Fate, Vec<String>>,
     /// Whether any is written.
     pub changed: bool,
-    /// The failure for those that no member accepts.
-    pub too_large: Option<Failure>,
+    /// The failure for those that no member accepts, or that are unproven.
+    pub failure: Option<Failure>,
 }
 
 impl Report {
@@ -85,7 +89,7 @@ impl Fate {
         self <= Self::Deleted
     }
 
-    fn heading(self, check_mode: bool) -> String {
+    fn heading(self, check_mode: bool, until: i64) -> String {
         let would_be = if check_mode { "would be " } else { "" };
         match self {
             Self::Created => format!("missing, and {would_be}put back"),
@@ -93,6 +97,8 @@ impl Fate {
             Self::Deleted => format!("new, and {would_be}deleted"),
             Self::Conflicting => "written by another client meanwhile, and left as they are".into(),
             Self::TooLarge => "larger than the members accept, and left as they are".into(),
+            Self::ChangedLater => format!("changed after revision {until}, and left as they are"),
+            Self::Unproven => format!("missing, perhaps deleted again after revision {until}, and left as they are"),
             Self::Leased => "with a lease, and left to their clients".into(),
             Self::Differing => format!("changed, and left as they are without {}", Setting::Overwrite),
             Self::Extra => format!("new, and left as they are without {}", Setting::Delete),
@@ -110,22 +116,30 @@ impl<'a> Fates<'a> {
         Self(fates)
     }
 
-    pub(super) fn lines(&self, check_mode: bool, values: bool) -> impl Iterator<Item = String> {
-        self.0
-            .iter()
-            .flat_map(move |(fate, all)| listing(&fate.heading(check_mode), all.iter().map(|one| line(one, values))))
+    pub(super) fn lines(&self, check_mode: bool, values: bool, until: i64) -> impl Iterator<Item = String> {
+        self.0.iter().flat_map(move |(fate, all)| {
+            listing(&fate.heading(check_mode, until), all.iter().map(|one| line(one, values)))
+        })
     }
 
-    pub(super) fn report(&self, lines: Vec<String>, check_mode: bool) -> Report {
+    /// `doubt` is why keys are unproven.
+    pub(super) fn report(&self, lines: Vec<String>, check_mode: bool, doubt: &str) -> Report {
         let changed = self.0.iter().any(|(fate, all)| fate.writes() && !all.is_empty());
         let names = self.0.iter().map(|(fate, all)| (*fate, all.iter().map(|one| shown(one.key)).collect()));
         let others = if check_mode { "all other keys would be written" } else { "all other keys were written" };
-        Report { lines, differences: names.collect(), changed, too_large: too_large(&self.0[&Fate::TooLarge], others) }
+        let unproven = Some(self.0[&Fate::Unproven].len()).filter(|count| *count > 0).map(|count| {
+            refused!(KeysNotFound;
+                "nothing shows that the last change of {count} missing keys is the one to undo, because {doubt}; {others}; to put \
+                 back every missing key, whenever it was deleted, name only the keys and the earlier state, without {}",
+                Setting::UndoUntil)
+        });
+        let failure = too_large(&self.0[&Fate::TooLarge], others).or(unproven);
+        Report { lines, differences: names.collect(), changed, failure }
     }
 }
 
 /// The first of these lines below their count and a heading. Empty without any.
-pub(super) fn listing(heading: &str, lines: impl ExactSizeIterator<Item = String>) -> Vec<String> {
+fn listing(heading: &str, lines: impl ExactSizeIterator<Item = String>) -> Vec<String> {
     let count = lines.len();
     let heading = (count > 0).then(|| format!("{count} {heading}:"));
     let more = (count > NAMED).then(|| format!("  and {} more", count - NAMED));
@@ -133,7 +147,7 @@ pub(super) fn listing(heading: &str, lines: impl ExactSizeIterator<Item = String
     heading.into_iter().chain(lines).chain(more).collect()
 }
 
-pub(super) fn line(one: &Difference<'_>, values: bool) -> String {
+fn line(one: &Difference<'_>, values: bool) -> String {
     let [then, now] = [one.then, one.now].map(|stored| stored.map(|stored| stored.value.as_slice()));
     if values && then.or(now).is_some_and(|value| Content::of(value) != Content::Other) {
         let lines = etcd_objects::difference(now, then);

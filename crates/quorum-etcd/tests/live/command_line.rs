@@ -1,12 +1,15 @@
 //! The command line, as a person types it. etcdctl, etcdutl and kubectl say whether it is right.
 
 mod files;
+mod forms;
 mod jobs;
 mod kubernetes;
+mod recordings;
 mod sources;
 mod status;
 mod stores;
 mod undo;
+mod undo_property;
 
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::Value;

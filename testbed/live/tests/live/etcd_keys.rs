@@ -87,7 +87,7 @@ fn only_missing_keys_return_unless_more_is_asked_for_by_version(version: Version
     let predicted = put_back(&cluster, &source, &json!({ "_ansible_check_mode": true }));
     assert!(revision(&cluster) == untouched && !format!("{predicted}{compared}").contains("secret-"), "{predicted}");
     let done = put_back(&cluster, &source, &json!({ "show_values": true }));
-    let expected = json!({ "created": ["/app/lost"], "overwritten": [], "deleted": [], "conflicting": [], "too_large": [], "leased": ["/app/lock"], "differing": ["/app/changed"], "extra": ["/app/new"] });
+    let expected = json!({ "created": ["/app/lost"], "overwritten": [], "deleted": [], "conflicting": [], "too_large": [], "changed_later": [], "unproven": [], "leased": ["/app/lock"], "differing": ["/app/changed"], "extra": ["/app/new"] });
     assert_eq!([&predicted["differences"], &done["differences"]], [&expected; 2]);
     assert!(done["report"].to_string().contains("/app/changed  then: secret-then  now: secret-now"), "{done}");
     assert_eq!(put_back(&cluster, &source, &json!({}))["changed"], false);
@@ -231,8 +231,12 @@ fn an_undo_brings_back_only_the_keys_of_its_row() {
     cluster.etcdctl(&["put", "unrelated", ""]);
     cluster.etcdctl(&["del", "unrelated"]);
     cluster.etcdctl(&["compact", "--physical", &revision(&cluster).to_string()]);
+    let recorded = json!([{
+        "events": [], "deletions": [], "left_out": 0, "routine": 0,
+        "later": { "after": last, "last": revision(&cluster), "digests": [] },
+    }]);
     assert_eq!(
-        undo(json!({ "path": path, "until_revision": last, "until_path": until_path })),
+        undo(json!({ "path": path, "until_revision": last, "until_path": until_path, "recorded": recorded })),
         json!(["/users/1", "other"])
     );
     let mistyped = put_back(&cluster, &json!({ "path": path, "key": ["/users/1", "/users/"] }), &all);
@@ -257,6 +261,8 @@ fn an_undo_leaves_a_key_of_its_row_that_was_deleted_again() {
     assert!(report.contains(r#"left as they are:","  /users/2""#) && !report.contains("NOTE"), "{report}");
 
     cluster.etcdctl(&["compact", "--physical", &revision(&cluster).to_string()]);
-    let report = put_back(&cluster, &json!({ "path": path, "until_path": until_path }), &row)["report"].to_string();
-    assert!(report.contains("may come back too: the cluster is compacted"), "{report}");
+    let refused = put_back(&cluster, &json!({ "path": path, "until_path": until_path }), &row);
+    assert!(refused["msg"].as_str().unwrap().contains("because the cluster is compacted"), "{refused}");
+    assert_eq!(refused["differences"]["unproven"], json!(["/users/2"]));
+    assert_eq!(cluster.etcdctl(&["get", "/users/2"]), "");
 }

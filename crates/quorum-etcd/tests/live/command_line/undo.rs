@@ -16,11 +16,114 @@ fn the_undo_of_a_difference_undoes_that_and_nothing_later() {
     let found = ["a.db b.db", "5 9", "5 now --from b.db", "b.db@5 9"]
         .map(|sides| shell.json(&format!("quorum-etcd diff {sides} -o json")));
     assert!(found.iter().all(|one| one["differences"] == found[0]["differences"]), "{found:?}");
-    assert_eq!(found[1]["undo"], "quorum-etcd put-back --at 5 --until 9 --overwrite --delete --all");
+    let (start, end) = found[1]["undo"].as_str().unwrap().split_once(" --fingerprint ").unwrap();
+    assert_eq!((start, &end[8..]), ("quorum-etcd put-back --at 5 --until 9 --overwrite --delete", " --all"));
     assert_eq!(shell.json("quorum-etcd diff b.db --prefix /app/s -o json")["undo"], json!(null));
 
     shell.ok(&format!("{} --yes", undos(&shown)[0]));
     assert_eq!(shell.keys(), "/app/changed\none\ntwo\n/app/deleted\none\ntwo\n/app/later\n3\n/app/same\none\ntwo\n");
+}
+
+#[test]
+fn an_undo_is_refused_once_a_restore_has_given_its_revisions_to_another_change() {
+    let (cluster, shell) = single();
+    shell.ok("etcdctl put /mode old; etcdctl snapshot save s.db; etcdctl put /mode red");
+    let printed = shell.ok("quorum-etcd history /mode; quorum-etcd diff 2; quorum-etcd diff s.db");
+    shell.restore(&cluster, "s.db");
+    shell.ok("etcdctl put /mode tan");
+
+    assert_eq!(undos(&printed).len(), 3);
+    for undo in undos(&printed) {
+        shell.refuses(&format!("{undo} --yes"), "a restore has used these revisions again");
+    }
+    assert_eq!(shell.keys(), "/mode\ntan\n");
+}
+
+#[test]
+fn after_a_compaction_a_missing_key_returns_only_as_far_as_a_snapshot_proves_its_past() {
+    let (_cluster, shell) = single();
+    shell.ok("etcdctl put /job/a 1; etcdctl put /job/b 1; etcdctl del --prefix /job/; etcdctl snapshot save early.db");
+    shell.ok("etcdctl put /job/b 2; etcdctl del /job/b; etcdctl put /z 1; etcdctl snapshot save late.db; etcdctl compact 7 --physical");
+    let undo = |file: &str| format!("{} --yes", undos(&shell.ok(&format!("quorum-etcd diff 3 4 --from {file}")))[0]);
+
+    shell.refuses(&undo("early.db"), "the cluster is compacted up to revision 7");
+    assert_eq!(shell.keys(), "/z\n1\n");
+    assert!(shell.ok(&undo("late.db")).contains("2 changed after revision 4, and left as they are:\n  /job/b\n  /z"));
+    assert_eq!(shell.keys(), "/job/a\n1\n/z\n1\n");
+}
+
+#[test]
+fn a_user_without_the_role_root_undoes_a_deletion() {
+    let (_cluster, shell) = single();
+    shell.ok("etcdctl put /app/a 1; etcdctl put /app/b 1; etcdctl del --prefix /app/; etcdctl put /app/b 2; etcdctl del /app/b
+        etcdctl user add root:secret; etcdctl user grant-role root root; etcdctl user add app:secret; etcdctl role add app
+        etcdctl role grant-permission app --prefix readwrite /app/; etcdctl user grant-role app app; etcdctl auth enable");
+
+    let login = "export ETCDCTL_USER=app:secret";
+    let printed = shell.ok(&format!("{login}; quorum-etcd diff 3 4 --prefix /app/"));
+    assert_eq!(
+        shell.ok(&format!("{login}; {} --yes >&2; etcdctl get --prefix /app/", undos(&printed)[0])),
+        "/app/a\n1\n"
+    );
+}
+
+#[test]
+fn a_binary_key_is_named_by_its_bytes_or_as_it_is_listed_and_has_its_own_undo() {
+    let (_cluster, shell) = single();
+    shell.ok(r#"etcdctl put $'\xff\xfe' one; etcdctl put $'\xff\xff' two; etcdctl put 'C:\temp' three
+        printf '\nput "a\\x00b" four\nput a1 five\n\n\n' | etcdctl txn"#);
+    let before = shell.keys();
+
+    for (name, value) in
+        [(r"$'\xff\xfe'", "one"), (r"'\xff\xff'", "two"), (r"'C:\temp'", "three"), (r"'a\x00b'", "four")]
+    {
+        assert_eq!(shell.ok(&format!("quorum-etcd get {name}")), value);
+    }
+    for command in ["ls", "diff 1 --prefix", "history", "export - --prefix", "put-back --at 2 --delete --dry-run"] {
+        let shown = shell.ok(&format!(r"quorum-etcd {command} $'\xff'"));
+        assert!(shown.contains(r"\xff\xff") != shown.contains("//8=") && !shown.contains("temp"), "{command}: {shown}");
+    }
+
+    shell.ok(r#"etcdctl del --prefix $'\xff'; printf '\nput "a\\x00b" wrong\nput a1 right\n\n\n' | etcdctl txn"#);
+    let printed = shell.ok(r"quorum-etcd history; quorum-etcd history --exact 'a\x00b'");
+    for undo in undos(&printed) {
+        shell.ok(&format!("{undo} --yes"));
+    }
+    assert_eq!(shell.keys(), before.replace("five", "right"));
+}
+
+#[test]
+fn a_namespace_of_openshift_has_the_objects_of_both_roots_and_its_control_plane_no_undo() {
+    let (_cluster, shell) = single();
+    let objects = "/kubernetes.io/secrets/blog/tls /openshift.io/routes/blog/www /kubernetes.io/namespaces/blog";
+    shell.ok(&format!(
+        r#"for key in /kubernetes.io/namespaces/kube-system /openshift.io/routes/wiki/www {objects}; do
+            etcdctl put $key '{{"metadata": {{"uid": "1"}}}}'; done; etcdctl snapshot save s.db"#
+    ));
+    let before = shell.keys();
+    for from in ["", "--from s.db"] {
+        assert_eq!(shell.json(&format!("quorum-etcd ls -n blog -o json {from} | jq '.keys | length'")), 3);
+        shell.ok(&format!("quorum-etcd get -n blog route/www {from}"));
+    }
+    assert_eq!(
+        shell.json("quorum-etcd usage -o json | jq '.namespaces.largest | map(.total_keys) | sort'"),
+        json!([1, 2])
+    );
+
+    shell.ok(&format!(
+        r#"etcdctl put /kubernetes.io/namespaces/blog '{{"metadata": {{"uid": "1", "deletionTimestamp": "now"}}}}'
+        for key in {objects}; do etcdctl del $key; done"#
+    ));
+    for selection in ["", "--prefix /openshift.io/"] {
+        let ran = shell.run(&format!("quorum-etcd diff s.db {selection}"));
+        assert!(undos(&ran.out).is_empty() && ran.err.contains("would rewind the control plane"), "{ran:?}");
+    }
+    assert_eq!(undos(&shell.ok("quorum-etcd diff s.db -n blog")).len(), 1);
+
+    let history = shell.ok("quorum-etcd history");
+    assert!(history.contains(" 3     namespace blog\n"), "{history}");
+    shell.ok(&format!("{} --yes", undos(&history)[0]));
+    assert_eq!(shell.keys(), before);
 }
 
 #[test]
