@@ -23,13 +23,14 @@ cases:
     leaves: []
     recap: 0
     says: ["cluster etcd serves, with 3 of 3 members", etcd-1, leader, 3649 days, "WARNING: etcd 3.5.16", "./etcd-upgrade.yml -l etcd -e "]
-    omits: [CRITICAL]
+    omits: [CRITICAL, not checked]
 
   - name: As data, and as a page that browsers show without an error, or a request to anywhere
-    args: [-e, etcd_status_format=json, -e, "etcd_status_html={{ bed_dir }}/status.html"]
+    args: [-e, etcd_status_format=json, -e, "etcd_status_html={{ bed_dir }}/status.html", -e, "etcd_status_json={{ bed_dir }}/status.json"]
     leaves: []
     says: ["serves: true", "role: leader", "urgency: warning"]
     restore: |
+      python3 -c 'import json, sys; assert json.load(sys.stdin)["status"]["etcd"]["not_checked"] == []' <"{{ bed_dir }}/status.json"
       grep -q 'serves, with 3 of 3 members' "{{ bed_dir }}/status.html"
       said=$(chromium --headless --no-sandbox --user-data-dir="{{ bed_dir }}/browser" --enable-logging=stderr --dump-dom \
         "file://{{ bed_dir }}/status.html" 2>&1)

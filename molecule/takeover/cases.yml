@@ -17,10 +17,10 @@ steps:
 
   - name: One run takes the cluster over, while a client writes
     writer: [etcd-1]
-    # The changelog says which releases need a restart.
+    # Each member restarts, because no earlier release has turned on etcd's compact hash check.
     proves: |
       test "$(etcdctl etcd-2 get --print-value-only /app/old)" = written
-      test "$(all systemctl show --property InvocationID etcd | grep -cFf {{ bed_dir }}/started)" = {{ 0 if release in ['84a6bda', '9306745'] else 3 }}
+      test "$(all systemctl show --property InvocationID etcd | grep -cFf {{ bed_dir }}/started)" = 0
 
   - name: The backups get today's units
     playbook: etcd-backup.yml

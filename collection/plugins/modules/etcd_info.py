@@ -57,6 +57,13 @@ options:
       - "Compare the members' data: each one's hash of all keys at a common revision."
     type: bool
     default: false
+  compare:
+    description:
+      - >
+        Like O(hash), but only if the host's member leads, and without holding up writes. If that fails,
+        C(not_compared) of the cluster has the reason.
+    type: bool
+    default: false
   contents_at:
     description:
       - >
@@ -403,14 +410,14 @@ etcd:
         The live cluster: C(id), C(leader), C(auth) (V(on) or V(off)), C(members) with health, reason,
         version, sizes in bytes and whether the alarm C(CORRUPT) names it (C(corrupt)), C(alarms) with C(kind)
         and C(member_id), whether it has keys of the v2 API (C(v2_keys)), C(local_member), C(hashes) (each
-        member's at the common C(revision) in C(members), its newest revision in C(revisions)), C(usage) and
-        C(contents) (C(revision), C(keys), which is null where that revision has been compacted, C(users),
-        C(roles)), each of which is null unless it was asked for; null when it cannot be reached, or was not to be
-        looked at. C(usage) holds C(leases) (C(count), and a C(sample) of up to five with C(id) and the
-        seconds C(ttl) that each lasts), the numbers of C(watchers) and C(writes), C(clients) such as V(Patroni
-        cluster pg-main in /service), the number of all C(keys), the newest C(revision), and C(complete), which
-        is false when only known prefixes were looked at, and C(keys) may then include deleted ones; it is
-        null while there is no leader.
+        member's at the common C(revision) in C(members), its newest revision in C(revisions), and in
+        C(incomplete) any that have lost their last revisions), C(usage) and C(contents) (C(revision), C(keys), which is
+        null where that revision has been compacted, C(users), C(roles)), each of which is null unless it
+        was asked for; null when it cannot be reached, or was not to be looked at. C(usage) holds C(leases)
+        (C(count), and a C(sample) of up to five with C(id) and the seconds C(ttl) that each lasts), the numbers
+        of C(watchers) and C(writes), C(clients) such as V(Patroni cluster pg-main in /service), the number
+        of all C(keys), the newest C(revision), and C(complete), which is false when only known prefixes were
+        looked at, and C(keys) may then include deleted ones; it is null while there is no leader.
       type: dict
       returned: success
     connection_error:
@@ -504,6 +511,10 @@ def main():
                 "default": False,
             },
             "hash": {
+                "type": "bool",
+                "default": False,
+            },
+            "compare": {
                 "type": "bool",
                 "default": False,
             },

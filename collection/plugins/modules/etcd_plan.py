@@ -975,7 +975,8 @@ status:
   description: >
     For each cluster whether it C(serves), when its last C(backup) and restore C(drill) were, its
     C(members) with host, role, version, sizes in bytes and days until the certificate expires, and its
-    C(findings), each with its C(urgency) and a C(message) that has the next step.
+    C(findings), each with the C(code) of its check, its C(urgency) and a C(message) that has the next step.
+    C(not_checked) has the checks that lacked their facts, each with C(code) and C(reason).
   type: dict
   returned: O(state=status)
 turns:

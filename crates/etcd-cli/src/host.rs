@@ -22,12 +22,17 @@ pub(crate) struct Host {
 }
 
 impl Host {
-    /// Files that the user may not read count as missing.
+    /// Settings that the user may not read count as missing. The certificates that they name may be unreadable too.
     pub(crate) fn find() -> Option<Self> {
         let backups = Config::read(&Job::Backup.settings_file()).ok();
         let of_jobs = backups.as_ref().and_then(|config| config.connection().ok());
         Some(Self { connection: of_jobs.or_else(of_member).or_else(of_kubernetes)?, backups })
     }
+}
+
+/// Whether the user lacks the permission to read a file, or to see whether it exists.
+pub(crate) fn is_denied(path: &Path) -> bool {
+    std::fs::File::open(path).is_err_and(|error| error.kind() == std::io::ErrorKind::PermissionDenied)
 }
 
 fn of_member() -> Option<Connection> {
@@ -56,9 +61,10 @@ fn of_environment(script: &str) -> Option<Connection> {
 }
 
 fn of_kubernetes() -> Option<Connection> {
-    let [directory, files @ ..] = KUBERNETES
-        .into_iter()
-        .find(|[directory, _, certificate, _]| Path::new(directory).join(certificate).exists())?;
+    let [directory, files @ ..] = KUBERNETES.into_iter().find(|[directory, _, certificate, _]| {
+        let path = Path::new(directory).join(certificate);
+        path.exists() || is_denied(&path)
+    })?;
     let [ca_cert, client_cert, client_key] = files.map(|name| Some(Path::new(directory).join(name)));
     Some(Connection {
         endpoints: vec!["https://127.0.0.1:2379".into()],

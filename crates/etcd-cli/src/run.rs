@@ -62,6 +62,11 @@ impl Run {
 
     /// The settings of this host's backups, unless the endpoints are those of another cluster.
     pub(crate) fn own_backups(&self) -> Option<&Config> {
-        self.host.as_ref().filter(|host| self.flags.are_among(&host.connection.endpoints))?.backups.as_ref()
+        self.own_host()?.backups.as_ref()
+    }
+
+    /// The settings of this host, unless the endpoints are those of another cluster.
+    pub(crate) fn own_host(&self) -> Option<&Host> {
+        self.host.as_ref().filter(|host| self.flags.are_among(&host.connection.endpoints))
     }
 }

@@ -2,12 +2,16 @@
 
 /// Connecting to a member.
 mod connecting;
+/// Who answers at an endpoint.
+mod identity;
 /// Separate listeners for HTTP.
 mod listeners;
 /// The addresses at which this host listens.
 mod local;
 /// Requests over HTTP.
 mod pages;
+/// Unix sockets.
+pub(crate) mod socket;
 /// TCP and TLS.
 mod transport;
 /// A watch of all keys.
@@ -15,9 +19,10 @@ pub mod watch;
 
 pub use crate::channel::AuthStatus;
 pub use etcd_facts::AuthState;
+pub(crate) use identity::BALANCED_CONNECTIONS;
 
 use crate::channel::{self, Token, TokenCell};
-use crate::connection::{Login, Session, normalise};
+use crate::connection::{Login, Session, has_tls, normalise};
 use crate::errors::{etcd_failure, is_refused, is_refused_by_learner, is_wrong_login, status_of, wants_login};
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::Setting;
@@ -26,6 +31,9 @@ use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
 use tokio::time::Instant;
 use tonic::Status;
+
+/// How often the command line connects to an endpoint that fails at once.
+const BALANCER_ATTEMPTS: usize = 4;
 
 /// The result of checking a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,8 +75,17 @@ impl Session {
                 etcd_advice::refused!(MemberNotReady; "{endpoint} is not among the endpoints, and was not asked"),
             );
         }
-        // Boxed, so that the future does not take up stack space in all callers.
-        Box::pin(MemberClient::connect(&endpoint, self)).await
+        // A load balancer closes the connections that it passes to a member that is down. The next one may reach another.
+        let mut attempts = if self.only_endpoints { BALANCER_ATTEMPTS } else { 1 };
+        let quickly = Instant::now() + self.dial_timeout() / 4;
+        loop {
+            attempts -= 1;
+            // Boxed, so that the future does not take up stack space in all callers.
+            let result = Box::pin(MemberClient::connect(&endpoint, self)).await;
+            if result.is_ok() || attempts == 0 || Instant::now() > quickly {
+                return result;
+            }
+        }
     }
 
     /// Connects to a member whose calls have to end [soon](Self::soon), so that one that hangs leaves time for others.
@@ -364,7 +381,7 @@ impl MemberClient {
         if !self.is_root_by_certificate().await? {
             return Ok(AuthState::On);
         }
-        if self.endpoint.starts_with("http://") {
+        if !has_tls(&self.endpoint) {
             return Ok(AuthState::Off);
         }
         // The certificate may be root's. A login without a name fails in any case, and says why.

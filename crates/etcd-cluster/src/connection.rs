@@ -1,6 +1,7 @@
 //! The connection options that modules share, and the session that they result in.
 
 use crate::channel::TokenCell;
+use crate::client::socket;
 use crate::membership::address::{join, parts};
 use crate::tls::Tls;
 use ansible_protocol::{Default, Failure, Fragment, Kind, Opt};
@@ -134,7 +135,7 @@ impl Session {
         if endpoints.is_empty() {
             return Err(Failure::invalid_option("endpoints is empty: name at least one client URL"));
         }
-        let secure = endpoints.iter().any(|url| url.starts_with("https://"));
+        let secure = endpoints.iter().any(|url| has_tls(url));
         let login = connection.login_user.clone().zip(connection.login_password.clone());
         Ok(Self {
             endpoints,
@@ -214,7 +215,7 @@ impl Session {
     pub fn beside<'a>(&self, urls: impl IntoIterator<Item = &'a String>) -> Self {
         let mut endpoints = self.endpoints.clone();
         for url in urls.into_iter().filter_map(|url| normalise(url).ok()) {
-            if !endpoints.contains(&url) && (self.tls.is_some() || url.starts_with("http://")) {
+            if !endpoints.contains(&url) && (self.tls.is_some() || !has_tls(&url)) {
                 endpoints.push(url);
             }
         }
@@ -230,6 +231,12 @@ impl Session {
     }
 }
 
+/// Whether the scheme of a URL asks for TLS.
+#[must_use]
+pub fn has_tls(url: &str) -> bool {
+    url.starts_with("https://") || url.starts_with("unixs:")
+}
+
 /// The message does not have the password.
 fn refuse_login(url: &str) -> Result<(), Failure> {
     let Some((_, address)) = url.rsplit_once('@') else { return Ok(()) };
@@ -242,6 +249,9 @@ fn refuse_login(url: &str) -> Result<(), Failure> {
 /// Normalizes a client URL: with a scheme, and without a trailing slash.
 pub(crate) fn normalise(url: &str) -> Result<String, Failure> {
     refuse_login(url)?;
+    if let Some((scheme, path)) = socket::parts(url.trim()) {
+        return Ok(format!("{scheme}://{path}"));
+    }
     let trimmed = url.trim().trim_end_matches('/');
     let full = if trimmed.contains("://") { trimmed.to_owned() } else { format!("https://{trimmed}") };
     let (scheme, host, port) = parts(&full).map_err(|wrong| {
@@ -260,6 +270,8 @@ mod tests {
 
     #[test_case("10.0.0.1:2379", "https://10.0.0.1:2379"; "without scheme")]
     #[test_case("http://[::1]:2379/", "http://[::1]:2379"; "slash and ipv6")]
+    #[test_case("unix:run/x", "unix://run/x"; "a relative socket")]
+    #[test_case("unixs:///run/x", "unixs:///run/x"; "an absolute socket")]
     fn normalises(given: &str, wanted: &str) {
         assert_eq!(normalise(given).unwrap(), wanted);
     }
@@ -281,7 +293,7 @@ mod tests {
     }
 
     #[test_case("https://10.0.0.1"; "no port")]
-    #[test_case("unix:///run/x"; "other scheme")]
+    #[test_case("dns:///etcd:2379"; "other scheme")]
     #[test_case("https://:2379"; "no host")]
     fn refuses(given: &str) {
         assert_eq!(normalise(given).unwrap_err().kind, ErrorKind::InvalidOption);

@@ -60,7 +60,10 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
         return password::none(endpoint, what);
     }
     let cause = format!("cannot {what} on {endpoint}: {message}");
-    if has("authentication is not enabled") {
+    let is_command_line = Invocation::current().program.is_some();
+    if has("authentication is not enabled") && is_command_line {
+        refused!(RequestRejected; "{cause}; authentication is off on this cluster: leave out {}", Setting::Login)
+    } else if has("authentication is not enabled") {
         refused!(RequestRejected, enable = Playbook::Etcd.run().tag("etcd_auth");
             "{cause}; authentication is off on this cluster: enable it with {enable}")
     } else if is_wrong_login(status) {
@@ -71,7 +74,8 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
     } else if is_permission_denied(status) {
         Failure::new(Fault::Auth, format!("{cause}; log in as a user whose role permits it, such as root"))
     } else if has("no leader") || has("leader changed") {
-        Failure::new(Fault::NoLeader, format!("{cause}; the cluster has no leader: start its other members"))
+        let if_lost = if is_command_line { "; if they are lost, the command status has the steps" } else { "" };
+        Failure::new(Fault::NoLeader, format!("{cause}; the cluster has no leader: start its other members{if_lost}"))
     } else if has("unhealthy cluster") || has("not enough started members") || has("re-configuration failed") {
         refused!(QuorumLoss; "{cause}")
     } else if has("request timed out") || status.code() == Code::DeadlineExceeded {

@@ -1,5 +1,7 @@
 //! The view of a cluster: one member list, and the health of each member.
 
+/// Members behind a load balancer or a proxy.
+mod balanced;
 /// Members that do not answer where they advertise.
 mod unadvertised;
 
@@ -160,18 +162,28 @@ impl ClusterView {
     pub async fn observe_others(session: &Session, silent: Option<u64>) -> Result<Self, Failure> {
         let (client, list) = list_from_any(session).await?;
         let auth = client.with_deadline(session.soon()).auth_state().await.ok();
+        let mut id = list.header().map_or(0, ResponseHeader::cluster_id);
+        let mut listed = Vec::from_iter(list.members().iter().map(MemberView::listed));
+        if session.only_endpoints && listed.iter().all(|member| member.id == 0) {
+            let (cluster_id, member) = Box::pin(balanced::behind_proxy(&client)).await?;
+            (id, listed) = (cluster_id, vec![member]);
+        }
+
         let mut tasks = tokio::task::JoinSet::new();
-        for member in list.members() {
-            let (session, member) = (session.clone(), MemberView::listed(member));
+        for member in listed {
+            let session = session.clone();
             tasks.spawn(async move {
                 if silent == Some(member.id) { member } else { observe_member(&session, member).await }
             });
         }
         let mut members = tasks.join_all().await;
-        unadvertised::find(session, &mut members).await;
+        if session.only_endpoints {
+            Box::pin(balanced::find(session, &mut members)).await;
+        } else {
+            unadvertised::find(session, &mut members).await;
+        }
         members.sort_by(|a, b| (&a.name, a.id).cmp(&(&b.name, b.id)));
         let leader = majority_leader(&members);
-        let id = list.header().map_or(0, ResponseHeader::cluster_id);
         Ok(Self { id, members, leader, auth, endpoint: client.endpoint().to_owned() })
     }
 
@@ -319,7 +331,16 @@ async fn check(session: &Session, member: &MemberView) -> (Health, Option<Status
 
 /// Fails if the member cannot be queried at this URL. Another URL may work.
 async fn check_at(session: &Session, member: &MemberView, url: &str) -> Result<(Health, Option<Status>), Failure> {
-    let client = session.connect(url).await?;
+    check_with(session, member, &session.connect(url).await?).await
+}
+
+/// Fails if the member cannot be queried on this connection.
+async fn check_with(
+    session: &Session,
+    member: &MemberView,
+    client: &MemberClient,
+) -> Result<(Health, Option<Status>), Failure> {
+    let url = client.endpoint();
     let read =
         async { if member.is_learner { client.read_serializable().await } else { client.read_linearizable().await } };
     // Without a leader, the read fails at once, but a status call that needs a login would wait for one.
@@ -332,7 +353,7 @@ async fn check_at(session: &Session, member: &MemberView, url: &str) -> Result<(
     if id != member.id {
         return Err(refused!(MemberNotReady; "{url} belongs to another member ({})", hex(id)));
     }
-    Ok((serving(&client, &status, read), Some(status)))
+    Ok((serving(client, &status, read), Some(status)))
 }
 
 /// The failure of an action that needs a member with this [`Health::Unhealthy`].

@@ -179,6 +179,8 @@ fn check_section(version: Option<Version>, path: &str, keys: &[Key], config: &Ob
         match keys.iter().find(|key| key.name == name) {
             None if full == peers::OLD_SECTION && peers::old_form(config).is_some() => {}
             None => problems.push(unknown(version, path, &full, name, keys)),
+            Some(key)
+                if key.name == crate::hash_check::KEY && version.is_some_and(|version| version.series() < (3, 5)) => {}
             Some(key) if !key.known_by(version) => {
                 problems.extend(version.map(|version| Problem::refusal(&full, elsewhere(key, version, effect(keys)))));
             }

@@ -121,6 +121,8 @@ pub fn effective(config: &Object) -> Object {
         unused_proxy || is_default || value == "" || find(key).is_some_and(|key| key.bootstrap_only)
     };
     config.retain(|key, value| !is_idle(key, value) && key != "data-dir");
+    // The role turns it on unless it is turned off, and a sound member behaves the same with it.
+    crate::hash_check::remove_enabled(&mut config);
     let defaults = json!({
         "name": "default",
         "listen-client-urls": "http://localhost:2379",

@@ -7,6 +7,8 @@ pub mod catalogue;
 pub mod file;
 /// The settings of a running etcd.
 pub mod flags;
+/// etcd's own check for corruption.
+pub mod hash_check;
 /// The name that members require of their peers.
 pub mod peers;
 /// Upgrades and downgrades: their steps and conditions, and releases with known problems.

@@ -2,7 +2,7 @@
 
 use ansible_protocol::ErrorKind;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A live cluster. IDs are in hexadecimal, as etcdctl prints them.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
@@ -24,6 +24,9 @@ pub struct Live {
     pub local_member: Option<LiveMember>,
     /// The hash of each member's keys, if requested.
     pub hashes: Option<Hashes>,
+    /// Why there are no hashes, if a failure to compare them was to be a fact.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub not_compared: Option<String>,
     /// The number of keys, the users and the roles, if requested.
     pub contents: Option<Contents>,
     /// The clients of the cluster, if requested.
@@ -154,6 +157,24 @@ pub struct Hashes {
     pub members: BTreeMap<String, u32>,
     /// Each member's newest revision.
     pub revisions: BTreeMap<String, i64>,
+    /// The members that lack revisions of the others, although they have applied the whole log.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub incomplete: BTreeSet<String>,
+}
+
+impl Hashes {
+    /// A value that is equal for members with the same data. `None` if the member was not compared.
+    #[must_use]
+    pub fn of(&self, id: &str) -> Option<(u32, Option<i64>)> {
+        let last_revision = self.incomplete.get(id).and_then(|id| self.revisions.get(id));
+        Some((*self.members.get(id)?, last_revision.copied()))
+    }
+
+    /// Whether all compared members have the same data.
+    #[must_use]
+    pub fn agree(&self) -> bool {
+        BTreeSet::from_iter(self.members.keys().map(|id| self.of(id))).len() < 2
+    }
 }
 
 /// The contents of a cluster.

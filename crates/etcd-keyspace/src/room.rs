@@ -38,7 +38,13 @@ fn share_of_pages(row: u64) -> u64 {
 /// Refuses to write that many bytes. `revision` is the source of the keys, if that is the cluster's own history.
 pub(crate) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision: Option<i64>) -> Option<Refusal> {
     let subject = hex(view.id);
+    let is_command_line = etcd_advice::Invocation::current().program.is_some();
     if let Some(corruption) = view.corruption() {
+        if is_command_line {
+            return Some(
+                refusal!(NoRoomForKeys, subject; "{corruption}, and accepts no writes: the command status has the steps"),
+            );
+        }
         return Some(refusal!(NoRoomForKeys, subject, recover = Playbook::Recover;
             "{corruption}, and accepts no writes: repair it with {recover}"));
     }
@@ -57,7 +63,11 @@ pub(crate) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision
                 "the cluster has the alarm NOSPACE, and accepts no writes, although it has room for the keys: end it with {disarm}{keep}")
         });
     };
-    let (apply, command) = etcd_supervisor::applying_quota();
+    let (apply, command) = if is_command_line {
+        ("restart the members with it, one by one".into(), None)
+    } else {
+        etcd_supervisor::applying_quota()
+    };
     let refused = refusal!(NoRoomForKeys, subject;
         "the keys take up to {growth} bytes, and the database of {} has {size} of its quota of {quota}, beyond which the cluster rejects \
          the writes of all clients{keep}: raise {} to {enough} or more, and {apply}",

@@ -182,10 +182,14 @@ pub fn too_large(keys: &[&Difference<'_>], others: &str) -> Option<Failure> {
     // With room for the condition, which has the key again, and for the name of the user.
     let enough = (keys.iter().map(|one| one.size() + one.key.len()).max()? + 1024).next_multiple_of(1024);
     let names: Vec<String> = keys.iter().map(|one| shown(one.key)).collect();
+    let names = listed(&names.iter().map(String::as_str).collect::<Vec<_>>());
+    let cause = format!("no member accepts a request as large as {names}; {others}");
+    if etcd_advice::Invocation::current().program.is_some() {
+        return Some(refused!(KeyTooLarge;
+            "{cause}: restart the members one by one with etcd's --max-request-bytes {enough}, and run this again"));
+    }
     Some(refused!(KeyTooLarge, apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
-        "no member accepts a request as large as {}; {others}: set max-request-bytes: {enough} in etcd_config_extra, \
-         apply it with {apply}, and run this again",
-        listed(&names.iter().map(String::as_str).collect::<Vec<_>>())))
+        "{cause}: set max-request-bytes: {enough} in etcd_config_extra, apply it with {apply}, and run this again"))
 }
 
 fn batches<'a, 'b>(mut rest: &'a [&'a Difference<'b>]) -> Vec<&'a [&'a Difference<'b>]> {

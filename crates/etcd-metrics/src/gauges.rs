@@ -1,5 +1,6 @@
 //! The metrics. What is not known has no series, so that no alert relies on a guess.
 
+use crate::findings;
 use crate::memory::Memory;
 use crate::settings::Settings;
 use ansible_protocol::clock;
@@ -8,7 +9,6 @@ use etcd_facts::{AlarmKind, AuthState, Backups, Facts, Job, Live};
 use etcd_host::exposition::{family, gauge};
 use etcd_host::space;
 use std::fmt::Display;
-use std::path::Path;
 
 /// The file's content.
 pub(crate) fn text(settings: &Settings, facts: &Facts, memory: &Memory) -> String {
@@ -38,6 +38,9 @@ pub(crate) fn text(settings: &Settings, facts: &Facts, memory: &Memory) -> Strin
     file.disks(facts);
     file.jobs(facts);
     file.recorder(facts);
+    let levels = findings::levels(settings, facts, memory);
+    let levels = levels.iter().map(|(code, level)| (code.as_str(), level));
+    file.each("finding", "The worst finding of the check: 0 none, 1 note, 2 warning, 3 critical.", "code", levels);
     file.text
 }
 
@@ -95,16 +98,7 @@ impl File<'_> {
     }
 
     fn certificates(&mut self, settings: &Settings) {
-        if !settings.own.endpoints.first().is_some_and(|own| own.starts_with("https:")) {
-            return;
-        }
-        let files = [
-            ("server", settings.certificate(), settings.own.files.ca_cert.as_ref()),
-            ("peer", Path::new("/etc/etcd/peer.crt"), Path::new("/etc/etcd/peer-ca.crt")),
-        ];
-        let found =
-            files.into_iter().filter_map(|(kind, own, trusted)| Some((kind, etcd_pki::ca::expiry(own, trusted)?)));
-        let found: Vec<_> = found.collect();
+        let found = settings.expiries();
         let own = found.iter().map(|(kind, expiry)| (*kind, expiry.certificate));
         self.each("certificate_expiry_timestamp_seconds", "When the certificate expires.", "kind", own);
         let issuers = found.iter().filter_map(|(kind, expiry)| Some((*kind, expiry.authority?)));

@@ -1,6 +1,8 @@
 //! The program `etcd-metrics`: a timer starts it each minute on every member. It inspects the host and its cluster as the status does,
 //! and writes what etcd does not export itself to a file for node_exporter's textfile collector.
 
+/// The checks of health.
+mod findings;
 /// The metrics of what was found.
 mod gauges;
 /// What a run keeps for the next one.

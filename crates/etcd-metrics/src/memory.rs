@@ -2,10 +2,10 @@
 
 use crate::settings::{Extent, Settings};
 use ansible_protocol::Failure;
-use etcd_facts::{Fact, Facts};
+use etcd_facts::{Fact, Facts, Hashes};
 use etcd_host::files::{recorded, write_public};
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The file in the directory for the status.
 pub(crate) const FILE: &str = "metrics.json";
@@ -18,6 +18,9 @@ pub(crate) struct Memory {
     checked_at: i64,
     /// `None` if another host compares them.
     pub hashes_agree: Option<bool>,
+    /// The last result of a comparison. `None` if another host compares them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hashes: Option<Hashes>,
     /// Whether the last comparison had a result. `None` if another host compares them.
     pub hashes_compared: Option<bool>,
     /// Whether a user could log in with an empty password.
@@ -54,7 +57,7 @@ impl Memory {
         let leads = live.local_member.as_ref().is_some_and(|own| live.leader.as_ref() == Some(&own.id));
         let hashes = is_time && leads || self.hashes_agree == Some(false);
         if is_time && !hashes {
-            (self.hashes_agree, self.hashes_compared) = (None, None);
+            (self.hashes, self.hashes_agree, self.hashes_compared) = (None, None, None);
         }
         let extent = Extent { hashes, logins: is_time || self.has_empty_password };
         (extent != Extent::default()).then_some(extent)
@@ -67,7 +70,8 @@ impl Memory {
             self.hashes_compared = Some(hashes.is_some());
         }
         if let Some(hashes) = hashes {
-            self.hashes_agree = Some(BTreeSet::from_iter(hashes.members.values()).len() < 2);
+            self.hashes_agree = Some(hashes.agree());
+            self.hashes = Some(hashes.clone());
         }
         if let Some(logins) = facts.logins.as_ref().and_then(Fact::known) {
             self.has_empty_password = !logins.empty_password.is_empty();

@@ -5,6 +5,7 @@ use etcd_facts::{Facts, Job, JobMember};
 use etcd_host::access::read_settings;
 use etcd_host::files::existing;
 use etcd_observed::info;
+use etcd_pki::ca::{Expiry, expiry};
 use serde::Deserialize;
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -41,6 +42,18 @@ impl Settings {
     /// The member's certificate.
     pub(crate) fn certificate(&self) -> &Path {
         Path::new(self.own.cert_file.as_ref().unwrap_or(&self.own.files.client_cert))
+    }
+
+    /// When the member's certificates expire, by their kind. Empty without TLS.
+    pub(crate) fn expiries(&self) -> Vec<(&'static str, Expiry)> {
+        if !self.own.endpoints.first().is_some_and(|own| own.starts_with("https:")) {
+            return Vec::new();
+        }
+        let files = [
+            ("server", self.certificate(), self.own.files.ca_cert.as_ref()),
+            ("peer", Path::new("/etc/etcd/peer.crt"), Path::new("/etc/etcd/peer-ca.crt")),
+        ];
+        files.into_iter().filter_map(|(kind, own, trusted)| Some((kind, expiry(own, trusted)?))).collect()
     }
 
     /// The file with the metrics.

@@ -62,6 +62,7 @@ pub struct Params {
     cluster: bool,
     cluster_without_data: bool,
     hash: bool,
+    compare: bool,
     hash_dirs: Vec<PathBuf>,
     contents_at: Option<i64>,
     restore_file: PathBuf,
@@ -305,6 +306,10 @@ async fn describe(
     // Enabling authentication locks out the clients that it has by then.
     if params.usage || params.authentication.is_some() && live.auth == Some(AuthState::Off) {
         live.usage = usage::usage(session, view).await?;
+    }
+    if params.compare {
+        let scratch = [params.hash_dirs.as_slice(), &["/var/tmp".into(), params.data_dir.clone()]].concat();
+        Box::pin(hashes::add_if_leader(session, view, &scratch, live)).await;
     }
     Ok(())
 }

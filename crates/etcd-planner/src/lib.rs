@@ -17,6 +17,8 @@ mod consumers;
 mod fetching;
 /// Interrupted runs of force-new-cluster.
 mod force_new_cluster;
+/// The checks of health.
+pub mod health;
 /// Checks of the hosts.
 mod hosts;
 /// Differences of jobs.
@@ -95,7 +97,6 @@ use etcd_report::text as report;
 pub use params::Params;
 use params::Restored;
 use restoring::Progress;
-pub use status::endpoints;
 pub use usage::of_database as usage_of;
 
 /// Does what the parameters ask for or, in check mode, predicts it.

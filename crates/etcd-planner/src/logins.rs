@@ -5,6 +5,7 @@ use crate::report::{Finding, Urgency};
 use ansible_protocol::ErrorKind;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Fact, Force, Logins};
+use etcd_report::checks::Check;
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -84,7 +85,7 @@ pub(crate) fn rejection<'a>(cluster: &str, mut seen: impl Iterator<Item = &'a Ob
 /// The problems for the status.
 pub(crate) fn findings(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<Finding> {
     let finding =
-        |problem: Problem| Finding { urgency: problem.urgency(), message: problem.refusal(&cluster.name).message };
+        |problem: Problem| Finding::new(Check::Logins, problem.urgency(), problem.refusal(&cluster.name).message);
     // The comparison has logged in with the previous password, and reports the change.
     let is_changing = cluster.changes_password && seen.values().any(|seen| seen.authentication_effects.sets_password);
     problems(cluster, seen)

@@ -5,6 +5,7 @@ use crate::report::{Finding, Row, Urgency};
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::Monitor;
 use etcd_facts::desired::Certificate;
+use etcd_report::checks::Check;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -87,5 +88,5 @@ fn finding(Inspected { item, changes, msg, scrapes, evaluates, missing, .. }: &I
         None if changes.is_empty() => return None,
         None => (Urgency::Warning, format!("differs from the inventory in {}: {run}", changes.join(", "))),
     };
-    Some(Finding { urgency, message: format!("the monitoring host {} {rest}", item.host) })
+    Some(Finding::new(Check::Monitoring, urgency, format!("the monitoring host {} {rest}", item.host)))
 }

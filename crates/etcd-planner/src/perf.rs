@@ -5,6 +5,7 @@ use ansible_protocol::{Context, Object};
 use etcd_advice::Playbook;
 use etcd_facts::perf::{Load, Operation, Perf, Timing};
 use etcd_facts::{Cluster, Member};
+use etcd_report::checks::Check;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -148,6 +149,7 @@ impl Measurements<'_> {
             let label = format!("{} on {}", member.name, member.host);
             match perf {
                 Err(reason) => findings.push(Finding {
+                    code: Check::Speed,
                     urgency: Urgency::Warning,
                     message: format!(
                         "{label} was not measured ({reason}): {status} says what it needs",
@@ -183,6 +185,7 @@ impl Measurements<'_> {
         let than = before.map(|before| format!(", and {} before", milliseconds(before.p99))).unwrap_or_default();
         let limit = if now > note { format!(", more than {}", milliseconds(note)) } else { String::new() };
         Some(Finding {
+            code: Check::Speed,
             urgency,
             message: format!(
                 "{label} takes {} to {what}{than}{limit} (measured since {}): {next}",

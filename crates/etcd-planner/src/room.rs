@@ -1,11 +1,12 @@
 //! Whether the disks of members have room for a step. etcd exits when its disk is full.
 
+use crate::health::Disk;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed, members_seen};
 use crate::status::size;
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::{Cluster, Member, Space};
-use etcd_host::space::{self, WAL_FILE, WAL_RESERVE};
+use etcd_host::space::{self, WAL_RESERVE};
 use std::collections::BTreeMap;
 
 /// The free space by member ID, for `etcd_maintenance`. It lacks members whose host was not inspected.
@@ -32,27 +33,18 @@ pub(crate) fn spaces(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, live: &
 
 /// The member's file systems on which etcd cannot go on for long: the free bytes of each, and a message.
 pub(crate) fn nearly_full(member: &Member, seen: &Observed) -> Vec<(u64, String)> {
-    let Some(space) = seen.space else { return Vec::new() };
-    let wal = format!("its next WAL file of {}", free(WAL_FILE));
-    let disks = match space.wal {
-        None => vec![(&member.data_dir, space.data, wal.as_str())],
-        Some(bytes) => vec![
-            (&member.data_dir, space.data, "its database"),
-            (member.wal_dir.as_ref().unwrap_or(&member.data_dir), bytes, wal.as_str()),
-        ],
-    };
+    disk(member, seen).map(|disk| disk.nearly_full()).unwrap_or_default()
+}
 
-    let describe = |(directory, bytes, file): (&String, u64, &str)| {
-        let message = format!(
-            "the disk of {directory} on {} has only {} free, and {} exits when it has no space for {file}: free at least {} there, or enlarge the disk",
-            member.host,
-            free(bytes),
-            member.name,
-            at_least(WAL_RESERVE - bytes)
-        );
-        (bytes, message)
-    };
-    disks.into_iter().filter(|(_, bytes, _)| *bytes < WAL_RESERVE).map(describe).collect()
+/// The member's file systems, if they report their free space.
+pub(crate) fn disk(member: &Member, seen: &Observed) -> Option<Disk> {
+    Some(Disk {
+        member: member.name.clone(),
+        host: member.host.clone(),
+        data_dir: member.data_dir.clone(),
+        wal_dir: member.wal_dir.clone(),
+        space: seen.space?,
+    })
 }
 
 /// Why a member cannot be defragmented.

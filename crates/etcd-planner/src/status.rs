@@ -8,47 +8,36 @@ mod certificates;
 mod differences;
 /// Free space.
 mod disks;
-/// A cluster that is known only by its endpoints.
-pub mod endpoints;
+/// What the checks of health get.
+mod evidence;
 /// What helps a full database.
 mod fullness;
 /// What a cluster needs.
 mod needs;
 /// Static pods.
 mod pods;
-/// The recorders.
-mod recording;
 /// Units and timers.
 mod units;
 
 use crate::answers::Answers;
 use crate::consumers::Inspections;
+use crate::health::{self, DefragLimits};
 use crate::hosts;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read, runs};
 use ansible_protocol::ErrorKind;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
-use etcd_facts::{Backups, ClientFiles, Cluster, DataState, Member, Place};
+use etcd_facts::{ClientFiles, Cluster, DataState, Member, Place};
 use etcd_report::status::{Role, Status};
+use evidence::Described;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
+pub(crate) use crate::health::{FULL, WORTH};
 pub(crate) use etcd_report::page::page;
 pub(crate) use etcd_report::status::{MemberStatus, is_critical, report};
 pub(crate) use etcd_report::text::size;
-
-/// The share of the quota, in percent, from which the database needs attention.
-pub(crate) const FULL: i64 = 80;
-/// The share of a database that is unused, in percent, from which defragmentation helps.
-pub(crate) const WORTH: i64 = 10;
-
-/// How many seconds a clock may differ from the others. Hosts are asked within some seconds of each other.
-const CLOCKS: i64 = 60;
-/// From how many days on the last backup is old.
-const OLD: i64 = 2;
-/// Below how many days of validity a certificate needs attention, whenever the inventory renews it.
-const SOON: i64 = 7;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
@@ -81,42 +70,13 @@ pub(crate) struct ClusterStatus<'a> {
 pub(crate) fn of(asked: &Input, findings: &mut Findings) -> BTreeMap<String, Status> {
     let status = |(name, cluster): (&String, &Cluster)| {
         let planner = ClusterStatus::new(cluster, &asked.observed, findings);
-        let mut needs = planner.needs();
-        needs.extend(planner.differences(&needs));
-        needs.extend(applications::findings(cluster, &asked.consumers));
-        needs.extend(applications::findings(cluster, &asked.local_consumers));
-        needs.extend(asked.servers.findings());
-        needs.sort();
-        needs.dedup();
-        let serves = (!planner.is_hidden()).then_some(planner.live.is_some());
-        let newest = |time: fn(&Backups) -> &Option<String>| {
-            planner.seen.values().filter_map(|seen| time(seen.backups.as_ref()?).clone()).max()
-        };
-        let (backup, drill) = (newest(|backups| &backups.taken_at), newest(|backups| &backups.drilled_at));
-        (
-            name.clone(),
-            Status {
-                serves,
-                backup,
-                drill,
-                drilled_copies: drilled_copies(&planner.seen),
-                members: planner.member_rows(),
-                findings: needs,
-            },
-        )
+        let mut of_other_hosts = applications::findings(cluster, &asked.consumers);
+        of_other_hosts.extend(applications::findings(cluster, &asked.local_consumers));
+        of_other_hosts.extend(asked.servers.findings());
+        let inventory = Described { status: &planner, of_other_hosts };
+        (name.clone(), planner.evidence().status_with(Some(&inventory)))
     };
     asked.clusters.iter().map(status).collect()
-}
-
-/// When a copy from each destination last passed a drill, on any host.
-fn drilled_copies(observed: &BTreeMap<&str, Observed>) -> BTreeMap<String, Option<String>> {
-    let all: Vec<&Backups> = observed.values().filter_map(|observed| observed.backups.as_ref()).collect();
-    let mut drilled = BTreeMap::new();
-    for copied in all.iter().flat_map(|backups| &backups.destinations) {
-        let times = all.iter().filter_map(|backups| backups.drilled_copies.get(&copied.destination));
-        drilled.insert(copied.destination.clone(), times.max().cloned());
-    }
-    drilled
 }
 
 /// Whether etcd runs with the member's data, in its unit or not.
@@ -143,44 +103,26 @@ impl<'a> ClusterStatus<'a> {
 
     fn row(&self, member: Option<&Member>, listed: Option<&LiveMember>) -> MemberStatus {
         let seen = member.and_then(|member| self.seen.get(member.host.as_str()));
-        let status = listed.and_then(|listed| listed.status.as_ref());
-        let leader = self.live.as_ref().and_then(|live| live.leader.as_deref());
-        let role = match listed {
-            Some(listed) if !listed.healthy => Role::Down,
-            Some(listed) if listed.is_learner => Role::Learner,
-            Some(listed) if leader == Some(&listed.id) => Role::Leader,
-            Some(_) => Role::Follower,
-            None if seen.is_some_and(|seen| seen.data.state == DataState::Member && !has_process(seen)) => Role::Down,
-            None => Role::Unknown,
-        };
-        let newest = self.live.iter().flat_map(|live| &live.members).filter_map(|member| member.status.as_ref());
-        let newest = newest.map(|status| status.raft_index).max();
+        // A member that the inventory lacks has the limits of another one.
+        let like = member.or(self.cluster.members.first());
+        let limits =
+            like.map_or(DefragLimits::DEFAULT, |like| DefragLimits { percent: like.unused.0, bytes: like.unused.1 });
+        let row = health::row(self.live.as_ref(), listed, like.map(|like| like.quota), limits);
+
+        let is_stopped = seen.is_some_and(|seen| seen.data.state == DataState::Member && !has_process(seen));
         MemberStatus {
             name: member
                 .map(|member| member.name.clone())
                 .or_else(|| listed.map(LiveMember::label))
                 .unwrap_or_default(),
             host: member.map(|member| member.host.clone()),
-            role,
-            version: status.map(|status| status.version.clone()).or_else(|| seen?.version.clone()),
-            behind: status.zip(newest).map(|(status, newest)| newest.saturating_sub(status.raft_applied_index)),
-            db_size: status.map(|status| status.db_size),
-            db_size_in_use: status.map(|status| status.db_size_in_use),
+            role: if listed.is_none() && is_stopped { Role::Down } else { row.role },
+            version: row.version.or_else(|| seen?.version.clone()),
             quota: member.map(|member| member.quota),
-            fragmented: status.is_some_and(|status| self.is_fragmented(member, status.db_size, status.db_size_in_use)),
             certificate_days: seen.and_then(Observed::certificate_days),
             disk_free: seen.and_then(|seen| seen.space).map(|space| space.data),
+            ..row
         }
-    }
-
-    /// Whether so much of a member's database is unused that it needs defragmentation. One that the inventory lacks has the
-    /// limits of another member.
-    fn is_fragmented(&self, member: Option<&Member>, size: i64, used: i64) -> bool {
-        let Some(member) = member.or(self.cluster.members.first()) else { return false };
-        let (unused, percent) = (size - used, |part: i64, whole: i64| part.saturating_mul(100) / whole.max(1));
-        let wasteful = percent(unused, size) >= member.unused.0 && unused >= member.unused.1;
-        let full = member.quota > 0 && percent(size, member.quota) >= FULL;
-        wasteful || full && percent(unused, size) >= WORTH
     }
 
     /// The member of the cluster that is at the host's address, or whose data the host has.

@@ -1,6 +1,7 @@
 //! Tables, pages and bundles for people.
 
 pub mod changes;
+pub mod checks;
 pub mod diagnose;
 pub mod page;
 pub mod status;

@@ -34,6 +34,7 @@ pub fn page_with_usage(
             "findings": labelled(&status.findings),
             "members": Vec::from_iter(status.members.iter().map(|row| (row.role, row.cells()))),
             "safety": status.safety(),
+            "omissions": status.omissions(),
         })
     };
     let clusters = Vec::from_iter(clusters.iter().map(section));
@@ -91,7 +92,8 @@ mod tests {
             disk_free: None,
         };
         let members = vec![member("etcd-1", Role::Leader), member("<i>", Role::Down)];
-        let findings = vec![Finding { urgency: Urgency::Warning, message: "see </ul> & /var/log".to_owned() }];
+        let findings =
+            vec![Finding::new(crate::checks::Check::Hosts, Urgency::Warning, "see </ul> & /var/log".to_owned())];
         BTreeMap::from([(
             "<a>".to_owned(),
             Status {
@@ -101,6 +103,7 @@ mod tests {
                 drilled_copies: BTreeMap::new(),
                 members,
                 findings,
+                not_checked: Vec::new(),
             },
         )])
     }

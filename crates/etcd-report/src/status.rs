@@ -1,5 +1,6 @@
 //! The status of clusters, and how it reads as text.
 
+use crate::checks::{self, NotChecked};
 use crate::text::{Finding, Urgency, size, with_heading};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -20,6 +21,8 @@ pub struct Status {
     pub members: Vec<MemberStatus>,
     /// What it needs, the most urgent first.
     pub findings: Vec<Finding>,
+    /// The checks that lacked their facts.
+    pub not_checked: Vec<NotChecked>,
 }
 
 /// What a member does.
@@ -81,6 +84,7 @@ pub fn report(clusters: &BTreeMap<String, Status>) -> Vec<String> {
         lines.extend(status.table());
         lines.push(status.safety());
         lines.extend(status.findings.iter().map(ToString::to_string));
+        lines.extend(status.omissions());
     }
     lines
 }
@@ -105,6 +109,12 @@ impl Status {
     #[must_use]
     pub fn table(&self) -> Vec<String> {
         with_heading(&HEADING, self.members.iter().map(|row| row.cells().to_vec()))
+    }
+
+    /// The checks that were not made, in one line. `None` if all were.
+    #[must_use]
+    pub fn omissions(&self) -> Option<String> {
+        checks::line(&self.not_checked)
     }
 
     /// When its data was last saved, and when that was last proved to be of use.

@@ -1,5 +1,6 @@
 //! What people read: tables, such as the plan that check mode prints, and findings.
 
+use crate::checks::Check;
 use serde::{Deserialize, Serialize};
 
 /// A step on a host, and its reason.
@@ -92,6 +93,16 @@ pub struct Finding {
     pub urgency: Urgency,
     /// The whole sentence.
     pub message: String,
+    /// The check that has found it.
+    pub code: Check,
+}
+
+impl Finding {
+    /// A finding of this check.
+    #[must_use]
+    pub fn new(code: Check, urgency: Urgency, message: String) -> Self {
+        Self { urgency, message, code }
+    }
 }
 
 #[cfg(test)]

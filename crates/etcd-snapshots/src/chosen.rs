@@ -3,7 +3,7 @@
 use crate::choose::{From, choose};
 use crate::params::Save;
 use ansible_protocol::Failure;
-use etcd_advice::{Playbook, refused};
+use etcd_advice::{Invocation, Playbook, refused};
 use etcd_client::{ResponseHeader, StatusResponse};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
@@ -29,12 +29,16 @@ pub(crate) struct Chosen {
 impl Chosen {
     /// Reads the state of the cluster, and chooses a member.
     pub(crate) async fn find(params: &Save, session: &Session) -> Result<Self, Failure> {
-        let view = ClusterView::observe(session).await?;
+        let mut view = ClusterView::observe(session).await?;
         let first = match (params.from, session.endpoints().first()) {
             (From::First, Some(endpoint)) => Some(ask(session.connect(endpoint).await?).await?),
             _ => None,
         };
         let id = first.as_ref().map(|(_, status)| member_id(status));
+        // A load balancer may lead to a member that the view has not reached.
+        if let Some((client, status)) = &first {
+            Box::pin(view.include(session, client, member_id(status))).await;
+        }
         let member = choose(&view, params.from, id, params.force)?;
         let (client, status) = match first {
             Some(found) => found,
@@ -63,10 +67,13 @@ impl Chosen {
             )
         });
         let corruption = self.corruption.as_ref().map(|alarm| {
+            let check = Invocation::current()
+                .program
+                .as_ref()
+                .map_or_else(|| Playbook::Recover.to_string(), |program| program.etcdctl("endpoint hashkv --cluster"));
             format!(
-                "{alarm}: the data of {} may be wrong; check it with {recover}, then take another snapshot",
-                self.member.label(),
-                recover = Playbook::Recover
+                "{alarm}: the data of {} may be wrong; check it with {check}, then take another snapshot",
+                self.member.label()
             )
         });
         let v2 = self.has_v2_keys.then(|| format!("{} has {V2_KEYS}: {V2_ADVICE}", self.member.label()));

@@ -14,7 +14,7 @@ pub(crate) const ROLE: Role = Role {
         Variable::new(
             "etcd_status_format",
             Kind::Str,
-            &["Whether to print the status for people (V(text)) or as data (V(json))."],
+            &["Whether to print the status for people (V(text)) or as data (V(json)). Programs read O(etcd_status_json) instead."],
         )
         .default(Default::Str("text"))
         .choices(&["text", "json"])
@@ -23,6 +23,12 @@ pub(crate) const ROLE: Role = Role {
             "etcd_status_html",
             Kind::Path,
             &["A file on the controller for the status as a web page, which needs no other file. By default, none is written."],
+        )
+        .read(Read::Host),
+        Variable::new(
+            "etcd_status_json",
+            Kind::Path,
+            &["A file on the controller for the results as JSON, for programs: C(status), C(perf) and C(usage), each by cluster. By default, none is written."],
         )
         .read(Read::Host),
         Variable::new(

@@ -11,7 +11,9 @@ argument_specs:
     options:
       etcd_status_format:
         description:
-          - Whether to print the status for people (V(text)) or as data (V(json)).
+          - >
+            Whether to print the status for people (V(text)) or as data (V(json)). Programs read
+            O(etcd_status_json) instead.
         type: str
         default: text
         choices:
@@ -22,6 +24,12 @@ argument_specs:
           - >
             A file on the controller for the status as a web page, which needs no other file. By default, none
             is written.
+        type: path
+      etcd_status_json:
+        description:
+          - >
+            A file on the controller for the results as JSON, for programs: C(status), C(perf) and C(usage),
+            each by cluster. By default, none is written.
         type: path
       etcd_status_strict:
         description:

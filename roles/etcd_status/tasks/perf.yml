@@ -40,6 +40,9 @@
     msg: "{{ _etcd_status_perf_plan.perf if _etcd_parsed_status_format == 'json' else _etcd_status_perf_plan.report }}"
   run_once: true
 
+- name: Write the results as JSON
+  ansible.builtin.import_tasks: json.yml
+
 - name: Fail if the load did not begin, or stopped early
   ansible.builtin.fail:
     msg: "{{ _etcd_status_perf_plan.stopped | join('; ') }}"

@@ -7,6 +7,7 @@
       options: {login_password: _etcd_parsed_root_password, timeout: _etcd_parsed_timeout}
       as_json: {credentials: _etcd_credentials}
     cluster: true
+    compare: true
     logins: true
     authentication: "{{ _etcd_authentication if inventory_hostname == _etcd_first and _etcd_member.authentication else omit }}"
     timers: true
@@ -47,6 +48,9 @@
   ansible.builtin.debug:
     msg: "{{ _etcd_status_plan.status if _etcd_parsed_status_format == 'json' else _etcd_status_plan.report }}"
   run_once: true
+
+- name: Write the results as JSON
+  ansible.builtin.import_tasks: json.yml
 
 - name: Write the page
   ansible.builtin.import_tasks: page.yml

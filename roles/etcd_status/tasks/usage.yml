@@ -58,6 +58,9 @@
     msg: "{{ _etcd_status_usage_plan.usage if _etcd_parsed_status_format == 'json' else _etcd_status_usage_plan.report }}"
   run_once: true
 
+- name: Write the results as JSON
+  ansible.builtin.import_tasks: json.yml
+
 - name: Write the page with the charts
   ansible.builtin.import_tasks: page.yml
   vars:

@@ -1,13 +1,18 @@
 //! How to reach a cluster: the flags and the environment of etcdctl, and for what they leave open, the settings of this host.
 
+/// What is refused instead of ignored.
+mod unsupported;
+
 use super::duration;
+use crate::host::is_denied;
 use ansible_protocol::Failure;
 use clap::Args;
 use clap::builder::BoolishValueParser;
 use etcd_cluster::connection::{Connection, Policy};
-use secrecy::SecretString;
+use secrecy::{ExposeSecret, SecretString};
 use std::path::PathBuf;
 use std::time::Duration;
+use unsupported::UnsupportedFlags;
 
 /// Seconds. It has to do for a large snapshot.
 const TIMEOUT: u64 = 600;
@@ -17,7 +22,7 @@ const TIMEOUT: u64 = 600;
 pub(crate) struct ClusterFlags {
     /// Client URLs, separated by commas. No other URL is asked, whatever the members advertise [default: this host's etcd, or 127.0.0.1:2379]
     #[arg(long, global = true, env = "ETCDCTL_ENDPOINTS", hide_env = true, value_name = "URLS")]
-    endpoints: Option<String>,
+    endpoints: Vec<String>,
     /// The CA of the members' certificates
     #[arg(long, global = true, env = "ETCDCTL_CACERT", hide_env = true, value_name = "FILE")]
     cacert: Option<String>,
@@ -47,6 +52,8 @@ pub(crate) struct ClusterFlags {
     /// How long a request, or the transfer of a snapshot, may take [default: 10m; for status, 20s]
     #[arg(long, global = true, env = "ETCDCTL_COMMAND_TIMEOUT", hide_env = true, value_name = "DURATION", value_parser = duration)]
     pub(crate) command_timeout: Option<Duration>,
+    #[command(flatten)]
+    unsupported: UnsupportedFlags,
 }
 
 impl ClusterFlags {
@@ -61,12 +68,47 @@ impl ClusterFlags {
 
     /// Whether the user has named no other endpoints than these.
     pub(crate) fn are_among(&self, known: &[String]) -> bool {
-        self.named_endpoints()
-            .all(|endpoint| known.iter().any(|url| url.trim_end_matches('/') == endpoint.trim_end_matches('/')))
+        let is_known =
+            |endpoint: &str| known.iter().any(|url| url.trim_end_matches('/') == endpoint.trim_end_matches('/'));
+        self.named_endpoints().all(is_known) && self.unsupported.refuse().is_ok()
+    }
+
+    /// Refuses a flag with an empty value, as from a variable of the shell that is not set. An empty `ETCDCTL_*` counts as unset.
+    fn refuse_empty(&self) -> Result<(), Failure> {
+        let flags = [
+            ("endpoints", !self.endpoints.is_empty() && self.named_endpoints().next().is_none()),
+            ("cacert", self.cacert.as_deref() == Some("")),
+            ("cert", self.cert.as_deref() == Some("")),
+            ("key", self.key.as_deref() == Some("")),
+        ];
+        for (flag, _) in flags.into_iter().filter(|(_, is_empty)| *is_empty) {
+            if std::env::var_os(format!("ETCDCTL_{}", flag.to_uppercase())).is_none_or(|value| !value.is_empty()) {
+                return Err(Failure::invalid_option(format!("--{flag} is empty: give it a value, or leave it out")));
+            }
+        }
+        Ok(())
+    }
+
+    /// The host's certificates, without those that the user may not read. Fails if its own etcd is meant, and needs them.
+    fn readable(&self, host: &Connection) -> Result<Connection, Failure> {
+        let Some(denied) = [&host.client_key, &host.client_cert].into_iter().flatten().find(|path| is_denied(path))
+        else {
+            return Ok(host.clone());
+        };
+        if self.are_among(&host.endpoints) && self.cert.as_ref().is_none_or(String::is_empty) {
+            return Err(Failure::invalid_option(format!(
+                "you may not read {}, which the etcd of this host asks for: run this as root, or name your own files with --cacert, \
+                 --cert and --key, or another cluster with --endpoints",
+                denied.display()
+            )));
+        }
+        Ok(Connection { ca_cert: host.ca_cert.clone().filter(|path| !is_denied(path)), ..Connection::default() })
     }
 
     /// The host's certificates also serve for other endpoints that have https. Its password is only for its own.
     pub(crate) fn connection(&self, host: Option<&Connection>) -> Result<Connection, Failure> {
+        self.unsupported.refuse()?;
+        self.refuse_empty()?;
         let [ca_cert, client_cert, client_key] = [&self.cacert, &self.cert, &self.key]
             .map(|path| path.as_ref().filter(|path| !path.is_empty()).map(PathBuf::from));
         if client_cert.is_some() != client_key.is_some() {
@@ -88,7 +130,8 @@ impl ClusterFlags {
             ..Connection::default()
         };
 
-        let files = host.filter(|_| !skips_verification).cloned().unwrap_or_default();
+        let files =
+            host.filter(|_| !skips_verification).map(|host| self.readable(host)).transpose()?.unwrap_or_default();
         (connection.client_cert, connection.client_key) = match (client_cert, &ca_cert) {
             (None, None) => (files.client_cert, files.client_key),
             (None, named) if *named == files.ca_cert => (files.client_cert, files.client_key),
@@ -103,12 +146,18 @@ impl ClusterFlags {
     }
 
     fn login(&self) -> Result<Option<(String, SecretString)>, Failure> {
-        let Some(user) = self.user.as_ref().map(secrecy::ExposeSecret::expose_secret).filter(|user| !user.is_empty())
-        else {
+        let Some(user) = self.user.as_ref().map(ExposeSecret::expose_secret).filter(|user| !user.is_empty()) else {
             return Ok(None);
         };
-        Ok(Some(match (user.split_once(':'), &self.password) {
-            (Some((name, password)), _) => (name.to_owned(), password.into()),
+        let password = self.password.as_ref().filter(|password| !password.expose_secret().is_empty());
+        Ok(Some(match (user.split_once(':'), password) {
+            // etcdctl takes all of it for the name, which messages would then show.
+            (Some(_), Some(_)) => {
+                return Err(Failure::invalid_option(
+                    "--user or ETCDCTL_USER has a password after a colon, and --password or ETCDCTL_PASSWORD has one too: give only one",
+                ));
+            }
+            (Some((name, password)), None) => (name.to_owned(), password.into()),
             (None, Some(password)) => (user.to_owned(), password.clone()),
             (None, None) => {
                 let typed = rpassword::prompt_password(format!("Password of {user}: "));
@@ -123,12 +172,22 @@ impl ClusterFlags {
     }
 }
 
+/// An endpoint as etcdctl reads it: certificates turn TLS on unless the scheme is `http`, a missing host is this one, and a path
+/// is ignored.
 fn url(endpoint: &str, has_tls: bool) -> String {
-    match endpoint {
-        _ if endpoint.contains("://") => endpoint.to_owned(),
-        _ if has_tls => format!("https://{endpoint}"),
-        _ => format!("http://{endpoint}"),
+    if let Some(socket) = endpoint.strip_prefix("unix:").filter(|_| has_tls) {
+        return format!("unixs:{socket}");
     }
+    // A login in the URL is refused later, without quoting it.
+    if endpoint.starts_with("unix:") || endpoint.starts_with("unixs:") || endpoint.contains('@') {
+        return endpoint.to_owned();
+    }
+
+    let (scheme, rest) = endpoint.split_once("://").unwrap_or((if has_tls { "https" } else { "http" }, endpoint));
+    let address =
+        rest.split_once('/').map(|(address, _)| address).filter(|address| !address.is_empty()).unwrap_or(rest);
+    let has_only_port = address.strip_prefix(':').is_some_and(|port| !port.contains(':'));
+    format!("{scheme}://{}{address}", if has_only_port { "127.0.0.1" } else { "" })
 }
 
 /// Without a CA, etcdctl trusts these.
@@ -146,7 +205,7 @@ mod tests {
     use test_case::test_case;
 
     #[test_case("", "https://own:1", true, true; "nothing")]
-    #[test_case("--endpoints https://own:1/", "https://own:1/", true, true; "its own endpoint")]
+    #[test_case("--endpoints https://own:1/", "https://own:1", true, true; "its own endpoint")]
     #[test_case("--endpoints https://other:1", "https://other:1", true, false; "another one")]
     #[test_case("--endpoints own:1", "http://own:1", true, false; "without TLS")]
     #[test_case("--endpoints other:1 --cacert other.crt", "https://other:1", false, false; "another CA")]

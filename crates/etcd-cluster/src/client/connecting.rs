@@ -2,7 +2,7 @@
 
 use super::{MemberClient, listeners, local, transport};
 use crate::channel::{self, TokenCell};
-use crate::connection::Session;
+use crate::connection::{Session, has_tls};
 use crate::errors::{etcd_failure, hung_up, status_of, transport_failure};
 use crate::membership::address::same_url;
 use ansible_protocol::{ErrorKind, Failure, Fault};
@@ -31,7 +31,7 @@ impl MemberClient {
     }
 
     async fn connect_at(endpoint: &str, address: Option<SocketAddr>, session: &Session) -> Result<Self, Failure> {
-        let tls = session.tls.as_ref().filter(|_| endpoint.starts_with("https://"));
+        let tls = session.tls.as_ref().filter(|_| has_tls(endpoint));
         let config = tls.map(|tls| tls.config.clone()).transpose();
         let config = config.map_err(|cause| Failure::new(Fault::Tls, format!("{endpoint} was not asked: {cause}")))?;
         let connected = within_dial_timeout(endpoint, session, transport::open(endpoint, address, config)).await?;

@@ -3,7 +3,7 @@
 //! etcd does not advertise these URLs. So they come from the configuration of this host's member, and other members are
 //! expected on the same ports.
 
-use super::{MemberClient, transport};
+use super::{MemberClient, socket, transport};
 use crate::connection::Session;
 use crate::membership::address::{join, parts, same_url};
 use ansible_protocol::{Failure, Object};
@@ -91,6 +91,9 @@ struct Listeners {
 impl Listeners {
     async fn route(&self, channel: Channel, request: Request<Body>) -> Result<Response<Body>, BoxError> {
         let path = (request.method() == Method::GET).then(|| request.uri().path().to_owned());
+        if let (Some(path), Some(("unix", socket))) = (&path, socket::parts(&self.endpoint)) {
+            return Ok(Response::new(Body::new(Full::new(socket::page(socket, path).await?))));
+        }
         if let Some(path) = path.as_ref().filter(|_| self.endpoint.starts_with("http://")) {
             // Without TLS, etcd takes all of HTTP/2 for gRPC.
             let client = etcd_http::Client::new(self.dial_timeout, PATIENCE);

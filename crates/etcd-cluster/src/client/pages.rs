@@ -1,6 +1,6 @@
 //! The HTTP endpoints of etcd, which need no login: version, health and metrics.
 
-use super::MemberClient;
+use super::{MemberClient, transport};
 use crate::membership::parse_id;
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
@@ -115,7 +115,8 @@ impl MemberClient {
         self.metric("etcd_debugging_mvcc_watcher_total", "read the number of watchers").await.map(whole)
     }
 
-    /// The IDs of the members to which this one has a connection, by its metrics. Needs no login.
+    /// The IDs at both ends of the connections between this member and others, by its metrics. Behind a load balancer, those may be the
+    /// metrics of another member. Needs no login.
     ///
     /// # Errors
     ///
@@ -127,7 +128,8 @@ impl MemberClient {
 
         let active =
             metrics.lines().filter(|line| line.starts_with("etcd_network_active_peers{") && line.ends_with("} 1"));
-        Ok(active.filter_map(|line| parse_id(line.split_once("Remote=\"")?.1.split('"').next()?)).collect())
+        // The values of the labels Local and Remote.
+        Ok(active.flat_map(|line| line.split('"').skip(1).step_by(2)).filter_map(parse_id).collect())
     }
 
     /// Whether the member serves the v2 API, and has keys there or does not show them without a login of that API.
@@ -162,7 +164,7 @@ impl MemberClient {
     }
 
     async fn page(&self, path: &str, what: &str) -> Result<Bytes, Failure> {
-        let request = http::Request::get(format!("{}{path}", self.endpoint)).body(Body::empty());
+        let request = http::Request::get(format!("{}{path}", transport::origin(&self.endpoint))).body(Body::empty());
         let request = request.map_err(|error| self.strange(what, &error))?;
         let answer = self.in_time(what, self.channel.clone().oneshot(request)).await?;
         let body = answer.map_err(|error| self.strange(what, &error))?.into_body();

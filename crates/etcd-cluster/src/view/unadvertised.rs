@@ -28,7 +28,7 @@ pub(super) async fn find(session: &Session, members: &mut [MemberView]) {
 }
 
 /// A member that has no leader, or rejects the login, was reached.
-fn is_missing(member: &MemberView) -> bool {
+pub(super) fn is_missing(member: &MemberView) -> bool {
     let Health::Unhealthy(kind, _) = member.health else { return false };
     member.status.is_none() && !matches!(kind, ErrorKind::NoLeader | ErrorKind::Auth)
 }

@@ -15,12 +15,12 @@ const GATES_KEY: &str = "feature-gates";
 #[must_use]
 pub fn translate(version: Version, config: &Object) -> (Object, Vec<String>) {
     let mut work = Translation { version, config: config.clone(), notes: Vec::new() };
-    for name in config.keys() {
-        if let Some(key) = find(name) {
-            work.forward(key);
-            work.backward(key);
-        }
+    // In the order of a written file, so that feature gates have the same order whether an upgrade or a run has set them.
+    for key in KEYS.iter().filter(|key| config.contains_key(key.name)) {
+        work.forward(key);
+        work.backward(key);
     }
+    work.notes.extend(crate::hash_check::translate(version, &mut work.config));
     work.notes.extend(crate::peers::translate(version, &mut work.config));
     (work.config, work.notes)
 }

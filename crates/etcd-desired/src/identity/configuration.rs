@@ -130,6 +130,9 @@ fn config(variables: &Object, cluster: &Cluster, member: &Member) -> Value {
         keys.retain(|key, _| !key.ends_with("-transport-security"));
     }
     overlay(&mut config, &of("etcd_config_extra"));
+    if let Some(keys) = config.as_object_mut() {
+        etcd_config::hash_check::enable(keys);
+    }
     config
 }
 

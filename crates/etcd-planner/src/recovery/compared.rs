@@ -157,9 +157,9 @@ impl ClusterRecovery<'_> {
 /// members that report it must have the same newest revision. A member that lost its last writes would otherwise
 /// look equal, because its hash matches at an older revision.
 fn held_by(hashes: &Hashes, live: &Live, listed: &LiveMember) -> Option<Held> {
-    let hash = *hashes.members.get(&listed.id)?;
+    let (hash, last_revision) = hashes.of(&listed.id)?;
     if !live.has_alarm(AlarmKind::Corrupt) {
-        return Some((hash, None));
+        return Some((hash, last_revision));
     }
     tells_of(listed, AlarmKind::Corrupt).then(|| (hash, hashes.revisions.get(&listed.id).copied()))
 }

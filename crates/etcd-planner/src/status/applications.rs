@@ -1,10 +1,11 @@
 //! The applications of `etcd_consumers`: their certificates and their files.
 
-use super::SOON;
 use crate::consumers::{Inspected, Inspections};
+use crate::health::CERTIFICATE_WARNING_DAYS;
 use crate::report::{Finding, Urgency};
 use etcd_advice::Playbook;
 use etcd_facts::Cluster;
+use etcd_report::checks::Check;
 
 /// The findings about the applications of a cluster.
 pub(super) fn findings(cluster: &Cluster, inspections: &Inspections) -> Vec<Finding> {
@@ -25,7 +26,7 @@ impl Inspected {
             Some(days) if self.certify => {
                 format!("a new certificate is due for {application}; its current one expires in {days} days: {run}")
             }
-            Some(days) if days < SOON => format!(
+            Some(days) if days < CERTIFICATE_WARNING_DAYS => format!(
                 "the certificate of {application} expires in {days} days: raise etcd_cert_validity and etcd_cert_renew_before, and run {run}"
             ),
             _ if !self.actions.is_empty() => {
@@ -34,6 +35,6 @@ impl Inspected {
             _ if self.outdated => format!("{application} runs with older settings than those in its file: restart it"),
             _ => return None,
         };
-        Some(Finding { urgency: if expired { Urgency::Critical } else { Urgency::Warning }, message })
+        Some(Finding::new(Check::Applications, if expired { Urgency::Critical } else { Urgency::Warning }, message))
     }
 }

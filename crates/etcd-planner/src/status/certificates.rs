@@ -1,7 +1,8 @@
 //! The findings about the CA and the certificates of members.
 
-use super::{ClusterStatus, SOON};
+use super::ClusterStatus;
 use crate::authorities::ForeignCertificates;
+use crate::kubernetes::RENEW;
 use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Force, Member, Trust};
@@ -19,21 +20,6 @@ impl ClusterStatus<'_> {
             member.ca_dir,
             Playbook::Etcd.run().tag("etcd_ca_rotate")
         ))
-    }
-
-    /// Certificates of members that expire soon, although the inventory does not renew them yet.
-    pub(super) fn expiring(&self) -> Vec<String> {
-        let expiring = |(host, seen): (&&str, &Observed)| {
-            let days = seen.certificate_days()?;
-            let is_due = seen.certificate_request.as_ref().is_none_or(|request| request.needed);
-            ((0..SOON).contains(&days) && !is_due).then(|| {
-                format!(
-                    "the certificate of {host} expires in {days} days: raise etcd_cert_validity and etcd_cert_renew_before, and run {converge}",
-                    converge = Playbook::Etcd.run().tag("etcd_cert")
-                )
-            })
-        };
-        self.seen.iter().filter(|(_, seen)| !seen.is_supervised()).filter_map(expiring).collect()
     }
 
     /// A member whose CA has expired.
@@ -82,5 +68,19 @@ impl ClusterStatus<'_> {
             ));
         }
         messages
+    }
+}
+
+/// The next step for a member's certificate that expires soon.
+pub(super) fn renewal(seen: &Observed) -> String {
+    let converge = Playbook::Etcd.run().tag("etcd_cert");
+    match (seen.supervised(), &seen.certificate_request) {
+        (Some(_), _) if seen.pod().is_some() => RENEW.to_owned(),
+        (Some(own), _) => format!("renew it with {}", own.tool),
+        (None, _) if seen.host.has_other_installer() => "renew it with its installer".to_owned(),
+        (None, Some(request)) if !request.needed => {
+            format!("raise etcd_cert_validity and etcd_cert_renew_before, and run {converge}")
+        }
+        (None, _) => format!("renew it with {converge}"),
     }
 }

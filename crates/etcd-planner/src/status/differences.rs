@@ -7,6 +7,7 @@ use crate::start::{self, Action, Scope};
 use ansible_protocol::{grouped, listed};
 use etcd_advice::{Code, Findings, Playbook};
 use etcd_facts::Member;
+use etcd_report::checks::Check;
 use std::collections::BTreeMap;
 
 /// A run without tags, in check mode.
@@ -46,7 +47,7 @@ impl ClusterStatus<'_> {
             let new = causes.filter(|cause| known.iter().all(|finding| finding.message != *cause));
             messages.extend(new.map(|cause| format!("the inventory cannot be applied: {cause}")));
         }
-        messages.into_iter().map(|message| Finding { urgency: Urgency::Note, message }).collect()
+        messages.into_iter().map(|message| Finding::new(Check::Inventory, Urgency::Note, message)).collect()
     }
 
     fn is_to_join(&self, member: &Member) -> bool {

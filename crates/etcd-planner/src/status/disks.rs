@@ -1,25 +1,18 @@
-//! Disks that are full, or soon will be.
+//! Disks that are too small for a defragmentation.
 
 use super::ClusterStatus;
-use crate::observed::{Observed, members_seen};
-use crate::report::{Finding, Urgency};
+use crate::observed::members_seen;
 use crate::room::{self, at_least};
 use etcd_advice::{Playbook, Refusal};
 use etcd_facts::{DataState, Member};
-use etcd_host::space::{self, WAL_FILE};
+use etcd_host::space;
 
 impl ClusterStatus<'_> {
-    /// The findings about the disks of all members.
-    pub(super) fn disks(&self) -> Vec<Finding> {
-        let seen = members_seen(self.cluster, &self.seen);
-        let mut findings = Vec::new();
-        for (member, seen) in seen.filter(|(_, seen)| seen.data.state == DataState::Member) {
-            let full = nearly_full(member, seen);
-            let small = self.too_small_to_defragment(member).filter(|_| full.is_empty());
-            findings.extend(full);
-            findings.extend(small.map(|small| Finding { urgency: Urgency::Warning, message: small.message }));
-        }
-        findings
+    /// Leaves out the disks that are nearly full, which have a finding of their own.
+    pub(super) fn small_disks(&self) -> Vec<String> {
+        let members = members_seen(self.cluster, &self.seen).filter(|(_, seen)| seen.data.state == DataState::Member);
+        let with_room = members.filter(|(member, seen)| room::nearly_full(member, seen).is_empty());
+        with_room.filter_map(|(member, _)| self.too_small_to_defragment(member)).map(String::from).collect()
     }
 
     /// Why the member's disk does not permit a defragmentation.
@@ -39,12 +32,4 @@ impl ClusterStatus<'_> {
         let places: Vec<String> = self.cluster.members.iter().filter_map(lacking).collect();
         if places.is_empty() { command } else { format!("first free {}, then {command}", places.join(" and ")) }
     }
-}
-
-fn nearly_full(member: &Member, seen: &Observed) -> Vec<Finding> {
-    let finding = |(bytes, message)| Finding {
-        urgency: if bytes < WAL_FILE { Urgency::Critical } else { Urgency::Warning },
-        message,
-    };
-    room::nearly_full(member, seen).into_iter().map(finding).collect()
 }

@@ -1,11 +1,24 @@
 //! What helps a full database, as far as the sizes that members report can tell.
 
 use super::{ClusterStatus, FULL, MemberStatus, size};
+use crate::observed::Observed;
 use etcd_advice::Playbook;
 
 impl ClusterStatus<'_> {
     pub(super) fn usage_command(&self) -> etcd_advice::Command {
         Playbook::Status.run().limit(&self.cluster.name).tag("etcd_usage")
+    }
+
+    /// The next step for a database that is near its quota.
+    pub(super) fn making_room(&self, is_fragmented: bool) -> String {
+        let next = if is_fragmented {
+            self.defragmentation()
+        } else if let Some(own) = self.seen.values().find_map(Observed::supervised) {
+            format!("make room, or raise etcd_quota_backend_bytes, and {}", own.applying_quota())
+        } else {
+            format!("make room, or raise etcd_quota_backend_bytes and run {converge}", converge = Playbook::Etcd)
+        };
+        format!("{next}; {}", self.what_helps())
     }
 
     /// Whether defragmentation is enough, and the command that tells the history from live keys.

@@ -1,7 +1,8 @@
-//! What a cluster needs, each with the cause and the next step.
+//! The checks that need the inventory, and the causes that only it and the hosts show. Those for any cluster are in `health`.
 
-use super::{CLOCKS, ClusterStatus, FULL, OLD, has_process, pods, runs};
+use super::{ClusterStatus, has_process, pods, runs};
 use crate::force_new_cluster;
+use crate::health::{alarm_cause, alarm_kinds, version_range};
 use crate::hosts::{self, Purpose};
 use crate::jobs;
 use crate::kubernetes;
@@ -13,65 +14,71 @@ use crate::releases;
 use crate::report::{Finding, Urgency};
 use crate::restoring::under_way;
 use crate::supervision::are_supervised;
-use ansible_protocol::{clock, grouped};
+use ansible_protocol::grouped;
 use etcd_advice::{Code, Playbook, Refusal, refusal};
-use etcd_cluster::guard::quorum;
-use etcd_config::version::Version;
 use etcd_facts::{AlarmKind, DataState, Force, Job, Member};
+use etcd_report::checks::Check;
 use itertools::Itertools;
-use std::collections::BTreeSet;
 
 impl ClusterStatus<'_> {
     /// All needs, in no particular order.
     pub(super) fn needs(&self) -> Vec<Finding> {
         let mut needs = self.slow();
         needs.extend(crate::logins::findings(self.cluster, &self.seen));
-        needs.extend(self.disks());
-        needs.extend(self.recording());
-        let mut add = |urgency, messages: Vec<String>| {
-            needs.extend(messages.into_iter().map(|message| Finding { urgency, message }));
+        let mut add = |code, urgency, messages: Vec<String>| {
+            needs.extend(messages.into_iter().map(|message| Finding::new(code, urgency, message)));
         };
-        let by_hand = hosts::manual_repair(self.cluster, &self.seen);
-        let critical = Vec::from_iter(self.outage().into_iter().chain(self.alarms()).chain(by_hand).dedup());
-        add(Urgency::Critical, Refusal::messages(&critical));
-        add(Urgency::Critical, self.without_spare().into_iter().collect());
+
+        let (outage, alarms) = (self.outage(), self.alarms());
+        let by_hand = Vec::from_iter(hosts::manual_repair(self.cluster, &self.seen));
+        for cause in &outage {
+            add(check_of(cause), Urgency::Critical, vec![cause.message.clone()]);
+        }
+        add(Check::Alarms, Urgency::Critical, Refusal::messages(&alarms));
+        add(Check::Members, Urgency::Critical, Refusal::messages(&by_hand));
+        let critical = [outage, alarms, by_hand].concat();
+
         let mut of_hosts = hosts::problems(self.cluster, &self.seen, Purpose::Repair);
         let unmanaged = hosts::not_taken_over(self.cluster, &self.seen);
         of_hosts.retain(|problem| !critical.contains(problem) && Some(problem) != unmanaged.as_ref());
         let unmanaged = unmanaged.filter(|problem| !critical.contains(problem));
-        add(Urgency::Note, unmanaged.into_iter().map(String::from).collect());
-        add(Urgency::Warning, self.rotating().into_iter().collect());
-        add(Urgency::Warning, Refusal::messages(&of_hosts));
-        add(Urgency::Warning, self.units());
-        add(Urgency::Warning, self.expiring());
-        add(Urgency::Warning, self.pods());
-        add(Urgency::Warning, self.external_control_plane().into_iter().collect());
+        add(Check::Inventory, Urgency::Note, unmanaged.into_iter().map(String::from).collect());
+        add(Check::Hosts, Urgency::Warning, Refusal::messages(&of_hosts));
+        add(Check::Hosts, Urgency::Warning, self.disabled_units());
+        add(Check::Hosts, Urgency::Warning, self.pods());
+        add(Check::Hosts, Urgency::Warning, self.external_control_plane().into_iter().collect());
+        add(Check::Hosts, Urgency::Note, crate::zones::risks(self.cluster, |_| true));
+        add(Check::Hosts, Urgency::Note, Refusal::messages(&crate::shutdowns::scheduled(&self.seen)));
+        add(Check::Hosts, Urgency::Note, crate::shutdowns::automatic(&self.seen).into_iter().collect());
+        add(Check::Disks, Urgency::Warning, self.small_disks());
+
         if !self.is_hidden() && self.split_pods().is_none() {
             // With another directory in the inventory, a member would seem to have lost its data.
             let relocated = Vec::from_iter(of_hosts.iter().filter(|problem| problem.code == Code::DirectoryChanged));
             let members =
                 self.cluster.members.iter().filter(|member| relocated.iter().all(|one| one.subject != member.host));
-            add(Urgency::Warning, members.filter_map(|member| self.absent(member)).collect());
+            add(Check::Members, Urgency::Warning, members.filter_map(|member| self.absent(member)).collect());
         }
-        add(Urgency::Warning, self.unknown_members().map(|listed| self.unknown(listed).message).collect());
+        add(
+            Check::Members,
+            Urgency::Warning,
+            self.unknown_members().map(|listed| self.unknown(listed).message).collect(),
+        );
+
+        add(Check::Certificates, Urgency::Warning, self.rotating().into_iter().collect());
         // An expired CA issues nothing, and its renewal replaces all certificates. A move to TLS issues them too.
         if self.with_expired_ca().is_none() && hosts::plain(self.cluster, &self.seen).is_none() {
-            add(Urgency::Warning, self.certificates());
+            add(Check::Certificates, Urgency::Warning, self.certificates());
         }
-        add(Urgency::Warning, self.mixed().map(String::from).or_else(|| self.insecure()).into_iter().collect());
-        add(Urgency::Warning, self.clocks());
-        add(Urgency::Warning, crate::v2::finding(self.cluster, &self.seen).into_iter().collect());
-        add(Urgency::Warning, self.backups());
-        add(Urgency::Note, self.without_backups().into_iter().collect());
-        add(Urgency::Note, self.pending());
-        add(Urgency::Note, crate::zones::risks(self.cluster, |_| true));
-        add(Urgency::Note, Refusal::messages(&crate::shutdowns::scheduled(&self.seen)));
-        add(Urgency::Note, crate::shutdowns::automatic(&self.seen).into_iter().collect());
-        // With the alarm, defragmentation alone does not help.
-        if !self.live.as_ref().is_some_and(|live| live.has_alarm(AlarmKind::NoSpace)) {
-            add(Urgency::Warning, self.full().into_iter().collect());
-            add(Urgency::Note, self.fragmented().into_iter().collect());
+
+        match self.mixed() {
+            Some(mixed) => add(Check::Versions, Urgency::Warning, vec![mixed.message]),
+            None => add(Check::Advisories, Urgency::Warning, self.insecure().into_iter().collect()),
         }
+        add(Check::Jobs, Urgency::Warning, self.differing_jobs());
+        add(Check::Backups, Urgency::Warning, crate::v2::finding(self.cluster, &self.seen).into_iter().collect());
+        add(Check::Backups, Urgency::Note, self.without_backups().into_iter().collect());
+        add(Check::Inventory, Urgency::Note, self.pending());
         needs
     }
 
@@ -153,48 +160,21 @@ impl ClusterStatus<'_> {
             "cluster {name} has no leader that its hosts know{because}: {recover} repairs it, or says what it needs"))
     }
 
-    /// A cluster that was built to survive the loss of a voter, and no longer does.
-    fn without_spare(&self) -> Option<String> {
-        let live = self.live.as_ref()?;
-        let voters = || live.members.iter().filter(|listed| !listed.is_learner);
-        let (all, serving) = (voters().count(), voters().filter(|listed| listed.healthy).count());
-        // Removed from the cluster, and not from the inventory.
-        let removed = self.cluster.members.iter().filter(|member| {
-            let seen = self.seen.get(member.host.as_str());
-            let was_member = seen.is_some_and(|seen| seen.data.cluster_id.as_ref() == Some(&live.id));
-            was_member && self.cluster.votes(member) && self.listed(member).is_none()
-        });
-        let built = all + removed.count();
-        (serving <= quorum(all) && built > quorum(built)).then(|| {
-            let name = &self.cluster.name;
-            format!(
-                "cluster {name} has no spare voter: {serving} of {built} serve, and it stops if one more fails: bring the others back; {recover} repairs them, or says what they need",
-                recover = Playbook::Recover.run().limit(name)
-            )
-        })
-    }
-
     /// The hosts whose files the runs write.
     pub(crate) fn managed(&self) -> impl Iterator<Item = (&&str, &Observed)> {
         self.seen.iter().filter(|(_, seen)| !seen.host.has_other_installer())
     }
 
     pub(crate) fn alarms(&self) -> Vec<Refusal> {
-        let alarms = self.live.iter().flat_map(|live| &live.alarms);
-        let kinds: BTreeSet<AlarmKind> = alarms.map(|alarm| alarm.kind).collect();
+        let kinds = self.live.iter().flat_map(alarm_kinds);
         let alarm = |kind: AlarmKind| {
-            let effect = match kind {
-                AlarmKind::NoSpace => "it accepts no writes, because a database has reached its quota",
-                AlarmKind::Corrupt => "members have different data",
-                AlarmKind::Unknown => "etcd has stopped some of its work",
-            };
             let name = &self.cluster.name;
             let helps = if kind == AlarmKind::NoSpace { format!("; {}", self.what_helps()) } else { String::new() };
             refusal!(Alarm, name, recover = Playbook::Recover;
-                "cluster {name} has the alarm {kind}, so {effect}: {recover} repairs it{helps}")
+                "{}: {recover} repairs it{helps}", alarm_cause(name, kind))
             .suggesting((kind == AlarmKind::NoSpace).then(|| self.usage_command()))
         };
-        kinds.into_iter().map(|kind| self.or_by_hand(alarm(kind))).dedup().collect()
+        kinds.map(|kind| self.or_by_hand(alarm(kind))).dedup().collect()
     }
 
     /// Advice that names a repair or, where that would refuse the members of another installer, the steps by hand.
@@ -209,60 +189,9 @@ impl ClusterStatus<'_> {
         perf::Measurements { perfs: perfs.collect(), compares: false }.findings()
     }
 
-    /// Hosts whose clock differs from that of most others.
-    fn clocks(&self) -> Vec<String> {
-        let mut clocks: Vec<i64> = self.seen.values().map(|seen| seen.clock).collect();
-        clocks.sort_unstable();
-        let Some(middle) = clocks.get(clocks.len() / 2) else { return Vec::new() };
-        let apart = self.seen.iter().map(|(host, seen)| (host, seen.clock - middle));
-        let message = |(host, seconds): (&&str, i64)| {
-            let (direction, seconds) = (if seconds < 0 { "behind" } else { "ahead of" }, seconds.abs());
-            format!(
-                "the clock of {host} is {seconds} s {direction} the others, so it may reject valid certificates, and its backups have wrong times: timedatectl on that host says whether it is synchronized"
-            )
-        };
-        apart.filter(|(_, seconds)| seconds.abs() > CLOCKS).map(message).collect()
-    }
-
     fn without_backups(&self) -> Option<String> {
         let has_none = self.seen.values().all(|seen| seen.backups.is_none() && !jobs::differs(seen, Job::Backup));
         (self.live.is_some() && has_none).then(|| jobs::without_backups(self.cluster))
-    }
-
-    /// Backups that fail, or are old.
-    fn backups(&self) -> Vec<String> {
-        let name = &self.cluster.name;
-        let known = || self.seen.iter().filter_map(|(host, seen)| Some((*host, seen, seen.backups.as_ref()?)));
-        let mut messages = Vec::new();
-        for ((host, _, backups), job) in known().cartesian_product(Job::ALL) {
-            let (what, unit) = (job.spec().noun, format!("etcd-{}", job.spec().name));
-            messages.extend(backups.error_of(job).map(|error| {
-                format!("the last {what} on {host} failed ({error}): more is in its journal: journalctl -u {unit}; systemctl start {unit} there repeats it")
-            }));
-        }
-        let age = |seen: &Observed, time: Option<&str>| Some((seen.clock - clock::read(time?)?.as_second()) / 86_400);
-        let copies = known().flat_map(|(_, seen, backups)| {
-            backups.destinations.iter().map(move |copied| (&copied.destination, age(seen, copied.taken_at.as_deref())))
-        });
-        for (destination, ages) in grouped(copies) {
-            let since = match ages.into_iter().flatten().min() {
-                Some(..OLD) => continue,
-                Some(days) => format!("for {days} days"),
-                None => "yet".to_owned(),
-            };
-            messages.push(format!(
-                "no backup of cluster {name} has arrived in {destination} {since}: try it with {}",
-                Playbook::Backup.run().limit(name)
-            ));
-        }
-        let newest = known().filter_map(|(_, seen, backups)| age(seen, backups.taken_at.as_deref()));
-        messages.extend(newest.min().filter(|days| *days >= OLD).map(|days| {
-            format!(
-                "the last backup of cluster {name} is {days} days old: systemctl list-timers on its hosts shows when the next one is due; take one now with {backup}",
-                backup = Playbook::Backup.run().limit(name).tag("etcd_backup_run")
-            )
-        }));
-        messages
     }
 
     /// Why a host of the inventory has no serving member, or will not have one after a restart.
@@ -354,33 +283,10 @@ impl ClusterStatus<'_> {
             self.cluster.name)
     }
 
-    /// The largest database, if it is near its quota.
-    fn full(&self) -> Option<String> {
-        let member_rows = self.member_rows();
-        let (share, row) =
-            member_rows.iter().filter_map(|row| Some((row.share()?, row))).max_by_key(|(share, _)| *share)?;
-        let name = &self.cluster.name;
-        let next = if row.fragmented {
-            self.defragmentation()
-        } else if let Some(own) = self.seen.values().find_map(Observed::supervised) {
-            format!("make room, or raise etcd_quota_backend_bytes, and {}", own.applying_quota())
-        } else {
-            format!("make room, or raise etcd_quota_backend_bytes and run {converge}", converge = Playbook::Etcd)
-        };
-        (share >= FULL).then(|| {
-            format!(
-                "the database of {} has {share} % of its quota, and at 100 % cluster {name} accepts no writes: {next}; {}",
-                row.name, self.what_helps()
-            )
-        })
-    }
-
     /// An unfinished upgrade.
     pub(crate) fn mixed(&self) -> Option<Refusal> {
         let name = &self.cluster.name;
-        let running = self.live.iter().flat_map(|live| &live.members).filter_map(|listed| listed.status.as_ref());
-        let versions: BTreeSet<Version> = running.filter_map(|status| status.version.parse().ok()).collect();
-        let (oldest, newest) = (versions.first()?, versions.last().filter(|_| versions.len() > 1)?);
+        let (oldest, newest) = &version_range(self.live.as_ref()?)?;
         if kubernetes::is_kubeadm(self.cluster, &self.seen) {
             return Some(refusal!(UpgradeUnfinished, name;
                 "the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with kubeadm upgrade node"));
@@ -425,12 +331,13 @@ impl ClusterStatus<'_> {
         };
         older.into_iter().map(restart).collect()
     }
+}
 
-    /// Databases with much unused space.
-    fn fragmented(&self) -> Option<String> {
-        let member_rows = self.member_rows();
-        let names: Vec<&str> = member_rows.iter().filter(|row| row.fragmented).map(|row| row.name.as_str()).collect();
-        (!names.is_empty())
-            .then(|| format!("much of the database of {} is unused: {}", names.join(", "), self.defragmentation()))
+/// The check to which a cause of an outage belongs.
+fn check_of(cause: &Refusal) -> Check {
+    match cause.code {
+        Code::SplitCluster => Check::Split,
+        Code::CertificateExpired => Check::Certificates,
+        _ => Check::Leader,
     }
 }

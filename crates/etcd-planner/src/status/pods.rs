@@ -1,14 +1,11 @@
 //! The findings about Kubernetes and its static pods, whose remedies are those of kubeadm and the kubelet.
 
 use super::ClusterStatus;
-use crate::kubernetes::{self, RENEW};
+use crate::kubernetes;
 use crate::observed::Observed;
 use crate::restoring::{under_way, unfinished};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::DataState;
-
-/// No run renews another tool's certificates, so the user needs time to plan that.
-const NOTICE_DAYS: i64 = 30;
 
 impl ClusterStatus<'_> {
     /// Pods that run clusters of their own. Their IDs do not show that, because they may be the same.
@@ -28,16 +25,11 @@ impl ClusterStatus<'_> {
         ))
     }
 
-    /// Certificates that expire soon, and pods that are down.
+    /// Pods that are down.
     pub(super) fn pods(&self) -> Vec<String> {
         let mut messages = Vec::new();
         let is_restoring = under_way(self.cluster, &self.seen).is_some();
         for (host, facts) in &self.seen {
-            let Some(own) = facts.supervised() else { continue };
-            let renew = facts.pod().map_or_else(|| format!("renew it with {}", own.tool), |_| RENEW.to_owned());
-            let days = facts.certificate_days().filter(|days| (0..NOTICE_DAYS).contains(days));
-            messages.extend(days.map(|days| format!("the certificate of {host} expires in {days} days: {renew}")));
-
             let Some(pod) = facts.pod() else { continue };
             if pod.control_plane_stopped && !is_restoring {
                 messages.push(format!(

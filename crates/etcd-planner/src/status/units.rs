@@ -1,15 +1,15 @@
-//! Units that do not run when they should: the member's at boot, and the timers of scheduled jobs.
+//! Units that are not as the inventory says: the member's at boot, and those of scheduled jobs.
 
 use super::ClusterStatus;
 use crate::jobs;
 use crate::observed::Observed;
 use etcd_advice::Playbook;
-use etcd_facts::{DataState, Difference, Job, Obstacle, Timer};
+use etcd_facts::{DataState, Difference, Job};
 use itertools::Itertools;
 
 impl ClusterStatus<'_> {
-    /// The messages about the units of all hosts.
-    pub(super) fn units(&self) -> Vec<String> {
+    /// Members that do not start at boot.
+    pub(super) fn disabled_units(&self) -> Vec<String> {
         let mut messages = Vec::new();
         for (host, seen) in &self.seen {
             let state = seen.unit.unit_file_state.as_str();
@@ -20,61 +20,16 @@ impl ClusterStatus<'_> {
                     converge = Playbook::Etcd.run().limit(host)
                 ));
             }
-            let timers = || seen.timers.iter().flatten().filter(|timer| !self.cluster.turns_off(timer.job));
-            let repairable = timers().filter(|timer| timer.timer.load_state == "masked" || !is_lost(seen, timer.job));
-            messages.extend(repairable.filter_map(|timer| self.idle(host, timer)));
-            messages.extend(timers().filter_map(|timer| self.overridden(host, timer)));
-            messages.extend(timers().filter_map(|timer| failed(host, seen, timer)));
         }
-        messages.extend(jobs::unscheduled(self.cluster, &self.seen));
-        messages.extend(self.out_of_step());
-        messages.extend(jobs::findings(self.cluster, &self.seen, is_news));
         messages
     }
 
-    /// Why a job does not run at its next time, or after the next boot.
-    fn idle(&self, host: &str, scheduled: &Timer) -> Option<String> {
-        let Timer { job, timer, .. } = scheduled;
-        let mut next = jobs::repairing(self.cluster, &self.seen, *job).to_string();
-        let obstacle = scheduled.obstacle()?;
-        if matches!(obstacle, Obstacle::Inactive | Obstacle::Disabled) && self.seen[host].host.has_other_installer() {
-            // Only the job's own role works there, and it would apply defaults.
-            next = format!("systemctl enable --now {} there", timer.name);
-        }
-        let cause = match obstacle {
-            Obstacle::Unknown(error) => format!("systemd cannot be queried ({error})"),
-            Obstacle::NotLoaded(unit) => {
-                if unit.load_state == "masked" {
-                    next = format!("systemctl unmask {} there, then {next}", unit.name);
-                }
-                format!("{} is {}", unit.name, unit.load_state)
-            }
-            Obstacle::Crashed => {
-                next = format!("journalctl -u {} there has the reason; for a damaged file: {next}", timer.name);
-                format!("{} has failed (systemd: {})", timer.name, timer.result)
-            }
-            Obstacle::Inactive => format!("{} is {}", timer.name, timer.active_state),
-            Obstacle::Disabled => format!("{} does not start at boot", timer.name),
-            Obstacle::Elapsed => {
-                next = format!("correct its schedule, and run {next}");
-                format!("{} has no next time", timer.name)
-            }
-            Obstacle::Missing(file) => format!("{file} is missing"),
-        };
-        Some(format!("{} on {host} will not run, because {cause}: {next}", job.title()))
-    }
-
-    /// Drop-ins are not ours, so no run removes them. A timer that gets other times while it runs may start its job at once.
-    fn overridden(&self, host: &str, Timer { job, overrides, timer, .. }: &Timer) -> Option<String> {
-        let (what, files) = (job.spec().noun, overrides.iter().map(|path| path.display()).join(" and "));
-        (!files.is_empty()).then(|| {
-            format!(
-                "a drop-in changes when the scheduled {what} on {host} runs, whatever the inventory says: systemctl stop {} there, \
-                 take the times out of {files}, and run {}",
-                timer.name,
-                jobs::repairing(self.cluster, &self.seen, *job)
-            )
-        })
+    /// Jobs that differ from the inventory, or between the members.
+    pub(super) fn differing_jobs(&self) -> Vec<String> {
+        let mut messages = jobs::unscheduled(self.cluster, &self.seen);
+        messages.extend(self.out_of_step());
+        messages.extend(jobs::findings(self.cluster, &self.seen, is_news));
+        messages
     }
 
     /// Members whose backups start at different times, so that none takes over for another.
@@ -88,29 +43,8 @@ impl ClusterStatus<'_> {
     }
 }
 
-/// Whether the job lacks a file that no run can put back. Its difference has the advice.
-fn is_lost(observed: &Observed, job: Job) -> bool {
-    observed.job_differences.iter().any(|(other, difference)| {
-        [job, job.spec().base].contains(other) && matches!(difference, Difference::Blocked { lost: Some(_), .. })
-    })
-}
-
 /// A timer that does not run has a finding with the cause.
 fn is_news(observed: &Observed, job: Job, difference: &Difference) -> bool {
     let is_idle = observed.timers.iter().flatten().any(|timer| timer.job == job && timer.obstacle().is_some());
     observed.data.state == DataState::Member && !(is_idle && matches!(difference, Difference::Outdated(_)))
-}
-
-/// A failed run that has left no reason in a status file, for example because it did not start.
-fn failed(host: &str, seen: &Observed, timer: &Timer) -> Option<String> {
-    let reason = seen.backups.as_ref().and_then(|backups| backups.error_of(timer.job));
-    let service = &timer.service;
-    let unit = service.name.trim_end_matches(".service");
-    (service.active_state == "failed" && reason.is_none() && !timer.job.is_service()).then(|| {
-        format!(
-            "the last {} on {host} failed (systemd: {}): journalctl -u {unit} there has the reason, and systemctl start {unit} repeats it",
-            timer.job.spec().noun,
-            service.result
-        )
-    })
 }

@@ -5,6 +5,7 @@ use crate::status::{FULL, WORTH};
 use etcd_advice::{Invocation, Playbook};
 use etcd_facts::Force;
 use etcd_facts::usage::Breakdown;
+use etcd_report::checks::Check;
 use etcd_report::usage::{bytes, label};
 use itertools::Itertools;
 
@@ -45,7 +46,7 @@ pub(super) fn finding(cluster: Option<&str>, database: &Breakdown) -> Finding {
             cluster.map_or_else(|| by_hand(remedy, database), |cluster| next_step(remedy, cluster, database, limit));
         message = format!("{message}: {next}");
     }
-    Finding { urgency, message }
+    Finding::new(Check::Usage, urgency, message)
 }
 
 fn largest(database: &Breakdown) -> Option<String> {

@@ -3,6 +3,7 @@
 use super::repeats;
 use crate::report::{Finding, Urgency};
 use etcd_facts::usage::{Breakdown, Group, Groups};
+use etcd_report::checks::Check;
 use etcd_report::usage::{Change, Growth};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -30,7 +31,7 @@ pub(super) fn reversed(growth: &Growth) -> Option<Finding> {
         "{} in etcd_usage_since has the higher revision: it is the later one, or belongs to another cluster",
         growth.since
     );
-    (growth.revisions < 0).then_some(Finding { urgency: Urgency::Note, message })
+    (growth.revisions < 0).then_some(Finding::new(Check::Usage, Urgency::Note, message))
 }
 
 /// The groups that have certainly changed.

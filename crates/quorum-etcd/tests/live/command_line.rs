@@ -1,7 +1,9 @@
 //! The command line, as a person types it. etcdctl, etcdutl and kubectl say whether it is right.
 
+mod endpoints;
 mod files;
 mod forms;
+mod health;
 mod jobs;
 mod kubernetes;
 mod recordings;

@@ -26,9 +26,9 @@ _etcd_variables: >-  # noqa: var-naming[no-role-prefix]
   etcd_restore_time etcd_restore_timeline etcd_restore_until etcd_rm_data etcd_rm_pkg
   etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox
   etcd_seq etcd_snapshot etcd_snapshot_cluster_id etcd_status_format etcd_status_html
-  etcd_status_strict etcd_targets_dir etcd_timeout etcd_tls etcd_upgrade_path
-  etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since etcd_usage_top etcd_version
-  etcd_zone
+  etcd_status_json etcd_status_strict etcd_targets_dir etcd_timeout etcd_tls
+  etcd_upgrade_path etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since etcd_usage_top
+  etcd_version etcd_zone
 _etcd_secrets: >-  # noqa: var-naming[no-role-prefix]
   etcd_consumers etcd_root_password etcd_root_password_previous etcd_users
 _etcd_play: >-  # noqa: var-naming[no-role-prefix]
@@ -53,9 +53,9 @@ _etcd_play: >-  # noqa: var-naming[no-role-prefix]
   etcd_restore_time etcd_restore_timeline etcd_restore_until etcd_rm_data etcd_rm_pkg
   etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox
   etcd_seq etcd_snapshot etcd_snapshot_cluster_id etcd_status_format etcd_status_html
-  etcd_status_strict etcd_targets_dir etcd_timeout etcd_tls etcd_upgrade_path
-  etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since etcd_usage_top etcd_version
-  etcd_zone
+  etcd_status_json etcd_status_strict etcd_targets_dir etcd_timeout etcd_tls
+  etcd_upgrade_path etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since etcd_usage_top
+  etcd_version etcd_zone
 # What one run is to do. A suggested command repeats no file with one of these.
 _etcd_requests: >-  # noqa: var-naming[no-role-prefix]
   etcd_adopt_inventory etcd_clean etcd_force etcd_history_limit etcd_history_since
@@ -153,6 +153,8 @@ _etcd_parsed_status_format: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_status_format | default(etcd_status_format) | default("text") }}
 _etcd_parsed_status_html: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_status_html | default(etcd_status_html) | default("") }}
+_etcd_parsed_status_json: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_status_json | default(etcd_status_json) | default("") }}
 _etcd_parsed_status_strict: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_status_strict | default(etcd_status_strict) | default(false) }}
 _etcd_parsed_targets_dir: >-  # noqa: var-naming[no-role-prefix]

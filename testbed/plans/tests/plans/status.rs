@@ -17,7 +17,11 @@ fn findings(plan: &Value) -> Vec<(&str, &str)> {
 
 #[test]
 fn a_healthy_cluster_needs_nothing() {
-    let plan = healthy().plan();
+    let mut arguments = healthy().arguments(&[]);
+    for facts in arguments["observed"].as_object_mut().unwrap().values_mut() {
+        (facts["space"], facts["timers"]) = (json!({ "data": 1_u64 << 40, "wal": null }), json!([]));
+    }
+    let plan: Value = crate::run(arguments).unwrap().values.into();
     assert_eq!((findings(&plan), &plan["critical"]), (Vec::new(), &json!(false)));
     let report: Vec<&str> = plan["report"].as_array().unwrap().iter().map(|line| line.as_str().unwrap()).collect();
     assert_eq!(report[0], "cluster etcd serves, with 3 of 3 members");
@@ -42,6 +46,57 @@ fn each_finding_has_the_next_step(scene: Scene, urgency: &str, what: &str, next:
     assert!(found.iter().any(wanted), "{found:#?}");
     let lacks_a_voter = scene.members.iter().any(|member| !member.serves);
     assert_eq!(plan["critical"], urgency == "critical" || lacks_a_voter);
+}
+
+/// The status of a healthy cluster, after a change to the facts of each host.
+fn edited(edit: impl Fn(usize, &mut Value)) -> Value {
+    let mut arguments = healthy().arguments(&[]);
+    for index in 0..3 {
+        edit(index, &mut arguments["observed"][healthy().host(index)]);
+    }
+    crate::run(arguments).unwrap().values.into()
+}
+
+#[track_caller]
+fn assert_critical(plan: &Value, code: &str, part: &str) {
+    let found = plan["status"]["etcd"]["findings"].as_array().unwrap().iter().find(|finding| finding["code"] == code);
+    let is_named =
+        found.is_some_and(|one| one["urgency"] == "critical" && one["message"].as_str().unwrap().contains(part));
+    assert!(is_named && plan["critical"] == true, "{plan:#}");
+}
+
+#[test]
+fn members_whose_data_differs_are_critical() {
+    let one = healthy().with(1, |member| member.hash = 8);
+    assert_critical(&one.plan(), "data", "the data of etcd-2 (2) differs");
+    assert_critical(&one.with(2, |member| member.hash = 9).plan(), "data", "no majority");
+
+    let shorter = edited(|_, facts| {
+        let hashes = &mut facts["cluster"]["hashes"];
+        (hashes["revisions"], hashes["incomplete"]) = (json!({ "1": 6, "2": 6, "3": 5 }), json!(["3"]));
+    });
+    assert_critical(&shorter, "data", "the data of etcd-3 (3) differs");
+}
+
+#[test]
+fn a_comparison_that_has_failed_is_reported_as_not_made() {
+    let plan = edited(|_, facts| {
+        (facts["cluster"]["hashes"], facts["cluster"]["not_compared"]) = (Value::Null, json!("no room"))
+    });
+    assert_eq!(plan["status"]["etcd"]["not_checked"][0], json!({ "code": "data", "reason": "no room" }));
+    assert!(plan["report"].to_string().contains("not checked: data (no room)"), "{plan:#}");
+}
+
+#[test]
+fn hosts_that_form_several_clusters_are_critical() {
+    let twins = edited(|_, facts| {
+        facts["data"]["member_id"] = json!("1");
+        facts["cluster"]["members"].as_array_mut().unwrap().truncate(1);
+    });
+    assert_critical(&twins, "split", "3 separate clusters");
+
+    let minority = edited(|index, facts| facts["cluster"]["id"] = json!(if index == 2 { "other" } else { "etcd" }));
+    assert_critical(&minority, "split", "10.0.0.3 (ID other");
 }
 
 #[test_case(3, 1, true)]

@@ -27,7 +27,7 @@ fn the_exit_code_follows_the_health_and_no_advertised_url_is_asked() {
 
     cluster.member(1).kill();
     for line in [first.as_str(), "quorum-etcd status"] {
-        wait_for("a new leader", || shell.run(line).out.contains("serves, with 2 of 3 members; no voter is spare"));
+        wait_for("a new leader", || shell.run(line).out.contains("has no spare voter: 2 of 3 serve"));
         assert_eq!(shell.run(line).code, 2);
     }
     cluster.member(2).kill();
@@ -54,7 +54,7 @@ fn a_full_database_is_critical_and_the_steps_of_usage_end_that() {
 
     let full = shell.run("quorum-etcd status");
     assert!(
-        full.code == 2 && full.out.contains("alarm NOSPACE, so it accepts no writes: quorum-etcd usage shows"),
+        full.code == 2 && full.out.contains("alarm NOSPACE, so it accepts no writes, because a database has reached its quota: quorum-etcd usage shows"),
         "{full:?}"
     );
     let flag = format!("unset ETCDCTL_ENDPOINTS; quorum-etcd --endpoints {}", cluster.endpoints()[0]);

@@ -1,17 +1,18 @@
-//! What the recorders report. Whether they are installed and run is among the findings about units.
+//! What the recorders report. Whether they are installed and run is among the findings about jobs.
 
-use super::ClusterStatus;
-use crate::observed::Observed;
+use super::backups::NO_JOBS_READ;
+use super::{Checks, HostFacts, Remedy};
 use crate::report::{Finding, Urgency};
 use ansible_protocol::clock;
 use etcd_advice::Playbook;
 use etcd_facts::Job;
 use etcd_facts::recorder::{RecorderStatus, STALE_SECONDS, Shipped, shared_with};
+use etcd_report::checks::Check;
 use jiff::Timestamp;
 use std::collections::BTreeSet;
 
 /// By how many seconds a recorder may be behind its cluster.
-pub(super) const LAG: u64 = 60;
+const LAG: u64 = 60;
 /// The same for a destination.
 const COPY_LAG: u64 = 300;
 /// For how many seconds a gap is a warning. Nothing fills it, so it is a note afterwards.
@@ -21,21 +22,32 @@ const JOURNAL: &str = "journalctl -u etcd-recorder there";
 /// From one time to another.
 type Period = (Timestamp, Timestamp);
 
-impl ClusterStatus<'_> {
-    /// The findings about the recording.
-    pub(super) fn recording(&self) -> Vec<Finding> {
-        if self.cluster.turns_off(Job::Recorder) {
-            return Vec::new();
+impl HostFacts {
+    fn recorder(&self) -> Option<&RecorderStatus> {
+        self.backups.as_ref()?.recorder.as_ref()
+    }
+}
+
+impl Checks<'_> {
+    pub(super) fn recording(&mut self) {
+        if !self.has_read_jobs() {
+            return self.skip(Check::Recording, NO_JOBS_READ);
         }
-        let running = self.seen.iter().filter(|(_, facts)| has_running_recorder(facts));
-        let messages = running.flat_map(|(host, facts)| self.of_recorder(host, facts)).chain(self.of_destinations());
-        messages.map(|message| Finding { urgency: Urgency::Warning, message }).chain(self.gaps()).collect()
+        let running = self.evidence.hosts.iter().filter(|facts| has_running_recorder(facts));
+        let messages = Vec::from_iter(running.flat_map(|facts| self.of_recorder(facts)).chain(self.of_destinations()));
+        self.add(Check::Recording, Urgency::Warning, messages);
+
+        if self.evidence.has_all_hosts {
+            self.findings.extend(self.gaps());
+        } else {
+            self.skip(Check::Recording, "not all hosts were read");
+        }
     }
 
     /// Destinations that have lost the recording, or that a parent shares. One host may know only a base that has expired.
     fn of_destinations(&self) -> BTreeSet<String> {
-        let running = self.seen.values().filter(|facts| has_running_recorder(facts));
-        let all = Vec::from_iter(running.filter_map(Observed::recorder).flat_map(|status| &status.destinations));
+        let running = self.evidence.hosts.iter().filter(|facts| has_running_recorder(facts));
+        let all = Vec::from_iter(running.filter_map(HostFacts::recorder).flat_map(|status| &status.destinations));
 
         let mut messages = BTreeSet::new();
         for Shipped { destination, has_base, parent, .. } in &all {
@@ -45,13 +57,14 @@ impl ClusterStatus<'_> {
                 messages.insert(format!(
                     "{destination} has lost the base of the recording of cluster {}: find out what deletes files there; the \
                      recorders upload it again after their next listing, or at once after systemctl restart etcd-recorder on the leader",
-                    self.cluster.name));
+                    self.evidence.name));
             }
         }
         messages
     }
 
-    fn of_recorder(&self, host: &str, facts: &Observed) -> Vec<String> {
+    fn of_recorder(&self, facts: &HostFacts) -> Vec<String> {
+        let host = &facts.name;
         let Some(status) = facts.recorder().filter(|status| status.age(facts.clock) <= STALE_SECONDS) else {
             let since = facts.recorder().map_or("yet".to_owned(), |status| format!("since {}", status.updated_at));
             return vec![format!(
@@ -60,15 +73,14 @@ impl ClusterStatus<'_> {
             )];
         };
         // A member that does not serve has a finding of its own.
-        let can_record = facts.serving && self.live.is_some() && !status.is_learner;
+        let can_record = facts.serving && self.evidence.serves == Some(true) && !status.is_learner;
         let mut messages = Vec::from_iter(self.behind(host, status).filter(|_| can_record));
         messages.extend(status.destinations.iter().filter_map(|shipped| unshipped(host, shipped)));
         if status.is_shortened {
             let oldest = status.oldest.as_ref().map(|time| format!(", and begins at {time}")).unwrap_or_default();
             messages.push(format!(
-                "the recording on {host} was shortened for lack of room{oldest}: free space in etcd_backup_dir, or \
-                 lower etcd_recording_keep and run {}",
-                crate::jobs::repairing(self.cluster, &self.seen, Job::Recorder)
+                "the recording on {host} was shortened for lack of room{oldest}: {}",
+                self.next_step(Remedy::ExtendRecording)
             ));
         }
         messages
@@ -81,36 +93,35 @@ impl ClusterStatus<'_> {
                 format!("{state} ({error}): it keeps trying, so correct the cause; {JOURNAL} has more")
             }
             None if status.lag_seconds <= LAG => return None,
-            None if status.is_recording => format!(
-                "is {} s behind its cluster: check the disk of etcd_backup_dir, and its member with {}",
-                status.lag_seconds,
-                Playbook::Status.run().limit(&self.cluster.name).tag("etcd_perf")
-            ),
+            None if status.is_recording => {
+                format!("is {} s behind its cluster: {}", status.lag_seconds, self.next_step(Remedy::MeasureRecorder))
+            }
             None => format!("does not record yet: wait until it has saved a snapshot; {JOURNAL} has more"),
         };
         Some(format!("the recorder on {host} {problem}"))
     }
 
-    /// The gaps that all members have. A host that has not answered may cover them.
+    /// The gaps that all members have.
     fn gaps(&self) -> Option<Finding> {
-        let gaps = uncovered(&Vec::from_iter(self.seen.values().filter_map(Observed::recorder)));
-        let (from, to) = gaps.last().filter(|_| self.seen.len() == self.cluster.members.len())?;
-        let (name, now) = (&self.cluster.name, self.seen.values().map(|facts| facts.clock).max()?);
+        let gaps = uncovered(&Vec::from_iter(self.evidence.hosts.iter().filter_map(HostFacts::recorder)));
+        let (from, to) = gaps.last()?;
+        let (name, now) = (&self.evidence.name, self.evidence.hosts.iter().map(|facts| facts.clock).max()?);
         let earlier = if gaps.len() > 1 { format!(" (the last of {} gaps)", gaps.len()) } else { String::new() };
         let message = format!(
             "no member of cluster {name} has recorded the time between {from} and {to}{earlier}: journalctl -u \
              etcd-recorder on them has the reason; to see what can be restored: {}",
             Playbook::Backup.run().limit(name).tag("etcd_list")
         );
-        Some(Finding { urgency: if now - to.as_second() < RECENT { Urgency::Warning } else { Urgency::Note }, message })
+        let urgency = if now - to.as_second() < RECENT { Urgency::Warning } else { Urgency::Note };
+        Some(Finding::new(Check::Recording, urgency, message))
     }
 }
 
-fn has_running_recorder(facts: &Observed) -> bool {
+fn has_running_recorder(facts: &HostFacts) -> bool {
     facts.timers.iter().flatten().any(|units| units.job == Job::Recorder && units.service.is_active())
 }
 
-pub(super) fn unshipped(host: &str, Shipped { destination, lag_seconds, error, .. }: &Shipped) -> Option<String> {
+fn unshipped(host: &str, Shipped { destination, lag_seconds, error, .. }: &Shipped) -> Option<String> {
     match error {
         Some(error) => Some(format!(
             "the recorder on {host} cannot copy to {destination} ({error}): correct that, and it sends what is missing"

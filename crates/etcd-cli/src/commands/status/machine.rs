@@ -1,0 +1,87 @@
+//! The facts that this machine gives the checks of health: the disks of the members on it, its jobs, and the client certificate.
+
+use ansible_protocol::clock;
+use etcd_cluster::connection::{Connection, has_tls};
+use etcd_cluster::membership::address::share_url;
+use etcd_facts::{Facts, Holds, Live};
+use etcd_host::facts::{Running, running};
+use etcd_host::space;
+use etcd_observed::info;
+use etcd_planner::health::{Disk, Evidence, Expiry, HostFacts};
+use serde_json::json;
+use std::path::Path;
+
+const NAME: &str = "this host";
+
+/// `is_own` is whether the endpoints are those of this host's member.
+pub(super) fn add(evidence: &mut Evidence, connection: &Connection, is_own: bool) {
+    evidence.certificates.extend(client_certificate(connection));
+
+    let processes = running().unwrap_or_default();
+    let mut disks = Vec::from_iter(processes.iter().filter_map(|process| disk_of(process, evidence.live.as_ref()?)));
+    if is_own && disks.is_empty() {
+        disks.extend(configured_disk());
+    }
+
+    if let Some(facts) = is_own.then(|| facts(connection, disks.first())).flatten() {
+        evidence.hosts = vec![HostFacts::of(NAME, &facts)];
+        evidence.has_all_hosts = evidence.members.len() == 1;
+    }
+    for disk in disks {
+        evidence.add_disk(disk);
+    }
+}
+
+fn client_certificate(connection: &Connection) -> Option<Expiry> {
+    let path = connection.client_cert.as_ref().filter(|_| connection.endpoints.iter().any(|url| has_tls(url)))?;
+    let expiry = etcd_pki::ca::expiry(path, connection.ca_cert.as_deref().unwrap_or(Path::new("")))?;
+    let end = expiry.certificate.min(expiry.authority.unwrap_or(i64::MAX));
+    Some(Expiry::at(format!("this client, {},", path.display()), end, clock::now().as_second()))
+}
+
+/// The disk of a process, if that is a member of the cluster. With etcd's default peer URL, other clusters have the same IDs.
+fn disk_of(running: &Running, live: &Live) -> Option<Disk> {
+    let Holds::Member { member_id, cluster_id } = &running.process.holds else { return None };
+    let listed = live.members.iter().find(|listed| listed.id == *member_id && live.id == *cluster_id)?;
+    let settings = running.process.settings.known();
+    if settings.is_some_and(|settings| !share_url(&settings.advertise_client_urls, &listed.client_urls)) {
+        return None;
+    }
+    Some(Disk {
+        member: listed.name.clone(),
+        host: NAME.to_owned(),
+        data_dir: running.process.data_dir.display().to_string(),
+        wal_dir: settings.and_then(|settings| Some(settings.wal_dir.as_ref()?.display().to_string())),
+        space: space::observe(&running.data_dir, running.wal_dir.as_deref())?,
+    })
+}
+
+/// The disk of this host's member if that does not run, as after its disk has filled up.
+fn configured_disk() -> Option<Disk> {
+    let settings = space::configured(Path::new(space::CONFIG_FILE))?;
+    Some(Disk {
+        host: NAME.to_owned(),
+        data_dir: settings.data_dir.display().to_string(),
+        wal_dir: settings.wal_dir.as_ref().map(|path| path.display().to_string()),
+        space: space::observe(&settings.data_dir, settings.wal_dir.as_deref())?,
+        member: settings.name,
+    })
+}
+
+/// The facts of the host, as the playbook and the metrics get them.
+fn facts(connection: &Connection, disk: Option<&Disk>) -> Option<Facts> {
+    let options = json!({
+        "endpoints": connection.endpoints,
+        "ca_cert": connection.ca_cert,
+        "client_cert": connection.client_cert,
+        "client_key": connection.client_key,
+        "data_dir": disk.map(|disk| &disk.data_dir),
+        "wal_dir": disk.map(|disk| &disk.wal_dir),
+        "cluster": false,
+        "timers": true,
+        "timeout": connection.dial_timeout,
+    });
+    let mut options = options.as_object()?.clone();
+    options.retain(|_, value| !value.is_null());
+    info::observe(&mut info::TABLE.parameters(options).0.ok()?).ok()
+}

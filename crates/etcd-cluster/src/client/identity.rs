@@ -1,0 +1,55 @@
+//! Who answers at an endpoint. A load balancer passes each connection to another member, and members of different clusters may
+//! have the same ID.
+
+use super::{MemberClient, transport};
+use crate::connection::{Session, has_tls};
+use crate::{hex, view};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
+
+/// How many connections may be needed until a balancer that chooses at random has led to a certain member.
+pub(crate) const BALANCED_CONNECTIONS: usize = 48;
+
+impl Session {
+    /// Connects to the member with this ID. Only an endpoint of the command line may be a load balancer.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the URL does not answer, or only other members answer there.
+    pub async fn connect_member(&self, url: &str, id: u64) -> Result<MemberClient, Failure> {
+        for _ in 0..if self.only_endpoints { BALANCED_CONNECTIONS } else { 1 } {
+            let client = self.connect(url).await?;
+            if view::status(&client).await?.0 == id {
+                return Ok(client);
+            }
+        }
+        Err(refused!(MemberNotReady; "{url} does not lead to member {}", hex(id)))
+    }
+
+    /// When the server's certificate expires, or one that it sends with it, in seconds since 1970. `None` without TLS or an answer.
+    pub async fn certificate_end(&self, endpoint: &str) -> Option<i64> {
+        let config = self.tls.as_ref().filter(|_| has_tls(endpoint))?.config.clone().ok()?;
+        tokio::time::timeout(self.dial_timeout(), Box::pin(transport::certificate_end(endpoint, config))).await.ok()?
+    }
+}
+
+impl MemberClient {
+    /// Whether two processes answer under one member ID. A process counts the requests for its metrics, so three requests that
+    /// alternate between the clients show rising counts only if they reach the same one. `false` without metrics.
+    pub async fn is_twin_of(&self, other: &Self) -> bool {
+        let counts = [self.scrapes().await, other.scrapes().await, self.scrapes().await];
+        let [Some(first), Some(second), Some(third)] = counts else { return false };
+        let is_same_id = first.0 == second.0 && second.0 == third.0;
+        is_same_id && !(first.1 < second.1 && second.1 < third.1)
+    }
+
+    /// The line with the member's ID, and how often its metrics were read, from the same page.
+    async fn scrapes(&self) -> Option<(String, f64)> {
+        let metrics = self.metrics().await.ok()?;
+        let id = metrics.lines().find(|line| line.starts_with("etcd_server_id{"))?;
+        let count = metrics
+            .lines()
+            .find_map(|line| line.strip_prefix("promhttp_metric_handler_requests_total{code=\"200\"} "))?;
+        Some((id.to_owned(), count.parse().ok()?))
+    }
+}

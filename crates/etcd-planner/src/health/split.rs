@@ -1,0 +1,70 @@
+//! Members that form several clusters. IDs alone do not show that: `force-new-cluster` keeps the cluster ID, and members that
+//! start with etcd's default peer URL all have the same member ID too.
+
+use super::{Checks, NOT_SERVING, Remedy};
+use etcd_report::checks::Check;
+use etcd_report::text::Urgency;
+use itertools::Itertools;
+
+/// A cluster that has a leader, as one host or endpoint sees it. IDs are in hexadecimal.
+#[derive(Clone, Debug)]
+pub struct Witness {
+    /// The host or the endpoint.
+    pub source: String,
+    /// The cluster ID.
+    pub cluster_id: String,
+    /// The ID of the leader.
+    pub leader: String,
+    /// The IDs in its member list.
+    pub members: Vec<String>,
+    /// The ID of the member that runs there, if one does.
+    pub member_id: Option<String>,
+    /// The same for all witnesses that reach the same process.
+    pub process: String,
+}
+
+impl Witness {
+    fn contradicts(&self, other: &Self) -> bool {
+        let is_twin = self.member_id.is_some() && self.member_id == other.member_id && self.process != other.process;
+        let know_leaders = self.members.contains(&other.leader) && other.members.contains(&self.leader);
+        self.cluster_id != other.cluster_id || is_twin || !know_leaders
+    }
+}
+
+impl Checks<'_> {
+    pub(super) fn split(&mut self) {
+        let evidence = self.evidence;
+        if evidence.witnesses.is_empty() && !self.has_finding(Check::Split) {
+            return self.skip(Check::Split, NOT_SERVING);
+        }
+        let clusters = clusters(&evidence.witnesses);
+        if clusters.len() < 2 || self.has_finding(Check::Split) {
+            return;
+        }
+
+        let message = format!(
+            "the members form {} separate clusters, so clients see different data: {}; {}",
+            clusters.len(),
+            clusters.iter().map(|witnesses| describe(witnesses)).join(", "),
+            self.next_step(Remedy::KeepOneCluster)
+        );
+        self.add(Check::Split, Urgency::Critical, [message]);
+    }
+}
+
+/// The witnesses of each cluster.
+fn clusters(witnesses: &[Witness]) -> Vec<Vec<&Witness>> {
+    let mut clusters: Vec<Vec<&Witness>> = Vec::new();
+    for witness in witnesses {
+        match clusters.iter_mut().find(|others| others.iter().all(|other| !witness.contradicts(other))) {
+            Some(others) => others.push(witness),
+            None => clusters.push(vec![witness]),
+        }
+    }
+    clusters
+}
+
+fn describe(witnesses: &[&Witness]) -> String {
+    let sources = witnesses.iter().map(|witness| &witness.source).join(" and ");
+    format!("{sources} (ID {}, leader {})", witnesses[0].cluster_id, witnesses[0].leader)
+}
