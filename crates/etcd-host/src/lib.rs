@@ -26,6 +26,8 @@ pub mod fapolicyd;
 pub mod files;
 /// firewalld and ufw.
 pub mod firewall;
+/// The rules that keep secrets out of git.
+pub mod git;
 /// The settings of any running etcd, and the connection to it.
 pub mod instance;
 /// kubeadm's static pods.

@@ -7,7 +7,7 @@ use crate::{chain, issue, pem, renewal, rotation};
 use ansible_protocol::{Context, Diff, Failure, Fault, Object, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_facts::Force;
-use etcd_host::files;
+use etcd_host::{files, git};
 use jiff::Timestamp;
 use serde_json::json;
 use std::fs::{DirBuilder, File};
@@ -107,6 +107,7 @@ fn ensure_one(
     if let Some(found) = load(dir, None, now)? {
         return Ok((Some(found), incomplete));
     }
+    git::ignore_directory(dir).map_err(|error| unwritable(dir, &error))?;
     make(dir, params, now)?;
     let made = load(dir, None, now)?;
     Ok((made, true))

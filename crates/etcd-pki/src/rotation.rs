@@ -11,7 +11,7 @@ use crate::{disk, issue, pem};
 use ansible_protocol::{Context, Failure, Outcome, clock};
 use etcd_advice::refused;
 use etcd_facts::Rotation;
-use etcd_host::files;
+use etcd_host::{files, git};
 use jiff::Timestamp;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -100,6 +100,8 @@ fn step(dir: &Path, mut all: Vec<Certificate>, progress: Rotation, now: Timestam
     files::write_atomic(&dir.join(CERTIFICATE), text.as_bytes(), None, 0o644)?;
     if progress != Rotation::Created {
         files::write_atomic(&dir.join(KEY), &std::fs::read(new_key(dir))?, None, 0o600)?;
+        // The old key may have been encrypted, and so an exception.
+        git::ignore_directory(dir)?;
     }
     if progress == Rotation::Replaced {
         let retired = dir.join(format!("retired-{}", clock::compact(now)));
