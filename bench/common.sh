@@ -26,6 +26,8 @@ fresh() {
     ansible-playbook -i "$inventory" bench/floor.yml >>"$log" 2>&1
 }
 
+root_password() { testbed/hosts exec "$bed" etcd-1 cat /etc/etcd/etcd.pass; }
+
 # The seconds that a command takes. Its output goes to the log, and its failure ends the run.
 seconds() {
     local start=$EPOCHREALTIME

@@ -10,7 +10,7 @@
         client_cert: /etc/etcd/server.crt
         client_key: /etc/etcd/server.key
         login_user: root
-        login_password: Etcd.Root
+        login_password: "{{ lookup('ansible.builtin.file', inventory_dir ~ '/files/pki/passwords/etcd') }}"
         prefix: /bench/
         keys: "{{ dict.fromkeys(range(10000) | map('string'), value) }}"
       tags: [module]

@@ -41,6 +41,8 @@ mod etcd_member;
 mod etcd_metrics;
 /// Configures Prometheus and VictoriaMetrics for etcd clusters.
 mod etcd_monitor;
+/// Keeps the root password of a cluster on the controller.
+mod etcd_password;
 /// Measures how fast an etcd member is, and how fast its cluster writes.
 mod etcd_perf;
 /// Plans what a run does to clusters, and refuses what is not safe.
@@ -89,6 +91,7 @@ module!(EtcdMaintenance, etcd_maintenance::SPEC, maintenance::Params, maintenanc
 module!(EtcdMember, etcd_member::SPEC, member::Params, member::run);
 module!(EtcdMetrics, etcd_metrics::SPEC, etcd_scheduled::MetricsParams, etcd_scheduled::run_metrics);
 module!(EtcdMonitor, etcd_monitor::SPEC, etcd_monitoring::Params, etcd_monitoring::run);
+module!(EtcdPassword, etcd_password::SPEC, etcd_pki::password::Params, etcd_pki::password::run);
 module!(EtcdPerf, etcd_perf::SPEC, etcd_observed::perf::Params, etcd_observed::perf::run);
 module!(EtcdPlan, etcd_plan::SPEC, etcd_planner::Params, etcd_planner::run);
 module!(EtcdPreflight, etcd_preflight::SPEC, etcd_observed::preflight::Params, etcd_observed::preflight::run);

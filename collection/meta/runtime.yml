@@ -60,6 +60,8 @@ plugin_routing:
       action_plugin: quorum.etcd.native
     etcd_monitor:
       action_plugin: quorum.etcd.native
+    etcd_password:
+      action_plugin: quorum.etcd.native
     etcd_perf:
       action_plugin: quorum.etcd.native
     etcd_plan:

@@ -53,6 +53,7 @@ sections:
       - refusals
       - overrides
       - files
+      - passwords
       - connections
       - snapshots
       - segments

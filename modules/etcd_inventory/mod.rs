@@ -6,7 +6,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
     summary: "Turns the inventory into etcd clusters of named members",
     description: &[
-        "Runs on the controller, once for all hosts; connects to nothing and changes nothing.",
+        "Runs on the controller, once for all hosts, and connects to nothing. With O(run_dir), it keeps the directories of secrets and snapshots there out of git.",
         "Returns the name and the URLs of each member and the C(initial-cluster) of its cluster, and checks the variables of all hosts. M(quorum.etcd.etcd_plan) uses the result.",
         "One message reports all problems of all hosts.",
     ],
@@ -16,7 +16,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("resolved", "dict", "O(resolved), for the next call."),
-        Ret::new("unresolved", "dict", "With O(resolves), the C(names) that these C(hosts) have to resolve first, if there are any. With O(gathers), C(facts) if theirs are needed first."),
+        Ret::new("unresolved", "dict", "With O(resolves), the C(names) that these C(hosts) have to resolve first, if there are any, and C(password) if they have to return root's too. With O(gathers), C(facts) if theirs are needed first."),
         Ret::new("clusters", "dict", "Each cluster: C(members), C(hosts), C(endpoints), C(initial_cluster), C(names), C(token), and C(bootstrap_problems): why authentication could not be enabled if it were created."),
         Ret::new("hosts", "dict", include_str!("docs/returned_hosts.txt")),
         Ret::new("releases", "list", "The versions of which the controller has an archive, if C(etcd_archive) is a path with C({version})."),

@@ -13,6 +13,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("names", Kind::List(&Kind::Str), &["The host names."]).required(),
         Opt::new("config_file", Kind::Path, &["The member's configuration file, which need not exist."])
             .default(Default::Str("/etc/etcd/etcd.conf")),
+        Opt::new(
+            "password",
+            Kind::Bool,
+            &["Whether to return the root password in F(/etc/etcd/etcd.pass) too. Give such a task C(no_log)."],
+        )
+        .default(Default::Bool(false)),
     ],
     fragments: &[],
     rules: &[],
@@ -20,9 +26,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     diff_mode: Support::NotApplicable,
     notes: &[],
     examples: include_str!("docs/examples.yml"),
-    returns: &[Ret::new("etcd", "dict", "What the host knows.").contains(&[
-        Ret::new("addresses", "list", "The IP addresses of its interfaces."),
-        Ret::new("names", "dict", "The IP addresses of each name; none for a name that it does not know."),
-        Ret::new("members", "dict", "The peer URL of each member in O(config_file), by its name."),
-    ])],
+    returns: &[
+        Ret::new("etcd", "dict", "What the host knows.").contains(&[
+            Ret::new("addresses", "list", "The IP addresses of its interfaces."),
+            Ret::new("names", "dict", "The IP addresses of each name; none for a name that it does not know."),
+            Ret::new("members", "dict", "The peer URL of each member in O(config_file), by its name."),
+        ]),
+        Ret::new("password", "str", "The root password that the host has, or null.").when("O(password)"),
+    ],
 };

@@ -2,6 +2,7 @@
 # Scheduled backups: what goes wrong is reported, and a drill restores a snapshot.
 ansible:
   env:
+    ROOT_PASSWORD: Etcd.Root
     HOSTS: --count 3
 scenario:
   name: backup

@@ -3,6 +3,7 @@
 # all applications know the members that there are.
 ansible:
   env:
+    ROOT_PASSWORD: Etcd.Root
     ETCD: '3.5'
     HOSTS: --count 5
 scenario:

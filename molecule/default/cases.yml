@@ -56,7 +56,10 @@ steps:
     playbook: etcd-backup.yml
     args: [-t, "all,etcd_fetch"]
     says: [took /var/backups/etcd/etcd-etcd-]
-    proves: cp {{ bed_dir }}/files/backups/etcd-etcd-*.db {{ bed_dir }}/it.db
+    proves: |
+      cp {{ bed_dir }}/files/backups/etcd-etcd-*.db {{ bed_dir }}/it.db
+      test -s {{ bed_dir }}/files/pki/passwords/etcd
+      staged files | diff /dev/null -
 
   - name: A restore brings deleted keys back, and drops later ones
     prepare: etcdctl etcd-1 del "$(head -n 1 {{ bed_dir }}/it.ledger)"

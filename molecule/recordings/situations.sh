@@ -160,7 +160,7 @@ create_cluster() {
         inventory($pki).hosts
         | with_entries(.value += {ansible_host: "etcd-\(.value.etcd_seq)", etcd_address: .key})
         | .[].etcd_config_extra["initial-cluster-token"] = "etcd-0123abcd"
-        | {etcd: {hosts: ., vars: {ansible_user: "root", ansible_ssh_common_args: $ssh, etcd_pki_dir: $pki}}}' >"$work/hosts.json"
+        | {etcd: {hosts: ., vars: {ansible_user: "root", ansible_ssh_common_args: $ssh, etcd_pki_dir: $pki, etcd_root_password: "Etcd.Root"}}}' >"$work/hosts.json"
     INVENTORY=$work/hosts.json "$root/molecule/shared/play" "$bed" etcd.yml >"$work/create.log" 2>&1 || die "$(<"$work/create.log")"
 }
 

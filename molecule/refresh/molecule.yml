@@ -2,6 +2,7 @@
 # Each tag alone: files are written and nothing restarts; certificates are renewed; users and scrape targets are created.
 ansible:
   env:
+    ROOT_PASSWORD: Etcd.Root
     # Debian 12's etcdctl 3.4 cannot tell whether there is authentication.
     FLAVOUR: debian-13
 scenario:

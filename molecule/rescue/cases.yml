@@ -172,7 +172,7 @@ without_quorum:
     inventory: "{{ names }}"
     alone: true
     args: "{{ quick }}"
-    omits: [default root password]
+    omits: [root password Etcd.Root]
     unaudited: "{{ by_names }}"
     proves: "{{ is_audited }}"
 

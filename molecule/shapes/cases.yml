@@ -140,7 +140,7 @@ plain:
     predicted: true
     says: [cluster etcd has no TLS, cluster etcd has no authentication]
     proves: |
-      test ! -e {{ bed_dir }}/files/pki
+      test ! -e {{ bed_dir }}/files/pki/ca
       all test ! -e /etc/etcd/server.key
 
 command:
@@ -162,7 +162,7 @@ command:
       setting etcd_cert_command "cfssl sign -ca $PWD/cfssl/ca/ca.crt -ca-key $PWD/cfssl/ca/ca.key -"
     says: ["cluster main has the members n1, n2, n3", "https://etcd-1.test:2379"]
     proves: |
-      test ! -e {{ bed_dir }}/files/pki
+      test ! -e {{ bed_dir }}/files/pki/ca
       [[ $(etcdctl etcd-1 member list) == *"n2, https://192.0.2.12:2380, https://etcd-2.test:2379"* ]]
   - name: A command that fails leaves the certificates
     args: [-e, etcd_cert_names=more.test, -e, '{"etcd_cert_command": "echo no token >&2; false"}']

@@ -17,8 +17,9 @@
       changed_when: true
 
     # Hashes of passwords take long by design, which slows down every login.
-    - name: Use a fast hash for passwords
+    - name: Use a fast hash for passwords, and the scenario's root password if it names one
       ansible.builtin.shell: |
         mkdir {{ bed_dir }}/group_vars
         echo 'etcd_config_extra: {bcrypt-cost: 4}' >{{ bed_dir }}/group_vars/all.yml
+        [ -z "${ROOT_PASSWORD-}" ] || echo "etcd_root_password: $ROOT_PASSWORD" >>{{ bed_dir }}/group_vars/all.yml
       changed_when: true

@@ -5,7 +5,7 @@
   gather_facts: false
   become: true
   vars:
-    password: "{{ etcd_root_password | default('Etcd.Root') }}"
+    password: "{{ etcd_root_password }}"
     # The first endpoint does not answer.
     endpoints: "https://{{ inventory_hostname }}:1,https://{{ inventory_hostname }}:2379"
     common: {endpoints: "{{ endpoints }}", ca_cert: "{{ files }}/ca.crt"}

@@ -85,6 +85,14 @@ ca() {
     -addext keyUsage=critical,keyCertSign,cRLSign -keyout "$1/ca/ca.key" -out "$1/ca/ca.crt" "${@:2}" 2>/dev/null
 }
 
+# The files below a directory of the bed that `git add` would take.
+staged() (
+  repository=$(mktemp -d)
+  trap 'rm -r "$repository"' EXIT
+  git init --quiet --bare "$repository"
+  git -C "$BED_DIR" --git-dir "$repository" --work-tree . ls-files --others --exclude-standard "$1"
+)
+
 # What the playbook of this case has printed.
 printed() { cat "$BED_DIR"/case.{out,err}; }
 

@@ -87,7 +87,7 @@ fn generated() -> Result<BTreeMap<PathBuf, String>> {
         files.insert(directory.join("meta/argument_specs.yml"), arguments);
         // Every role has the defaults of role etcd, through the one that they share.
         for name in [role.name].into_iter().chain((role.name == "etcd").then_some("etcd_common")) {
-            let defaults = stub::role_defaults(name, &options) + &variables::directories(name, &options);
+            let defaults = stub::role_defaults(name, &options) + &variables::located(name, &options);
             files.insert(format!("roles/{name}/defaults/main.yml").into(), defaults);
         }
     }

@@ -13,6 +13,7 @@ a millisecond each on every host, and far more for a large value.
 Its `as_json` does the same for secrets with a structure, which become one string.
 With `each`, the variables of the `play` that begin with one of these prefixes are read for every host that the play gives another value.
 With `input`, the option of that name has what the user has given and the run might ignore.
+With `run_dir`, the option of that name is Ansible's private directory for this run, which it deletes at the end.
 With `selected`, the option of that name says whether the tags of the run would select the task without its own tags.
 A variable that cannot be rendered does not end the run here, where neither it nor its host would be named: the module gets the
 reason in its place, and reports those of all hosts together. Secrets are passed as JSON in hexadecimal.
@@ -24,7 +25,7 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from ansible import errors, template
+from ansible import constants, errors, template
 from ansible_collections.quorum.etcd.plugins.action.native import ActionModule as Native, rare
 
 
@@ -45,6 +46,8 @@ class ActionModule(Native):
         if read.pop("selected", False):
             run = set(task_vars["ansible_run_tags"])
             module_args["selected"] = "all" in run or not self._inherited_tags().isdisjoint(run | {"always"})
+        if read.pop("run_dir", False):
+            module_args["run_dir"] = constants.DEFAULT_LOCAL_TMP
         if read.pop("input", False):
             from ansible_collections.quorum.etcd.plugins.plugin_utils import _input
             module_args["input"] = self._plain(_input.read(self._task, self._loader, task_vars), self._lossy)

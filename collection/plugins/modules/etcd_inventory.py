@@ -12,7 +12,9 @@ module: etcd_inventory
 short_description: Turns the inventory into etcd clusters of named members
 version_added: "1.0.0"
 description:
-  - Runs on the controller, once for all hosts; connects to nothing and changes nothing.
+  - >
+    Runs on the controller, once for all hosts, and connects to nothing. With O(run_dir), it keeps the
+    directories of secrets and snapshots there out of git.
   - >
     Returns the name and the URLs of each member and the C(initial-cluster) of its cluster, and checks
     the variables of all hosts. M(quorum.etcd.etcd_plan) uses the result.
@@ -186,6 +188,23 @@ options:
         RV(unresolved) as C(asked), and as C(results) a list of pairs of a host and what
         M(quorum.etcd.etcd_resolve) returned there as C(etcd).
     type: dict
+  host_passwords:
+    description:
+      - >
+        If RV(unresolved) asks for root's C(password), JSON with the lists C(hosts) and C(passwords): what
+        M(quorum.etcd.etcd_resolve) returned on each.
+    type: str
+  run_dir:
+    description:
+      - >
+        With O(resolves), a private directory that is deleted after the run. It gets the root passwords
+        that are neither in the inventory nor kept beside the CA.
+    type: path
+  repairs:
+    description:
+      - Whether a recovery configures the members, which a public root password does not prevent.
+    type: bool
+    default: false
   plain_peers:
     description:
       - >
@@ -311,8 +330,8 @@ resolved:
   returned: success
 unresolved:
   description: >
-    With O(resolves), the C(names) that these C(hosts) have to resolve first, if there are any. With
-    O(gathers), C(facts) if theirs are needed first.
+    With O(resolves), the C(names) that these C(hosts) have to resolve first, if there are any, and
+    C(password) if they have to return root's too. With O(gathers), C(facts) if theirs are needed first.
   type: dict
   returned: success
 clusters:
@@ -595,6 +614,17 @@ def main():
             },
             "resolved": {
                 "type": "dict",
+            },
+            "host_passwords": {
+                "type": "str",
+                "no_log": True,
+            },
+            "run_dir": {
+                "type": "path",
+            },
+            "repairs": {
+                "type": "bool",
+                "default": False,
             },
             "plain_peers": {
                 "type": "list",

@@ -27,6 +27,11 @@ options:
       - The member's configuration file, which need not exist.
     type: path
     default: /etc/etcd/etcd.conf
+  password:
+    description:
+      - Whether to return the root password in F(/etc/etcd/etcd.pass) too. Give such a task C(no_log).
+    type: bool
+    default: false
 extends_documentation_fragment:
   - quorum.etcd.native
 attributes:
@@ -67,6 +72,10 @@ etcd:
       description: The peer URL of each member in O(config_file), by its name.
       type: dict
       returned: success
+password:
+  description: The root password that the host has, or null.
+  type: str
+  returned: O(password)
 """
 
 from ansible.module_utils.basic import AnsibleModule
@@ -83,6 +92,11 @@ def main():
             "config_file": {
                 "type": "path",
                 "default": "/etc/etcd/etcd.conf",
+            },
+            "password": {
+                "type": "bool",
+                "default": False,
+                "no_log": False,
             },
         },
         supports_check_mode=True,

@@ -192,6 +192,12 @@ codes! {
             "no password is guessed; `./etcd-recover.yml -e etcd_force=root_password` resets a lost one";
         MixedPasswords: Conflict, "setting a password while members with 3.4 and with a newer etcd run together",
             "those with 3.4 would accept an empty one";
+        PublicPassword: Conflict, "configuring a cluster that has the root password `Etcd.Root`, while the inventory sets none",
+            "everybody knows it; `-e etcd_root_password_previous=Etcd.Root` replaces it by a random one";
+        PasswordUnset: InvalidOption, "a new cluster without `etcd_root_password`, in an inventory of Pigsty",
+            "Pigsty's other roles would not know a random one";
+        OutdatedPassword: Conflict, "a root password in `files/pki/passwords` that no member has",
+            "another controller may have changed it, and the run would overwrite the members' copies";
         CommonPassword: InvalidOption, "a root password that is part of names or paths, such as `etcd`",
             "secrets are masked in results, and the names and paths would be masked too";
         VersionTooOld: Conflict, "an etcd older than 3.4",

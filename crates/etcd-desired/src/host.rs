@@ -2,6 +2,7 @@
 
 use crate::archive::Archive;
 use crate::identity::{Inventory, desired};
+use crate::root_password::RootPasswords;
 use ansible_protocol::Object;
 use etcd_advice::Findings;
 use etcd_facts::desired::Desired;
@@ -30,6 +31,9 @@ pub(crate) struct Host<'a> {
     client_url: &'a str,
     peer_url: &'a str,
     password_file: &'static str,
+    /// The file on the controller with root's password, if the inventory sets none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    root_password_file: Option<&'a Path>,
     data_dir: &'a str,
     wal_dir: String,
     /// Whether that is a separate `wal-dir`.
@@ -112,6 +116,7 @@ impl Host<'_> {
 pub(crate) fn hosts<'a>(
     params: &'a Inventory,
     clusters: &'a BTreeMap<String, Cluster>,
+    passwords: &'a RootPasswords,
     releases: &Path,
     steps: Steps,
     findings: &mut Findings,
@@ -119,7 +124,8 @@ pub(crate) fn hosts<'a>(
     let members = clusters.values().flat_map(|cluster| cluster.members.iter().map(move |member| (cluster, member)));
     BTreeMap::from_iter(members.map(|(cluster, member)| {
         let desired = desired::of(params, cluster, member, steps, findings);
-        (member.host.as_str(), host(params, cluster, member, desired, releases, steps))
+        let root_password_file = passwords.file(&cluster.name);
+        (member.host.as_str(), Host { root_password_file, ..host(params, cluster, member, desired, releases, steps) })
     }))
 }
 
@@ -141,12 +147,13 @@ fn host<'a>(
     let wal_dir = member.wal_dir.clone().unwrap_or_else(|| format!("{}/member/wal", member.data_dir));
     Host {
         options: options(cluster, member, &desired, &wal_dir, params),
-        inspection: inspection(member, &desired, steps),
+        inspection: inspection(cluster, member, &desired, steps),
         desired,
         address: member.address,
         client_url: &member.client_url,
         peer_url: &member.peer_url,
         password_file: PASSWORD_FILE,
+        root_password_file: None,
         data_dir: &member.data_dir,
         wal_dir,
         has_wal_dir: member.wal_dir.is_some(),
@@ -175,7 +182,7 @@ fn host<'a>(
     }
 }
 
-fn inspection(member: &Member, desired: &Desired, steps: Steps) -> Vec<&'static str> {
+fn inspection(cluster: &Cluster, member: &Member, desired: &Desired, steps: Steps) -> Vec<&'static str> {
     let mut inspection = vec!["binary", "endpoints", "data_dir", "wal_dir", "probe", "cluster_without_data"];
     let security = &member.security;
     inspection.extend((steps.certify && security.issues()).then_some("certificate"));
@@ -185,7 +192,10 @@ fn inspection(member: &Member, desired: &Desired, steps: Steps) -> Vec<&'static 
     }
     inspection.extend(steps.conf.then_some("configuration"));
     // With the step for authentication, the password is set before the file is written.
-    inspection.extend((steps.conf && !steps.auth).then_some("password_file"));
+    let writes_unchecked = steps.conf && !steps.auth;
+    // Another controller may have replaced a generated password.
+    let may_be_outdated = cluster.generated_password.is_some() && !cluster.changes_password;
+    inspection.extend((writes_unchecked || may_be_outdated).then_some("password_file"));
     inspection.extend(((steps.jobs || steps.member) && desired.jobs.run != JobRun::OwnRole).then_some("jobs"));
     inspection.extend((steps.certify && !desired.copies.is_empty()).then_some("copies"));
     inspection

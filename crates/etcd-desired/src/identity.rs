@@ -19,7 +19,7 @@ mod resolution;
 /// TLS and authentication.
 pub(crate) mod security;
 
-pub(crate) use authority::Authorities;
+pub(crate) use authority::{Authorities, is_deleted_after_job};
 pub(crate) use configuration::{environment, password};
 pub(crate) use member::urls;
 pub(crate) use resolution::{Resolved, Unresolved};
@@ -66,8 +66,8 @@ pub(crate) struct Inventory {
     pub(crate) certifies: bool,
     /// Whether it removes members, so that the inventory has more than the cluster will.
     pub(crate) removes: bool,
-    /// The hosts with the default root password.
-    pub(crate) default_passwords: BTreeSet<String>,
+    /// The hosts with variables of Pigsty.
+    pub(crate) pigsty_hosts: BTreeSet<String>,
     /// The hosts and variables that could not be rendered.
     pub(crate) unreadable: BTreeSet<(String, String)>,
     /// What the hosts know about host names.
@@ -82,10 +82,20 @@ impl Inventory {
         self.play_hosts.iter().map(|host| cluster_of(self, host)).collect()
     }
 
-    /// The host names that are still to be resolved, by all hosts of their clusters.
-    pub(crate) fn unresolved(&self) -> Option<Unresolved> {
+    /// The run's clusters with all their hosts, except those whose group is refused.
+    pub(crate) fn cluster_hosts(&self) -> impl Iterator<Item = (String, Vec<String>)> {
+        self.cluster_names().into_iter().filter_map(|name| group::hosts(self, &name).ok().map(|hosts| (name, hosts)))
+    }
+
+    /// Whether all these hosts ask for authentication.
+    pub(crate) fn authenticates(&self, hosts: &[String]) -> bool {
+        hosts.iter().filter_map(|host| self.hosts.get(host)).all(|variables| security::read(variables).authentication)
+    }
+
+    /// What the hosts still have to be asked: host names, by all hosts of their clusters, and root's password, by `password_hosts`.
+    pub(crate) fn unresolved(&self, password_hosts: Vec<String>) -> Option<Unresolved> {
         let mut wanted = Unresolved::default();
-        for hosts in self.cluster_names().iter().filter_map(|name| group::hosts(self, name).ok()) {
+        for (_, hosts) in self.cluster_hosts() {
             let readable = hosts.iter().filter(|host| !self.is_unreadable(host, &["etcd_address", "ansible_host"]));
             let names: Vec<String> = readable
                 .flat_map(|host| addresses::names(host, self.hosts.get(host).unwrap_or(&Object::new())))
@@ -93,8 +103,12 @@ impl Inventory {
             wanted.hosts.extend(hosts.into_iter().filter(|_| !names.is_empty()));
             wanted.names.extend(names);
         }
-        (!wanted.names.is_empty() && !self.resolved.as_ref().is_some_and(|resolved| resolved.covers(&wanted)))
-            .then_some(wanted)
+        let lacks_names =
+            !wanted.names.is_empty() && !self.resolved.as_ref().is_some_and(|resolved| resolved.covers(&wanted));
+
+        wanted.password = !password_hosts.is_empty();
+        wanted.hosts.extend(password_hosts);
+        (lacks_names || wanted.password).then_some(wanted)
     }
 
     /// The variables from which names, paths and addresses are derived.

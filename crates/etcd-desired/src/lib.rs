@@ -15,6 +15,8 @@ mod file;
 mod host;
 /// Turns hosts and variables into clusters of named members with URLs.
 mod identity;
+/// The directories that stay out of git.
+mod ignored;
 /// Settings without an effect.
 mod ineffective;
 /// Tags and variables that the run would ignore.
@@ -37,6 +39,8 @@ mod play;
 mod relative;
 /// The clusters and hosts of a run that removes members.
 mod removal;
+/// Root's password, if the inventory sets none.
+mod root_password;
 /// What a rotation of the CA needs of the inventory.
 mod rotation;
 /// The passwords.
@@ -120,6 +124,12 @@ pub struct Params {
     /// Whether the caller can have the hosts resolve names, and what they have answered.
     resolves: bool,
     resolved: Option<identity::Resolved>,
+    /// What the hosts have answered when asked for root's password, as JSON.
+    host_passwords: Option<secrecy::SecretString>,
+    /// Ansible's private directory for this run.
+    run_dir: Option<PathBuf>,
+    /// Whether a recovery runs role `etcd`.
+    repairs: bool,
     /// Whether the caller would gather the facts that variables need.
     gathers: bool,
     /// The hosts whose members keep a peer URL with http for now.
@@ -176,6 +186,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut secrets = Secrets::read(&params.secrets)?;
     secrets.override_with(&Secrets::read(&params.play_secrets)?);
     let play_host = params.host.or_else(|| params.play_hosts.first().cloned());
+    let pigsty_hosts = pigsty::take_marks(&mut params.hosts);
     findings.warnings.extend(pigsty::adopt(&mut params.hosts, &mut params.play, play_host.as_ref()));
     let in_tasks = parsing::in_tasks(&params.hosts, params.each);
     let (given, unreadable) = rendered(params.hosts);
@@ -196,7 +207,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     findings.warnings.extend(places.advice());
     let inventory = Inventory {
         groups: params.groups,
-        default_passwords: hosts.keys().filter(|host| secrets.is_default(host)).cloned().collect(),
+        pigsty_hosts,
         authorities: Authorities::read(&hosts, &bases.path(params.pki_dir.as_deref().unwrap_or(&files.pki))),
         unreadable: unreadable.iter().map(|one| (one.host.clone(), one.name.clone())).collect(),
         hosts,
@@ -214,7 +225,9 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         resolved: params.resolved.clone(),
         plain_peers: params.plain_peers,
     };
-    if let Some(unresolved) = inventory.unresolved().filter(|_| params.resolves) {
+    let (run_dir, answers) = (params.run_dir.as_deref().filter(|_| params.resolves), params.host_passwords.as_ref());
+    let search = root_password::Search::new(&inventory, &secrets, steps, run_dir, answers, params.repairs)?;
+    if let Some(unresolved) = inventory.unresolved(search.unasked_hosts()).filter(|_| params.resolves) {
         return Ok(Outcome::new(false).with("unresolved", unresolved));
     }
     findings.problems.extend(steps::mixed(&params.run_tags));
@@ -225,8 +238,10 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut logins = secrets.problems();
     logins.extend(accounts::check(&mut clusters, &inventory.hosts, inventory.of_play("etcd_roles"), &secrets));
     findings.refuse_if(params.configures, logins);
+    let passwords = search.finish(&mut findings)?;
     for cluster in clusters.values_mut() {
-        cluster.changes_password = cluster.hosts.iter().any(|host| secrets.has_previous(host));
+        passwords.describe(cluster);
+        cluster.changes_password = cluster.hosts.iter().any(|host| secrets.previous(host).is_some());
         cluster.has_users = cluster
             .hosts
             .iter()
@@ -246,7 +261,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
             file.as_ref()?.location(variable).map_err(|problem| findings.problems.push(problem)).ok()
         });
     findings.report()?;
-    let hosts = host::hosts(&inventory, &clusters, &files.releases, steps, &mut findings);
+    let hosts = host::hosts(&inventory, &clusters, &passwords, &files.releases, steps, &mut findings);
     let names: Vec<Value> = hosts.values().map(host::Host::names).collect();
     findings.problems.extend(secrets.common(
         &inventory.play_hosts,
@@ -266,6 +281,12 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         .then(|| monitoring::of(&inventory, &clusters, &hosts, sets_up, registers, &mut findings));
     monitors.retain(|_| monitoring.is_some() && (steps.register || !params.configures));
     findings.report()?;
+    if run_dir.is_some() && !context.check_mode {
+        let (inventory, secrets, run_tags) = (&inventory, &secrets, &params.run_tags);
+        let controller =
+            ignored::Controller { inventory, secrets, files: &files, monitors: &monitors, run_tags, steps };
+        findings.warnings.extend(controller.keep_out_of_git());
+    }
     let environments: BTreeMap<&str, File> =
         clusters.iter().map(|(name, cluster)| (name.as_str(), environment(cluster))).collect();
     let scope = params.removes.then(|| removal::Scope::of(&inventory, &clusters));

@@ -1,13 +1,27 @@
-//! Pigsty's variable `cert_validity`, which applies to hosts that do not set `etcd_cert_validity`.
+//! Pigsty's variables: those that mark its inventories, and `cert_validity`, which applies to hosts that do not set `etcd_cert_validity`.
 
 use ansible_protocol::{Object, listed};
 use etcd_variables::{named, value_or_default};
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const THEIRS: &str = "cert_validity";
 const OURS: &str = "etcd_cert_validity";
 const RENEWAL: &str = "etcd_cert_renew_before";
+
+/// Each inventory of Pigsty has the first for all hosts. The others place its monitoring and PostgreSQL.
+const MARKS: [&str; 3] = ["admin_ip", "infra_seq", "pg_seq"];
+
+/// Removes the variables that mark an inventory of Pigsty, and returns the hosts that had one.
+pub(crate) fn take_marks(hosts: &mut BTreeMap<String, Object>) -> BTreeSet<String> {
+    let mut marked = BTreeSet::new();
+    for (host, variables) in hosts {
+        for name in MARKS {
+            marked.extend(variables.shift_remove(name).map(|_| host.clone()));
+        }
+    }
+    marked
+}
 
 /// Gives the hosts our variable for it, and returns warnings. `play` has the variables as a task sees them on the host `first`. Other roles
 /// may use the name too, so a value that does not fit is no error.

@@ -6,7 +6,7 @@ use crate::unreadable::{self, Unreadable};
 use ansible_protocol::{Failure, Fault, listed};
 use etcd_advice::{Code, Refusal, refusal};
 use etcd_cluster::password;
-use etcd_variables::{default_of, named};
+use etcd_variables::named;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
@@ -97,25 +97,26 @@ impl Secrets {
         etcd_config::catalogue::text(self.value(host, name)?)
     }
 
-    /// Whether the host has a previous password of root.
-    pub(crate) fn has_previous(&self, host: &str) -> bool {
-        self.text(host, PREVIOUS).is_some_and(|password| !password.is_empty())
+    /// The host's previous password of root.
+    pub(crate) fn previous(&self, host: &str) -> Option<String> {
+        self.text(host, PREVIOUS).filter(|password| !password.is_empty())
     }
 
-    fn root(&self, host: &str) -> String {
-        self.text(host, ROOT).unwrap_or_else(|| default_of(ROOT))
+    /// The root password that the inventory gives the host.
+    pub(crate) fn root(&self, host: &str) -> Option<String> {
+        self.text(host, ROOT)
     }
 
-    /// Whether the host has the default root password.
-    pub(crate) fn is_default(&self, host: &str) -> bool {
-        self.hosts.contains_key(host) && self.root(host) == default_of(ROOT)
+    /// Whether the host has `etcd_root_password`, even if that cannot be read.
+    pub(crate) fn sets_root(&self, host: &str) -> bool {
+        self.value(host, ROOT).is_some() || self.unreadable.iter().any(|one| one.host == host && one.name == ROOT)
     }
 
     /// Refuses a root password that is part of other values. Ansible masks it everywhere in results, also in paths and
     /// names that later tasks read.
     pub(crate) fn common(&self, hosts: &[String], values: &str) -> Option<Refusal> {
         let hides = |root: &String| values.contains(root.as_str()) || WORDS.contains(root.as_str());
-        hosts.iter().map(|host| self.root(host)).any(|root| hides(&root)).then(|| {
+        hosts.iter().filter_map(|host| self.root(host)).any(|root| hides(&root)).then(|| {
             refusal!(CommonPassword, "";
                 "the root password is empty, or so short or common that masking it would also hide parts of names, paths or certificates: choose another one")
         })

@@ -19,7 +19,7 @@ pub fn try_cluster(name: &str, hosts: &BTreeMap<String, Object>) -> Vec<Refusal>
         play_hosts: names,
         ..Inventory::default()
     };
-    if inventory.unresolved().is_some() {
+    if inventory.unresolved(Vec::new()).is_some() {
         inventory.unreadable = hosts.keys().map(|host| (host.clone(), "etcd_address".to_owned())).collect();
     }
     identity::clusters(&inventory, &mut findings);

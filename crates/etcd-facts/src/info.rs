@@ -51,6 +51,9 @@ pub struct Facts {
     pub configuration_changes: Option<Vec<String>>,
     /// Whether they give a member that serves another certificate for its peers.
     pub changes_peer_certificate: bool,
+    /// Whether the host's password file has another password than the run, if that was requested.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_other_password: bool,
     /// The changes that `etcd_auth` would make. `None` if that was not requested, or only the module itself can tell.
     pub authentication_changes: Option<Vec<String>>,
     /// What those changes mean for clients.

@@ -4,6 +4,7 @@ use crate::{Force, Job, Rotation, Security};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::path::PathBuf;
 
 /// A cluster of the inventory.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
@@ -28,6 +29,9 @@ pub struct Cluster {
     /// Whether `etcd_root_password_previous` is set.
     #[serde(default)]
     pub changes_password: bool,
+    /// Root's password, if the inventory sets none and the cluster has a random one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub generated_password: Option<GeneratedPassword>,
     /// Whether `etcd_consumers` names applications.
     #[serde(default)]
     pub has_consumers: bool,
@@ -52,6 +56,15 @@ pub struct Cluster {
     /// Variables that a change would undo or bypass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unloaded: Vec<Unloaded>,
+}
+
+/// A random root password.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct GeneratedPassword {
+    /// Its file beside the CA.
+    pub path: PathBuf,
+    /// Whether that file needs no writing.
+    pub is_kept: bool,
 }
 
 /// Variables for the run's hosts beside a playbook, which Ansible has not loaded.
@@ -185,7 +198,7 @@ pub struct Member {
     pub clean: Option<bool>,
     /// Whether `etcd_safeguard` protects its data.
     pub safeguard: bool,
-    /// Whether `etcd_root_password` is the default, which everybody knows.
+    /// Whether runs log in with the public `Etcd.Root`, although the inventory does not say so.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_default_password: bool,
     /// The directory of the CA on the controller.

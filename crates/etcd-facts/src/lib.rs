@@ -100,7 +100,7 @@ pub use info::{
 };
 pub use installer::{Installer, StoppedMember};
 pub use instance::{Access, Instance};
-pub use inventory::{Cluster, InstallMethod, Member, Steps, Trust, Unloaded};
+pub use inventory::{Cluster, GeneratedPassword, InstallMethod, Member, Steps, Trust, Unloaded};
 pub use job::{Activation, Job, JobRole, JobSpec};
 pub use logins::Logins;
 pub use lookup::Lookup;

@@ -142,8 +142,8 @@ pub fn observe(params: &mut Params) -> Result<Facts, Failure> {
         facts.connection_error = block_on(connect(&params.own_connection(&facts.client_urls))).err().map(trouble);
     }
     let password = params.connection.login_password.as_ref();
-    let differs = params.password_file.as_ref().is_some_and(|file| logins::has_another(file, password));
-    if (params.logins || differs) && facts.serving && !facts.learner {
+    facts.has_other_password = params.password_file.as_ref().is_some_and(|file| logins::has_another(file, password));
+    if (params.logins || facts.has_other_password) && facts.serving && !facts.learner {
         let own = params.own_connection(&facts.client_urls);
         facts.logins = Some(block_on(logins::logins(&own, &params.connection)).into());
     }

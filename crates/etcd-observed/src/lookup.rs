@@ -1,8 +1,8 @@
-//! Resolves host names on a host.
+//! What the inventory leaves to a host: the addresses of host names, and root's password.
 
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_config::{catalogue, file};
-use etcd_facts::Lookup;
+use etcd_facts::{Lookup, PASSWORD_FILE};
 use etcd_host::{facts, files, programs};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,6 +14,7 @@ use std::path::PathBuf;
 pub struct Params {
     names: Vec<String>,
     config_file: PathBuf,
+    password: bool,
 }
 
 /// Changes nothing.
@@ -31,8 +32,14 @@ pub fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
     });
     let config = files::read_parsed(&params.config_file, file::parse).ok().flatten().unwrap_or_default();
     let members = config.get("initial-cluster").and_then(|members| members.as_str()).map(catalogue::pairs);
-    Ok(Outcome::new(false)
-        .with("etcd", Lookup { addresses, names, members: BTreeMap::from_iter(members.unwrap_or_default()) }))
+    let outcome = Outcome::new(false)
+        .with("etcd", Lookup { addresses, names, members: BTreeMap::from_iter(members.unwrap_or_default()) });
+    Ok(if params.password { outcome.with("password", root_password()) } else { outcome })
+}
+
+fn root_password() -> Option<String> {
+    let text = std::fs::read_to_string(PASSWORD_FILE).ok()?;
+    Some(text.trim_end().to_owned()).filter(|password| !password.is_empty())
 }
 
 /// With the host's own resolver, because that of a static executable ignores `nsswitch.conf`.

@@ -36,6 +36,8 @@ mod options;
 mod origin;
 /// The options, converted to what each state needs.
 mod params;
+/// Root's password beside the CA.
+pub mod password;
 /// The name that only the members of a cluster have.
 pub mod peer;
 /// PEM files.

@@ -88,6 +88,9 @@ pub(crate) struct Plan {
     /// Whether the inventory has a previous password of root, which the snapshot may have.
     #[serde(default)]
     changes_password: bool,
+    /// Whether the cluster keeps its generated root password, if the snapshot has another one.
+    #[serde(default)]
+    keeps_password: bool,
     /// Hosts whose members another tool configures.
     #[serde(default)]
     supervised: Vec<String>,
@@ -166,6 +169,7 @@ impl ClusterRestore<'_> {
             hosts: self.cluster.hosts.clone(),
             prepared: prepared.map(|(host, _)| (*host).to_owned()).collect(),
             changes_password: self.cluster.changes_password,
+            keeps_password: self.cluster.generated_password.is_some() && !self.cluster.changes_password,
             supervised: self.seen.iter().filter_map(|(host, seen)| seen.supervised().map(|_| (*host).into())).collect(),
             kubernetes: self.kubernetes(),
             otherwise: self.otherwise(),

@@ -41,6 +41,8 @@ mod plan;
 mod released;
 /// The result of the module.
 mod result;
+/// The generated root password.
+mod root_password;
 /// The values for the steps on each host.
 mod settings;
 /// Hosts on which a start would go wrong.

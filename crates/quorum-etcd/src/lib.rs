@@ -27,6 +27,7 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_modules::EtcdMember>(),
     Entry::of::<etcd_modules::EtcdMetrics>(),
     Entry::of::<etcd_modules::EtcdMonitor>(),
+    Entry::of::<etcd_modules::EtcdPassword>(),
     Entry::of::<etcd_modules::EtcdPerf>(),
     Entry::of::<etcd_modules::EtcdPlan>(),
     Entry::of::<etcd_modules::EtcdPreflight>(),

@@ -15,7 +15,6 @@ etcd_config_extra: {}
 etcd_tls: true
 etcd_plain_clients: false
 etcd_authentication: true
-etcd_root_password: Etcd.Root
 etcd_root_password_previous: ""
 etcd_users: []
 etcd_roles: []
@@ -39,3 +38,7 @@ etcd_targets_dir: /infra/targets/etcd
 etcd_pki_dir: >-
   {{ '' if _etcd_locating is defined else _etcd_inventory.files.pki
   | default(inventory_dir | default(playbook_dir, true) ~ '/files/pki') }}
+etcd_root_password: >-
+  {{ undef() if _etcd_locating is defined
+  else lookup('ansible.builtin.file', _etcd_inventory.hosts[inventory_hostname].root_password_file)
+  if _etcd_inventory.hosts[inventory_hostname].root_password_file is defined else '' }}

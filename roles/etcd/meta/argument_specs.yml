@@ -157,14 +157,16 @@ argument_specs:
         default: true
       etcd_root_password:
         description:
-          - "The password of etcd's user root. Change it: every run warns about the default."
+          - >
+            The password of etcd's user root. By default a random one for each cluster, which is kept in
+            C(passwords/CLUSTER) in C(etcd_pki_dir), and on the members.
         type: str
-        default: Etcd.Root
       etcd_root_password_previous:
         description:
           - >
             The old password, after a change of C(etcd_root_password). The run then changes the password in
-            etcd. Without it, a password that cannot log in is an error.
+            etcd. Without it, a password that cannot log in is an error. If C(etcd_root_password) is not set, a
+            random one replaces it.
         type: str
         default: ""
       etcd_users:

@@ -15,7 +15,6 @@ etcd_config_extra: {}  # noqa: var-naming[no-role-prefix]
 etcd_tls: true  # noqa: var-naming[no-role-prefix]
 etcd_plain_clients: false  # noqa: var-naming[no-role-prefix]
 etcd_authentication: true  # noqa: var-naming[no-role-prefix]
-etcd_root_password: Etcd.Root  # noqa: var-naming[no-role-prefix]
 etcd_root_password_previous: ""  # noqa: var-naming[no-role-prefix]
 etcd_users: []  # noqa: var-naming[no-role-prefix]
 etcd_roles: []  # noqa: var-naming[no-role-prefix]
@@ -39,3 +38,7 @@ etcd_targets_dir: /infra/targets/etcd  # noqa: var-naming[no-role-prefix]
 etcd_pki_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ '' if _etcd_locating is defined else _etcd_inventory.files.pki
   | default(inventory_dir | default(playbook_dir, true) ~ '/files/pki') }}
+etcd_root_password: >-  # noqa: var-naming[no-role-prefix]
+  {{ undef() if _etcd_locating is defined
+  else lookup('ansible.builtin.file', _etcd_inventory.hosts[inventory_hostname].root_password_file)
+  if _etcd_inventory.hosts[inventory_hostname].root_password_file is defined else '' }}

@@ -15,7 +15,7 @@
   when: _etcd_inventory.unresolved.facts is defined
   tags: [always, etcd_assert]
 
-- name: Resolve its host names
+- name: Ask for addresses and root's password
   ansible.builtin.include_tasks: ../../etcd_common/tasks/resolve.yml
   vars:
     _etcd_has_gathered: true

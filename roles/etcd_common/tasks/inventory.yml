@@ -10,7 +10,7 @@
     _etcd_has_own_facts: true  # noqa: var-naming[no-role-prefix]
   tags: [always, etcd_assert]
 
-- name: Ask the hosts for the facts and addresses that it needs
+- name: Ask the hosts for what it leaves open
   ansible.builtin.include_tasks: ../../etcd_common/tasks/ask_hosts.yml
   when: _etcd_inventory.unresolved is defined
   tags: [always, etcd_assert]

@@ -17,6 +17,8 @@
       # A mistyped variable would have no effect.
       prefix: etcd_
       input: true
+      run_dir: true
+      as_json: {host_passwords: _etcd_host_passwords}
       selected: "{{ _etcd_configures | default(false) or _etcd_removes | default(false) or _etcd_selects | default(false) }}"
       options:
         groups: groups
@@ -33,6 +35,7 @@
         removes: _etcd_removes
         removed_members: etcd_rm_members
         configures: _etcd_configures
+        repairs: _etcd_repairs
         run_tags: ansible_run_tags
         skip_tags: ansible_skip_tags
         resolved: _etcd_resolved

@@ -18,4 +18,5 @@
     # Only this host's variables say that it joins, not those of the play.
     _etcd_play: []
     _etcd_summarizes: false
+    _etcd_repairs: true
   when: inventory_hostname in _etcd_step.hosts

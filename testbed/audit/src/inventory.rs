@@ -7,6 +7,7 @@ use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 /// It has at least one member.
 pub(crate) struct Cluster {
@@ -39,6 +40,7 @@ pub(crate) struct Member {
     etcd_port: Option<u16>,
     etcd_peer_port: Option<u16>,
     etcd_root_password: Option<String>,
+    etcd_pki_dir: Option<PathBuf>,
     #[serde(rename = "etcd_hold_packages")]
     pub(crate) holds_packages: Option<bool>,
     #[serde(rename = "etcd_sandbox")]
@@ -169,7 +171,16 @@ impl Member {
     }
 
     pub(crate) fn root_password(&self) -> &str {
-        self.etcd_root_password.as_deref().unwrap_or("Etcd.Root")
+        self.etcd_root_password.as_deref().unwrap_or_default()
+    }
+
+    /// The password that the controller keeps for its cluster, which must not be the public one. A takeover leaves it only on the host.
+    fn generated_password(&self, bed: &Bed) -> Result<String> {
+        let pki_dir = self.etcd_pki_dir.clone().unwrap_or_else(|| bed.directory.join("files/pki"));
+        let kept = std::fs::read_to_string(pki_dir.join("passwords").join(self.cluster()));
+        let password = kept.or_else(|_| bed.on(&self.host, &["cat", "/etc/etcd/etcd.pass"]))?;
+        ensure!(password.trim().len() >= 32, "{} has no random root password", self.host);
+        Ok(password.trim().to_owned())
     }
 }
 
@@ -249,6 +260,9 @@ pub(crate) fn read(bed: &Bed, inventory: &Value) -> Result<Vec<Cluster>> {
         let mut member = Member::deserialize(variables).with_context(|| format!("the variables of {host}"))?;
         member.address = bed.address(&host)?;
         member.host = host;
+        if member.etcd_root_password.is_none() && member.authenticates() {
+            member.etcd_root_password = Some(member.generated_password(bed)?);
+        }
         for consumer in &mut member.consumers {
             consumer.addresses = hosts(inventory, &consumer.patterns);
         }

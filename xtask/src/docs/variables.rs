@@ -11,6 +11,10 @@ use std::fmt::Write;
 /// The names belong to all roles.
 const NOQA: &str = "  # noqa: var-naming[no-role-prefix]";
 
+const ROOT_PASSWORD: &str = "etcd_root_password";
+/// The file with that password, if the inventory sets none.
+const PASSWORD_FILE: &str = "_etcd_inventory.hosts[inventory_hostname].root_password_file";
+
 const PLAIN: &[Read] = &[Read::Role, Read::Host, Read::Play];
 
 /// The content of `roles/etcd_common/vars/main/variables.yml`.
@@ -20,7 +24,7 @@ pub(super) fn file() -> Result<String> {
     );
     text.push_str("# Strings, because each item of a list would delay the start of every run.\n");
     for (list, more, read) in [
-        ("_etcd_variables", "\n  ansible_host cert_validity", PLAIN),
+        ("_etcd_variables", "\n  ansible_host cert_validity admin_ip infra_seq pg_seq", PLAIN),
         ("_etcd_secrets", "", &[Read::Secret]),
         ("_etcd_play", "", PLAIN),
     ] {
@@ -55,16 +59,22 @@ fn words_of_roles() -> Result<BTreeSet<String>> {
     Ok(words)
 }
 
-/// The defaults of those of these variables that name a directory on the controller, for plays that use them after the role. Only
+/// The defaults of those of these variables that lead to a place on the controller, for plays that use them after the role. Only
 /// `etcd_inventory` knows the places, so they are unset while it runs.
-pub(super) fn directories(role: &str, options: &[&Opt]) -> String {
+pub(super) fn located(role: &str, options: &[&Opt]) -> String {
+    let directory = |directory: &str| {
+        let beside = format!("inventory_dir | default(playbook_dir, true) ~ '/files/{directory}'");
+        format!("'' if _etcd_locating is defined else _etcd_inventory.files.{directory}\n  | default({beside})")
+    };
+    let password = format!(
+        "undef() if _etcd_locating is defined\n  else lookup('ansible.builtin.file', {PASSWORD_FILE})\n  if {PASSWORD_FILE} is defined else ''"
+    );
+
     let mut text = String::new();
-    for (name, directory) in [("etcd_pki_dir", "pki"), ("etcd_fetch_dir", "backups")] {
+    for (name, value) in
+        [("etcd_pki_dir", directory("pki")), ("etcd_fetch_dir", directory("backups")), (ROOT_PASSWORD, password)]
+    {
         if options.iter().any(|option| option.name == name) {
-            let beside = format!("inventory_dir | default(playbook_dir, true) ~ '/files/{directory}'");
-            let value = format!(
-                "'' if _etcd_locating is defined else _etcd_inventory.files.{directory}\n  | default({beside})"
-            );
             let noqa = if name.starts_with(role) { "" } else { NOQA };
             let _ = writeln!(text, "{name}: >-{noqa}\n  {{{{ {value} }}}}");
         }
@@ -84,6 +94,9 @@ fn expression(variable: &Variable) -> String {
     match (variable.read, variable.option.kind) {
         (Read::Secret, Kind::List(_)) => {
             format!("({name} | from_yaml if {name} | default([]) is string else {name} | default([])) or []")
+        }
+        (Read::Secret, _) if name == ROOT_PASSWORD => {
+            format!("lookup('ansible.builtin.file', {PASSWORD_FILE})\n  if {PASSWORD_FILE} is defined else {name}")
         }
         (Read::Secret, _) => format!("{default} if {name} is none else {name}"),
         _ => {

@@ -24,7 +24,7 @@ pub(crate) struct Authorities {
 impl Authorities {
     /// Reads the directories of these hosts; `pki_dir` is for hosts that set none.
     pub(crate) fn read(hosts: &BTreeMap<String, Object>, pki_dir: &Path) -> Self {
-        let mut authorities = Self { default: pki_dir.join("ca"), found: BTreeMap::new() };
+        let mut authorities = Self { default: pki_dir.to_owned(), found: BTreeMap::new() };
         for variables in hosts.values().filter(|variables| security::read(variables).issues()) {
             let read = if signs_elsewhere(variables) { ca::inspect_certificates } else { ca::inspect };
             authorities.found.entry(authorities.dir(variables)).or_insert_with_key(|path| read(path));
@@ -37,8 +37,13 @@ impl Authorities {
         if signs_elsewhere(variables) {
             return text(variables, "etcd_ca_file").and_then(|text| full_path(&text)).unwrap_or_default();
         }
-        let own = text(variables, "etcd_pki_dir").and_then(|text| full_path(&text));
-        own.map_or_else(|| self.default.clone(), |dir| dir.join("ca"))
+        self.pki_dir(Some(variables)).join("ca")
+    }
+
+    /// A host's `etcd_pki_dir`, or its default.
+    pub(crate) fn pki_dir(&self, variables: Option<&Object>) -> PathBuf {
+        let own = variables.and_then(|variables| full_path(&text(variables, "etcd_pki_dir")?));
+        own.unwrap_or_else(|| self.default.clone())
     }
 
     /// A host's authority, if it is usable.
@@ -62,7 +67,6 @@ impl Authorities {
 
     /// Authorities that exist but are not usable, and those that would be lost as soon as they are created.
     pub(crate) fn problems(&self) -> Vec<Refusal> {
-        let job = std::env::var_os("AWX_PRIVATE_DATA_DIR");
         let problem = |(dir, found): (&PathBuf, &CaDirectory)| match found {
             // That the variable is missing is already reported.
             CaDirectory::Unusable(_) if dir.as_os_str().is_empty() => None,
@@ -71,7 +75,7 @@ impl Authorities {
             }
             CaDirectory::Unusable(problem) => Some(refusal!(CaUnsuitable, "";
                 "{problem}, or set etcd_pki_dir to a directory that has them in its subdirectory ca")),
-            CaDirectory::Empty if is_temporary(dir, job.as_deref().map(Path::new)) => Some(refusal!(CaTemporary, "";
+            CaDirectory::Empty if is_deleted_after_job(dir) => Some(refusal!(CaTemporary, "";
                 "there is no certificate authority in {}, and AWX would delete a new one with the container of this job: create one in the project, and set etcd_pki_dir to its directory there",
                 dir.display())),
             CaDirectory::Empty | CaDirectory::Usable(_) => None,
@@ -82,6 +86,11 @@ impl Authorities {
 
 fn signs_elsewhere(variables: &Object) -> bool {
     security::read(variables).method == CertMethod::Command
+}
+
+/// Whether the run is a job of AWX, which deletes this path when it ends.
+pub(crate) fn is_deleted_after_job(path: &Path) -> bool {
+    is_temporary(path, std::env::var_os("AWX_PRIVATE_DATA_DIR").as_deref().map(Path::new))
 }
 
 /// Whether a directory is deleted after this job of AWX, whose own directory is mounted as `/runner`.

@@ -4,7 +4,7 @@ use super::member::{is_local, token};
 use super::security;
 use super::{Inventory, cluster_of};
 use ansible_protocol::{Object, listed};
-use etcd_advice::{Invocation, Refusal, refusal};
+use etcd_advice::{Refusal, refusal};
 use etcd_facts::Cluster;
 use etcd_variables::{flag, text_or_default};
 use itertools::Itertools;
@@ -124,13 +124,6 @@ pub(super) fn advice(params: &Inventory, cluster: &Cluster) -> Vec<String> {
         warnings.push(format!(
             "etcd_seq is not set on {}, unlike on other hosts of cluster {}, so the member is named after its host",
             listed(&unnamed),
-            cluster.name
-        ));
-    }
-    let has_default = cluster.members.iter().any(|member| member.has_default_password);
-    if cluster.authenticates() && has_default && !Invocation::current().names_only {
-        warnings.push(format!(
-            "cluster {} has the default root password in the inventory: set etcd_root_password",
             cluster.name
         ));
     }

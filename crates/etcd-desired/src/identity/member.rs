@@ -129,7 +129,7 @@ pub(super) fn read(
         forced: variables::forced(variables),
         keeps_data: flag(variables, "etcd_rm_data") == Some(false),
         clean: flag(variables, "etcd_clean"),
-        has_default_password: params.default_passwords.contains(host),
+        has_default_password: false,
         safeguard: flag(variables, "etcd_safeguard") == Some(true),
         removes_packages: flag(variables, "etcd_rm_pkg") == Some(true),
         saves: flag(variables, "etcd_rm_snapshot") != Some(false),

@@ -15,6 +15,9 @@ use std::net::IpAddr;
 pub(crate) struct Unresolved {
     pub(crate) names: BTreeSet<String>,
     pub(crate) hosts: BTreeSet<String>,
+    /// Whether they are asked for root's password too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) password: bool,
 }
 
 /// The option `resolved`.

@@ -165,6 +165,7 @@ impl Host {
             perf: None,
             configuration_changes: None,
             changes_peer_certificate: false,
+            has_other_password: false,
             authentication_changes: None,
             authentication_effects: AuthEffects::default(),
             logins: None,

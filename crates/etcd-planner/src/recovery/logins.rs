@@ -16,14 +16,15 @@ impl ClusterRecovery<'_> {
         let tried = recovery.logins_tried.contains(name);
         let is_theirs = are_supervised(self.cluster, &self.seen);
         let has_default = self.cluster.members.iter().any(|member| member.has_default_password);
+        let is_forced = self.cluster.is_forced(Force::RootPassword);
         let mut repairs = Vec::new();
         for problem in problems(self.cluster, &self.seen) {
             match &problem {
-                // The default must not replace a password that somebody has chosen.
-                Problem::Rejected if is_theirs && (has_default || !self.cluster.is_forced(Force::RootPassword)) => {
+                // The public password must not replace a password that somebody has chosen.
+                Problem::Rejected if is_forced && has_default || !is_forced && is_theirs => {
                     return Some(vec![unknown_password(name)]);
                 }
-                Problem::Rejected if self.cluster.is_forced(Force::RootPassword) && !tried => return Some(self.reset(recovery)),
+                Problem::Rejected if is_forced && !tried => return Some(self.reset(recovery)),
                 Problem::Rejected => return Some(vec![problem.refusal(name)]),
                 Problem::NotSetUp if is_theirs => {}
                 // Enabling it would lock out clients that never had a login.

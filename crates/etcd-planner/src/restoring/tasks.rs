@@ -53,6 +53,8 @@ pub(super) enum Action {
     AllowStart,
     Start,
     SetPassword,
+    /// Give root the cluster's generated password, without knowing that of the snapshot.
+    AlignPassword,
     Verify,
     StartControlPlane,
     /// Before the kubelets restart, which have to start the pods first.
@@ -194,6 +196,8 @@ impl Plan {
             ];
             steps.add_due(all, host);
         }
+        let ours = self.hosts.iter().find(|host| self.has_unit(host) && !self.empty.contains(host));
+        steps.add_all(Starting(Action::AlignPassword), ours.filter(|_| self.keeps_password && !check_mode));
         self.add_kubernetes(&mut steps, progress);
         steps
     }

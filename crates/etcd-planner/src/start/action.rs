@@ -20,6 +20,8 @@ pub(crate) enum Action {
     InspectMonitors,
     /// Plan with the results, and carry that plan out.
     PlanAgain,
+    /// Write a generated root password to its file on the controller.
+    KeepPassword,
     /// Open the ports of members in their hosts' firewalls.
     OpenFirewall,
     /// Rename the data of a member that was removed from its cluster.

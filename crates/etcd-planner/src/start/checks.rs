@@ -48,6 +48,7 @@ impl ClusterStart<'_> {
         if !of_hosts.iter().any(is_instance) {
             findings.problems.extend(self.unwritable());
         }
+        findings.problems.extend(self.outdated_password());
         authorities::check_rotation(self.cluster, &self.seen, findings);
         self.check_firewalls(findings);
         if self.scope.starts {

@@ -31,6 +31,7 @@ impl ClusterStart<'_> {
             self.schedule(member, seen, steps);
             self.serve_clients(member, steps);
         }
+        self.keep_password(steps);
         self.change_firewalls(steps);
         for host in self.joining.other_members.iter().filter(|_| self.scope.steps.member) {
             let step = steps.add(Action::UpdateOthers, host);

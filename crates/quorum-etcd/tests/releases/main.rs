@@ -26,6 +26,9 @@ fn today() -> Interface {
     Sources { collection, roles, executable: Path::new(EXECUTABLE) }.interface().unwrap()
 }
 
+/// What was given up because it was not safe. The changelog has the upgrade step for each.
+const GIVEN_UP: &[&str] = &[r#"lost: variable etcd etcd_root_password: default "Etcd.Root""#];
+
 #[test]
 fn the_public_interface_only_grows() {
     let today = today();
@@ -33,6 +36,7 @@ fn the_public_interface_only_grows() {
     for release in releases() {
         breaks.extend(today.breaks(&release.interface).iter().map(|one| format!("{}: {one}", release.name)));
     }
+    breaks.retain(|line| !GIVEN_UP.iter().any(|given_up| line.ends_with(given_up)));
     assert!(breaks.is_empty(), "rename only with an alias, and run cargo xtask docs:\n{}", breaks.join("\n"));
 }
 

@@ -7,7 +7,12 @@ _etcd_host: "{{ inventory_hostname }}"  # noqa: var-naming[no-role-prefix]
 _etcd_connection: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[_etcd_host].options.connection | combine({'timeout': _etcd_parsed_timeout},
   {'login_password': _etcd_parsed_root_password, 'endpoints': _etcd_former_urls | default([])} if _etcd_host == inventory_hostname
-  else {'login_password': hostvars[_etcd_host].etcd_root_password | default(_etcd_parsed_root_password, true)}, list_merge='append') }}
+  else {'login_password': _etcd_delegated_password}, list_merge='append') }}
+# That host may be in another cluster.
+_etcd_delegated_password: >-  # noqa: var-naming[no-role-prefix]
+  {{ lookup('ansible.builtin.file', _etcd_inventory.hosts[_etcd_host].root_password_file)
+  if _etcd_inventory.hosts[_etcd_host].root_password_file is defined
+  else hostvars[_etcd_host].etcd_root_password | default(_etcd_parsed_root_password, true) }}
 # A large database takes long to save or to defragment. A member that stops answering is noticed sooner.
 _etcd_slow_connection: "{{ _etcd_connection | combine({'timeout': [_etcd_parsed_timeout | int, 3600] | max}) }}"  # noqa: var-naming[no-role-prefix]
 _etcd_info_options: "{{ _etcd_connection | combine(_etcd_inventory.hosts[_etcd_host].options.member) }}"  # noqa: var-naming[no-role-prefix]

@@ -4,7 +4,7 @@
 # Which variables etcd_inventory reads of each host: from the inventory, as secrets, and as a task of the play has them.
 # Strings, because each item of a list would delay the start of every run.
 _etcd_variables: >-  # noqa: var-naming[no-role-prefix]
-  ansible_host cert_validity
+  ansible_host cert_validity admin_ip infra_seq pg_seq
   etcd_address etcd_archive etcd_authentication etcd_backup_copy_to etcd_backup_dir
   etcd_backup_keep etcd_backup_keep_days etcd_backup_max_size etcd_backup_metrics_dir etcd_backup_schedule
   etcd_backup_timeout etcd_backup_window etcd_binary etcd_ca_file etcd_cert_command
@@ -176,7 +176,8 @@ _etcd_parsed_version: >-  # noqa: var-naming[no-role-prefix]
 _etcd_parsed_consumers: >-  # noqa: var-naming[no-role-prefix]
   {{ (etcd_consumers | from_yaml if etcd_consumers | default([]) is string else etcd_consumers | default([])) or [] }}
 _etcd_parsed_root_password: >-  # noqa: var-naming[no-role-prefix]
-  {{ "Etcd.Root" if etcd_root_password is none else etcd_root_password }}
+  {{ lookup('ansible.builtin.file', _etcd_inventory.hosts[inventory_hostname].root_password_file)
+  if _etcd_inventory.hosts[inventory_hostname].root_password_file is defined else etcd_root_password }}
 _etcd_parsed_root_password_previous: >-  # noqa: var-naming[no-role-prefix]
   {{ "" if etcd_root_password_previous is none else etcd_root_password_previous }}
 _etcd_parsed_users: >-  # noqa: var-naming[no-role-prefix]

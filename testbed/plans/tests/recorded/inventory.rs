@@ -196,13 +196,14 @@ fn strategies_in_which_hosts_do_not_wait(strategy: &str) {
 }
 
 #[test]
-fn the_default_password_and_an_even_number_of_members_are_warnings() {
+fn the_public_password_and_an_even_number_of_members_are_warnings() {
     let run = Run::on("fresh").set_on("192.0.2.14", json!({ "etcd_seq": 4, "etcd_election_timeout": 5000 }));
+    let run = run.set(json!({ "etcd_root_password": "Etcd.Root" }));
     let plan = run.limit(&HOSTS).tags(&["etcd_assert"]).converge().accepted();
     says(
         &plan["warnings"],
         &[
-            "cluster etcd has the default root password",
+            "cluster etcd has the root password Etcd.Root in the inventory",
             "cluster etcd has 4 members: it survives the loss of 1, no more than with 3",
         ],
     );

@@ -59,6 +59,8 @@ mod remove;
 mod rescue;
 /// `etcd-restore.yml`.
 mod restore;
+/// Root's password, if the inventory sets none; and what stays out of git.
+mod root_password;
 /// The inventory and the command line of a run.
 mod run;
 /// The steps of `etcd.yml`.

@@ -13,7 +13,7 @@ use std::rc::Rc;
 use tempfile::TempDir;
 
 /// The variables that the action plugin passes apart from the others.
-const SECRETS: [&str; 3] = ["etcd_consumers", "etcd_root_password", "etcd_users"];
+const SECRETS: [&str; 4] = ["etcd_consumers", "etcd_root_password", "etcd_root_password_previous", "etcd_users"];
 
 /// A run. Its methods return a variation, so a test can go on with the original.
 #[derive(Clone)]

@@ -306,7 +306,12 @@ impl Scene {
             observed.insert(self.host(0), first);
         }
         let pki = crate::start::PKI.with(|pki| json!(pki.path()));
-        let mut inventory = run(json!({ "groups": groups, "hosts": variables, "play_hosts": names, "pki_dir": pki }))?;
+        // "Chosen" as JSON, in hexadecimal.
+        let chosen = json!({ "etcd_root_password": "2243686f73656e22" });
+        let secrets: Map<String, Value> = names.iter().map(|host| (host.clone(), chosen.clone())).collect();
+        let mut inventory = run(
+            json!({ "groups": groups, "hosts": variables, "secrets": secrets, "play_hosts": names, "pki_dir": pki }),
+        )?;
         let request = &self.request;
         let hashes = request["hashes"].as_object().unwrap_or(&hashes);
         let results = hashes.iter().map(|(cluster, hashes)| {

@@ -73,6 +73,7 @@ impl<'a> Site<'a> {
         let (variables, keys, saved) = Default::default();
         let mut site = Self { campaign, machine, variables, keys, saved, chance: Chance::new(seed), points };
         site.set(&[("etcd_install_method", "archive"), ("etcd_archive", &archive), ("etcd_version", version)])?;
+        site.set(&[("etcd_root_password", "Etcd.Root")])?;
         // Emulation is slow.
         site.set(&[("etcd_timeout", "600")])?;
         Ok(site)

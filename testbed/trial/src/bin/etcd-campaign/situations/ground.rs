@@ -12,7 +12,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 /// Additional variables of the inventory, so that runs wait less.
-const VARIABLES: &str = "        etcd_timeout: 20\n";
+const VARIABLES: &str = "        etcd_timeout: 20\n        etcd_root_password: Etcd.Root\n";
 
 /// The disk is a mounted directory. It only differs from a real disk in its size.
 const DISK: &str = "mkdir -p /srv/disk /data
