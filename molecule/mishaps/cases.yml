@@ -32,7 +32,7 @@ steps:
     playbook: etcd-restore.yml
     args: [-t, etcd_keys, -e, etcd_restore_prefix=/users/, -e, "@{{ bed_dir }}/row.yml"]
     says: [1 changed after revision]
-    omits: [may come back]
+    omits: [perhaps deleted again]
     proves: "{{ functions }} has /users/1"
     unaudited: *unchanged
 
