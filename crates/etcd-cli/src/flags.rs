@@ -28,7 +28,7 @@ pub(crate) use target::TargetFlags;
 pub(crate) fn repeated(name: String, matches: &ArgMatches, host: Option<&Connection>) -> Program {
     let matches = matches.subcommand().map_or(matches, |(_, own)| own);
     let mut cluster = given::<ClusterFlags>(matches);
-    cluster.retain(|(flag, _)| flag != "--password");
+    cluster.retain(|(flag, _)| flag != "--password" && flag != "--auth-jwt-token");
     for user in cluster.iter_mut().filter(|(flag, _)| flag == "--user").filter_map(|(_, value)| value.as_mut()) {
         user.truncate(user.find(':').unwrap_or(user.len()));
     }

@@ -15,6 +15,8 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 
+const DEFAULT_ENDPOINT: &str = "https://127.0.0.1:2379";
+
 /// The option table of [`Connection`].
 pub static CONNECTION: Fragment = Fragment {
     name: "connection",
@@ -24,7 +26,7 @@ pub static CONNECTION: Fragment = Fragment {
             Kind::List(&Kind::Str),
             &["Client URLs of the cluster's members, tried in this order; C(https) unless a URL says otherwise."],
         )
-        .default(Default::Strs(&["https://127.0.0.1:2379"]))
+        .default(Default::Strs(&[DEFAULT_ENDPOINT]))
         .env("ETCDCTL_ENDPOINTS"),
         Opt::new("ca_cert", Kind::Path, &["The certificate authority that the members' certificates must come from."])
             .env("ETCDCTL_CACERT"),
@@ -134,6 +136,13 @@ impl Session {
         let endpoints = urls.process_results(|urls| urls.unique().collect_vec())?;
         if endpoints.is_empty() {
             return Err(Failure::invalid_option("endpoints is empty: name at least one client URL"));
+        }
+        // etcdctl would ask the members in the SRV records, and the default may be another cluster.
+        let has_domain = std::env::var_os("ETCDCTL_DISCOVERY_SRV").is_some_and(|domain| !domain.is_empty());
+        if has_domain && connection.endpoints == [DEFAULT_ENDPOINT] {
+            return Err(Failure::invalid_option(
+                "ETCDCTL_DISCOVERY_SRV is set, but no SRV records are looked up: unset it, and name the members in endpoints",
+            ));
         }
         let secure = endpoints.iter().any(|url| has_tls(url));
         let login = connection.login_user.clone().zip(connection.login_password.clone());

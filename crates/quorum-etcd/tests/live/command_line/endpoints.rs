@@ -107,6 +107,11 @@ fn what_chooses_a_cluster_or_a_login_works_as_for_etcdctl_or_is_refused() {
     shell.ok("ETCDCTL_DISCOVERY_SRV= ETCDCTL_AUTH_JWT_TOKEN= ETCDCTL_CACERT= ETCDCTL_PEERS=other:1 quorum-etcd get /a");
 
     shell.refuses("ETCDCTL_DISCOVERY_SRV=example.invalid quorum-etcd get /a", "SRV records");
+    let options = serde_json::json!({ "dir": shell.path("saved") });
+    let module = shell.run(&format!(
+        "unset ETCDCTL_ENDPOINTS; echo '{options}' | ETCDCTL_DISCOVERY_SRV=example.invalid unshare -n quorum-etcd etcd_snapshot -"
+    ));
+    assert!(module.code == 1 && module.out.contains("no SRV records are looked up"), "{module:?}");
     shell.refuses("quorum-etcd -d example.invalid backup --to backups", "SRV records");
     shell.refuses("ETCDCTL_API=2 ETCDCTL_PEERS=other:1 quorum-etcd ls", "set ETCDCTL_ENDPOINTS");
     shell.refuses("quorum-etcd ls --cacert ''", "--cacert is empty");
