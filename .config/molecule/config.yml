@@ -24,6 +24,8 @@ ansible:
     # The check of idempotence and molecule/run read this output.
     ANSIBLE_STDOUT_CALLBACK: default
     HOSTS: --count 3
+    # No scheduled backup or drill starts in the middle of a case.
+    IDLE_TIMERS: 'yes'
   playbooks:
     create: ../shared/create.yml
     destroy: ../shared/destroy.yml

@@ -15,6 +15,8 @@
           # No election may change the leader, even on a busy machine.
           prepare: |
             echo 'etcd_election_timeout: 5000' >>{{ bed_dir }}/group_vars/all.yml
+          # As by an earlier release, so that the backups' own playbook installs them.
+          args: [--skip-tags, etcd_jobs]
 
     - name: Check mode
       ansible.builtin.include_tasks: ../shared/case.yml
@@ -212,7 +214,7 @@
               on $host sh -c 'install -d -m 700 /root/.ssh; umask 077; cat >/root/.ssh/id
                 printf "IdentityFile /root/.ssh/id\nStrictHostKeyChecking accept-new\n" >/root/.ssh/config' <{{ bed_dir }}/key
             done
-          more: [-e, '{"etcd_backup_copy_to": ["/mnt/nas", "root@{{ addresses[2] }}:/srv/copies"]}', -e, etcd_backup_keep=2]
+          more: [-e, '{"etcd_backup_copy_to": ["/mnt/nas", {"path": "root@{{ addresses[2] }}:/srv/copies", "plain": true}]}', -e, etcd_backup_keep=2]
           says: [etcd-1 took /var/backups/etcd/, copied to /mnt/nas/etcd-etcd-, "copied to root@{{ addresses[2] }}:/srv/copies/etcd-etcd-"]
           proves: |
             name=$(newest etcd-1)

@@ -4,6 +4,7 @@ ansible:
   env:
     ROOT_PASSWORD: Etcd.Root
     HOSTS: --count 3
+    IDLE_TIMERS: ''
 scenario:
   name: backup
   test_sequence: [create, converge, verify, destroy]

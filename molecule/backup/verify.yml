@@ -153,8 +153,8 @@
             await done_
             is True known etcd-1 drill last_run_success
 
-        - name: Without it, the timer is removed
-          more: [-t, etcd_backup_conf]
+        - name: False removes the timer
+          more: [-t, etcd_backup_conf, -e, etcd_drill_schedule=false]
           alters: [link /etc/systemd/system/timers.target.wants/etcd-drill.timer]
           leaves: [etcd-drill.timer]
           proves: |

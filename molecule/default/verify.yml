@@ -4,6 +4,7 @@
   gather_facts: false
   vars:
     intended:
+      - file /etc/etcd/backup.json root:root 644
       - file /etc/etcd/ca.crt root:etcd 644
       - file /etc/etcd/etcd.conf root:etcd 640
       - file /etc/etcd/etcd.pass root:etcd 640
@@ -12,6 +13,12 @@
       - file /etc/etcd/server.key root:etcd 640
       - file /etc/profile.d/etcdctl.sh root:root 755
       - file /etc/systemd/system/etcd.service root:root 644
+      - file /etc/systemd/system/etcd-backup.service root:root 644
+      - file /etc/systemd/system/etcd-backup.timer root:root 644
+      - file /etc/systemd/system/etcd-drill.service root:root 644
+      - file /etc/systemd/system/etcd-drill.timer root:root 644
+      - link /etc/systemd/system/timers.target.wants/etcd-backup.timer /etc/systemd/system/etcd-backup.timer
+      - link /etc/systemd/system/timers.target.wants/etcd-drill.timer /etc/systemd/system/etcd-drill.timer
       - link /etc/systemd/system/multi-user.target.wants/etcd.service /etc/systemd/system/etcd.service
       - directory /etc/etcd root:root 755
       - directory /data root:root 755
@@ -42,6 +49,19 @@
       ansible.builtin.command: "{{ testbed }} exec {{ bed }} {{ item }} grep -x 'initial-cluster-state: existing' /etc/etcd/etcd.conf"
       loop: [etcd-1, etcd-2, etcd-3]
       changed_when: false
+
+    - name: With no variable set, the members save a snapshot each hour, and it passes the weekly drill
+      ansible.builtin.shell:
+        executable: /bin/bash
+        cmd: |
+          {{ prelude }}
+          all grep -qxF 'OnCalendar=*-*-* *:17:00 UTC' /etc/systemd/system/etcd-backup.timer
+          all grep -qxF 'OnCalendar=Sun 04:47 UTC' /etc/systemd/system/etcd-drill.timer
+          all systemctl start --no-block etcd-backup
+          all systemctl start etcd-backup
+          all systemctl start etcd-drill
+          [[ $(all cat /var/lib/etcd-backup/drill.json) == *'the restored data matches the snapshot'* ]]
+      changed_when: true
 
     - name: In a login shell, etcdctl needs no arguments
       ansible.builtin.command:

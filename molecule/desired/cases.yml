@@ -63,7 +63,7 @@ steps:
   - name: A value that the inventory has lost stays, with a warning
     prepare: rm {{ bed_dir }}/group_vars/etcd/etcd_backup_keep.yml
     recap: 0
-    says: ["keeps values that the inventory lacks (etcd_backup_keep: 30)", etcd-backup.yml -l etcd -t etcd_backup_conf]
+    says: ["keeps values that the inventory lacks (etcd_backup_keep: 30)", add them to it]
 
   - name: A member that has lost its settings gets that value from the others
     prepare: on etcd-2 rm /etc/etcd/backup.json
@@ -103,12 +103,18 @@ steps:
     args: [--check, -e, etcd_backup_copy_to=/mnt/mistyped]
     says: ["backups will fail until etcd_backup_copy_to works: cannot copy to /mnt/mistyped"]
 
-  - name: So is a new bucket that cannot be listed
+  - name: A new bucket for unencrypted copies is refused
+    args: [-e, '{"etcd_backup_copy_to": [{"path": "s3://open/etcd", "endpoint": "http://127.0.0.1:9"}]}']
+    fails: true
+    leaves: []
+    says: [would leave the host unencrypted, age-keygen -o identity.txt, "plain: true"]
+
+  - name: A warning names a new bucket that cannot be listed
     args:
       - --check
       - -e
       - >-
-        {"etcd_backup_copy_to": [{"path": "s3://mistyped/etcd", "endpoint": "http://127.0.0.1:9"}],
+        {"etcd_backup_copy_to": [{"path": "s3://mistyped/etcd", "endpoint": "http://127.0.0.1:9", "plain": true}],
         "etcd_backup_credentials": [{"access_key_id": "own", "secret_access_key": "Own.Secret"}]}
     says: ["backups will fail until etcd_backup_copy_to works", "s3://mistyped"]
 
@@ -126,9 +132,15 @@ steps:
     says: [install etcd-backup.timer, "which lacks: etcd-defrag.timer"]
     omits: [is not removed]
 
-  - name: The advised command applies the default
+  - name: The job's own playbook keeps that value too, also on a member that has lost its settings
+    prepare: on etcd-2 rm /etc/etcd/backup.json
     playbook: etcd-backup.yml
     args: [-l, etcd, -t, etcd_backup_conf]
+    proves: "all grep -q '\"keep\": 30' /etc/etcd/backup.json"
+
+  - name: The default returns when it is named
+    playbook: etcd-backup.yml
+    args: [-l, etcd, -t, etcd_backup_conf, -e, etcd_backup_keep=24]
     proves: "all grep -q '\"keep\": 24' /etc/etcd/backup.json"
 
   - name: A play gives each host a value of its own

@@ -29,6 +29,7 @@
             setting etcd_users '[{name: open, password: Not.Empty}]'
             setting etcd_consumers '[{name: app, user: {password: App.Secret, readwrite: [/app/]}, endpoints: {path: /nonexistent/app.env}}]'
             setting etcd_backup_copy_to '[/srv/copies]'
+            all sh -c 'systemctl disable --now etcd-backup.timer; rm /etc/systemd/system/etcd-backup.timer'
             fake_etcd etcd-2 3.4.1
             on etcd-2 mv /usr/local/bin/etcd-fake /usr/local/bin/etcd-copy
             on etcd-3 sed -Ei '/^(Protect|Restrict|Private|Capability|SystemCall)/d' /etc/systemd/system/etcd.service

@@ -75,7 +75,7 @@ steps:
     args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]
     predicted: true
     writer: [etcd-1]
-    leaves: ['^etcd-4 ', ' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/etcd.conf ', ' file /etc/profile.d/etcdctl.sh ']
+    leaves: ['^etcd-4 ', ' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/(etcd.conf|backup.json) ', ' file /etc/profile.d/etcdctl.sh ']
 
   - name: A member that left the inventory, by its address
     # etcd adds none until its members have been connected for some time.
@@ -98,7 +98,7 @@ steps:
     pending: true
 
   - name: The next run takes it out of their files, and restarts nothing
-    leaves: [' file /etc/etcd/etcd.conf ', ' file /etc/profile.d/etcdctl.sh ']
+    leaves: [' file /etc/etcd/(etcd.conf|backup.json) ', ' file /etc/profile.d/etcdctl.sh ']
     alters: "{{ configurations }}"
 
   - name: The status names a fragmented database, and changes nothing

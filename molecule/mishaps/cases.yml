@@ -41,7 +41,7 @@ steps:
       for host in etcd-{1,2,3}; do
         on $host sh -c 'umask 077; cat >/root/.ssh/id_ed25519; echo StrictHostKeyChecking accept-new >/root/.ssh/config' <{{ bed_dir }}/key
       done
-    args: [-e, "etcd_backup_copy_to=root@{{ addresses[2] }}:/srv/copies"]
+    args: [-e, '{"etcd_backup_copy_to": [{"path": "root@{{ addresses[2] }}:/srv/copies", "plain": true}]}']
     proves: |
       logins() { on etcd-3 journalctl --quiet --grep 'Accepted publickey .* from {{ addresses[0] }} ' | wc -l; }
       is_copied() { on etcd-3 ls /srv/copies/recording | grep -- "-$1-"; }

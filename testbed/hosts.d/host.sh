@@ -61,6 +61,19 @@ make_disk() {
     veritysetup; do
     ln -s /dev/null "$etc/systemd/system-generators/systemd-$generator-generator"
   done
+  [[ -z ${IDLE_TIMERS-} ]] || idle_timers "$host/upper"
+}
+
+# The timers that every member gets start a service that does nothing. A backup writes keys and files, so a test that compares those
+# would fail whenever it met the schedule.
+idle_timers() {
+  local units=$1/usr/local/lib/systemd/system job
+  (
+    umask 022
+    mkdir -p "$units"/etcd-{backup,drill}.timer.d
+    printf '[Service]\nType=oneshot\nExecStart=true\n' >"$units/idle.service"
+    for job in backup drill; do printf '[Timer]\nUnit=idle.service\n' >"$units/etcd-$job.timer.d/idle.conf"; done
+  )
 }
 
 plug_in() {

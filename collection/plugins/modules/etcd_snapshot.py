@@ -167,7 +167,9 @@ options:
         By how much to raise revisions, so that clients never see a revision again with other data. Older
         revisions are marked as compacted, so that clients with a watch read everything again. V(0) disables
         both.
-      - Tools before 3.5.10 cannot do that. Revisions are then not raised, with a warning.
+      - >
+        For a tool that cannot do that, such as one before 3.5.10, the module writes a copy of the snapshot
+        with the same result first. That needs room for the database once more.
     type: int
     default: 1000000000
   owner:

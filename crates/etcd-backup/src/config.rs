@@ -1,5 +1,6 @@
 //! The program's configuration file: a JSON object, written by the role.
 
+use crate::destinations::retention_of;
 use crate::direct::Given;
 use crate::reports::Reports;
 use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Support, read_arguments};
@@ -196,6 +197,11 @@ impl Config {
         });
         let checked = Self::check(named.as_object().cloned().unwrap_or_default())?;
         Ok(Self { connection, copy_to, credentials: Some(credentials), reports: Reports::default(), ..checked })
+    }
+
+    /// Whether any place has a retention.
+    pub(crate) fn deletes_snapshots(&self) -> bool {
+        self.retention != Retention::default() || self.copy_to.iter().any(|copies| retention_of(copies).is_some())
     }
 
     /// Tries the member at this endpoint first.

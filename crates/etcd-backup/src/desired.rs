@@ -44,6 +44,13 @@ impl DesiredCopies {
         Ok(Self { copy_to, credentials: credentials.unwrap_or_default(), timeout })
     }
 
+    /// Whether any of these items of `etcd_backup_copy_to` is a bucket that works only with given keys.
+    #[must_use]
+    pub fn need_keys(copy_to: &[Value]) -> bool {
+        let mut destinations = copy_to.iter().filter_map(|item| Destination::read(item).ok());
+        destinations.any(|Destination { place, .. }| place.is_bucket() && !place.has_instance_credentials())
+    }
+
     /// Checks the destinations before they replace those in the file `config`. Returns warnings about dropped ones, and about new
     /// directories that take no copy. With `tries_buckets`, also about new buckets that cannot be listed.
     ///

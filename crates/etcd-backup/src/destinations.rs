@@ -11,7 +11,8 @@ use etcd_host::disk;
 use etcd_host::part::sweep;
 use etcd_host::process::file_id;
 use etcd_lineage::Retention;
-use etcd_stores::{Content, Destination, Digest, Place, Store, check_recipients};
+use etcd_snapshots::continuity;
+use etcd_stores::{Content, Destination, Digest, Packing, Place, Store, check_recipients};
 use std::panic::resume_unwind;
 use std::path::Path;
 use std::sync::mpsc;
@@ -34,6 +35,7 @@ pub(crate) fn copy_to_all(
     for (destination, (copied, mut more)) in config.copy_to.iter().zip(in_turn(config, taken)) {
         notes.warnings.append(&mut more.warnings);
         notes.deleted.append(&mut more.deleted);
+        notes.ended_copies.append(&mut more.ended_copies);
         first = first.or_else(|| copied.as_ref().err().cloned());
         results.push(Copied {
             destination: destination.place.to_string(),
@@ -78,19 +80,18 @@ fn copy_to(
     taken: &Taken<'_>,
     notes: &mut Notes,
 ) -> Result<String, Failure> {
-    let Destination { place, packing, keep, keep_days, tiers, .. } = destination;
+    let Destination { place, packing, .. } = destination;
     if let Some(problem) = is_no_copy(place, &config.dir) {
         return Err(Failure::invalid_option(problem));
     }
     check_recipients(packing)
         .map_err(|problem| Failure::invalid_option(format!("cannot encrypt for {place}: {problem}")))?;
 
-    let own = Retention { keep: *keep, days: *keep_days, tiers: *tiers };
     let name = taken.name.to_owned() + &packing.suffix();
-    let taken =
-        Taken { name: &name, retention: if own == Retention::default() { config.retention } else { own }, ..*taken };
+    let taken = Taken { name: &name, retention: retention_of(destination).unwrap_or(config.retention), ..*taken };
 
     let store = config.store(destination, taken.until.saturating_duration_since(Instant::now()))?;
+    copy_markers(&config.dir, store.as_ref(), &taken)?;
     let mut content =
         Content::of_file(taken.path, Digest { size: taken.size, sha256: taken.sha256.to_owned() }, packing)?;
     if let Some(dir) = store.directory() {
@@ -104,12 +105,36 @@ fn copy_to(
     rotate(store.as_ref(), &Taken { size: sent.size, ..taken }, place, notes)
 }
 
+/// The retention that a destination has of its own.
+pub(crate) fn retention_of(destination: &Destination) -> Option<Retention> {
+    let own = Retention { keep: destination.keep, days: destination.keep_days, tiers: destination.tiers };
+    Some(own).filter(|own| *own != Retention::default())
+}
+
+/// Gives a store the markers of new histories that it lacks, so that no member's retention deletes the copies before them.
+fn copy_markers(dir: &Path, store: &dyn Store, taken: &Taken<'_>) -> Result<(), Failure> {
+    let names = disk::file_names(dir).unwrap_or_default();
+    let markers = taken.series.with_markers(names.iter().map(String::as_str), |_, _| None);
+    if markers.is_empty() {
+        return Ok(());
+    }
+
+    store.check_writable()?;
+    let listed = store.list()?;
+    for marker in markers.iter().filter(|marker| !listed.contains_key(&marker.name)) {
+        let (text, plain) = (continuity::MARKER_TEXT.as_bytes(), Packing::default());
+        let (file, digest) = Content::of_stream(text.len() as u64, &plain, || Ok(text)).spool(dir)?;
+        store.write(&marker.name, Content::File(file, digest))?;
+    }
+    Ok(())
+}
+
 /// If a directory has no room for the copy, what has expired there is deleted first.
 fn make_room(dir: &Path, size: u64, taken: &Taken<'_>, notes: &mut Notes) -> Result<(), Failure> {
     sweep(dir);
     let check_room = || disk::check_room(dir, size, "the copy", ", or copy elsewhere; the snapshot itself is kept");
     check_room().or_else(|_| {
-        expiry::make_room(dir, taken.retention, |name| taken.predecessor(name), notes);
+        expiry::make_room(dir, taken.retention, taken.series, |_, name| taken.entry(name), notes);
         check_room()
     })
 }
@@ -135,6 +160,7 @@ fn rotate(store: &dyn Store, copy: &Taken<'_>, place: &Place, notes: &mut Notes)
     }
 
     let expired = copy.expired(objects.keys().map(String::as_str), &mut notes.warnings);
+    notes.ended_copies.extend(copy.last_of_ended(objects.keys().map(String::as_str)).map(|name| address(place, &name)));
     match store.delete(&expired) {
         Ok(()) => notes.deleted.extend(expired.iter().map(|name| address(place, name))),
         Err(failure) => {

@@ -5,7 +5,7 @@ use crate::taken::Taken;
 use ansible_protocol::clock;
 use etcd_host::disk::file_names;
 use etcd_lineage::Retention;
-use etcd_lineage::series::Entry;
+use etcd_lineage::series::{Entry, Series};
 use std::path::Path;
 
 /// What a backup has to tell besides its copies.
@@ -14,6 +14,8 @@ pub(crate) struct Notes {
     pub(crate) warnings: Vec<String>,
     /// The addresses of the snapshots that have expired.
     pub(crate) deleted: Vec<String>,
+    /// For each destination with snapshots of a history that has ended unexplained, the last of them.
+    pub(crate) ended_copies: Vec<String>,
 }
 
 /// Does so in a directory that contains this verified one.
@@ -27,12 +29,15 @@ pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, notes: &mut Notes) {
 pub(crate) fn make_room(
     dir: &Path,
     retention: Retention,
-    entry: impl Fn(&str) -> Option<Entry>,
+    series: &Series,
+    entry: impl Fn(&Series, &str) -> Option<Entry>,
     notes: &mut Notes,
 ) -> bool {
     let now = clock::now();
-    let entries: Vec<Entry> = names(dir, &mut notes.warnings).iter().filter_map(|name| entry(name)).collect();
-    let Some(last) = entries.iter().filter(|entry| !entry.is_ahead(now)).max() else { return false };
+    let entries = series.with_markers(names(dir, &mut notes.warnings).iter().map(String::as_str), entry);
+    let Some(last) = entries.iter().filter(|entry| !entry.is_ahead(now) && !entry.is_marker()).max() else {
+        return false;
+    };
     let (expired, path) = (retention.expired(&entries, &last.name, now), dir.join(&last.name));
     // A packed copy was compared when it was written, and may be encrypted.
     if expired.is_empty() || path.extension().is_some_and(|suffix| suffix == "db") && stored::verify(&path).is_err() {

@@ -19,6 +19,8 @@
 
 /// What is known about the copies in each destination.
 mod arrivals;
+/// The bytes that snapshots may take.
+mod budget;
 /// How a member observes the cluster while it waits for its turn.
 mod cluster;
 /// The command line.
@@ -33,8 +35,12 @@ mod destinations;
 pub mod direct;
 /// The restore drill.
 mod drill;
+/// Histories that have ended unexplained.
+mod ended;
 /// Deletes expired snapshots.
 mod expiry;
+/// Unencrypted copies.
+pub mod exposure;
 /// The keys through which the members agree.
 mod keys;
 /// The work of the Ansible module.
@@ -66,7 +72,7 @@ use etcd_facts::backup::{Backup, Drill};
 pub use record::bases::look_for_bases;
 use reports::Reports;
 use status::Failed;
-pub use status::backup_status;
+pub use status::{backup_status, storage};
 use std::ffi::OsString;
 use std::io::Write;
 use std::path::Path;

@@ -34,7 +34,10 @@ pub struct Params {
 
 impl Params {
     fn desired(&self) -> Result<DesiredCopies, Failure> {
-        let credentials = self.credentials.as_ref().map_or("[]", ExposeSecret::expose_secret);
+        // Installed keys stay if the inventory has none.
+        let installed = std::fs::read_to_string(etcd_facts::BACKUP_CREDENTIALS).ok();
+        let given = self.credentials.as_ref().map(ExposeSecret::expose_secret).filter(|keys| *keys != "[]");
+        let credentials = given.or(installed.as_deref()).unwrap_or("[]");
         DesiredCopies::read(&self.copy_to, credentials, Duration::from_secs(self.timeout))
     }
 }
@@ -174,6 +177,7 @@ mod tests {
             copies: Vec::new(),
             fingerprints: Vec::new(),
             warnings: Vec::new(),
+            ended_copies: Vec::new(),
             deleted: Vec::new(),
         };
         let status = Status {

@@ -4,11 +4,12 @@ use crate::cluster::{self, Mine, Turn};
 use crate::config::Config;
 use crate::keys::{self, Recorded};
 use crate::status::{self, Failed};
-use crate::{arrivals, take};
+use crate::{arrivals, ended, take};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::{Setting, refused};
 use etcd_cluster::block_on;
+use etcd_cluster::membership::parse_id;
 use etcd_facts::backup::{Backup, Copied};
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -43,6 +44,10 @@ fn attempt(
     let mine = match block_on(cluster::turn(config, known, copied, begun))? {
         Turn::Done(last) => {
             let last = read_record(last)?;
+            if let Some(cluster_id) = parse_id(&last.cluster_id).filter(|_| ended::needs_witness(config, &last)) {
+                let own = take_in_time(config, Mine { cluster_id, claim: None, warnings: Vec::new() }, begun)?;
+                return Ok((summary(&own), own));
+            }
             let window = format!("it counts for {} s (etcd_backup_window)", config.window.as_secs());
             return Ok((format!("not this member's turn: {}; {window}", summary(&last)), last));
         }

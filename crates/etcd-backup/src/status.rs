@@ -1,12 +1,14 @@
 //! The status after a run, as JSON and as metrics.
 
 use crate::config::Config;
+use crate::ended::ended_histories;
 use crate::reports::{Files, Reports};
 use ansible_protocol::Failure;
 use ansible_protocol::clock;
-use etcd_facts::backup::{Backup, Copied, Status};
+use etcd_facts::backup::{Backup, Copied, Status, Storage};
 use etcd_host::exposition::{exposition, family};
 use etcd_host::files::{recorded, write_public};
+use etcd_stores::Place;
 use jiff::Timestamp;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -32,6 +34,15 @@ impl From<Failure> for Failed {
 #[must_use]
 pub fn backup_status(config: &Config) -> Option<Status<Backup>> {
     read(&config.reports)
+}
+
+/// What the directory and the destinations in the settings show. `None` if those cannot be read.
+#[must_use]
+pub fn storage(settings: &Path) -> Option<Storage> {
+    let config = Config::read(settings).ok()?;
+    let has_copies_off_host = config.copy_to.iter().any(|copies| copies.place.is_off_host());
+    let is_local = !has_copies_off_host && !Place::local(&config.dir).is_off_host();
+    Some(Storage { is_local, ended_histories: ended_histories(&config) })
 }
 
 /// The record of a successful backup or drill.
@@ -202,6 +213,7 @@ mod tests {
             copies: Vec::new(),
             fingerprints: Vec::new(),
             warnings: Vec::new(),
+            ended_copies: Vec::new(),
             deleted: Vec::new(),
         };
         let status = Status { error: Some("a \"b\" \\\nc".into()), last: Some(last), ..never_taken() };

@@ -1,5 +1,6 @@
 //! Saves, verifies and copies a snapshot.
 
+use crate::budget::DiskBudget;
 use crate::cluster::Mine;
 use crate::config::Config;
 use crate::status::Failed;
@@ -11,7 +12,7 @@ use etcd_database::Snapshot;
 use etcd_facts::backup::Backup;
 use etcd_host::files;
 use etcd_lineage::series::Series;
-use etcd_snapshots::{Save, Saved, Written, origin, server_keys};
+use etcd_snapshots::{Save, Saved, Written, continuity, origin, server_keys};
 use jiff::Timestamp;
 use std::path::Path;
 use std::time::Instant;
@@ -24,7 +25,7 @@ use std::time::Instant;
 pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instant) -> Result<Backup, Failed> {
     let connection = config.connection()?;
     let series = config.series(mine.cluster_id);
-    let mut notes = expiry::Notes { warnings: mine.warnings.clone(), deleted: Vec::new() };
+    let mut notes = expiry::Notes { warnings: mine.warnings.clone(), ..expiry::Notes::default() };
     let label = label(config, mine).unwrap_or_else(|failure| {
         notes
             .warnings
@@ -36,11 +37,15 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
             block_on(async { server_keys::record(&keys::connect(config, keys::LOOK).await?, &server).await });
         notes.warnings.extend(recorded.err().map(|failure| failure.msg));
     }
+    let budget = DiskBudget::observe(config)?;
+    if let Some(budget) = budget {
+        budget.admit_next(&config.dir, &series, &mut notes)?;
+    }
     let params = Save::in_dir(connection, config.dir.clone(), config.prefix.clone(), label);
     let save = || block_on(etcd_snapshots::save(&params, &Context::default()));
     let (Saved { path, taken_at, written, .. }, mut outcome) = save().or_else(|failure| {
         let is_freed = failure.kind == ErrorKind::Io
-            && expiry::make_room(&config.dir, config.retention, |name| series.entry(name), &mut notes);
+            && expiry::make_room(&config.dir, config.retention, &series, Series::entry, &mut notes);
         if is_freed { save() } else { Err(failure) }
     })?;
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
@@ -56,8 +61,16 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         is_claimed: mine.claim.is_some(),
     };
     notes.warnings.append(&mut outcome.warnings);
+    if config.deletes_snapshots() {
+        notes
+            .warnings
+            .extend(continuity::mark_new_history(&config.dir, &series, &name).err().map(|failure| failure.msg));
+    }
     // Not earlier: if the new one is damaged, the old ones are needed.
     expiry::rotate(&config.dir, &taken, &mut notes);
+    if let Some(budget) = budget {
+        budget.enforce(&config.dir, &series, &mut notes);
+    }
     let copies = destinations::copy_to_all(config, &taken, &taken_at, &mut notes)?;
     Ok(Backup {
         cluster: config.cluster.clone(),
@@ -75,6 +88,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         copies,
         fingerprints: config.copy_to.iter().map(etcd_stores::Destination::fingerprint).collect(),
         warnings: notes.warnings,
+        ended_copies: notes.ended_copies,
         deleted: notes.deleted,
     })
 }

@@ -2,7 +2,8 @@
 
 use ansible_protocol::clock;
 use etcd_lineage::series::{Entry, Series};
-use etcd_lineage::{Retention, Saved};
+use etcd_lineage::{Retention, Saved, ended};
+use etcd_snapshots::continuity;
 use std::path::Path;
 use std::time::Instant;
 
@@ -28,20 +29,23 @@ impl Taken<'_> {
     }
 
     /// Those of these files to delete, once this one is among them. Where nothing is packed, packed files are the user's. Warns of
-    /// those that another cluster with the same ID has saved.
+    /// those of a history that has ended.
     pub(crate) fn expired<'a>(&self, names: impl Iterator<Item = &'a str>, warnings: &mut Vec<String>) -> Vec<String> {
         let names: Vec<&str> = names.collect();
         warnings.extend(self.living_parent(&names).map(|id| etcd_facts::recorder::shared_with(&id, "a destination")));
 
-        let entries: Vec<Entry> = names.into_iter().filter_map(|name| self.entry(name)).collect();
-        warnings.extend(Retention::of_twins(&entries, self.name).last().map(|last| {
-            format!(
-                "{} has this cluster's ID, and a revision that this cluster has not had at that time, so a clock was wrong, the data was \
-                 emptied or restored by hand, or another cluster has or had the same ID: keep such snapshots elsewhere, because they expire with those of this one",
-                last.name
-            )
-        }));
+        let entries = self.entries(names.into_iter());
+        warnings.extend(continuity::warning(&entries, self.name));
         self.retention.expired(&entries, self.name, clock::now())
+    }
+
+    /// The last of these files that belongs to a history which has ended unexplained.
+    pub(crate) fn last_of_ended<'a>(&self, names: impl Iterator<Item = &'a str>) -> Option<String> {
+        ended::last_snapshot(&self.entries(names), self.name).map(|last| last.name.clone())
+    }
+
+    fn entries<'a>(&self, names: impl Iterator<Item = &'a str>) -> Vec<Entry> {
+        self.series.with_markers(names, |_, name| self.entry(name))
     }
 
     /// The ID of a cluster that this one was restored from, and that has saved a snapshot here since the previous one of this cluster.
@@ -55,19 +59,13 @@ impl Taken<'_> {
         later.find(|other| own.lineage.has(other.id())).map(|parent| parent.id().to_owned())
     }
 
-    /// The file, if it may be an earlier one of this cluster. A higher revision is from another cluster with the same ID.
-    pub(crate) fn predecessor(&self, name: &str) -> Option<Entry> {
-        let own = self.entry(self.name)?;
-        self.entry(name).filter(|other| other.revision <= own.revision)
-    }
-
     /// The copy of another member that may have taken its place: one with the same name replaces it, and a later one lets it expire.
     pub(crate) fn successor<'a>(&self, names: impl Iterator<Item = &'a str>) -> Option<Entry> {
         let own = self.entry(self.name).filter(|_| !self.is_claimed)?;
         names.filter_map(|name| self.entry(name)).filter(|other| *other >= own && !other.is_ahead(clock::now())).max()
     }
 
-    fn entry(&self, name: &str) -> Option<Entry> {
+    pub(crate) fn entry(&self, name: &str) -> Option<Entry> {
         if self.is_packed() { self.series.packed_entry(name) } else { self.series.entry(name) }
     }
 }

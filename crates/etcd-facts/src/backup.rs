@@ -54,6 +54,15 @@ pub struct Copied {
     pub fingerprint: Option<String>,
 }
 
+/// What the directory and the destinations of a host's backups show.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Storage {
+    /// Whether no copy leaves the host.
+    pub is_local: bool,
+    /// For each place with a history that has ended unexplained, its last file.
+    pub ended_histories: Vec<String>,
+}
+
 /// The snapshots that a host or the controller finds, by their names alone.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Index {
@@ -194,6 +203,9 @@ pub struct Backup {
     pub fingerprints: Vec<String>,
     /// Problems that did not make the backup fail.
     pub warnings: Vec<String>,
+    /// For each destination with snapshots of a history that has ended unexplained, the last of them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ended_copies: Vec<String>,
     /// The snapshots that have expired with it. Only the process that took it knows them.
     #[serde(skip)]
     pub deleted: Vec<String>,

@@ -22,14 +22,14 @@ pub struct Jobs {
     pub node_exporter: Option<String>,
 }
 
-/// The kinds of run that manage jobs.
+/// The kinds of run that manage jobs. In all of them, an unset variable keeps its installed value, which may be from `-e` or another
+/// play, because a default could end copies or delete snapshots.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
 pub enum JobRun {
-    /// That of their own role. An unset variable has its default, and a job that cannot be installed fails the run.
+    /// That of their own role. A job that cannot be installed fails the run.
     OwnRole,
-    /// That of role `etcd`. An unset variable keeps its installed value, which may be from `-e` or another play, because a default
-    /// could end copies or delete snapshots. A job that cannot be installed is a warning.
+    /// That of role `etcd`. A job that cannot be installed is a warning.
     Cluster,
     /// The same after the step that writes the member's files, which include the program and the keys of [`JobMember`].
     Configured,
@@ -58,6 +58,8 @@ pub enum Presence {
     Absent,
     /// It does if the host has it, or joins members that have it.
     AsInstalled,
+    /// It stays as it is installed, and a member of ours that lacks it gets it.
+    ByDefault,
 }
 
 /// What the settings of jobs say about their member, with the names of their keys.

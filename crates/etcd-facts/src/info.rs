@@ -124,6 +124,9 @@ pub struct Backups {
     pub drilled_copies: BTreeMap<String, String>,
     /// The destinations of copies.
     pub destinations: Vec<crate::backup::Copied>,
+    /// What its directory and its destinations show. Only with the timers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<crate::backup::Storage>,
     /// The last status of the host's recorder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recorder: Option<crate::recorder::RecorderStatus>,

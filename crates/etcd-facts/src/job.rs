@@ -54,7 +54,9 @@ pub struct JobSpec {
     pub noun: &'static str,
     /// Its role.
     pub role: JobRole,
-    /// Whether that role installs it although the inventory does not name it.
+    /// Whether a run of that role installs it although the inventory does not name it.
+    pub comes_with_role: bool,
+    /// Whether the members that we have set up get it although the inventory does not name it.
     pub is_default: bool,
     /// The variables that ask for it. `false` in the first one removes it.
     pub named_by: &'static [&'static str],
@@ -87,6 +89,7 @@ const BACKUP: JobSpec = JobSpec {
     name: "backup",
     noun: "backup",
     role: JobRole::Backup,
+    comes_with_role: true,
     is_default: true,
     named_by: &["etcd_backup_schedule", "etcd_backup_copy_to", "etcd_drill_schedule", "etcd_recording"],
     base: Job::Backup,
@@ -115,7 +118,7 @@ const BACKUP: JobSpec = JobSpec {
 const DRILL: JobSpec = JobSpec {
     name: "drill",
     noun: "restore drill",
-    is_default: false,
+    comes_with_role: false,
     named_by: &["etcd_drill_schedule"],
     variables: &[],
     records: &[
@@ -135,6 +138,7 @@ const DRILL: JobSpec = JobSpec {
 const RECORDER: JobSpec = JobSpec {
     name: "recorder",
     noun: "recorder",
+    comes_with_role: false,
     is_default: false,
     named_by: &["etcd_recording"],
     variables: &[("recording_keep", "etcd_recording_keep")],
@@ -149,6 +153,7 @@ const DEFRAG: JobSpec = JobSpec {
     name: "defrag",
     noun: "defragmentation",
     role: JobRole::Maintain,
+    comes_with_role: false,
     is_default: false,
     named_by: &["etcd_defrag_schedule"],
     base: Job::Defrag,
@@ -172,7 +177,8 @@ const METRICS: JobSpec = JobSpec {
     name: "metrics",
     noun: "export of metrics",
     role: JobRole::Monitor,
-    is_default: true,
+    comes_with_role: true,
+    is_default: false,
     named_by: &["etcd_monitoring"],
     base: Job::Metrics,
     variables: &[("hash_interval", "etcd_monitor_hash_interval"), METRICS_DIR],

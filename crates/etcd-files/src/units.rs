@@ -134,7 +134,9 @@ impl Plan {
         for (word, timer) in ["stop", "disable", "enable"].into_iter().cartesian_product(&self.unload) {
             systemctl(&[word, timer])?;
         }
-        self.commands().try_for_each(|words| systemctl(&words).map(drop))
+        // `enable` reloads too, and a reload takes longer than all else here.
+        let enables_first = matches!(self.actions[..], [("daemon-reload", _), ("enable", _), ..]);
+        self.commands().skip(usize::from(enables_first)).try_for_each(|words| systemctl(&words).map(drop))
     }
 
     fn commands(&self) -> impl Iterator<Item = Vec<&str>> {

@@ -35,12 +35,26 @@ pub fn holding(directory: &Path) -> io::Result<PathBuf> {
 /// Fails if the mount table cannot be read.
 pub fn kind(directory: &Path) -> io::Result<String> {
     let table = std::fs::read("/proc/self/mountinfo")?;
-    let point = nearest(directory, &points(&table).collect::<Vec<_>>());
+    Ok(kind_at(&table, &nearest(directory, &points(&table).collect::<Vec<_>>())))
+}
+
+/// Like [`kind`], but by the path alone. It follows no link, and so does not wait for a mount that hangs.
+///
+/// # Errors
+///
+/// Fails if the mount table cannot be read.
+pub fn listed_kind(directory: &Path) -> io::Result<String> {
+    let table = std::fs::read("/proc/self/mountinfo")?;
+    let point = points(&table).filter(|point| directory.starts_with(point)).max();
+    Ok(kind_at(&table, &point.unwrap_or_default()))
+}
+
+fn kind_at(table: &[u8], point: &Path) -> String {
     // The last one that was mounted there covers the others.
     let line = table.split(|byte| *byte == b'\n').rfind(|line| points(line).any(|other| other == point));
     let line = String::from_utf8_lossy(line.unwrap_or_default());
     let kind = line.split_once(" - ").and_then(|(_, rest)| rest.split(' ').next());
-    Ok(kind.unwrap_or_default().to_owned())
+    kind.unwrap_or_default().to_owned()
 }
 
 /// The nearest mount point at or above the directory. Symbolic links in the existing part of the path are resolved.

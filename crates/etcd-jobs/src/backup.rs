@@ -1,5 +1,7 @@
 //! What backups need beyond their row of the table: keys for object stores, and destinations that can work.
 
+use crate::installed::Installed;
+use crate::settings::Settings;
 use crate::values::Values;
 use ansible_protocol::Failure;
 use etcd_backup_program::DesiredCopies;
@@ -11,8 +13,8 @@ use std::time::Duration;
 const PATIENCE: u64 = 20;
 
 /// The file with the keys, from `etcd_backup_credentials` as JSON. `None` if it stays as it is.
-pub(crate) fn credentials(given: Option<&str>, run: JobRun) -> Result<Option<File>, Failure> {
-    let Some(given) = given else { return Ok((run == JobRun::OwnRole).then(File::no_backup_credentials)) };
+pub(crate) fn credentials(given: Option<&str>, settings: &Settings) -> Result<Option<File>, Failure> {
+    let Some(given) = given else { return Ok(ends_use_of_keys(settings).then(File::no_backup_credentials)) };
     let keys: Value = serde_json::from_str(given).unwrap_or_default();
     if let Some(reason) = keys["unreadable"].as_str() {
         return Err(Failure::invalid_option(format!(
@@ -24,15 +26,28 @@ pub(crate) fn credentials(given: Option<&str>, run: JobRun) -> Result<Option<Fil
     Ok(Some(File::secret(BACKUP_CREDENTIALS, same.unwrap_or_else(|| format!("{}\n", given.trim_end())))))
 }
 
+/// Whether the run changes the destinations to some of which none needs keys.
+fn ends_use_of_keys(settings: &Settings) -> bool {
+    settings.changed.iter().any(|name| name == "etcd_backup_copy_to")
+        && !DesiredCopies::need_keys(&settings.values.copy_to)
+}
+
 fn installed_credentials() -> Option<String> {
     std::fs::read_to_string(BACKUP_CREDENTIALS).ok()
+}
+
+/// Refuses a new destination that would get unencrypted copies.
+pub(crate) fn check_encryption(values: &Values, installed: &Installed) -> Result<(), Failure> {
+    let settings = installed.settings(Job::Backup).unwrap_or_default();
+    let copy_to = settings.get("copy_to").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
+    etcd_backup_program::exposure::refuse_exposed_variable(&values.copy_to, copy_to)
 }
 
 /// Refuses destinations that could only fail. Returns warnings.
 pub(crate) fn check(values: &Values, credentials: Option<&str>, run: JobRun) -> Result<Vec<String>, Failure> {
     let timeout = values.timeout.unwrap_or(PATIENCE);
-    let (kept, timeout) =
-        if run == JobRun::OwnRole { (None, timeout) } else { (installed_credentials(), timeout.min(PATIENCE)) };
+    let timeout = if run == JobRun::OwnRole { timeout } else { timeout.min(PATIENCE) };
+    let kept = installed_credentials();
     let desired = DesiredCopies::read(
         &values.copy_to,
         credentials.or(kept.as_deref()).unwrap_or("[]"),

@@ -41,8 +41,26 @@ impl Installed {
         match desired.presence {
             Presence::Present => true,
             Presence::Absent => false,
-            Presence::AsInstalled => self.has(desired.job),
+            Presence::AsInstalled | Presence::ByDefault => self.has(desired.job),
         }
+    }
+
+    /// The jobs, in which each default one that a member of ours lacks counts as asked for.
+    pub(crate) fn with_defaults(&self, jobs: &Jobs, has_other_installer: bool) -> Jobs {
+        let mut jobs = jobs.clone();
+        for desired in jobs.desired.iter_mut().filter(|desired| desired.presence == Presence::ByDefault) {
+            let job = desired.job;
+            let is_due = !has_other_installer && !self.has(job) && !self.is_turned_off(job);
+            desired.presence = if is_due { Presence::Present } else { Presence::AsInstalled };
+        }
+        jobs
+    }
+
+    /// Whether the host shows that its user does not want a job: by a mask, or by settings that serve only the recorder.
+    fn is_turned_off(&self, job: Job) -> bool {
+        let base = job.spec().base;
+        let only_records = self.0.contains_key(&base.settings_file()) && !self.has(base);
+        only_records || job.unit_file().is_symlink()
     }
 
     /// The job that writes the settings of this base: itself, or without it a service that reads them.
@@ -113,6 +131,24 @@ mod tests {
     fn any_time_in_a_drop_in_changes_the_schedule() {
         assert!(has_schedule("[Timer]\nOnCalendar = daily") && has_schedule("[Timer]\nOnUnitActiveSec=\n"));
         assert!(!has_schedule("[Unit]\nOnFailure=mail.service\n[Timer]\nAccuracySec=1s\n# OnCalendar=daily"));
+    }
+
+    fn defaults_on(files: &[(PathBuf, &str)], has_other_installer: bool) -> Vec<Presence> {
+        let desired = ["backup", "drill"].map(|job| json!({ "job": job, "presence": "by_default", "variables": {} }));
+        let installed = Installed(files.iter().map(|(path, text)| (path.clone(), (*text).to_owned())).collect());
+        let jobs =
+            installed.with_defaults(&crate::settings::tests::jobs("cluster", json!(desired)), has_other_installer);
+        jobs.desired.iter().map(|desired| desired.presence).collect()
+    }
+
+    #[test]
+    fn only_members_of_ours_get_the_default_jobs_that_they_lack() {
+        use Presence::{AsInstalled, Present};
+        let settings = Job::Backup.settings_file();
+        assert_eq!(defaults_on(&[], false), [Present, Present]);
+        assert_eq!(defaults_on(&[], true), [AsInstalled, AsInstalled]);
+        assert_eq!(defaults_on(&[(settings.clone(), r#"{"keep": 7}"#)], false), [AsInstalled, Present]);
+        assert_eq!(defaults_on(&[(settings, r#"{"scheduled": false}"#)], false), [AsInstalled, AsInstalled]);
     }
 
     #[test]

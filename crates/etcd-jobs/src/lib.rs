@@ -22,7 +22,7 @@ mod settings;
 /// The settings that an installation depends on.
 mod values;
 
-pub use etcd_backup_program::look_for_bases;
+pub use etcd_backup_program::{look_for_bases, storage};
 pub use installed::{Installed, timers};
 pub use modules::{CREDENTIALS, MetricsParams, Params, run, run_metrics};
 pub use plan::{Host, differences};

@@ -5,6 +5,7 @@ use crate::settings::Settings;
 use crate::values::Values;
 use crate::{backup, files, node_exporter};
 use ansible_protocol::{Context, Failure, Outcome};
+use etcd_advice::Code;
 use etcd_facts::{DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE, Presence};
 use etcd_files::{FileSet, Prepared};
 use etcd_host::{mark, systemd};
@@ -49,23 +50,29 @@ pub fn differences(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Difference)> {
 
 fn blocked(failure: Failure, jobs: &Jobs, job: Job) -> Difference {
     let valid = jobs.desired.iter().find(|desired| desired.job == job && desired.invalid.is_none());
+    let installed = Installed::read();
+    // The settings of another member may show that the destination is not new.
+    let is_unproven = failure.code == Some(Code::UnencryptedCopies.to_string()) && installed.settings(job).is_none();
+    let lost = valid.and_then(|desired| lost(desired, &installed)).or_else(|| is_unproven.then(|| job.settings_file()));
     // A mask stays.
-    let lost = valid.and_then(|desired| lost(desired, &Installed::read())).filter(|file| !file.is_symlink());
+    let lost = lost.filter(|file| !file.is_symlink());
     Difference::Blocked { cause: failure.cause.unwrap_or(failure.msg), code: failure.code, lost }
 }
 
 /// The file without which the values of a job that the inventory does not name are unknown.
 fn lost(desired: &DesiredJob, known: &Installed) -> Option<PathBuf> {
     let job = desired.job;
-    let settings = known.settings(job).is_none().then(|| job.settings_file());
+    let has_settings = !job.spec().variables.is_empty();
+    let settings = (has_settings && known.settings(job).is_none()).then(|| job.settings_file());
     let timer = (job.schedule().is_some() && known.schedule(job).is_none()).then(|| job.unit_file());
-    settings.or(timer).filter(|_| desired.presence == Presence::AsInstalled)
+    settings.or(timer).filter(|_| desired.presence != Presence::Present && known.has(job))
 }
 
 /// The plans of the jobs that the host has, or gets. Removals come first, and in reverse, because a timer needs its service.
 pub(crate) fn compare(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Result<Plan, Failure>)> {
     let own = Installed::read();
     let known = own.or_inherited(&host.inherited);
+    let jobs = &known.with_defaults(jobs, host.has_other_installer);
     let mut plans = Vec::new();
     for job in
         jobs.desired.iter().rev().filter(|desired| desired.presence == Presence::Absent).map(|desired| desired.job)
@@ -113,19 +120,17 @@ impl Installation<'_> {
         let changes = files.changes();
         // These checks start programs and ask servers, which a run without changes does not wait for.
         if !changes.is_empty() || self.jobs.run == JobRun::OwnRole {
-            etcd_files::check_schedule(job.schedule().unwrap_or_default(), &settings.schedule)?;
+            if let Some(name) = job.schedule().filter(|name| self.desired.variables.contains_key(*name)) {
+                etcd_files::check_schedule(name, &settings.schedule)?;
+            }
             if self.has_destinations(&settings)
                 && (is_named || !settings.changed.is_empty() || self.host.credentials.is_some())
             {
+                backup::check_encryption(&settings.values, self.known)?;
                 warnings = backup::check(&settings.values, self.host.credentials, self.jobs.run)?;
             } else if job == Job::Metrics && is_named {
                 node_exporter::check(self.jobs)?;
             }
-        }
-        if !settings.reset.is_empty() {
-            warnings.push(format!(
-                "{} of cluster {} gets defaults for values that the inventory lacks ({}): to keep them, add them to it, and run \
-                 this again", job.title(), self.jobs.cluster, settings.reset.join("; ")));
         }
         if !self.own.has(job) {
             differences.push(Difference::Missing);
@@ -176,7 +181,7 @@ impl Installation<'_> {
             needed.extend(password.map(|password| File::secret(PASSWORD_FILE, password)));
         }
         if self.has_destinations(settings) {
-            needed.extend(backup::credentials(self.host.credentials, self.jobs.run)?);
+            needed.extend(backup::credentials(self.host.credentials, settings)?);
         }
         set.files.splice(..0, needed);
         Ok(set)

@@ -2,7 +2,7 @@
 
 use crate::installed::Installed;
 use ansible_protocol::{Kind, Object};
-use etcd_facts::{DesiredJob, Job, JobRun, Jobs};
+use etcd_facts::{DesiredJob, Job, Jobs};
 use etcd_variables::{Unit, Values, named, value_or_default, window};
 use serde_json::Value;
 
@@ -21,8 +21,6 @@ pub(crate) struct Settings {
     pub changed: Vec<String>,
     /// The installed values that stay, although they are not the defaults.
     pub unlisted: Vec<String>,
-    /// The installed values that defaults replace.
-    pub reset: Vec<String>,
     /// Whether this job writes the file.
     pub is_writer: bool,
 }
@@ -44,19 +42,18 @@ impl Settings {
         let shares_file =
             |other: &&DesiredJob| other.job == base || other.job.spec().base == base && installed.gets(other);
         for reader in jobs.desired.iter().filter(shares_file) {
-            let part = Self::of_variables(jobs.run, reader, &present);
+            let part = Self::of_variables(reader, &present);
             settings.keys.extend(part.keys);
             if reader.job == job || reader.job == base && settings.is_writer {
                 settings.unlisted.extend(part.unlisted);
             }
             if settings.is_writer {
                 settings.changed.extend(part.changed);
-                settings.reset.extend(part.reset);
             }
         }
 
         if let Some(name) = job.schedule() {
-            let schedule = settings.choose(jobs.run, desired, name, installed.schedule(job).map(Value::from));
+            let schedule = settings.choose(desired, name, installed.schedule(job).map(Value::from));
             settings.schedule = schedule.as_str().unwrap_or_default().to_owned();
         }
         settings.keys.sort_keys();
@@ -64,12 +61,12 @@ impl Settings {
     }
 
     /// The keys that have the variables of one job. `present` has the installed ones.
-    fn of_variables(run: JobRun, desired: &DesiredJob, present: &Object) -> Self {
+    fn of_variables(desired: &DesiredJob, present: &Object) -> Self {
         let mut part = Self::default();
         for (key, name) in desired.job.spec().variables {
             let implied = (!desired.job.is_base()).then(|| value_or_default(&Object::new(), name));
             let installed = present.get(*key).map(|value| as_variable(name, value)).or_else(|| implied.clone());
-            let value = part.choose(run, desired, name, installed);
+            let value = part.choose(desired, name, installed);
             if implied.as_ref() != Some(&value) {
                 part.keys.insert((*key).to_owned(), as_key(name, value));
             }
@@ -77,21 +74,18 @@ impl Settings {
         part
     }
 
-    /// The value of a variable, by the rules of [`JobRun`].
-    fn choose(&mut self, run: JobRun, desired: &DesiredJob, name: &str, installed: Option<Value>) -> Value {
+    /// The value of a variable, which is the inventory's, or else the installed one, or else the default.
+    fn choose(&mut self, desired: &DesiredJob, name: &str, installed: Option<Value>) -> Value {
         let value = value_or_default(&desired.variables, name);
         let Some(installed) = installed.filter(|installed| *installed != value) else { return value };
-        let is_named = desired.variables.contains_key(name);
-        // Without the variable, that job has the directory of node_exporter.
-        let is_derived = (desired.job, name) == (Job::Metrics, "etcd_backup_metrics_dir");
-        let unlisted = (!is_named && !is_derived).then(|| format!("{name}: {installed}"));
-
-        if run == JobRun::OwnRole || is_named {
+        if desired.variables.contains_key(name) {
             self.changed.push(name.to_owned());
-            self.reset.extend(unlisted);
             return value;
         }
-        self.unlisted.extend(unlisted);
+
+        // Without the variable, that job has the directory of node_exporter.
+        let is_derived = (desired.job, name) == (Job::Metrics, "etcd_backup_metrics_dir");
+        self.unlisted.extend((!is_derived).then(|| format!("{name}: {installed}")));
         installed
     }
 }
@@ -132,7 +126,7 @@ fn as_variable(name: &str, value: &Value) -> Value {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
     use serde_json::json;
 
@@ -140,21 +134,25 @@ mod tests {
         first(run, json!([{ "job": "backup", "presence": "present", "variables": variables }]), installed)
     }
 
-    fn first(run: &str, desired: Value, installed: &str) -> Settings {
+    pub(crate) fn jobs(run: &str, desired: Value) -> Jobs {
         let member = json!({
             "member": "new", "endpoints": ["https://new:2379"], "ca_cert": "a", "client_cert": "b", "client_key": "c",
             "authentication": true, "etcd": "etcd", "data_dir": "/data", "learners": [],
         });
         let jobs =
             json!({ "cluster": "etcd", "member": member, "desired": desired, "run": run, "foreign_files": "refuse" });
-        let jobs: Jobs = serde_json::from_value(jobs).unwrap();
+        serde_json::from_value(jobs).unwrap()
+    }
+
+    fn first(run: &str, desired: Value, installed: &str) -> Settings {
+        let jobs = jobs(run, desired);
         let files =
             [(Job::Backup.settings_file(), installed.into()), (Job::Backup.unit_file(), "OnCalendar=daily\n".into())];
         Settings::of(&jobs, &jobs.desired[0], &Installed(files.into()), false)
     }
 
     #[test]
-    fn only_the_own_role_applies_defaults() {
+    fn every_run_keeps_the_values_that_the_inventory_lacks() {
         let installed =
             r#"{"member": "old", "keep": "100", "timeout": "600", "keep_days": "", "copy_to": ["/mnt"], "window": 5}"#;
         let kept = backup("cluster", json!({ "etcd_backup_window": 9 }), installed);
@@ -167,11 +165,16 @@ mod tests {
             kept.unlisted,
             ["etcd_backup_keep: 100", r#"etcd_backup_copy_to: ["/mnt"]"#, r#"etcd_backup_schedule: "daily""#]
         );
-        let reset = backup("own_role", json!({}), installed);
-        assert_eq!(
-            json!([reset.keys["keep"], reset.keys["copy_to"], reset.schedule, reset.unlisted]),
-            json!([24, [], "*-*-* *:17:00 UTC", []])
-        );
+        let own = backup("own_role", json!({ "etcd_backup_window": 9 }), installed);
+        assert_eq!((own.keys, own.schedule, own.changed), (kept.keys, kept.schedule, kept.changed));
+    }
+
+    #[test]
+    fn the_inventory_can_name_a_default_and_clear_a_setting() {
+        let installed = r#"{"keep": 100, "keep_days": 30, "copy_to": ["/mnt"]}"#;
+        let variables = json!({ "etcd_backup_keep": 24, "etcd_backup_keep_days": null, "etcd_backup_copy_to": [] });
+        let keys = backup("own_role", variables, installed).keys;
+        assert_eq!(json!([keys["keep"], keys["keep_days"], keys["copy_to"]]), json!([24, "", []]));
     }
 
     fn recording(presence: &str, variables: Value, installed: &str) -> Settings {

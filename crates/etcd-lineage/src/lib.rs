@@ -5,6 +5,8 @@
 
 /// Which snapshot `latest` or a time stands for.
 mod choice;
+/// Histories that have ended unexplained.
+pub mod ended;
 /// Cluster IDs in file names.
 mod ids;
 /// Cluster IDs, and which ones they were restored from.

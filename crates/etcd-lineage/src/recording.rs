@@ -14,7 +14,7 @@ mod tests;
 /// The files of one timeline.
 mod timeline;
 
-pub use expiry::{expired, oldest};
+pub use expiry::{ended, expired, oldest};
 pub use piece::{Kind, Piece};
 pub use span::{Point, Span, Target, gaps};
 pub use timeline::Timeline;

@@ -1,5 +1,6 @@
 //! Which snapshots of one series have expired.
 
+use crate::ended::Division;
 use crate::series::Entry;
 use jiff::Timestamp;
 use std::cmp::Reverse;
@@ -22,33 +23,31 @@ pub struct Retention {
 }
 
 impl Retention {
-    /// The files to delete, out of those of one cluster ID. Never includes `good`, which was just verified, or [`Self::of_twins`].
+    /// The files to delete, out of those of one cluster ID. Never includes `good`, which was just verified, or the snapshots of a
+    /// history that has [ended](crate::ended).
     #[must_use]
     pub fn expired(self, entries: &[Entry], good: &str, now: Timestamp) -> Vec<String> {
-        let (mut newest_first, _) = split_twins(entries, good);
-        newest_first.sort_by_key(|entry| Reverse((entry.position(now), &entry.name)));
-        self.apply(&newest_first, good, now)
+        let mut division = Division::of(entries, good);
+        division.current.sort_by_key(|entry| Reverse((entry.position(now), &entry.name)));
+        self.apply(&division, good, now)
     }
 
     /// The same for names without a cluster ID. They may span restores, so only the clock orders them. Ignores times in the future.
     #[must_use]
     pub fn expired_by_time(self, entries: &[Entry], good: &str, now: Timestamp) -> Vec<String> {
-        let mut newest_first: Vec<&Entry> = entries.iter().filter(|entry| !entry.is_ahead(now)).collect();
-        newest_first.sort_by(|a, b| b.cmp(a));
-        self.apply(&newest_first, good, now)
+        let mut division = Division::of(entries, good);
+        division.current.retain(|entry| !entry.is_ahead(now));
+        division.current.sort_by(|a, b| b.cmp(a));
+        self.apply(&division, good, now)
     }
 
-    /// The snapshots that cannot be from the past of `good`, but are from another cluster with its ID.
-    #[must_use]
-    pub fn of_twins<'a>(entries: &'a [Entry], good: &str) -> Vec<&'a Entry> {
-        split_twins(entries, good).1
-    }
-
-    fn apply(self, newest_first: &[&Entry], good: &str, now: Timestamp) -> Vec<String> {
+    fn apply(self, division: &Division<'_>, good: &str, now: Timestamp) -> Vec<String> {
         if self == Self::default() {
             return Vec::new();
         }
+        let newest_first = &division.current;
         let mut kept = vec![good];
+        kept.extend(division.witness.map(|witness| witness.name.as_str()));
         for (count, format) in self.tiers.into_iter().zip(["%Y%m%d%H", "%Y%m%d", "%G%V", "%Y%m"]) {
             let mut periods = BTreeMap::new();
             for entry in newest_first.iter().filter(|entry| !entry.is_ahead(now)) {
@@ -66,31 +65,10 @@ impl Retention {
     }
 }
 
-/// The snapshots that may be from the past of `good`, and the others. Unless that one is listed, none is known to be older.
-///
-/// A cluster's revision never goes down. So another cluster has saved one that is higher than that of `good`, and one that is lower than
-/// an earlier snapshot's. A name that is later than `good` shows a wrong clock instead.
-fn split_twins<'a>(entries: &'a [Entry], good: &str) -> (Vec<&'a Entry>, Vec<&'a Entry>) {
-    let Some(good) = entries.iter().find(|entry| entry.name == good) else {
-        return (Vec::new(), entries.iter().collect());
-    };
-    let mut by_time: Vec<&Entry> = entries.iter().collect();
-    by_time.sort();
-    let (mut own, mut others, mut reached) = (Vec::new(), Vec::new(), i64::MIN);
-    for entry in by_time {
-        if entry.revision > good.revision || entry.revision < reached && !entry.is_ahead(good.taken) {
-            others.push(entry);
-        } else {
-            reached = reached.max(entry.revision);
-            own.push(entry);
-        }
-    }
-    (own, others)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ended::last_snapshot;
     use crate::series::Series;
     use proptest::prelude::*;
 
@@ -110,11 +88,20 @@ mod tests {
         prop::collection::btree_set(one, 1..12).prop_map(|entries| entries.into_iter().collect())
     }
 
+    /// Whether the revision has gone down anywhere between this snapshot and `good`.
+    fn has_ended(one: &Entry, good: &Entry, all: &[Entry]) -> bool {
+        let between = || all.iter().filter(|other| (one..=good).contains(other));
+        between().any(|earlier| between().any(|later| later > earlier && later.revision < earlier.revision))
+    }
+
     fn may_precede(one: &Entry, good: &Entry, all: &[Entry]) -> bool {
-        let went_down = all
-            .iter()
-            .any(|other| other.taken < one.taken && (one.revision + 1..=good.revision).contains(&other.revision));
-        one.revision <= good.revision && (!went_down || one.is_ahead(good.taken))
+        one.revision <= good.revision && !has_ended(one, good, all)
+    }
+
+    fn is_witness(one: &Entry, good: &Entry, all: &[Entry]) -> bool {
+        let last = all.iter().filter(|other| has_ended(other, good, all)).max();
+        let lower = |last: &Entry| all.iter().filter(|other| *other <= good && other.revision < last.revision).max();
+        last.and_then(lower) == Some(one)
     }
 
     proptest! {
@@ -132,16 +119,15 @@ mod tests {
             let expire = if has_id { Retention::expired } else { Retention::expired_by_time };
             let expired = expire(retention, &entries, &good.name, now);
             for entry in &entries {
-                let counted = entries.iter().filter(|one| if has_id { may_precede(one, good, &entries) } else { !one.is_ahead(now) });
+                let counted = entries.iter().filter(|one| may_precede(one, good, &entries) && (has_id || !one.is_ahead(now)));
                 let newer = counted.clone().filter(|other| if has_id { other.position(now) > entry.position(now) } else { *other > entry });
                 let by_number = newer.count() < keep.map_or(AT_LEAST, |keep| keep as usize) || counted.clone().all(|other| other != entry);
                 let by_age = days.is_some_and(|days| entry.taken.as_second() >= NOW - i64::from(days) * DAY);
-                let kept = by_number || by_age || entry == good || (keep, days) == (None, None);
+                let kept = by_number || by_age || entry == good || is_witness(entry, good, &entries) || (keep, days) == (None, None);
                 prop_assert_eq!(expired.contains(&entry.name), !kept, "{:?}", entry);
             }
             // A second run deletes nothing more of them.
-            let is_left = |entry: &&Entry| !expired.contains(&entry.name) && (!has_id || may_precede(entry, good, &entries));
-            let rest: Vec<Entry> = entries.iter().filter(is_left).cloned().collect();
+            let rest: Vec<Entry> = entries.iter().filter(|entry| !expired.contains(&entry.name)).cloned().collect();
             prop_assert!(expire(retention, &rest, &good.name, now).is_empty());
         }
     }
@@ -165,21 +151,43 @@ mod tests {
         let entries = [entry(-900, 500), entry(-800, 600), entry(-60, 2), entry(0, 4)];
         let retention = Retention { keep: Some(1), ..Retention::default() };
         assert_eq!(retention.expired(&entries, &entries[3].name, at(0)), [entry(-60, 2).name]);
-        assert_eq!(Retention::of_twins(&entries, &entries[3].name), [&entries[0], &entries[1]]);
+        assert_eq!(last_snapshot(&entries, &entries[3].name), Some(&entries[1]));
+    }
+
+    /// The revisions that are left after one backup an hour with each of these.
+    fn left_of(revisions: impl IntoIterator<Item = i64>, keep: u32) -> Vec<i64> {
+        let (retention, mut entries) = (Retention { keep: Some(keep), ..Retention::default() }, Vec::new());
+        for (hour, revision) in (0..).zip(revisions) {
+            let new = entry(hour * 3600, revision);
+            entries.push(new.clone());
+            let expired = retention.expired(&entries, &new.name, new.taken);
+            entries.retain(|entry| !expired.contains(&entry.name));
+        }
+        entries.iter().map(|entry| entry.revision).collect()
     }
 
     #[test]
-    fn two_sites_with_one_id_leave_each_other_their_newest_snapshots() {
-        let (retention, mut entries) = (Retention { keep: Some(3), ..Retention::default() }, Vec::new());
-        for hour in 0..10 {
-            for new in [entry(hour * 3600, 100 + hour), entry(hour * 3600 + 2, 9000 + hour)] {
-                entries.push(new.clone());
-                let expired = retention.expired(&entries, &new.name, new.taken);
-                entries.retain(|entry| !expired.contains(&entry.name));
-            }
-        }
-        let revisions: Vec<i64> = entries.iter().map(|entry| entry.revision).collect();
-        assert_eq!(revisions, [107, 9007, 108, 9008, 109, 9009]);
+    fn an_ended_history_stays_after_the_new_one_has_passed_its_revision() {
+        assert_eq!(left_of([30, 40, 50, 1, 20, 60, 70, 80, 90], 2), [40, 50, 20, 80, 90]);
+        assert_eq!(left_of([50, 1, 60, 70, 1, 80, 90], 1), [50, 1, 70, 1, 90]);
+    }
+
+    #[test]
+    fn two_sites_with_one_id_delete_nothing_of_each_other() {
+        let revisions = Vec::from_iter((0..10).flat_map(|hour| [100 + hour, 9000 + hour]));
+        assert_eq!(left_of(revisions.clone(), 3), revisions);
+    }
+
+    #[test]
+    fn a_marker_ends_a_history_until_its_snapshots_are_removed() {
+        let [old, first, second] = [entry(-900, 5), entry(-60, 8), entry(0, 9)];
+        let names = [old.name.clone(), Series::marker_of(&first.name), first.name.clone(), second.name.clone()];
+        let entries =
+            Series::new("etcd", "main-0123abcd").with_markers(names.iter().map(String::as_str), Series::entry);
+        let retention = Retention { keep: Some(1), ..Retention::default() };
+        assert_eq!(retention.expired(&entries, &second.name, at(0)), [first.name]);
+        assert_eq!(last_snapshot(&entries, &second.name), Some(&old));
+        assert_eq!(last_snapshot(&entries[1..], &second.name), None);
     }
 
     #[test]

@@ -7,6 +7,9 @@ use jiff::Timestamp;
 /// How many seconds the times in names may be ahead, because several runs in the same second use the following ones.
 const MOMENT: i64 = 60;
 
+/// What follows the name of a snapshot in the name of its marker.
+const MARKER: &str = ".new-history";
+
 /// The files named `PREFIX-CLUSTER-TIME-REVISION.db`. If `CLUSTER` ends with an ID, those that it was restored from may follow.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Series {
@@ -62,6 +65,27 @@ impl Series {
         Some(Entry { name: name.to_owned(), ..entry })
     }
 
+    /// The name of the file which says that this snapshot does not continue the earlier ones, although its revision is no lower.
+    #[must_use]
+    pub fn marker_of(snapshot: &str) -> String {
+        format!("{snapshot}{MARKER}")
+    }
+
+    /// The snapshots among these names that `entry` selects, and the markers. A marker comes just before its snapshot, and has a lower
+    /// revision than any.
+    pub fn with_markers<'a>(
+        &self,
+        names: impl Iterator<Item = &'a str>,
+        entry: impl Fn(&Self, &str) -> Option<Entry>,
+    ) -> Vec<Entry> {
+        names.filter_map(|name| entry(self, name).or_else(|| self.marker(name))).collect()
+    }
+
+    fn marker(&self, name: &str) -> Option<Entry> {
+        let snapshot = self.entry(name.strip_suffix(MARKER)?)?;
+        Some(Entry { revision: i64::MIN, name: name.to_owned(), ..snapshot })
+    }
+
     /// Parses a file name, if it belongs to the series.
     #[must_use]
     pub fn entry(&self, name: &str) -> Option<Entry> {
@@ -78,6 +102,12 @@ impl Series {
 }
 
 impl Entry {
+    /// Whether it is no snapshot, but the [marker](Series::marker_of) of one.
+    #[must_use]
+    pub fn is_marker(&self) -> bool {
+        self.name.ends_with(MARKER)
+    }
+
     /// Whether the time in the name is in the future, so that it is from a wrong clock.
     #[must_use]
     pub fn is_ahead(&self, now: Timestamp) -> bool {

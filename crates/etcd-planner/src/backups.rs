@@ -11,6 +11,7 @@ use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Job, Part, Place};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
@@ -79,7 +80,18 @@ pub(crate) fn run(mut request: Request, context: &Context, findings: &mut Findin
         let release = request.observed.found.get(&member.host).and_then(|facts| Release::of(member, facts));
         steps.add_due(release.map(|release| (Action::UnpackPrograms { release }, installs || drills)), &member.host);
     }
-    Ok(steps.outcome(context, Vec::new()).with("unmanaged", hosts::unmanaged(&request.observed)))
+    let outcome = steps.outcome(context, Vec::new()).with("unmanaged", hosts::unmanaged(&request.observed));
+    Ok(outcome.with("replacements", replacements(&request)))
+}
+
+/// For each host, the files of other members that stand in for those that it has lost.
+fn replacements(request: &Request) -> BTreeMap<&str, BTreeMap<PathBuf, String>> {
+    let mut by_host = BTreeMap::new();
+    for cluster in request.clusters.values() {
+        let members = read(cluster, &request.observed, &mut Findings::default());
+        by_host.extend(members.iter().map(|(host, observed)| (*host, jobs::replacements(&members, observed))));
+    }
+    by_host
 }
 
 /// Checks the hosts that have no backups yet. On the others, a failed backup is reported by its timer too.

@@ -2,7 +2,7 @@
 
 use crate::answers::Answers;
 use crate::hosts::paths;
-use crate::observed::{Observed, members_seen, read};
+use crate::observed::{Observed, job_files, members_seen, read};
 use crate::report::Row;
 use crate::start::Action;
 use crate::steps::StepList;
@@ -12,6 +12,7 @@ use etcd_facts::{Cluster, DataState, Difference, Job, JobRole, Part};
 use serde::Deserialize;
 use serde_json::json;
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 /// The parameters of `state=jobs`.
 #[derive(Debug, Deserialize)]
@@ -59,6 +60,15 @@ pub(crate) fn plan<A: Copy + Ord>(
     steps
 }
 
+/// For a member whose jobs a run installs or repairs, their files on the members of the run, in case that it lacks some.
+pub(crate) fn replacements(members: &BTreeMap<&str, Observed>, observed: &Observed) -> BTreeMap<PathBuf, String> {
+    let due = observed.job_differences.iter();
+    let due = due.filter(|(_, found)| matches!(found, Difference::Missing | Difference::Outdated(_)));
+    let files: Vec<PathBuf> = due.flat_map(|(job, _)| [job.settings_file(), job.unit_file()]).collect();
+    let intact = job_files(members).into_iter().filter(|(file, _)| files.contains(file));
+    intact.map(|(file, (_, text))| (file.clone(), text.clone())).collect()
+}
+
 /// The command of the job's own role that installs it.
 fn installing(cluster: &Cluster, job: Job) -> Command {
     let (playbook, tag) = match job.spec().role {
@@ -69,7 +79,7 @@ fn installing(cluster: &Cluster, job: Job) -> Command {
     playbook.run().limit(&cluster.name).tag(tag)
 }
 
-/// The command that repairs it. Its own role would apply defaults, and remove it if the inventory does not name it.
+/// The command that repairs a job.
 pub(crate) fn repairing(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, job: Job) -> Command {
     let converge = Playbook::Etcd.run().limit(&cluster.name);
     if observed.values().any(|facts| facts.host.has_other_installer()) {
@@ -124,7 +134,7 @@ pub(crate) fn changes(host: &str, observed: &Observed) -> Vec<Row> {
 
 fn change(host: &str, job: Job, difference: &Difference) -> Option<Row> {
     let (verb, why) = match difference {
-        Difference::Missing => ("install", "the inventory asks for it".to_owned()),
+        Difference::Missing => ("install", "the host lacks it".to_owned()),
         Difference::Outdated(changes) => ("update", format!("changes in {}", changes.join(", "))),
         Difference::Obsolete => ("remove", "the inventory turns it off".to_owned()),
         Difference::Unlisted(_) | Difference::Blocked { .. } => return None,
@@ -137,9 +147,15 @@ pub(crate) fn differs(observed: &Observed, job: Job) -> bool {
     observed.job_differences.iter().any(|(other, _)| *other == job)
 }
 
+/// The host's refusal of a destination for unencrypted copies, if the difference is that.
+pub(crate) fn exposure(difference: &Difference) -> Option<&str> {
+    let Difference::Blocked { cause, code, .. } = difference else { return None };
+    (*code == Some(Code::UnencryptedCopies.to_string())).then_some(cause)
+}
+
 /// Whether the plan warns of a difference that the run leaves. If the host has other changes, their step reports a blocked job.
 pub(crate) fn remains(observed: &Observed, _: Job, difference: &Difference) -> bool {
-    let is_blocked = matches!(difference, Difference::Blocked { .. });
+    let is_blocked = matches!(difference, Difference::Blocked { .. }) && exposure(difference).is_none();
     matches!(difference, Difference::Unlisted(_)) || is_blocked && changes("", observed).is_empty()
 }
 
@@ -154,25 +170,20 @@ pub(crate) fn findings(
         counted.map(|found| (found, *host))
     });
     let message = |((job, difference), hosts): (&(Job, Difference), Vec<&str>)| {
-        finding(cluster, &repairing(cluster, observed, *job), *job, difference, &hosts)
+        finding(&repairing(cluster, observed, *job), *job, difference, &hosts)
     };
     grouped(found).into_iter().map(message).collect()
 }
 
-fn finding(cluster: &Cluster, run: &Command, job: Job, difference: &Difference, hosts: &[&str]) -> String {
+fn finding(run: &Command, job: Job, difference: &Difference, hosts: &[&str]) -> String {
     let rest = match difference {
-        Difference::Missing => format!("is not installed, although the inventory asks for it: {run}"),
+        Difference::Missing => format!("is not installed: {run}"),
         Difference::Outdated(changes) => format!("differs from the inventory in {}: {run}", changes.join(", ")),
         Difference::Obsolete => format!("is installed, although the inventory turns it off: {run}"),
         Difference::Unlisted(values) => {
-            let (values, own) = (values.join("; "), installing(cluster, job));
-            let also = if job.spec().role == JobRole::Backup {
-                ", without drills or recording unless it names them"
-            } else {
-                ""
-            };
             format!(
-                "keeps values that the inventory lacks ({values}): add them to it, or apply the defaults{also}: {own}"
+                "keeps values that the inventory lacks ({}): add them to it, or the values that you want instead",
+                values.join("; ")
             )
         }
         Difference::Blocked { cause, .. } => format!("cannot be installed or updated: {cause}"),

@@ -37,6 +37,7 @@ pub struct Request {
 enum Action {
     Snapshot,
     TakeOver { wave: usize },
+    ApplyJobs,
 }
 
 pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
@@ -82,6 +83,8 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
             }
             let why = format!("another installer has written {}", instance.unit.as_deref().unwrap_or_default());
             steps.add(Action::TakeOver { wave }, host).changes(format!("take over {}", member.name), why);
+            // As a member of ours, it gets the default jobs.
+            steps.add(Action::ApplyJobs, host);
             waves.insert(host.to_owned(), wave);
             tokens.insert(host, cluster.token.as_deref().unwrap_or(token));
         }

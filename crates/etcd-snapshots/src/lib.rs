@@ -10,6 +10,7 @@ mod archive;
 mod choose;
 /// The member to save from, with a connection.
 mod chosen;
+pub mod continuity;
 pub mod digest;
 /// Names that promise another content.
 pub mod file_name;

@@ -1,6 +1,7 @@
 //! The state `saved`: saves the database of a member to a file.
 
 use crate::chosen::Chosen;
+use crate::continuity;
 use crate::file_name::Content;
 use crate::params::{Save, Wanted};
 use ansible_protocol::{Context, Diff, Failure, Fault, Outcome, clock};
@@ -13,6 +14,7 @@ use etcd_host::directory_lock::DirectoryLock;
 use etcd_host::disk;
 use etcd_host::files::{is_missing, parent, sync_dir};
 use etcd_host::part::{Part, sweep};
+use etcd_lineage::Retention;
 use etcd_lineage::series::{Entry, Series};
 use itertools::Itertools;
 use jiff::Timestamp;
@@ -89,7 +91,7 @@ pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), 
         outcome.warnings = source.doubts();
         (name, size, revision, Some(Written { sha256, total_keys, cluster_version, duration_seconds, _lock: lock }))
     };
-    let expired = target.expired(params, &wanted, &name)?;
+    let expired = target.expired(params, &wanted, &name, &mut outcome.warnings)?;
     let deleted = if context.check_mode { expired } else { delete(&target.dir, expired, &mut outcome.warnings) };
     report(&target, &before, &name, deleted, &mut outcome);
     let saved = Saved {
@@ -143,18 +145,32 @@ impl Target {
     /// The snapshots of the series, newest first. Empty if the directory is missing.
     fn entries(&self) -> Result<Vec<Entry>, Failure> {
         let Some(series) = &self.series else { return Ok(Vec::new()) };
-        let names = match disk::file_names(&self.dir) {
-            Err(error) if is_missing(&error) => Vec::new(),
-            names => names.map_err(|error| Failure::io(format_args!("list {}", self.dir.display()), error))?,
-        };
-        Ok(names.iter().filter_map(|name| series.entry(name)).sorted_by(|a, b| b.cmp(a)).collect())
+        Ok(self.file_names()?.iter().filter_map(|name| series.entry(name)).sorted_by(|a, b| b.cmp(a)).collect())
+    }
+
+    fn file_names(&self) -> Result<Vec<String>, Failure> {
+        match disk::file_names(&self.dir) {
+            Err(error) if is_missing(&error) => Ok(Vec::new()),
+            names => names.map_err(|error| Failure::io(format_args!("list {}", self.dir.display()), error)),
+        }
     }
 
     /// The snapshots that have expired once the new file exists.
-    fn expired(&self, params: &Save, wanted: &Wanted, name: &str) -> Result<Vec<String>, Failure> {
-        let mut entries = self.entries()?;
-        let new = self.series.as_ref().and_then(|series| series.entry(name));
-        entries.extend(new.filter(|new| !entries.contains(new)));
+    fn expired(
+        &self,
+        params: &Save,
+        wanted: &Wanted,
+        name: &str,
+        warnings: &mut Vec<String>,
+    ) -> Result<Vec<String>, Failure> {
+        let Some(series) = self.series.as_ref().filter(|_| wanted.retention != Retention::default()) else {
+            return Ok(Vec::new());
+        };
+        continuity::mark_new_history(&self.dir, series, name)?;
+
+        let names = self.file_names()?;
+        let entries = series.with_markers(names.iter().map(String::as_str).chain([name]).unique(), Series::entry);
+        warnings.extend(continuity::warning(&entries, name));
         Ok(match params.cluster_name {
             None => wanted.retention.expired(&entries, name, clock::now()),
             Some(_) => wanted.retention.expired_by_time(&entries, name, clock::now()),

@@ -9,8 +9,8 @@ use itertools::Itertools;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-const COMMON: [&str; 8] =
-    ["path", "anywhere", "read_only", "cluster", "compression", "recipients", "keep", "keep_days"];
+const COMMON: [&str; 9] =
+    ["path", "anywhere", "read_only", "cluster", "compression", "recipients", "plain", "keep", "keep_days"];
 const TIERS: [&str; 4] = ["keep_hourly", "keep_daily", "keep_weekly", "keep_monthly"];
 
 /// An item of `etcd_backup_copy_to`.
@@ -20,6 +20,8 @@ pub struct Destination {
     pub place: Place,
     /// Their form.
     pub packing: Packing,
+    /// Whether its user accepts that they leave the host unencrypted.
+    pub is_plain: bool,
     /// How many to keep. Without any of these three, as many as on the members.
     pub keep: Option<u32>,
     /// For how many days.
@@ -71,7 +73,22 @@ impl Destination {
         }
 
         let (keep, keep_days) = (options.count("keep", 1)?, options.count("keep_days", 1)?);
-        Ok(Self { place, packing: Packing { compresses, recipients }, keep, keep_days, tiers, is_read_only, cluster })
+        let (packing, is_plain) = (Packing { compresses, recipients }, options.flag("plain")?.unwrap_or(false));
+        Ok(Self { place, packing, is_plain, keep, keep_days, tiers, is_read_only, cluster })
+    }
+
+    /// Whether it would let unencrypted copies leave the host, although its user has not accepted that, and none of the `installed`
+    /// destinations does so already.
+    #[must_use]
+    pub fn exposes_copies(&self, installed: &[Self]) -> bool {
+        let store = |destination: &Self| Self { packing: Packing::default(), ..destination.clone() }.fingerprint();
+        let goes_on = installed.iter().any(|other| !other.is_encrypted() && store(other) == store(self));
+        !(self.is_encrypted() || self.is_plain || self.is_read_only || goes_on) && self.place.is_off_host()
+    }
+
+    fn is_encrypted(&self) -> bool {
+        let is_set = |key: &str| self.place.options.text(key).is_ok_and(|value| value.is_some());
+        !self.packing.recipients.is_empty() || is_set("server_side_encryption") || is_set("kms_key_id")
     }
 
     /// Tells where its copies are, and in which form. An address does not: it lacks the server and the recipients.
@@ -182,6 +199,24 @@ mod tests {
     fn mistakes_are_named_without_secrets(item: Value, cause: &str) {
         let problem = Destination::read(&item).unwrap_err();
         assert!(problem.contains(cause) && !problem.contains("SECRET"), "{problem}");
+    }
+
+    #[test_case(json!("s3://b"), true; "a bucket")]
+    #[test_case(json!("nas:/srv"), true; "another host")]
+    #[test_case(json!({ "path": "s3://b", "plain": false, "kms_key_id": "" }), true; "empty settings")]
+    #[test_case(json!({ "path": "nas:/srv", "recipients": "age1x" }), false; "recipients")]
+    #[test_case(json!({ "path": "s3://b", "server_side_encryption": "AES256" }), false; "encryption by the store")]
+    #[test_case(json!({ "path": "s3://b", "kms_key_id": "k" }), false; "a key of the store")]
+    #[test_case(json!({ "path": "nas:/srv", "plain": "yes" }), false; "accepted")]
+    #[test_case(json!({ "path": "s3://b", "read_only": true }), false; "only read")]
+    #[test_case(json!({ "path": "/proc/copies", "anywhere": true }), false; "on this host")]
+    #[test_case(json!({ "path": "s3://old/", "keep": 3, "compression": "none" }), false; "installed")]
+    #[test_case(json!({ "path": "s3://old", "endpoint": "http://127.0.0.1:1" }), true; "an installed name in another store")]
+    #[test_case(json!("s3://sealed"), true; "installed with recipients")]
+    fn a_new_destination_off_the_host_is_encrypted_or_accepted(item: Value, exposes: bool) {
+        let installed = [json!("s3://old"), json!({ "path": "s3://sealed", "recipients": "age1x" })];
+        let installed = installed.map(|item| Destination::read(&item).unwrap());
+        assert_eq!(Destination::read(&item).unwrap().exposes_copies(&installed), exposes);
     }
 
     #[test_case(json!("/mnt/nas/"), "10714aaa830f1cb2")]

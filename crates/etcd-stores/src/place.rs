@@ -1,7 +1,12 @@
 //! Where a store is, whatever its kind.
 
 use crate::options::Options;
+use etcd_host::mounts;
 use std::path::{Component, Path};
+
+/// The types of file systems whose files are on other hosts.
+const NETWORK_FILE_SYSTEMS: &str =
+    "autofs nfs nfs4 cifs smb3 ceph lustre fuse.ceph-fuse fuse.glusterfs fuse.sshfs fuse.s3fs fuse.rclone fuse.gcsfuse";
 
 /// The address of a store, and how to reach it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, derive_more::Display)]
@@ -36,6 +41,14 @@ impl Place {
         Some(Path::new(&self.address)).filter(|path| path.is_absolute())
     }
 
+    /// Whether what is written to it leaves this host.
+    #[must_use]
+    pub fn is_off_host(&self) -> bool {
+        let is_network = |kind: String| NETWORK_FILE_SYSTEMS.split(' ').any(|known| known == kind);
+        let Some(directory) = self.directory() else { return true };
+        mounts::listed_kind(directory).is_ok_and(is_network) || mounts::kind(directory).is_ok_and(is_network)
+    }
+
     /// Whether the path or address of a copy is directly in it.
     #[must_use]
     pub fn has(&self, copy: &str) -> bool {
@@ -49,7 +62,8 @@ impl Place {
     }
 
     /// Whether to ask the machine for keys, unless some are given.
-    pub(crate) fn has_instance_credentials(&self) -> bool {
+    #[must_use]
+    pub fn has_instance_credentials(&self) -> bool {
         self.options.flag("instance_credentials") == Ok(Some(true))
     }
 

@@ -8,6 +8,7 @@ etcd_backup_credentials: []
 etcd_backup_max_size: 137438953472
 etcd_backup_timeout: 600
 etcd_backup_window: 300
+etcd_drill_schedule: Sun 04:47 UTC  # noqa: var-naming[no-role-prefix]
 etcd_recording_keep: 7d  # noqa: var-naming[no-role-prefix]
 etcd_fetch_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ '' if _etcd_locating is defined else _etcd_inventory.files.backups

@@ -21,9 +21,8 @@ argument_specs:
           - >
             When to take a backup, in systemd's OnCalendar format. It must be the same moment on all members,
             so end it with C(UTC) or another time zone. Without one it is local time, which may differ between
-            hosts, and which exists twice or not at all when clocks change. If it is set, role C(etcd) installs
-            backups too. V(false) removes backups, drills and, unless C(etcd_recording) is true, the recorder; it
-            keeps the snapshots.
+            hosts, and which exists twice or not at all when clocks change. V(false) removes backups, drills and,
+            unless C(etcd_recording) is true, the recorder; it keeps the snapshots.
         type: str
         default: "*-*-* *:17:00 UTC"
       etcd_backup_keep:
@@ -35,7 +34,9 @@ argument_specs:
         default: 24
       etcd_backup_keep_days:
         description:
-          - For how many days to keep snapshots. A file is deleted only when neither setting keeps it.
+          - >
+            For how many days to keep snapshots. A file is deleted only when neither setting keeps it. An empty
+            string removes the installed value.
         type: raw
       etcd_backup_copy_to:
         description:
@@ -43,8 +44,8 @@ argument_specs:
             Where to copy snapshots. A directory must be a mount point, unless it is given as {path, anywhere:
             true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts.
             s3://BUCKET/PREFIX is in an object store. As a mapping with C(path), each can have compression, encryption and its
-            own retention. A backup that cannot be copied has failed. With a destination, role C(etcd) installs
-            backups too.
+            own retention. A backup that cannot be copied has failed. Another host or a bucket needs
+            C(recipients), C(server_side_encryption) or C(plain) set to true.
         type: list
         elements: raw
         default: []
@@ -92,15 +93,16 @@ argument_specs:
       etcd_drill_schedule:
         description:
           - >
-            When each member restores its newest snapshot as a test, in systemd's OnCalendar format. Without
-            it, only C(-t etcd_drill) does that. If it is set, role C(etcd) installs drills and backups too.
-            V(false) removes the timer.
+            When each member restores its newest snapshot as a test, in systemd's OnCalendar format. Members of
+            another installer get the timer only if this is set. V(false) removes it; C(-t etcd_drill) still
+            runs a drill.
         type: str
+        default: Sun 04:47 UTC
       etcd_recording:
         description:
           - With V(true), each voter records all changes of keys, so that a restore can go back to any second.
           - The recording is in C(etcd_backup_dir), and in each destination of C(etcd_backup_copy_to).
-          - Role C(etcd) then installs the recorder and backups too. V(false) removes it, and keeps its files.
+          - Role C(etcd) then installs the recorder too. V(false) removes it, and keeps its files.
         type: bool
       etcd_recording_keep:
         description:

@@ -1,5 +1,5 @@
 //! Each member has the jobs that the inventory names, with its schedules, and those that any other member has. Each installed timer is
-//! active, and its service succeeds.
+//! active, and its service succeeds once the cluster uses it.
 
 use crate::bed::Bed;
 use crate::changes::Due;
@@ -7,6 +7,9 @@ use crate::inventory::{Cluster, Member};
 use anyhow::{Context, Result, bail, ensure};
 
 const UNITS: &str = "/etc/systemd/system";
+/// The jobs that members get by default, each with its default schedule and the file with its last result.
+const DEFAULTS: [(&str, &str, &str); 2] =
+    [("backup", "*-*-* *:17:00 UTC", "status.json"), ("drill", "Sun 04:47 UTC", "drill.json")];
 
 /// `unscheduled` are jobs of the inventory that the last run leaves to `etcd.yml`.
 pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: &[String], due: Due) -> Result<()> {
@@ -28,7 +31,22 @@ pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: 
             ensure!(installed.contains(&timer), "it lacks {timer}, which {} has", other.name());
         }
     }
-    installed.iter().try_for_each(|timer| works(bed, member, timer, due))
+    installed.iter().try_for_each(|timer| {
+        works(bed, member, timer, Due { jobs: due.jobs && !is_unused_default(bed, cluster, timer), ..due })
+    })
+}
+
+/// Whether nobody has configured or run a default job. The audit does not run it first, because most scenarios depend on which snapshots
+/// exist. The scenario `default` proves these jobs.
+fn is_unused_default(bed: &Bed, cluster: &Cluster, timer: &str) -> bool {
+    let Some((job, schedule, result)) = DEFAULTS.into_iter().find(|(job, ..)| timer == format!("etcd-{job}.timer"))
+    else {
+        return false;
+    };
+    let script =
+        format!("grep -qxF 'OnCalendar={schedule}' {UNITS}/{timer} && test ! -e /var/lib/etcd-backup/{result}");
+    let is_named = cluster.first().jobs().iter().any(|(named, _)| *named == job);
+    !is_named && cluster.members.iter().all(|member| bed.on(&member.host, &["sh", "-c", &script]).is_ok())
 }
 
 fn works(bed: &Bed, member: &Member, timer: &str, due: Due) -> Result<()> {

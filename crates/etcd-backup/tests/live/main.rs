@@ -2,6 +2,8 @@
 
 #![expect(clippy::unwrap_used, reason = "helpers of tests")]
 
+/// The limits of retention.
+mod bounded;
 /// Stores that are busy, keep versions, or are replaced.
 mod buckets;
 /// Recordings under random faults.

@@ -5,7 +5,8 @@ use crate::run::Run;
 use ansible_protocol::Failure;
 use clap::Args;
 use etcd_backup_program::direct::Given;
-use serde_json::json;
+use etcd_backup_program::exposure::refuse_exposed_flag;
+use serde_json::{Value, json};
 use std::path::{Component, Path, PathBuf};
 
 #[derive(Debug, Args)]
@@ -17,6 +18,9 @@ pub(crate) struct TargetFlags {
     /// Encrypts for this public key of age. It may be given several times
     #[arg(long, value_name = "age1...", requires = "to")]
     recipient: Vec<String>,
+    /// Lets copies leave this machine unencrypted. Otherwise they need --recipient, or --s3-option server_side_encryption=AES256
+    #[arg(long, requires = "to", conflicts_with = "recipient")]
+    plain: bool,
     /// The name in the names of the files [default: etcd]
     #[arg(long, value_name = "NAME")]
     cluster: Option<String>,
@@ -49,7 +53,9 @@ impl TargetFlags {
                 credentials.extend(keys);
                 item
             } else if dir.is_none() && self.recipient.is_empty() {
-                dir = Some(absolute(place.as_ref())?);
+                let first = absolute(place.as_ref())?;
+                self.check_encryption(&[json!(first.to_string_lossy())], run)?;
+                dir = Some(first);
                 continue;
             } else {
                 json!({ "path": absolute(place.as_ref())?.to_string_lossy(), "anywhere": true })
@@ -59,6 +65,8 @@ impl TargetFlags {
             }
             copy_to.push(item);
         }
+
+        self.check_encryption(&copy_to, run)?;
 
         let dir = dir.map_or_else(|| usual_dir(&cluster).and_then(|dir| absolute(&dir)), Ok)?;
         Ok(Given {
@@ -71,6 +79,11 @@ impl TargetFlags {
             keep_days: None,
             recording_keep: None,
         })
+    }
+
+    fn check_encryption(&self, copy_to: &[Value], run: &Run) -> Result<(), Failure> {
+        let installed = run.own_backups().map(|config| config.destinations.as_slice()).unwrap_or_default();
+        if self.plain { Ok(()) } else { refuse_exposed_flag(copy_to, installed) }
     }
 }
 

@@ -43,12 +43,19 @@ fn desired(job: Job, given: &Object, run: JobRun) -> DesiredJob {
     let mut desired = DesiredJob { job, presence: presence(job, given, run), variables: Object::new(), invalid: None };
     for name in job.variables() {
         match parsed(given, name) {
-            Ok(Value::Null) => {}
+            Ok(Value::Null) if !is_cleared(job, given, name) => {}
             Ok(value) => drop(desired.variables.insert(name.to_owned(), value)),
             Err(problem) => desired.invalid = Some(format!("{name} {problem}")),
         }
     }
     desired
+}
+
+/// Whether the inventory takes a setting away. Leaving its variable out would keep it, and it has no default to write instead.
+fn is_cleared(job: Job, given: &Object, name: &str) -> bool {
+    let is_setting = job.spec().variables.iter().any(|(_, variable)| *variable == name);
+    let is_optional = named(name).is_some_and(|variable| variable.default_value().is_null());
+    is_setting && is_optional && given.get(name).is_some_and(|value| value == "")
 }
 
 fn parsed(given: &Object, name: &str) -> Result<Value, String> {
@@ -62,17 +69,16 @@ fn parsed(given: &Object, name: &str) -> Result<Value, String> {
 fn presence(job: Job, given: &Object, run: JobRun) -> Presence {
     let spec = job.spec();
     let is = |job: Job, value: bool| parsed(given, job.spec().named_by[0]) == Ok(value.into());
+    let is_named = spec.named_by.iter().any(|name| !parsed(given, name).is_ok_and(|value| is_empty(&value)));
     // The recorder needs only the settings of backups.
     if is(job, false) || is(spec.base, false) && !(job.is_service() && is(job, true)) {
         Presence::Absent
-    } else if spec.named_by.iter().any(|name| !parsed(given, name).is_ok_and(|value| is_empty(&value))) {
+    } else if is_named || run == JobRun::OwnRole && spec.comes_with_role {
         Presence::Present
-    } else if run != JobRun::OwnRole {
-        Presence::AsInstalled
     } else if spec.is_default {
-        Presence::Present
+        Presence::ByDefault
     } else {
-        Presence::Absent
+        Presence::AsInstalled
     }
 }
 

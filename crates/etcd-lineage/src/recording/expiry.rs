@@ -28,7 +28,42 @@ pub fn expired<'a>(timelines: &'a [Timeline], own: &Lineage, keep: Duration, now
             expired.extend(before(timeline, base));
         }
     }
+    let held = held(timelines);
+    expired.retain(|piece| !held.contains(piece));
     expired
+}
+
+/// The timelines whose history has ended unexplained: later on, their cluster ID had a lower revision.
+#[must_use]
+pub fn ended(timelines: &[Timeline]) -> Vec<&Timeline> {
+    timelines.iter().filter(|timeline| timeline.has_base() && successor(timeline, timelines).is_some()).collect()
+}
+
+/// The first timeline that has begun after this one's end, at a lower revision.
+fn successor<'a>(timeline: &Timeline, timelines: &'a [Timeline]) -> Option<&'a Timeline> {
+    let mut others =
+        timelines.iter().filter(|other| other.id != timeline.id && other.lineage.id() == timeline.lineage.id());
+    others.find(|other| {
+        other.pieces().iter().all(|piece| piece.time >= timeline.end.time)
+            && other.pieces().iter().any(|piece| piece.last < timeline.end.revision)
+    })
+}
+
+/// The files that stay until a person removes them: the last state of each ended timeline, and what shows that it has ended.
+fn held(timelines: &[Timeline]) -> Vec<&Piece> {
+    let mut held = Vec::new();
+    for timeline in ended(timelines) {
+        let Some((base, next)) = timeline.bases().next_back().zip(successor(timeline, timelines)) else { continue };
+        held.push(base);
+        held.extend(timeline.segments().filter(|segment| segment.last >= base.last));
+
+        // A base without the segments that follow it would look like a damaged recording.
+        match next.segments().find(|segment| segment.last < timeline.end.revision) {
+            Some(witness) => held.push(witness),
+            None => held.extend(next.pieces()),
+        }
+    }
+    held
 }
 
 /// The files to give up next when a disk is full: those before the second oldest base. The last base of all stays with its segments,
@@ -36,11 +71,18 @@ pub fn expired<'a>(timelines: &'a [Timeline], own: &Lineage, keep: Duration, now
 #[must_use]
 pub fn oldest<'a>(timelines: &'a [Timeline], current: &str) -> Vec<&'a Piece> {
     let bases = timelines.iter().flat_map(Timeline::bases).count();
+    let held = held(timelines);
     for timeline in timelines {
-        if let Some(second) = timeline.bases().nth(1) {
-            return before(timeline, second).collect();
-        } else if timeline.id != current && bases > timeline.bases().count() {
-            return timeline.bases().chain(timeline.segments()).collect();
+        let mut old = match timeline.bases().nth(1) {
+            Some(second) => before(timeline, second).collect_vec(),
+            None if timeline.id != current && bases > timeline.bases().count() => {
+                timeline.bases().chain(timeline.segments()).collect()
+            }
+            None => continue,
+        };
+        old.retain(|piece| !held.contains(piece));
+        if !old.is_empty() {
+            return old;
         }
     }
     Vec::new()

@@ -42,6 +42,31 @@ fn revisions(spans: &[Span]) -> Vec<(i64, i64)> {
 }
 
 #[test]
+fn the_last_state_of_a_cluster_that_lost_its_data_stays() {
+    let lost = [base(10), segment(10, 50), base(50), segment(50, 90)];
+    let again =
+        |piece: Piece| Piece { timeline: "00000002".into(), time: at(1000 + piece.last), ..piece }.named("pg-1", "");
+    let emptied =
+        [base(1), segment(1, 20), segment(20, 500), base(500), segment(500, 900), base(900), base(950)].map(again);
+    let timelines = Timeline::group(lost.iter().chain(&emptied).cloned());
+
+    let old = expired(&timelines, &own(), Duration::from_secs(60), at(9000));
+    assert_eq!(old, [&lost[0], &emptied[0]]);
+
+    let mut left = Vec::from_iter(lost.iter().chain(&emptied).cloned());
+    loop {
+        let timelines = Timeline::group(left.clone());
+        assert_eq!(ended(&timelines)[0].spans().last().unwrap().to.revision, 90);
+        let old = oldest(&timelines, "00000002");
+        if old.is_empty() {
+            break;
+        }
+        left.retain(|piece| !old.contains(&piece));
+    }
+    assert!(!left.contains(&emptied[3]));
+}
+
+#[test]
 fn a_name_has_all_fields() {
     let name = "pg-1-aaaaaaaa-from-bbbbbbbb-00000001-20270115T080009Z-9-9-00000007.db.zst.age";
     assert_eq!(Piece::read("pg-1", name, 0), Some(base(9)));

@@ -186,7 +186,8 @@ impl Host {
                 &params.backup_status_dir,
                 &params.files.config_file.with_file_name("backup.json"),
                 &self.data,
-            ),
+            )
+            .map(|backups| with_storage(params, backups)),
         }
     }
 
@@ -257,6 +258,12 @@ fn backups(directory: &Path, config: &Path, data: &DataDir) -> Option<Backups> {
         drill_error: drill.and_then(|drill| drill.error),
         ..drills
     })
+}
+
+/// Only the status lists the directory of the snapshots, whose disk may hang.
+fn with_storage(params: &Params, backups: Backups) -> Backups {
+    let settings = params.files.config_file.with_file_name("backup.json");
+    Backups { storage: params.timers.then(|| etcd_scheduled::storage(&settings)).flatten(), ..backups }
 }
 
 /// Reads the record of a restore. An unreadable record is reported, not treated as missing.

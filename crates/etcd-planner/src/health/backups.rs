@@ -1,7 +1,7 @@
 //! Backups that fail or are old, and jobs that will not run.
 
 use super::{Checks, HostFacts, Remedy, SECONDS_PER_DAY};
-use ansible_protocol::{clock, grouped};
+use ansible_protocol::{clock, grouped, listed};
 use etcd_facts::{Backups, Job, Obstacle, Timer};
 use etcd_report::checks::Check;
 use etcd_report::text::Urgency;
@@ -22,6 +22,34 @@ impl Checks<'_> {
         let failures = known.iter().flat_map(|(host, backups)| failures(&host.name, backups));
         let messages = Vec::from_iter(failures.chain(self.old_copies(&known)).chain(self.old_backup(&known)));
         self.add(Check::Backups, Urgency::Warning, messages);
+        self.add(Check::Backups, Urgency::Critical, self.ended_histories(&known));
+        self.add(Check::Backups, Urgency::Note, self.only_local(&known));
+    }
+
+    fn ended_histories(&self, known: &[(&HostFacts, &Backups)]) -> Vec<String> {
+        let files = known.iter().flat_map(|(host, backups)| {
+            backups.storage.iter().flat_map(|storage| &storage.ended_histories).map(|file| (file, host.name.as_str()))
+        });
+        let message = |(file, hosts): (&String, Vec<&str>)| {
+            format!(
+                "cluster {} has probably lost its data: it does not continue {file} (found by {}), and no restore explains that; restore \
+                 that file, or if the present data is right, move it and the earlier ones of its cluster ID away, and take a backup with {}",
+                self.evidence.name,
+                listed(&hosts),
+                self.next_step(Remedy::Copy)
+            )
+        };
+        grouped(files).into_iter().map(message).collect()
+    }
+
+    fn only_local(&self, known: &[(&HostFacts, &Backups)]) -> Option<String> {
+        let storages = Vec::from_iter(known.iter().filter_map(|(_, backups)| backups.storage.as_ref()));
+        (!storages.is_empty() && storages.iter().all(|storage| storage.is_local)).then(|| {
+            format!(
+                "no backup of cluster {} leaves its hosts: name a destination in etcd_backup_copy_to",
+                self.evidence.name
+            )
+        })
     }
 
     fn old_copies(&self, known: &[(&HostFacts, &Backups)]) -> Vec<String> {

@@ -51,6 +51,7 @@ impl ClusterStart<'_> {
         findings.problems.extend(self.outdated_password());
         authorities::check_rotation(self.cluster, &self.seen, findings);
         self.check_firewalls(findings);
+        findings.problems.extend(self.exposed_copies());
         if self.scope.starts {
             findings.problems.extend(self.unprotected());
             findings.problems.extend(self.incomplete());

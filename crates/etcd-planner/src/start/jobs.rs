@@ -3,10 +3,11 @@
 use super::action::Action;
 use super::cluster::ClusterStart;
 use crate::jobs;
-use crate::observed::{Observed, job_files};
+use crate::observed::Observed;
 use crate::report::Row;
 use crate::steps::StepList;
-use etcd_advice::Playbook;
+use ansible_protocol::grouped;
+use etcd_advice::{Code, Playbook, Refusal};
 use etcd_facts::{DataState, Difference, Job, Member};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,15 +21,37 @@ impl ClusterStart<'_> {
         let changes = if self.cleans() { Vec::new() } else { jobs::changes(&member.host, observed) };
         if self.scope.steps.jobs && is_member && !self.joining.entries.contains_key(&member.host) && !changes.is_empty()
         {
-            steps.add(Action::ApplyJobs, &member.host).rows(changes);
+            let is_implied = self.has_only_default_jobs(member, observed) && !self.scope.check_mode;
+            steps.add(Action::ApplyJobs, &member.host).rows(if is_implied { Vec::new() } else { changes });
         }
+    }
+
+    /// Whether the member's jobs are just a part of creating the member, for which the summary has one line.
+    fn has_only_default_jobs(&self, member: &Member, observed: &Observed) -> bool {
+        let joins = self.joining.entries.get(&member.host).is_some_and(|entry| entry.starts);
+        (joins || self.bootstraps(member, observed)) && member.jobs_on.is_empty()
+    }
+
+    /// Refuses new destinations for unencrypted copies. As a warning, like other problems of jobs, it would leave a green run without them.
+    pub(super) fn exposed_copies(&self) -> Vec<Refusal> {
+        // A host that joins with -l gets the installed destinations from members that it has not seen.
+        let can_tell = |observed: &Observed| observed.has_job(Job::Backup) || self.outside().next().is_none();
+        let hosts = self.seen.iter().filter(|(_, observed)| self.scope.steps.jobs && can_tell(observed));
+        let causes = hosts.flat_map(|(host, observed)| {
+            observed.job_differences.iter().filter_map(|(_, difference)| Some((jobs::exposure(difference)?, *host)))
+        });
+
+        let refusal = |(cause, hosts): (&str, Vec<&str>)| {
+            Refusal::new(Code::UnencryptedCopies, hosts.join(","), cause.to_owned())
+        };
+        grouped(causes).into_iter().map(refusal).collect()
     }
 
     /// The warning about the jobs and values that go with a cluster that `etcd_clean` replaces.
     pub(super) fn lost_jobs(&self) -> Option<String> {
         let mut lost = BTreeSet::new();
         for (member, observed) in self.members_seen() {
-            let is_named = |job: &Job| member.jobs_on.contains(job) || member.jobs_off.contains(job);
+            let is_named = |job: &Job| is_desired(member, *job) || member.jobs_off.contains(job);
             lost.extend(Job::ALL.into_iter().filter(|job| observed.has_job(*job) && !is_named(job)).map(Job::unit));
             for (_, difference) in &observed.job_differences {
                 if let Difference::Unlisted(values) = difference {
@@ -46,8 +69,9 @@ impl ClusterStart<'_> {
         let gets = |(host, observed): (&&str, &Observed)| {
             steps.has(Action::ApplyJobs, host) && observed.job_differences.contains(&(Job::Backup, Difference::Missing))
         };
+        let is_implied = self.members_seen().all(|(member, observed)| self.has_only_default_jobs(member, observed));
         let now = Playbook::Backup.run().limit(&self.cluster.name).tag("etcd_backup_run");
-        (self.outside().next().is_none() && self.seen.iter().all(gets))
+        (!is_implied && self.outside().next().is_none() && self.seen.iter().all(gets))
             .then(|| format!("etcd-backup.timer takes the first backup at its time; to take it now: {now}"))
     }
 
@@ -61,16 +85,19 @@ impl ClusterStart<'_> {
 
     /// For a member whose jobs a run installs or repairs, their files on the other members of the run, in case that it lacks some.
     pub(super) fn replacements(&self, observed: &Observed) -> BTreeMap<PathBuf, String> {
-        let due = observed.job_differences.iter();
-        let due = due.filter(|(_, found)| matches!(found, Difference::Missing | Difference::Outdated(_)));
-        let files: Vec<PathBuf> = due.flat_map(|(job, _)| [job.settings_file(), job.unit_file()]).collect();
-        let intact = job_files(&self.seen).into_iter().filter(|(file, _)| files.contains(file));
-        intact.map(|(file, (_, text))| (file.clone(), text.clone())).collect()
+        jobs::replacements(&self.seen, observed)
     }
 
     /// The changes of jobs on a host that joins.
     pub(super) fn joining_jobs(&self, member: &Member, observed: &Observed) -> Vec<Row> {
-        let mut changes = jobs::changes(&member.host, observed);
+        if self.has_only_default_jobs(member, observed) && !self.scope.check_mode {
+            return self.inherited_rows(member, observed);
+        }
+        [jobs::changes(&member.host, observed), self.inherited_rows(member, observed)].concat()
+    }
+
+    fn inherited_rows(&self, member: &Member, observed: &Observed) -> Vec<Row> {
+        let mut changes = Vec::new();
         for job in self.inherited_jobs(member) {
             if !jobs::differs(observed, job) && !observed.schedules.contains_key(&job.unit_file()) {
                 changes.push(Row::new(&member.host, format!("install {}", job.unit()), "the other members have it"));
@@ -90,5 +117,10 @@ impl ClusterStart<'_> {
 /// What a member gets after `etcd_clean` has removed its jobs.
 pub(super) fn recreated(member: &Member) -> Vec<Row> {
     let row = |job: &Job| Row::new(&member.host, format!("install {}", job.unit()), "etcd_clean is true");
-    member.jobs_on.iter().map(row).collect()
+    Job::ALL.iter().filter(|job| is_desired(member, **job)).map(row).collect()
+}
+
+/// Whether a new member gets this job.
+fn is_desired(member: &Member, job: Job) -> bool {
+    member.jobs_on.contains(&job) || job.spec().is_default && !member.jobs_off.contains(&job)
 }

@@ -304,8 +304,12 @@ impl ClusterStart<'_> {
         // A learner refuses most requests.
         let urls = Vec::from_iter(self.cluster.voters().filter(is_member).map(|member| member.client_url.as_str()));
         lines.extend([
-            format!("cluster {} has the members {}", self.cluster.name, names.join(", ")),
-            format!("its endpoints are {}", urls.join(",")),
+            format!(
+                "cluster {} has the members {}, and its endpoints are {}",
+                self.cluster.name,
+                names.join(", "),
+                urls.join(",")
+            ),
             "on their hosts, etcdctl connects from a login shell of root, as in sudo -i etcdctl member list".to_owned(),
         ]);
         lines

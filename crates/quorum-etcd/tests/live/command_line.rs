@@ -7,6 +7,7 @@ mod health;
 mod jobs;
 mod kubernetes;
 mod recordings;
+mod safe_backups;
 mod sources;
 mod status;
 mod stores;

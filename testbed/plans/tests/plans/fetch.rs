@@ -74,6 +74,7 @@ fn last(taken_at: &str) -> Backup {
         copies: vec!["/mnt/nas/x.db".into(), "nas:/srv/x.db".into()],
         fingerprints: Vec::new(),
         warnings: Vec::new(),
+        ended_copies: Vec::new(),
         deleted: Vec::new(),
     }
 }

@@ -48,7 +48,7 @@ fn the_inventory_of_another_installer_is_sent_to_the_adoption() {
 fn backups_and_takeovers_are_refused_with_the_cause() {
     let instances = instances(|_| ());
     let run = cut_off(&described(&instances), "unreachable");
-    run.backup().refused(&[Code::BackupImpossible], &["cannot connect to its member", CAUSE]);
+    run.without_jobs().backup().refused(&[Code::BackupImpossible], &["cannot connect to its member", CAUSE]);
     run.take_over(&instances).refused(&[Code::TakeoverDiffers, Code::NoLeader], &["the connection fails", CAUSE]);
 }
 

@@ -20,13 +20,14 @@ fn the_scenario_knows_each_variable() {
     assert_eq!(&known ^ &all, BTreeSet::new());
 }
 
-#[test_case("etcd", json!({ "etcd_backup_keep": 3, "etcd_backup_copy_to": [] }), "as_installed as_installed as_installed as_installed as_installed"; "none")]
-#[test_case("etcd", json!({ "etcd_backup_copy_to": "/mnt", "etcd_monitoring": "yes" }), "present as_installed as_installed as_installed present"; "named")]
+#[test_case("etcd", json!({ "etcd_backup_keep": 3, "etcd_backup_copy_to": [] }), "by_default by_default as_installed as_installed as_installed"; "none")]
+#[test_case("etcd", json!({ "etcd_backup_copy_to": "/mnt", "etcd_monitoring": "yes" }), "present by_default as_installed as_installed present"; "named")]
 #[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_defrag_schedule": "False" }), "present present as_installed absent as_installed"; "drills")]
 #[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_backup_schedule": false }), "absent absent absent as_installed as_installed"; "off")]
-#[test_case("etcd_backup", json!({}), "present absent absent"; "own role")]
-#[test_case("etcd", json!({ "etcd_recording": true }), "present as_installed present as_installed as_installed"; "recording")]
-#[test_case("etcd", json!({ "etcd_recording": false }), "as_installed as_installed absent as_installed as_installed"; "no recording")]
+#[test_case("etcd_backup", json!({}), "present by_default as_installed"; "own role")]
+#[test_case("etcd_maintain", json!({}), "as_installed"; "own role of an optional job")]
+#[test_case("etcd", json!({ "etcd_recording": true }), "present by_default present as_installed as_installed"; "recording")]
+#[test_case("etcd", json!({ "etcd_recording": false }), "by_default by_default absent as_installed as_installed"; "no recording")]
 #[test_case("etcd", json!({ "etcd_recording": true, "etcd_backup_schedule": false }), "absent absent present as_installed as_installed"; "only recording")]
 fn the_inventory_decides_about_jobs(role: &str, variables: Value, expected: &str) {
     let result = Run::on("healthy").set(variables).with(json!({ "role": role })).inventory().accepted();
@@ -58,6 +59,44 @@ fn a_blocked_job_is_a_warning() {
     let outcome = with_difference(json!({ "blocked": { "cause": "it is masked" } })).converge().unwrap();
     assert_eq!(outcome.values["steps"], json!([]));
     says(&json!(outcome.warnings), &["backup on 192.0.2.11 cannot be installed or updated: it is masked"]);
+}
+
+#[test]
+fn a_new_destination_for_unencrypted_copies_is_refused() {
+    let run = with_difference(json!({ "blocked": { "cause": "add recipients", "code": "unencrypted_copies" } }));
+    run.converge().refused(&[Code::UnencryptedCopies], &["add recipients"]);
+    run.tags(&["all"])
+        .plan("etcd_backup", json!({ "state": "backup" }))
+        .refused(&[Code::UnencryptedCopies], &["add recipients"]);
+    run.tags(&["etcd_cert"]).converge().accepted();
+}
+
+#[test]
+fn a_new_cluster_gets_backups_and_drills_without_a_line_in_the_summary() {
+    let plan = Run::on("fresh").converge().accepted();
+    assert!(steps::of(&plan["steps"], FIRST).contains(&"apply_jobs"));
+    assert!(!json!([plan["summary"], plan["closing"]]).to_string().contains(".timer"), "{plan:#}");
+}
+
+fn findings_with_storage(storage: &Value) -> String {
+    let run = Run::on("healthy").edit(|_, facts| facts["backups"]["storage"] = storage.clone());
+    run.status().accepted()["report"].to_string()
+}
+
+#[test]
+fn the_status_names_backups_that_stay_on_the_hosts_and_a_history_that_has_ended() {
+    let local = findings_with_storage(&json!({ "is_local": true, "ended_histories": [] }));
+    assert!(
+        local.contains("NOTE: no backup of cluster etcd leaves its hosts") && !local.contains("CRITICAL"),
+        "{local}"
+    );
+
+    let lost = findings_with_storage(&json!({ "is_local": false, "ended_histories": ["/b/last.db"] }));
+    assert!(
+        lost.contains("CRITICAL: cluster etcd has probably lost its data") && lost.contains("/b/last.db"),
+        "{lost}"
+    );
+    assert!(!lost.contains("leaves its hosts"), "{lost}");
 }
 
 #[test]
@@ -188,7 +227,7 @@ fn no_advice_for_a_timer_applies_defaults() {
 
 #[test]
 fn backups_that_are_turned_off_name_their_variable() {
-    let run = Run::on("healthy").set(json!({ "etcd_backup_schedule": false }));
+    let run = Run::on("healthy").without_jobs().set(json!({ "etcd_backup_schedule": false }));
     says(&run.status().accepted()["report"], &["because etcd_backup_schedule is false"]);
     let plan = run.tags(&["all"]).plan("etcd_backup", json!({ "state": "backup" })).accepted();
     says(&plan["warnings"], &["because etcd_backup_schedule is false"]);
@@ -196,7 +235,7 @@ fn backups_that_are_turned_off_name_their_variable() {
 
 /// The hosts have the timer of this job, and the inventory does not name it.
 fn with_timer(name: &str, hosts: &[&str]) -> Run {
-    Run::on("healthy").edit(|host, facts| {
+    Run::on("healthy").without_jobs().edit(|host, facts| {
         if hosts.contains(&host) {
             facts["schedules"] = json!({ format!("/etc/systemd/system/etcd-{name}.timer"): "OnCalendar=daily" });
         }

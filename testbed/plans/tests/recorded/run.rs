@@ -94,6 +94,11 @@ impl Run {
         Self { options: merged(self.options.clone(), &options), ..self.clone() }
     }
 
+    /// The members have none of the default jobs, like those of another installer.
+    pub(crate) fn without_jobs(&self) -> Self {
+        self.edit(|_, facts| (facts["schedules"], facts["backups"]) = (json!({}), Value::Null))
+    }
+
     /// Ansible cannot connect to this host.
     pub(crate) fn without_ssh(&self, host: &str) -> Self {
         let mut run = self.clone();

@@ -33,7 +33,7 @@ fn a_run_without_changes_has_no_steps() {
 #[test]
 fn a_new_cluster_gets_only_its_steps_and_a_summary() {
     let steps = &Run::on("fresh").converge().accepted()["steps"];
-    let all = ["configure", "install_certificate", "start_first", "start", "authenticate"];
+    let all = ["configure", "install_certificate", "start_first", "start", "authenticate", "apply_jobs"];
     assert_eq!(of(steps, FIRST), all);
     assert_eq!(of(steps, SECOND), Vec::from_iter(all.into_iter().filter(|name| *name != "start_first")));
     let last = steps.as_array().unwrap().last().unwrap();

@@ -62,7 +62,7 @@ fn an_etcd_whose_name_does_not_resolve_returns_from_a_bucket_to_a_second_with_s3
     shell.restore(&cluster, "then.db");
     assert_eq!((shell.keys(), shell.revision()), (before, 13));
 
-    let copy = shell.json("quorum-etcd backup --to s3://backups/other -o json")["path"].take();
+    let copy = shell.json("quorum-etcd backup --to s3://backups/other --plain -o json")["path"].take();
     store.rclone(&[
         "copyto",
         shell.path("then.db").to_str().unwrap(),

@@ -4,10 +4,31 @@ use super::{names, ok};
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
 
+/// A cluster whose revision is above those in the names below, which would otherwise belong to a history that has ended.
+fn written_cluster() -> Cluster {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    (0..8).for_each(|_| _ = cluster.etcdctl(&["put", "key", "value"]));
+    cluster
+}
+
+#[test]
+fn snapshots_from_before_a_loss_of_data_are_kept() {
+    let (cluster, dir) = (written_cluster(), tempfile::tempdir().unwrap());
+    let before_loss = "etcd-main-20200101T000000Z-12.db";
+    std::fs::write(dir.path().join(before_loss), "x").unwrap();
+    for _ in 0..5 {
+        let done = ok(&cluster, &json!({ "dir": dir.path(), "cluster_name": "main", "keep": 1 }));
+        assert!(done["warnings"].to_string().contains(before_loss), "{done}");
+        cluster.etcdctl(&["put", "key", "value"]);
+    }
+    let revisions = Vec::from_iter(names(dir.path()).iter().map(|name| name.rsplit('-').next().unwrap().to_owned()));
+    assert_eq!(revisions, ["12.db", "11.db", "13.db"]);
+}
+
 /// Only older snapshots of the same series are deleted, and check mode predicts that.
 #[test]
 fn the_number_of_snapshots_is_limited() {
-    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    let cluster = written_cluster();
     let dir = tempfile::tempdir().unwrap();
     let others = [
         "db",
@@ -57,7 +78,7 @@ fn the_number_of_snapshots_is_limited() {
 /// In addition to the counted ones, recent snapshots are kept.
 #[test]
 fn the_age_of_snapshots_is_limited() {
-    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    let cluster = written_cluster();
     let dir = tempfile::tempdir().unwrap();
     let [young, old] = [6, 8].map(|days| {
         let taken = ansible_protocol::clock::now() - jiff::SignedDuration::from_hours(days * 24);

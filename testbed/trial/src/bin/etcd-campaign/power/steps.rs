@@ -94,7 +94,7 @@ pub(super) const RESTORE: Step = Step {
 pub(super) const UNSCHEDULE: Step = Step {
     name: "end the defragmentation",
     playbook: "etcd-maintain.yml",
-    sets: &[("etcd_defrag_schedule", "''")],
+    sets: &[("etcd_defrag_schedule", "false")],
     changes: &[DEFRAG_LINK],
     ..PLAIN
 };
