@@ -54,6 +54,10 @@ pub(crate) struct Base<'a> {
     pub(crate) is_older: bool,
     /// Whether transactions are missing between the meta pages of its file, which bbolt writes in turns.
     pub(crate) has_lost_writes: bool,
+    /// Whether it is a backup that is older, by the clocks, than the entry that the log has at its applied index.
+    pub(crate) is_taken_before_its_entry: bool,
+    /// Whether it is a backup from before the restore with which the log starts, with an index that the log lacks.
+    pub(crate) precedes_restore: bool,
     pub(crate) buckets: Buckets,
 }
 
@@ -69,7 +73,7 @@ impl<'a> Base<'a> {
         let count = if database.holder == Holder::Backup { 1 } else { 2 };
         let bases = metas.into_iter().take(count).enumerate().map(|(age, bolt)| {
             let buckets = Buckets::read(&mut Survey::new(&bolt)).map_err(|error| error.to_string())?;
-            Ok(Self { source: Some((database, bolt)), is_older: age > 0, has_lost_writes, buckets })
+            Ok(Self { source: Some((database, bolt)), is_older: age > 0, has_lost_writes, buckets, ..Self::default() })
         });
         let mut bases = bases.collect::<Result<Vec<Self>, String>>()?;
 
@@ -89,6 +93,11 @@ impl<'a> Base<'a> {
         self.buckets.tables.applied()
     }
 
+    /// Whether it is the last transaction of a member's own database, with which etcd would start.
+    pub(crate) fn is_current(&self) -> bool {
+        !self.is_older && self.database().is_some_and(|database| matches!(database.holder, Holder::Member(_)))
+    }
+
     /// Whether checksums cover all of it.
     pub(crate) fn has_checksums(&self) -> bool {
         self.database().is_none_or(|database| database.holder == Holder::Backup)
@@ -102,6 +111,11 @@ impl<'a> Base<'a> {
     /// Whether it has, or has had, one of these members.
     pub(crate) fn knows_any(&self, members: &BTreeSet<u64>) -> bool {
         [MEMBERS, REMOVED].iter().any(|bucket| !self.buckets.tables.member_ids(bucket).is_disjoint(members))
+    }
+
+    /// Whether both it and this set have members, and none in common.
+    pub(crate) fn knows_only_others(&self, members: &BTreeSet<u64>) -> bool {
+        !members.is_empty() && !self.buckets.tables.get(MEMBERS).is_empty() && !self.knows_any(members)
     }
 
     /// Visits the leaves with its records, and returns the holes between them.

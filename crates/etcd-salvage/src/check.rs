@@ -14,7 +14,9 @@ mod names;
 /// Sets of key ranges.
 mod ranges;
 
+pub(crate) use admission::ROOT;
 pub(crate) use expected::DEPTH;
+pub(crate) use ranges::Ranges;
 
 use crate::log::Log;
 use crate::record::{Name, Record, hash, hash_put};

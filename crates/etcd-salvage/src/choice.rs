@@ -1,14 +1,22 @@
 //! Chooses the base that gets furthest, makes the snapshot from it, and says how far that can be trusted.
 
+/// Holds a result against the files that it was not made from.
+mod conflict;
+/// The results without a sound base.
+mod fallback;
+
+pub(crate) use conflict::Conflict;
+
 use crate::base::{Base, Database, Holder};
+use crate::belonging::{self, Evidence, LoggedPuts};
 use crate::copies::Copies;
 use crate::digest::Digest;
 use crate::log::Log;
-use crate::remains::Remains;
+use crate::release::Disputed;
 use crate::replay::Replay;
 use crate::report::{Doubts, Report, Verdict, counted, shown};
+use crate::tables::MEMBERS;
 use ansible_protocol::Failure;
-use etcd_advice::refused;
 use itertools::Itertools;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
@@ -19,8 +27,23 @@ use std::io;
 struct Made {
     base: String,
     applied: u64,
+    /// The positions of its base, and of the base that has confirmed it. Empty without a sound base.
+    used: Vec<usize>,
     confirmed_by: Option<String>,
     doubts: Option<Doubts>,
+}
+
+impl Made {
+    fn doubt(&mut self, doubts: Doubts) {
+        self.doubts.get_or_insert_default().merge(doubts);
+    }
+}
+
+/// How an attempt has ended.
+pub(crate) enum Outcome {
+    /// The snapshot is in the scratch directory.
+    Made(Box<Report>),
+    Conflict(Conflict),
 }
 
 /// The bases, and what is known about them so far.
@@ -37,36 +60,43 @@ pub(crate) struct Choice<'a> {
     owners: HashMap<usize, u64>,
     /// For the bases that were checked: the revision, and whether it is sound.
     checked: BTreeMap<usize, (i64, bool)>,
+    missing: Vec<String>,
+    doubts: Vec<String>,
     damage: Vec<String>,
 }
 
 impl<'a> Choice<'a> {
     pub(crate) fn new(
         replay: Replay<'a>,
-        databases: &'a [Database],
-        mut bases: Vec<Base<'a>>,
+        evidence: Evidence<'a>,
         owners: HashMap<usize, u64>,
-        mut damage: Vec<String>,
-    ) -> Self {
-        let log = replay.log;
+    ) -> Result<Self, Failure> {
+        let (log, Evidence { mut bases, mut databases, missing, doubts, mut damage }) = (replay.log, evidence);
         let has_forked = |database: &Database| database.directory().is_some_and(|number| log.has_forked(number));
         bases.retain(|base| !base.database().is_some_and(has_forked));
-        let databases = databases.iter().filter(|found| found.directory().is_some() && !has_forked(found)).collect();
+        databases.retain(|database| !has_forked(database));
 
         // Without its applied entry in the log, only its members show whether a state belongs to this cluster.
-        let members = log.member_ids();
+        let mut members = log.member_ids();
+        if members.is_empty() {
+            let current = bases.iter().filter(|base| base.is_current());
+            members.extend(current.flat_map(|base| base.buckets.tables.member_ids(MEMBERS)));
+        }
         let is_foreign = |base: &Base<'_>| match base.database().map(|database| database.holder) {
             Some(Holder::Backup) => !members.is_empty() && !base.knows_any(&members),
+            Some(Holder::Received(_)) => base.knows_only_others(&members),
             _ => false,
         };
         let foreign = bases.extract_if(.., |base| is_foreign(base)).collect_vec();
         damage.extend(foreign.iter().map(|base| format!("{base} has other members, so the log cannot continue it")));
 
+        bases.iter_mut().try_for_each(|base| date(base, log)).map_err(unreadable)?;
         bases.extend(log.starts_empty().then(Base::default));
         // An older meta page with a later entry leads to a transaction that was not finished, and perhaps not all written.
         bases.sort_by_key(|base| {
             (
                 is_detached(base, log),
+                base.is_taken_before_its_entry,
                 Reverse(log.reach(base.applied())),
                 base.has_checksums(),
                 base.is_older,
@@ -74,39 +104,70 @@ impl<'a> Choice<'a> {
             )
         });
         damage.extend(log.damage());
-        Self { log, replay, databases, bases, foreign, owners, checked: BTreeMap::new(), damage }
+        Ok(Self { log, replay, databases, bases, foreign, owners, checked: BTreeMap::new(), missing, doubts, damage })
     }
 
-    /// Leaves the snapshot in the scratch directory.
-    pub(crate) fn make(mut self) -> Result<Report, Failure> {
-        let made = match self.best()? {
+    pub(crate) fn make(mut self) -> Result<Outcome, Failure> {
+        let mut made = match self.best()? {
             Some(best) => self.make_and_confirm(best)?,
-            None => self.make_from_remains()?,
+            None => self.make_without_base()?,
         };
+        if let Some(&position) = made.used.first() {
+            if let Some(conflict) = self.hold_against_others(&mut made)? {
+                return Ok(Outcome::Conflict(conflict));
+            }
+            self.doubt_continuation(position, &mut made)?;
+        }
+        for note in std::mem::take(&mut self.doubts) {
+            made.doubt(Doubts::noting(note));
+        }
 
         let contents = etcd_database::read_file(&self.replay.result(), etcd_database::read_contents)?;
         let last = self.log.reach(made.applied);
         let mut missing = self.log.missing_after(last).map_err(unreadable)?;
+        if last > self.log.end() && !self.log.is_overruled() {
+            missing.push(format!("the log lacks entry {last}, which {} has applied, and any later ones", made.base));
+        }
         missing.extend(self.later_revision(contents.revision)?);
+        let missing = missing.into_iter().chain(self.missing).unique().collect_vec();
 
         let verdict = match &made.doubts {
             Some(_) => Verdict::Partial,
-            None if missing.is_empty() && last >= self.log.end() => Verdict::Complete,
+            None if missing.is_empty() && last == self.log.end() => Verdict::Complete,
             None => Verdict::Consistent,
         };
-        let Made { base, applied, confirmed_by, doubts } = made;
+        let Made { base, applied, confirmed_by, doubts, .. } = made;
         let (revision, total_keys, replayed) = (contents.revision, contents.total_keys, last - applied);
-        Ok(Report { verdict, revision, total_keys, base, replayed, confirmed_by, missing, doubts, damage: self.damage })
+        let damage = self.damage;
+        let report = Report { verdict, revision, total_keys, base, replayed, confirmed_by, missing, doubts, damage };
+        Ok(Outcome::Made(report.into()))
+    }
+
+    /// Adds the doubts that the log, applied to this base, gives what the members had.
+    fn doubt_continuation(&self, position: usize, made: &mut Made) -> Result<(), Failure> {
+        let base = &self.bases[position];
+        if base.is_taken_before_its_entry {
+            made.doubt(Doubts::noting(format!(
+                "by the clocks, {base} was taken before the log had its entry {}, so it may be from another history with \
+                 the same members",
+                base.applied()
+            )));
+        }
+        if let Some(doubts) = Disputed::after(base, self.log).map_err(unreadable)?.doubts() {
+            made.doubt(doubts);
+        }
+        Ok(())
     }
 
     /// The first sound base. A backup after the end of a damaged log is better, if it has a later revision.
     fn best(&mut self) -> Result<Option<usize>, Failure> {
-        let Some(best) = self.first_sound(|_| true)? else { return Ok(None) };
+        let Some(best) = self.first_sound(|base| !base.precedes_restore)? else { return Ok(None) };
         let (log, last) = (self.log, self.log.reach(self.bases[best].applied()));
         if log.is_closed() && last >= log.end() {
             return Ok(Some(best));
         }
-        let later = self.first_sound(|base| is_detached(base, log) && base.applied() > last)?;
+        let later =
+            self.first_sound(|base| is_detached(base, log) && !base.precedes_restore && base.applied() > last)?;
         Ok(later.filter(|later| self.checked[later].0 >= self.checked[&best].0).or(Some(best)))
     }
 
@@ -134,19 +195,13 @@ impl<'a> Choice<'a> {
 
     /// No check finds every wrong page. So other files that get as far are used too, until two results agree.
     fn make_and_confirm(&mut self, best: usize) -> Result<Made, Failure> {
-        let (log, last) = (self.log, self.log.reach(self.bases[best].applied()));
         let mut results: Vec<(usize, Digest)> = Vec::new();
         let mut current = best;
         self.replay_base(best)?;
 
         while !self.bases[current].has_checksums() {
-            let used = results.iter().map(|(position, _)| *position).chain([current]);
-            let used =
-                used.filter_map(|position| self.bases[position].database()).map(|found| &found.path).collect_vec();
-            let is_other = |base: &Base<'_>| base.database().is_none_or(|database| !used.contains(&&database.path));
-            let is_witness =
-                |base: &Base<'_>| log.reach(base.applied()) == last && is_other(base) && !is_detached(base, log);
-            let Some(next) = self.first_sound(is_witness)? else { break };
+            let used = results.iter().map(|(position, _)| *position).chain([current]).collect_vec();
+            let Some(next) = self.witness(best, &used)? else { break };
 
             if results.is_empty() {
                 results.push((current, self.read_result(Digest::of)?));
@@ -155,13 +210,36 @@ impl<'a> Choice<'a> {
             self.replay_base(current)?;
             let digest = self.read_result(Digest::of)?;
             if let Some((agreeing, _)) = results.iter().find(|(_, other)| *other == digest) {
-                return Ok(Made { confirmed_by: Some(self.bases[*agreeing].to_string()), ..self.made(current) });
+                let confirmed_by = Some(self.bases[*agreeing].to_string());
+                return Ok(Made { confirmed_by, used: vec![current, *agreeing], ..self.made(current) });
             }
             results.push((current, digest));
         }
 
         let [(first, other), .., (_, own)] = results.as_slice() else { return self.make_alone(current) };
         Ok(Made { doubts: Some(self.disagreement(own, other, &self.bases[*first])?), ..self.made(current) })
+    }
+
+    /// A sound base in a file that is not used yet, and that has to give the same result as the best one.
+    fn witness(&mut self, best: usize, used: &[usize]) -> Result<Option<usize>, Failure> {
+        let (log, applied) = (self.log, self.bases[best].applied());
+        let used = used.iter().filter_map(|position| self.bases[*position].database()).collect_vec();
+        let is_witness = |base: &Base<'_>| {
+            let is_other = base.database().is_none_or(|database| used.iter().all(|used| used.path != database.path));
+            let is_continued = !is_detached(base, log) && !base.is_taken_before_its_entry;
+            is_other && is_continued && log.reach(base.applied()) == log.reach(applied)
+        };
+
+        for position in self.bases.iter().positions(is_witness).collect_vec() {
+            if self.check(position)?.1 {
+                // The best base has the outcome of such an entry, and another release would only spoil it.
+                let disputed = Disputed::after(&self.bases[position], log).map_err(unreadable)?;
+                if disputed.indexes.first().is_none_or(|first| *first > applied) {
+                    return Ok(Some(position));
+                }
+            }
+        }
+        Ok(None)
     }
 
     /// For a result that no other file confirms. If the last transaction has lost a write, the one before it may be whole.
@@ -191,7 +269,7 @@ impl<'a> Choice<'a> {
 
     fn made(&self, position: usize) -> Made {
         let base = &self.bases[position];
-        Made { base: base.to_string(), applied: base.applied(), confirmed_by: None, doubts: None }
+        Made { base: base.to_string(), applied: base.applied(), used: vec![position], confirmed_by: None, doubts: None }
     }
 
     fn disagreement(&self, own: &Digest, other: &Digest, other_base: &Base<'_>) -> Result<Doubts, Failure> {
@@ -211,28 +289,6 @@ impl<'a> Choice<'a> {
     fn replay_base(&self, position: usize) -> Result<(), Failure> {
         let base = &self.bases[position];
         self.replay.run(&base.buckets.tables, base.size(), |loader| base.copy_records(loader))
-    }
-
-    fn make_from_remains(&mut self) -> Result<Made, Failure> {
-        // The newest database leads, and the others fill its holes.
-        let of_members = self.bases.iter().filter(|base| !base.has_checksums());
-        let base = of_members.max_by_key(|base| (base.applied(), !base.is_older));
-        let mut databases = self.databases.clone();
-        databases.sort_by_key(|database| base.and_then(Base::database).is_none_or(|first| first.path != database.path));
-
-        let first = databases.first().map(|database| database.name.clone());
-        let remains =
-            first.as_ref().map(|_| Remains::gather(databases, base, self.log)).transpose().map_err(unreadable)?;
-        let Some((first, remains)) = first.zip(remains.flatten()) else {
-            return Err(refused!(NoData;
-                "no key can be read, and the log does not go back to the start of the cluster or to a backup: {}; add \
-                 the data directories of the other members, or a backup", self.damage.join("; ")));
-        };
-
-        self.replay.run(&remains.tables, remains.size(), |loader| remains.copy_records(loader))?;
-        let (_, flaws) = self.read_result(|result| result.check(self.log, None))?;
-        let (base, applied) = (format!("what is left of {first}"), remains.tables.applied());
-        Ok(Made { base, applied, confirmed_by: None, doubts: Some(remains.doubts(flaws)) })
     }
 
     /// Names a database or a backup that has a later revision than the result.
@@ -257,10 +313,31 @@ impl<'a> Choice<'a> {
     }
 }
 
-/// Whether it is a backup that the log neither has nor continues. It may be from before a restore that kept the IDs.
+/// Whether it is a copy that the log neither has nor continues. It may be from before a restore that kept the IDs.
 fn is_detached(base: &Base<'_>, log: &Log) -> bool {
-    let is_backup = base.database().is_some_and(|database| database.holder == Holder::Backup);
-    is_backup && log.term(base.applied()).is_none() && log.reach(base.applied()) == base.applied()
+    let is_copy = match base.database().map(|database| database.holder) {
+        Some(Holder::Backup) => true,
+        Some(Holder::Received(_)) => base.applied() > log.end(),
+        _ => false,
+    };
+    is_copy && log.term(base.applied()).is_none() && log.reach(base.applied()) == base.applied()
+}
+
+/// Notes whether a backup is older than its index claims.
+fn date(base: &mut Base<'_>, log: &Log) -> io::Result<()> {
+    if base.database().is_none_or(|database| database.holder != Holder::Backup) {
+        return Ok(());
+    }
+
+    if !is_detached(base, log) {
+        base.is_taken_before_its_entry =
+            belonging::is_taken_before(base, log, log.indexes_through(base.applied()).rev())?;
+    } else if log.restored_at().is_some() {
+        let puts = LoggedPuts::through(log, base.applied())?;
+        let lacks_writes = !puts.is_empty() && !puts.shared_with(base)?.any;
+        base.precedes_restore = lacks_writes || belonging::is_taken_before(base, log, log.indexes_after(0))?;
+    }
+    Ok(())
 }
 
 fn unreadable(error: io::Error) -> Failure {

@@ -1,11 +1,15 @@
 //! Questions about one data directory that need no etcd.
 
-use crate::base::{Base, Holder};
+use crate::Directory;
+use crate::base::Base;
+use crate::belonging::{self, Evidence};
 use crate::check::Flaws;
 use crate::inputs::Inputs;
 use crate::log::{Log, MemberLog};
 use crate::record::Record;
-use crate::{Directory, read_bases};
+use crate::report::counted;
+use ansible_protocol::Failure;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// How long to wait for an etcd to close the database. One that runs keeps it open.
@@ -27,20 +31,41 @@ impl Directory {
     /// It reads all files, and reports only certain damage. `None` also while an etcd has the database open.
     #[must_use]
     pub fn damage(&self) -> Option<String> {
-        let Inputs { databases, logs, mut damage } = Inputs::open(std::slice::from_ref(self), &[], PATIENCE).ok()?;
-        let bases = read_bases(&databases, &mut damage);
-        let is_current = |base: &&Base<'_>| base.database().is_some_and(|found| found.holder == Holder::Member(0));
-        let Some(current) = bases.iter().find(is_current) else { return damage.into_iter().next() };
+        let Inputs { databases, logs, damage } = Inputs::open(std::slice::from_ref(self), &[], PATIENCE).ok()?;
+        let Evidence { bases, damage, .. } = Evidence::read(&databases, damage);
+        let Some(current) = bases.iter().find(|base| base.is_current()) else { return damage.into_iter().next() };
 
         // A start takes a database that the leader has sent, if its own is older.
         let applied = bases.iter().map(Base::applied).max().unwrap_or(0);
         logs.first()?.obstacle(applied).or_else(|| Some(format!("in {current}: {}", broken_page(current)?)))
     }
 
+    /// Why the database alone may not be the state with which etcd would start. etcd writes its log first, and the database
+    /// up to a tenth of a second later. `None` also if the database cannot be read, which its reader finds.
+    ///
+    /// # Errors
+    ///
+    /// If the files cannot be read, or an etcd has the database open.
+    pub fn lag(&self) -> Result<Option<String>, Failure> {
+        let Inputs { databases, mut logs, damage } = Inputs::open(std::slice::from_ref(self), &[], PATIENCE)?;
+        let Evidence { bases, .. } = Evidence::read(&databases, damage);
+        let Some((current, log)) = bases.iter().find(|base| base.is_current()).zip(logs.pop()) else { return Ok(None) };
+
+        let applied = current.applied();
+        if belonging::is_stranger(current, &log.member_ids(), log.restored_at()) {
+            return Ok(Some(format!("{current} and {} belong to different clusters", log.name)));
+        }
+        if let Some(obstacle) = log.obstacle(applied) {
+            return Ok(Some(obstacle));
+        }
+        let (_, writes) = Log::of_one(log).count_after(applied).map_err(|error| Failure::io("read the log", error))?;
+        Ok((writes > 0).then(|| format!("the log has {} that the database lacks", counted(writes, "write", "writes"))))
+    }
+
     /// The writes after the entry with this index. etcd may be running. `None` if there is no log.
     #[must_use]
     pub fn later_writes(&self, applied: u64) -> Option<LaterWrites> {
-        let log = Log::of_one(MemberLog::read(0, self).ok().filter(|log| log.owner.is_some())?);
+        let log = Log::of_one(MemberLog::read(0, self, &BTreeSet::new()).ok().filter(|log| log.owner.is_some())?);
         let (_, count) = log.count_after(applied).ok()?;
         Some(LaterWrites { count, continue_it: log.reach(applied) > applied })
     }

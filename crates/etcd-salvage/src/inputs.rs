@@ -1,7 +1,8 @@
 //! Opens the files of a salvage, and keeps etcd away from them meanwhile. They are only read.
 
-use crate::base::{Database, Holder};
+use crate::base::{Base, Database, Holder};
 use crate::log::MemberLog;
+use crate::tables::MEMBERS;
 use crate::{Backup, Directory, open};
 use ansible_protocol::Failure;
 use etcd_advice::refused;
@@ -46,10 +47,8 @@ impl Inputs {
     }
 
     fn add_member(&mut self, number: usize, directory: &Directory, patience: Duration) -> Result<(), Failure> {
-        let (data_dir, snap) = (&directory.data_dir, directory.data_dir.join("member/snap"));
-        if directory.wal_dir.is_none()
-            && data_dir.join("member").metadata().is_err_and(|error| files::is_missing(&error))
-        {
+        let (data_dir, snap) = (&directory.data_dir, directory.snap());
+        if directory.wal_dir.is_none() && !directory.has_member() {
             let nearby =
                 files::entries(data_dir).map(|entry| entry.path()).chain(data_dir.ancestors().map(Path::to_owned));
             let found = nearby.filter(|path| path.join("member/snap").is_dir()).min();
@@ -65,7 +64,10 @@ impl Inputs {
         }
 
         let unreadable = |error| Failure::io(format_args!("read the log of {}", data_dir.display()), error);
-        self.logs.push(MemberLog::read(number, directory).map_err(unreadable)?);
+        let own = self.databases.iter().filter(|database| database.holder == Holder::Member(number));
+        let bases = own.flat_map(Base::all_of).flatten();
+        let members = bases.flat_map(|base| base.buckets.tables.member_ids(MEMBERS)).collect();
+        self.logs.push(MemberLog::read(number, directory, &members).map_err(unreadable)?);
         Ok(())
     }
 

@@ -4,17 +4,26 @@
 //! start of the cluster. A salvage checks the bases, and lets a scratch server apply the entries after the one that gets
 //! furthest. Without a sound base, it takes what can be read of the damaged ones. It only reads the directories, and needs
 //! nothing but etcd's executable.
+//!
+//! The result is then held against the other databases and backups. It is complete only if it has all their writes, or if
+//! a restore explains why not. Where a member's database and the log have different histories, the database is kept.
 
 /// The states from which a salvage can start.
 mod base;
+/// Whether a database and a log belong together.
+mod belonging;
 /// The checks of a database.
 mod check;
 /// Chooses a base, and gives the verdict.
 mod choice;
+/// Compares the records of a database with those of a result.
+mod comparison;
 /// The doubts about a base that no other file confirms.
 mod copies;
 /// Compares two results.
 mod digest;
+/// Where the files of a member are.
+mod directory;
 /// Questions about one data directory.
 mod examine;
 /// Stale leaves that only freed pages show.
@@ -29,6 +38,8 @@ mod newest;
 mod overflow;
 /// The records of keys.
 mod record;
+/// The requests whose outcome depends on the patch release.
+mod release;
 /// A state from damaged databases.
 mod remains;
 /// The scratch server.
@@ -42,47 +53,29 @@ mod tables;
 /// Zeroed sectors within values.
 mod zeros;
 
+pub use directory::Directory;
 pub use examine::LaterWrites;
 pub use report::{Doubts, Report, Revisions, Verdict};
 
 use ansible_protocol::Failure;
-use base::{Base, Database, Holder};
-use choice::Choice;
+use base::Holder;
+use belonging::Evidence;
+use choice::{Choice, Conflict, Outcome};
 use etcd_advice::refused;
 use etcd_host::files;
+use etcd_host::part::{self, Part};
 use etcd_host::scratch::Scratch;
 use inputs::Inputs;
-use log::{Applied, Log};
+use log::Log;
 use replay::Replay;
-use std::fs::{self, File, Permissions};
+use std::collections::HashMap;
+use std::fs::File;
 use std::io;
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// How long an etcd that fails at each start may have the database open.
 const CRASHING: Duration = Duration::from_secs(5);
-
-/// The files of a member that does not run, or a copy of them.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Directory {
-    /// The directory that contains `member`.
-    pub data_dir: PathBuf,
-    /// The directory of the log, if it is not `member/wal`.
-    pub wal_dir: Option<PathBuf>,
-    /// The host that it belongs to or was copied from. Messages then name that, and paths within the directory.
-    pub host: Option<String>,
-}
-
-impl Directory {
-    /// The name of one of its files in messages.
-    fn name_of(&self, path: &Path) -> String {
-        match &self.host {
-            Some(host) => format!("{} of {host}", path.strip_prefix(&self.data_dir).unwrap_or(path).display()),
-            None => path.display().to_string(),
-        }
-    }
-}
 
 /// A snapshot of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -121,30 +114,46 @@ impl Salvage {
     /// without enough space, or if etcd cannot apply the log.
     pub fn write(&self, target: &Path) -> Result<Report, Failure> {
         let target = self.checked_target(target)?;
-        let Inputs { databases, logs, mut damage } = Inputs::open(&self.directories, &self.backups, CRASHING)?;
-        let bases = read_bases(&databases, &mut damage);
-        let owners = logs.iter().filter_map(|log| Some((log.number, log.owner?.node_id))).collect();
-        let log = Log::new(logs, &applied(&bases));
-
-        // The scratch server runs in its own directory.
-        let etcd = if self.etcd.is_file() { absolute(&self.etcd)? } else { self.etcd.clone() };
+        let inputs = Inputs::open(&self.directories, &self.backups, CRASHING)?;
         let scratch = Scratch::create(files::parent(&target), "salvage", None)?;
-        let replay = Replay { log: &log, etcd: &etcd, dir: scratch.path() };
-        let result = replay.result();
-        let report = Choice::new(replay, &databases, bases, owners, damage).make()?;
+        let (report, result) = (self.make(inputs, scratch.path())?, Replay::result_in(scratch.path()));
 
-        place(&result, &target).map_err(|error| files::unwritten(&target, error))?;
+        Part::adopt(&result).map_err(|error| files::unwritten(&target, error))?.publish(&target)?;
         scratch.remove()?;
         Ok(report)
     }
 
+    /// Leaves the snapshot in the scratch directory `dir`.
+    fn make(&self, Inputs { databases, logs, damage }: Inputs, dir: &Path) -> Result<Report, Failure> {
+        // The scratch server runs in its own directory.
+        let etcd = &if self.etcd.is_file() { absolute(&self.etcd)? } else { self.etcd.clone() };
+        let owners: HashMap<_, _> = logs.iter().filter_map(|log| Some((log.number, log.owner?.node_id))).collect();
+        let mut evidence = Evidence::read(&databases, damage.clone());
+        let mut log = evidence.merge(logs).map_err(|error| Failure::io("read the data for the salvage", error))?;
+
+        // After a conflict, only one database is left, so there is no second one.
+        loop {
+            let choice = Choice::new(Replay { log: &log, etcd, dir }, evidence, owners.clone())?;
+            let Conflict { number, continued_after, was_served, sentence } = match choice.make()? {
+                Outcome::Made(report) => return Ok(*report),
+                Outcome::Conflict(conflict) => conflict,
+            };
+
+            let kept = databases.iter().filter(|database| database.holder == Holder::Member(number));
+            evidence = Evidence::read(kept, damage.clone());
+            let reason =
+                if was_served { sentence.as_str() } else { "the log does not show the database's last writes" };
+            log = match continued_after {
+                Some(index) => log.after(index, reason),
+                None => Log::absent(reason),
+            };
+            evidence.doubts.extend((!was_served).then_some(sentence));
+        }
+    }
+
     fn checked_target(&self, target: &Path) -> Result<PathBuf, Failure> {
         let target = absolute(target)?;
-        if target.symlink_metadata().is_ok() {
-            return Err(
-                refused!(UnusablePath; "{} exists already: name another file for the snapshot", target.display()),
-            );
-        }
+        part::check_unused(&target)?;
 
         let place = etcd_host::space::nearest(&target).canonicalize().unwrap_or_default();
         let originals =
@@ -155,39 +164,6 @@ impl Salvage {
                 "{} is within {}, which a salvage leaves as it is: name a file elsewhere", target.display(), dir.display())),
         }
     }
-}
-
-fn read_bases<'a>(databases: &'a [Database], damage: &mut Vec<String>) -> Vec<Base<'a>> {
-    let mut bases = Vec::new();
-    for database in databases {
-        match Base::all_of(database) {
-            Ok(found) => bases.extend(found),
-            Err(cause) => damage.push(format!("{} cannot be used: {cause}", database.name)),
-        }
-    }
-    bases
-}
-
-/// What each member's own database has applied, whether or not its keys can be read.
-fn applied(bases: &[Base<'_>]) -> Vec<Applied> {
-    let mut applied: Vec<Applied> = Vec::new();
-    for base in bases {
-        let Some(Holder::Member(number)) = base.database().map(|database| database.holder) else { continue };
-        let (index, members) = (base.applied(), base.buckets.tables.member_ids(tables::MEMBERS));
-        if applied.iter().all(|known| known.number != number || known.index < index) {
-            applied.retain(|known| known.number != number);
-            applied.push(Applied { number, index, members });
-        }
-    }
-    applied
-}
-
-fn place(result: &Path, target: &Path) -> io::Result<()> {
-    let file = File::open(result)?;
-    file.set_permissions(Permissions::from_mode(0o600))?;
-    file.sync_all()?;
-    fs::rename(result, target)?;
-    files::sync_dir(files::parent(target))
 }
 
 fn absolute(path: &Path) -> Result<PathBuf, Failure> {

@@ -8,13 +8,15 @@
 mod member;
 /// The final entries of all members.
 mod merged;
+/// The files of a log.
+mod segments;
 
 pub(crate) use member::MemberLog;
 
 use crate::report::counted;
 use crate::request::Request;
 use etcd_cluster::hex;
-use etcd_wal::{ConfChange, Entry};
+use etcd_wal::{ConfChange, Entry, HardState};
 use itertools::Itertools;
 use member::Run;
 use merged::Merged;
@@ -27,12 +29,14 @@ pub(crate) struct Applied {
     /// The position of its directory in the request.
     pub(crate) number: usize,
     pub(crate) index: u64,
+    /// The term of that entry. etcd 3.4 does not save it.
+    pub(crate) term: Option<u64>,
     /// With learners: etcd 3.5 does not always save a promotion there.
     pub(crate) members: BTreeSet<u64>,
 }
 
 /// The entries that can be used.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Log {
     /// The newest one first.
     members: Vec<MemberLog>,
@@ -41,6 +45,8 @@ pub(crate) struct Log {
     committed: u64,
     /// Why there may be acknowledged writes after the last entry.
     open_ends: Vec<String>,
+    /// Whether entries are left out because a database contradicts them.
+    is_overruled: bool,
 }
 
 impl Log {
@@ -48,11 +54,11 @@ impl Log {
         let end = |log: &MemberLog| log.runs.iter().map(Run::end).max();
         members.sort_by_key(|log| std::cmp::Reverse(end(log)));
         let merged = Merged::new(&members, members.first().and_then(end));
-        let mut log = Self { members, merged, committed: 0, open_ends: Vec::new() };
+        let mut log = Self { members, merged, ..Self::default() };
 
         let by_databases = applied.iter().filter(|applied| !log.has_forked(applied.number)).map(|found| found.index);
         log.committed = log.agreeing().map(MemberLog::committed).chain(by_databases).max().unwrap_or(0);
-        log.open_ends = log.forks().collect();
+        log.open_ends = log.forks().chain(log.contradictions()).collect();
 
         let configurations = log.voters(applied);
         let whole: BTreeSet<u64> = log.agreeing().filter(|log| is_whole(log, applied)).filter_map(id_of).collect();
@@ -68,7 +74,7 @@ impl Log {
         let newest = log.members.first().and_then(id_of);
         let is_sole = |voters: &BTreeSet<u64>| voters.iter().copied().eq(newest);
         if !configurations.is_some_and(|all| all.iter().all(is_sole)) {
-            log.leave_out_uncommitted();
+            log.leave_out_uncommitted(applied);
         }
         log
     }
@@ -76,7 +82,28 @@ impl Log {
     /// All entries of one member, committed or not.
     pub(crate) fn of_one(member: MemberLog) -> Self {
         let (tail, members) = (member.runs.iter().map(Run::end).max(), vec![member]);
-        Self { merged: Merged::new(&members, tail), members, committed: 0, open_ends: Vec::new() }
+        Self { merged: Merged::new(&members, tail), members, ..Self::default() }
+    }
+
+    /// A log without entries, and the reason why the given ones are not used.
+    pub(crate) fn absent(reason: &str) -> Self {
+        Self::default().after(0, reason)
+    }
+
+    /// Only the entries after this one, and the reason why the earlier ones are not used.
+    pub(crate) fn after(mut self, index: u64, reason: &str) -> Self {
+        self.merged.drop_through(index);
+        self.open_ends.insert(0, reason.to_owned());
+        Self { is_overruled: true, ..self }
+    }
+
+    /// Whether a file beside the logs shows that they have lost entries, and gone on without them.
+    pub(crate) fn is_contradicted(&self) -> bool {
+        self.contradictions().next().is_some()
+    }
+
+    pub(crate) fn is_overruled(&self) -> bool {
+        self.is_overruled
     }
 
     /// Whether the member in this directory has another history. Its databases must not be used either.
@@ -89,12 +116,14 @@ impl Log {
         self.merged.reach(0) > 1 && self.agreeing().any(MemberLog::starts_empty)
     }
 
+    /// The index that a restore has given to the database, if the log starts with one.
+    pub(crate) fn restored_at(&self) -> Option<u64> {
+        self.agreeing().find_map(MemberLog::restored_at)
+    }
+
     /// The IDs of the members that it knows.
     pub(crate) fn member_ids(&self) -> BTreeSet<u64> {
-        let states = self.agreeing().flat_map(|log| &log.snapshots).filter_map(|snapshot| snapshot.conf_state.as_ref());
-        let voters = states.flat_map(|state| state.voters.iter().copied());
-        let changed = self.merged.changes(&self.members).map(|(_, change)| change.node_id);
-        self.agreeing().filter_map(id_of).chain(voters).chain(changed).collect()
+        self.agreeing().flat_map(MemberLog::member_ids).collect()
     }
 
     /// The last index up to which all entries after `index` are there. Without any, it is `index`.
@@ -204,6 +233,18 @@ impl Log {
         })
     }
 
+    /// A sentence for each file beside the logs that shows entries which they lack.
+    fn contradictions(&self) -> impl Iterator<Item = String> {
+        let dropped = self.agreeing().flat_map(|log| &log.repairs).filter_map(|repair| {
+            let HardState { term, commit } = repair.later_state?;
+            let is_lost = commit > self.merged.end() || self.term(commit).is_some_and(|now| now > term);
+            is_lost.then(|| {
+                format!("etcd has cut committed entries from its log, up to {commit}, as {} shows", repair.name)
+            })
+        });
+        self.agreeing().flat_map(|log| log.contradictions.iter().cloned()).chain(dropped)
+    }
+
     /// The voters at the commit index, and after each later change.
     fn voters(&self, applied: &[Applied]) -> Option<Vec<BTreeSet<u64>>> {
         let snapshots = self.agreeing().flat_map(|log| &log.snapshots).filter(|snapshot| snapshot.index > 0);
@@ -231,9 +272,12 @@ impl Log {
         Some(all)
     }
 
-    fn leave_out_uncommitted(&mut self) {
+    /// A database may have applied an entry before the log has saved that it is committed.
+    fn leave_out_uncommitted(&mut self, applied: &[Applied]) {
         let end = self.merged.end();
-        self.merged = Merged::new(&self.members, None);
+        let positions = applied.iter().filter_map(|applied| Some((applied.term?, applied.index)));
+        let last_applied = positions.filter(|(term, index)| self.term(*index) == Some(*term)).max();
+        self.merged = Merged::new(&self.members, last_applied);
         if end > self.end() {
             let entries = counted(end - self.end(), "entry", "entries");
             self.open_ends.push(format!(

@@ -42,7 +42,12 @@ pub(crate) struct Replay<'a> {
 impl Replay<'_> {
     /// The snapshot that was made last.
     pub(crate) fn result(&self) -> PathBuf {
-        self.dir.join("data/member/snap/db")
+        Self::result_in(self.dir)
+    }
+
+    /// The path of the snapshot in a scratch directory.
+    pub(crate) fn result_in(dir: &Path) -> PathBuf {
+        dir.join("data/member/snap/db")
     }
 
     /// Makes the snapshot of a database after all entries that follow its applied index. `keys` writes its records, of
@@ -100,8 +105,7 @@ impl Replay<'_> {
             let mut entry = self.log.entry(index)?;
             let request = Request::of(&entry);
             entry.conf_change().iter().for_each(|change| cluster.change_members(change));
-            let version = request.cluster_version().and_then(|text| std::str::from_utf8(text).ok()?.parse().ok());
-            version.into_iter().for_each(|version| cluster.set_cluster_version(version));
+            request.cluster_version().into_iter().for_each(|version| cluster.set_cluster_version(version));
 
             if entry.kind != Entry::NORMAL || request.concerns_cluster() {
                 (entry.kind, entry.data) = (Entry::NORMAL, Vec::new());

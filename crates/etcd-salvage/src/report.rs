@@ -95,6 +95,18 @@ impl Display for Report {
 }
 
 impl Doubts {
+    pub(crate) fn noting(note: String) -> Self {
+        Self { notes: vec![note], ..Self::default() }
+    }
+
+    pub(crate) fn merge(&mut self, other: Self) {
+        self.revisions.extend(other.revisions);
+        self.keys.extend(other.keys);
+        self.deleted_keys_may_be_back |= other.deleted_keys_may_be_back;
+        self.users_may_be_back |= other.users_may_be_back;
+        self.notes.extend(other.notes);
+    }
+
     fn sentences(&self) -> Vec<String> {
         let mut sentences = self.notes.clone();
         if !self.revisions.is_empty() {

@@ -1,11 +1,14 @@
 //! The requests in the entries of the log, as `etcdserverpb` defines them. Only what a salvage looks at is decoded.
 
 use crate::tables::Permission;
+use etcd_config::version::Version;
 use etcd_wal::Entry;
 use prost::Message;
 
 /// The path under which etcd 3.4 and 3.5 set the cluster version.
 const V2_VERSION: &str = "/0/version";
+/// How many bits of a request's ID count milliseconds. They stand before a counter of 8 bits.
+const TIME_BITS: u32 = 40;
 
 /// An `InternalRaftRequest`. It has one of its requests, or none that matters here.
 #[derive(Clone, PartialEq, Message)]
@@ -111,9 +114,25 @@ impl Request {
     }
 
     /// The cluster version that it sets.
-    pub(crate) fn cluster_version(&self) -> Option<&[u8]> {
+    pub(crate) fn cluster_version(&self) -> Option<Version> {
         let by_v2 = self.v2.as_ref().filter(|v2| v2.method == "PUT" && v2.path == V2_VERSION).map(|v2| &v2.value);
-        by_v2.or(self.cluster_version_set.as_ref().map(|set| &set.name)).map(Vec::as_slice)
+        let text = by_v2.or(self.cluster_version_set.as_ref().map(|set| &set.name))?;
+        std::str::from_utf8(text).ok()?.parse().ok()
+    }
+
+    pub(crate) fn has_id(&self) -> bool {
+        self.id() != 0
+    }
+
+    /// Whether the server that has proposed it started after this time, in milliseconds since 1970. A server counts its
+    /// IDs from the time of its start, more slowly than time passes.
+    pub(crate) fn is_proposed_after(&self, milliseconds: u64) -> bool {
+        let lead = (self.id() >> 8).wrapping_sub(milliseconds) % (1 << TIME_BITS);
+        (1..1 << (TIME_BITS - 1)).contains(&lead)
+    }
+
+    fn id(&self) -> u64 {
+        self.header.as_ref().map(|header| header.id).or(self.v2.as_ref().map(|v2| v2.id)).unwrap_or(0)
     }
 }
 
@@ -131,6 +150,8 @@ pub(crate) struct Header {
 
 #[derive(Clone, PartialEq, Message)]
 pub(crate) struct V2 {
+    #[prost(uint64, tag = "1")]
+    id: u64,
     #[prost(string, tag = "2")]
     method: String,
     #[prost(string, tag = "3")]
@@ -154,6 +175,8 @@ pub(crate) struct Put {
     pub(crate) value: Vec<u8>,
     #[prost(int64, tag = "3")]
     pub(crate) lease: i64,
+    #[prost(bool, tag = "4")]
+    pub(crate) prev_kv: bool,
     #[prost(bool, tag = "5")]
     pub(crate) ignore_value: bool,
     #[prost(bool, tag = "6")]
@@ -167,9 +190,19 @@ pub(crate) struct Range {
     pub(crate) key: Vec<u8>,
     #[prost(bytes = "vec", tag = "2")]
     pub(crate) end: Vec<u8>,
+    /// The limit of a read, or `prev_kv` of a delete.
+    #[prost(int64, tag = "3")]
+    limit_or_prev_kv: i64,
     /// Of a read.
     #[prost(int64, tag = "4")]
     pub(crate) revision: i64,
+}
+
+impl Range {
+    /// Whether a delete asks for the values that it removes.
+    pub(crate) fn returns_previous(&self) -> bool {
+        self.limit_or_prev_kv != 0
+    }
 }
 
 #[derive(Clone, PartialEq, Message)]

@@ -334,6 +334,8 @@ pub(crate) struct Permission {
 }
 
 impl Permission {
+    pub(crate) const READ: i32 = 0;
+    pub(crate) const WRITE: i32 = 1;
     pub(crate) const READ_WRITE: i32 = 2;
 }
 

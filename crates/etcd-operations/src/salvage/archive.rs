@@ -39,7 +39,8 @@ pub(super) fn write(member: &Directory, backup: Option<&PathBuf>, dest: &Path) -
 }
 
 fn is_needed(path: &Path) -> bool {
-    path.ends_with("db") || path.extension().is_some_and(|end| end == "db" || end == "snap" || end == "wal")
+    path.ends_with("db")
+        || path.extension().is_some_and(|end| ["broken", "db", "snap", "wal"].iter().any(|needed| end == *needed))
 }
 
 fn append(archive: &mut Builder<impl io::Write>, dir: &str, path: &Path) -> io::Result<()> {

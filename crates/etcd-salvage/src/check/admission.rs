@@ -9,7 +9,7 @@ use crate::request::{Header, Operation, Put, Request, Txn};
 use crate::tables::{Permission, Tables};
 use std::collections::{HashMap, HashSet};
 
-pub(super) const ROOT: &[u8] = b"root";
+pub(crate) const ROOT: &[u8] = b"root";
 /// The longest TTL that etcd grants.
 const MAX_TTL: i64 = 9_000_000_000;
 

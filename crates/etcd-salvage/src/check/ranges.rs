@@ -30,10 +30,10 @@ impl End {
 
 /// Ranges by their first key. They do not overlap.
 #[derive(Debug, Default)]
-pub(super) struct Ranges(BTreeMap<Vec<u8>, End>);
+pub(crate) struct Ranges(BTreeMap<Vec<u8>, End>);
 
 impl Ranges {
-    pub(super) fn add(&mut self, key: &[u8], end: &[u8]) {
+    pub(crate) fn add(&mut self, key: &[u8], end: &[u8]) {
         let mut end = End::of(key, end);
         if !end.is_after(key) {
             return;
@@ -48,12 +48,12 @@ impl Ranges {
         self.0.insert(first, end);
     }
 
-    pub(super) fn contains(&self, key: &[u8]) -> bool {
+    pub(crate) fn contains(&self, key: &[u8]) -> bool {
         self.around(key).is_some()
     }
 
     /// Whether one of them has all keys of this range.
-    pub(super) fn covers(&self, key: &[u8], end: &[u8]) -> bool {
+    pub(crate) fn covers(&self, key: &[u8], end: &[u8]) -> bool {
         self.around(key).is_some_and(|(_, its_end)| End::of(key, end) <= *its_end)
     }
 

@@ -1,10 +1,11 @@
 //! The log of one member, as runs of entries between which nothing was lost.
 
+use super::segments::{Repair, Segments};
 use crate::Directory;
-use etcd_host::datadir;
+use etcd_cluster::hex;
 use etcd_wal::{ConfChange, Entry, Found, Metadata, Reader, Record, Rest, Snapshot};
 use prost::Message;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt;
@@ -72,6 +73,7 @@ impl Run {
 
 /// What can be read of a member's log.
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent of each other")]
 pub(crate) struct MemberLog {
     /// The position of its directory in the request.
     pub(crate) number: usize,
@@ -86,6 +88,13 @@ pub(crate) struct MemberLog {
     pub(super) hidden: Option<u64>,
     /// A sentence for each damaged segment.
     pub(crate) damage: Vec<String>,
+    /// A sentence for each file in the directory that belongs to another history, which may be the member's.
+    pub(super) contradictions: Vec<String>,
+    pub(super) repairs: Vec<Repair>,
+    /// Whether a `.snap` file shows that the member was restored before it started this log.
+    was_restored_earlier: bool,
+    /// Whether an entry would replace a committed one. It belongs to another log, as does all that follows it.
+    is_mixed: bool,
     has_lost: bool,
     /// Whether there are entries after a damage.
     is_broken: bool,
@@ -95,11 +104,18 @@ pub(crate) struct MemberLog {
 }
 
 impl MemberLog {
-    /// Reads all segments. What cannot be read is damage.
-    pub(crate) fn read(number: usize, directory: &Directory) -> io::Result<Self> {
-        let path = datadir::wal(&directory.data_dir, directory.wal_dir.as_deref());
-        let segments = etcd_wal::segments(&path)?;
-        let mut log = Self { number, name: directory.name_of(&path), ..Self::default() };
+    /// Reads all segments. What cannot be read is damage. `members` are the members that its database knows.
+    pub(crate) fn read(number: usize, directory: &Directory, members: &BTreeSet<u64>) -> io::Result<Self> {
+        let path = directory.wal();
+        let Segments { own: segments, foreign, is_owner_known } = Segments::list(&path, members)?;
+        let mut log =
+            Self { number, name: directory.name_of(&path), is_broken: !foreign.is_empty(), ..Self::default() };
+        for (segment, Metadata { node_id, cluster_id }) in foreign {
+            let (name, member, cluster) = (directory.name_of(&segment), hex(node_id), hex(cluster_id));
+            let sentence = format!("{name} belongs to another member, {member} of cluster {cluster}, and is not used");
+            log.contradictions.extend((!is_owner_known).then(|| sentence.clone()));
+            log.damage.push(sentence);
+        }
         if segments.is_empty() {
             log.damage.push(format!("{} has no log", log.name));
         }
@@ -107,7 +123,13 @@ impl MemberLog {
         let mut crc = None;
         for (position, segment) in segments.iter().enumerate() {
             let mut first_damage = None;
-            match log.read_segment(segment, crc, position + 1 == segments.len(), &mut first_damage) {
+            let repair = Repair::of(segment, directory.name_of(&Repair::path(segment)));
+            let repaired_at = repair.as_ref().and_then(|repair| repair.truncated_at);
+            log.repairs.extend(repair);
+
+            // The last segment ends with zeros, unless etcd has truncated it.
+            let may_end_at = if position + 1 == segments.len() { repaired_at.unwrap_or(u64::MAX) } else { 0 };
+            match log.read_segment(segment, crc, may_end_at, &mut first_damage) {
                 Ok(last) => crc = last,
                 Err(error) if error.kind() == io::ErrorKind::PermissionDenied => return Err(error),
                 Err(error) => {
@@ -119,8 +141,54 @@ impl MemberLog {
             log.damage.extend(first_damage.map(|what| format!("{} {what}", directory.name_of(segment))));
         }
 
-        log.snapshots.extend(etcd_wal::snap::read_all(&directory.data_dir.join("member/snap")));
+        if log.is_mixed {
+            log.contradictions
+                .push(format!("{} has segments of two histories, and the later ones are not used", log.name));
+        }
+        log.add_snap_files(directory);
         Ok(log)
+    }
+
+    /// The IDs of the members that it names.
+    pub(crate) fn member_ids(&self) -> BTreeSet<u64> {
+        let states = self.snapshots.iter().filter_map(|snapshot| snapshot.conf_state.as_ref());
+        let voters = states.flat_map(|state| state.voters.iter().copied());
+        let changed = self.runs.iter().flat_map(|run| run.changes.values()).map(|change| change.node_id);
+        self.owner.map(|owner| owner.node_id).into_iter().chain(voters).chain(changed).collect()
+    }
+
+    /// The index of the snapshot that a restore writes before the first election.
+    pub(crate) fn restored_at(&self) -> Option<u64> {
+        self.snapshots.iter().find(|snapshot| snapshot.index > 0 && snapshot.term == 1).map(|snapshot| snapshot.index)
+    }
+
+    /// The log records each `.snap` file, except one that was being written. So a whole log shows which ones are not its own.
+    fn add_snap_files(&mut self, directory: &Directory) {
+        let (snap, members) = (directory.snap(), self.member_ids());
+        for found in etcd_wal::snap::read_all(&snap) {
+            let Snapshot { index, term, .. } = found;
+            let is_recorded = self
+                .snapshots
+                .iter()
+                .any(|known| *known == found || (known.index, known.term, &known.conf_state) == (index, term, &None));
+            let run = self.runs.iter().rev().find(|run| (run.first..=run.last()).contains(&index));
+            let contradicts_entry =
+                run.is_some_and(|run| term == 1 || (index <= run.commit && run.term(index) != term));
+            let has_other_voters =
+                found.conf_state.iter().flat_map(|state| &state.voters).all(|id| !members.contains(id));
+
+            if self.has_lost || self.owner.is_none() || is_recorded || !(has_other_voters || contradicts_entry) {
+                // The member has got further than its log shows.
+                self.hidden = self.hidden.filter(|_| index <= self.last());
+                self.snapshots.push(found);
+            } else {
+                self.was_restored_earlier |= term == 1 && !has_other_voters;
+                self.contradictions.push(format!(
+                    "the raft snapshot at entry {index} in {} belongs to another log, whose writes may be missing",
+                    directory.name_of(&snap)
+                ));
+            }
+        }
     }
 
     /// The highest index that the log has reached, by an entry or by a snapshot.
@@ -154,9 +222,9 @@ impl MemberLog {
         }
     }
 
-    /// Whether it shows that the cluster started without data. A restore writes a snapshot before the first election.
+    /// Whether it shows that the cluster started without data.
     pub(super) fn starts_empty(&self) -> bool {
-        let is_restored = self.snapshots.iter().any(|snapshot| snapshot.index > 0 && snapshot.term == 1);
+        let is_restored = self.was_restored_earlier || self.restored_at().is_some();
         !is_restored && self.runs.first().is_some_and(|run| run.first == 1 && run.end().0 > 1)
     }
 
@@ -166,12 +234,12 @@ impl MemberLog {
         Entry::decode(data.as_slice()).map_err(io::Error::other)
     }
 
-    /// Returns the CRC at the end of the segment.
+    /// Returns the CRC at the end of the segment. From `may_end_at` on, the file may end without zeros.
     fn read_segment(
         &mut self,
         segment: &Path,
         crc: Option<u32>,
-        is_last: bool,
+        may_end_at: u64,
         first_damage: &mut Option<String>,
     ) -> io::Result<Option<u32>> {
         let file = crate::open(segment)?;
@@ -189,7 +257,7 @@ impl MemberLog {
                     Rest::Damage { entries } => entries,
                     rest => {
                         // The CRC of the next segment shows whether an earlier one has lost its end.
-                        let is_cut = at == 0 || (is_last && rest == Rest::Nothing);
+                        let is_cut = at == 0 || (at < may_end_at && rest == Rest::Nothing);
                         if is_cut {
                             self.lose(None);
                             first_damage.get_or_insert_with(|| format!("ends at byte {at}, and may have been longer"));
@@ -212,6 +280,13 @@ impl MemberLog {
     }
 
     fn add(&mut self, record: Record, place: Place) {
+        let replaces_committed = matches!(&record, Record::Entry(entry) if entry.index <= self.commit);
+        self.is_mixed |= replaces_committed && self.has_lost && !self.continues;
+        if self.is_mixed {
+            (self.hidden, self.is_broken) = (None, true);
+            return;
+        }
+
         let run = self.runs.last_mut().filter(|_| self.continues);
         match record {
             Record::Metadata(owner) => self.owner = Some(owner),

@@ -74,6 +74,13 @@ impl Merged {
         self.stretches.iter().flat_map(move |(first, stretch)| *first..=stretch.last.min(index))
     }
 
+    /// Drops the entries up to this one.
+    pub(super) fn drop_through(&mut self, index: u64) {
+        let first = self.stretch(index + 1);
+        self.stretches = self.stretches.split_off(&(index + 1));
+        self.stretches.extend(first.map(|(_, stretch)| (index + 1, stretch)));
+    }
+
     pub(super) fn end(&self) -> u64 {
         self.stretches.last_key_value().map_or(0, |(_, stretch)| stretch.last)
     }

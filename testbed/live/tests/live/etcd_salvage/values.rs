@@ -2,7 +2,7 @@
 
 use super::runs::{damage, put, salvage_of};
 use etcd_salvage::{Backup, Report, Salvage, Verdict};
-use etcd_testbed::{Cluster, Options, Version};
+use etcd_testbed::{Cluster, Options, Version, wait_for};
 use etcd_trial::salvage::damage::{PAGE, SECTOR};
 use etcd_trial::salvage::image::{Content, DB};
 use etcd_trial::salvage::judge::restore;
@@ -184,8 +184,9 @@ fn salvage_after(last: &[&str]) -> Report {
     put(&cluster, "/lost");
     cluster.etcdctl(last);
     let (db, written) = (cluster.member(0).data_dir().join(DB), &last[last.len() - 1].as_bytes()[..6]);
-    // A snapshot commits the open transaction.
-    cluster.etcdctl(&["snapshot", "save", cluster.directory().join("unused.db").to_str().unwrap()]);
+    // Forcing the commit would add another transaction if etcd has been faster.
+    let position = || etcd_database::member::log_end(&cluster.member(0).data_dir(), None);
+    wait_for("a commit", || position().is_some_and(|log| log.applied == Some(log.index)));
     assert!(!super::offsets(&Content::read(&db).unwrap(), written).is_empty());
     cluster.member(0).kill();
 

@@ -1,0 +1,164 @@
+//! Holds a result against each database and backup that it was not made from. A result is complete only if it has all
+//! their writes, or if something explains why it lacks them.
+
+use super::{Choice, Made, unreadable};
+use crate::base::{Base, Database, Holder};
+use crate::belonging::{self, LoggedPuts};
+use crate::comparison::{Comparison, Records};
+use crate::report::{Doubts, counted};
+use ansible_protocol::Failure;
+use itertools::Itertools;
+use std::io;
+
+/// A member's database with writes that the log does not make. The salvage starts again from that database.
+#[derive(Debug)]
+pub(crate) struct Conflict {
+    /// The position of its directory in the request.
+    pub(crate) number: usize,
+    /// The index after which the log continues it, if the log does.
+    pub(crate) continued_after: Option<u64>,
+    /// Whether it is proved that the cluster had the state of that database, with the later entries.
+    pub(crate) was_served: bool,
+    pub(crate) sentence: String,
+}
+
+impl Choice<'_> {
+    /// Returns the database that has to replace the result. Other contradictions are noted.
+    pub(super) fn hold_against_others(&mut self, made: &mut Made) -> Result<Option<Conflict>, Failure> {
+        let is_evidence = |base: &Base<'_>| base.database().is_some() && !base.is_older;
+        let others = self.bases.iter().positions(is_evidence).filter(|position| !made.used.contains(position));
+        let (mut members, backups): (Vec<_>, Vec<_>) = others.partition(|position| self.bases[*position].is_current());
+        // A database that has been kept after a conflict is the only one.
+        members.retain(|_| !self.log.is_overruled());
+
+        if !members.is_empty() || !backups.is_empty() {
+            let records = self.read_result(Records::of)?;
+            for position in members {
+                if let Some(conflict) = self.hold_against_member(made, position, &records).map_err(unreadable)? {
+                    return Ok(Some(conflict));
+                }
+            }
+            for position in backups {
+                self.hold_against_backup(made, position, &records).map_err(unreadable)?;
+            }
+        }
+
+        if self.log.is_contradicted() && !self.rests_on_member(made) {
+            let note =
+                "the member may have gone on with a database that had other writes than its log, and that is lost";
+            made.doubt(Doubts::noting(note.to_owned()));
+        }
+        if let Some(base) = made.used.first().map(|position| &self.bases[*position])
+            && belonging::is_older_than_log(base, self.log).map_err(unreadable)?
+        {
+            self.missing.push(format!(
+                "{base} has keys from before the start of the log, so an earlier log is gone, perhaps with acknowledged writes"
+            ));
+        }
+        Ok(None)
+    }
+
+    /// Whether a member's database has writes that the result should have, and lacks.
+    pub(super) fn contradicts(&self, made: &Made, base: &Base<'_>, comparison: &Comparison) -> bool {
+        let covers_it = self.log.reach(made.applied) >= base.applied();
+        comparison.is_other_history() || (covers_it && comparison.later_revision.is_some())
+    }
+
+    fn hold_against_member(
+        &mut self,
+        made: &mut Made,
+        position: usize,
+        records: &Records,
+    ) -> io::Result<Option<Conflict>> {
+        let (log, base) = (self.log, &self.bases[position]);
+        let comparison = records.compare(base)?;
+        if !self.contradicts(made, base, &comparison) {
+            return Ok(None);
+        }
+
+        let sentence = format!("{base} has writes that the result lacks, and is not used");
+        if self.rests_on_member(made) {
+            self.missing.push(sentence);
+            return Ok(None);
+        }
+
+        let shared = LoggedPuts::through(log, base.applied())?.shared_with(base)?;
+        if !shared.any && self.rests_on_backup_of_log(made)? {
+            made.doubt(Doubts::noting(format!(
+                "{sentence}: it has none of the writes of the log, unlike {}",
+                made.base
+            )));
+            return Ok(None);
+        }
+
+        let has_passed = self.checked.get(&position).is_some_and(|(_, is_sound)| *is_sound);
+        let continued_after = (shared.last || has_passed).then(|| base.applied());
+        let sentence = if continued_after.is_some() {
+            format!(
+                "{base} has other writes than the log up to entry {}, as after a start with a log that was deleted or \
+                 cut: the result is made from the database, and lacks whatever only the former log had",
+                base.applied()
+            )
+        } else {
+            let writes = counted(log.count_after(0)?.1, "write", "writes");
+            format!(
+                "{base} and the log have different histories, and the result is made from the database; to make it from \
+                 the log, which has {writes}, salvage a copy of the directory without that database"
+            )
+        };
+        let (number, was_served) =
+            (base.database().and_then(Database::directory), shared.last && comparison.different > 0);
+        Ok(number.map(|number| Conflict { number, continued_after, was_served, sentence }))
+    }
+
+    /// A backup from before the start of the log may have writes that a restore has taken back on purpose.
+    fn hold_against_backup(&mut self, made: &mut Made, position: usize, records: &Records) -> io::Result<()> {
+        let (log, base) = (self.log, &self.bases[position]);
+        if base.is_taken_before_its_entry {
+            let applied = base.applied();
+            self.damage.push(format!("{base} cannot be used: it was taken before the log had its entry {applied}"));
+        }
+        if !log.starts_empty() && belonging::is_taken_before(base, log, log.indexes_after(0))? {
+            return Ok(());
+        }
+
+        let comparison = records.compare(base)?;
+        let is_other_history = comparison.is_other_history()
+            || base.is_taken_before_its_entry
+            || belonging::has_unlogged_put(base, log, records.revision)?;
+        let is_later = comparison.later_revision.is_some() || base.applied() > log.end();
+        if !(is_other_history || is_later) || base.fault_of_backup().is_some() {
+            return Ok(());
+        }
+
+        if is_other_history {
+            let sentence = format!(
+                "{base} has the same members, but writes that the result lacks: the cluster may have lost its data or \
+                 its log, and started again; if that backup is known to be obsolete, salvage without it"
+            );
+            match self.rests_on_member(made) {
+                true => self.missing.push(sentence),
+                false => made.doubt(Doubts::noting(sentence)),
+            }
+        } else if let Some(revision) = comparison.later_revision {
+            self.missing.push(format!("{base} has revisions up to {revision}"));
+        } else {
+            self.missing.push(format!("{base} has applied entry {}, which the log lacks", base.applied()));
+        }
+        Ok(())
+    }
+
+    /// Whether a member's database gives the result. Its clients have then seen that state.
+    fn rests_on_member(&self, made: &Made) -> bool {
+        made.used.iter().any(|position| self.bases[*position].is_current())
+    }
+
+    /// Whether a backup that has writes of this log gives the result.
+    fn rests_on_backup_of_log(&self, made: &Made) -> io::Result<bool> {
+        let is_backup = |base: &&Base<'_>| base.database().is_some_and(|found| found.holder == Holder::Backup);
+        let Some(backup) = made.used.iter().map(|position| &self.bases[*position]).find(is_backup) else {
+            return Ok(false);
+        };
+        Ok(LoggedPuts::through(self.log, backup.applied())?.shared_with(backup)?.any)
+    }
+}
