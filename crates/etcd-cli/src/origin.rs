@@ -5,7 +5,7 @@ use crate::flags::SourceFlags;
 use crate::run::Run;
 use crate::scratch::Scratch;
 use ansible_protocol::Failure;
-use etcd_advice::refused;
+use etcd_advice::{quoted, refused};
 use etcd_facts::KeySelection;
 use etcd_facts::backup::Form;
 use etcd_facts::location::Location;
@@ -186,9 +186,9 @@ fn database_in(path: &Path) -> Result<Option<PathBuf>, Failure> {
         }
     }
     if path.join("member").is_dir() {
-        return Err(
-            refused!(UnusablePath; "{} has lost member/snap/db: the command salvage makes a snapshot of what is left", path.display()),
-        );
+        return Err(refused!(UnusablePath;
+            "{} has lost member/snap/db: the command salvage makes a snapshot of what is left: quorum-etcd salvage {} rescued.db",
+            path.display(), quoted(&path.to_string_lossy())));
     }
     Ok(None)
 }
@@ -212,17 +212,12 @@ fn single(run: &Run, path: &Path, settings: &Settings) -> Result<Snapshot, Failu
     }
 
     let location = Location { path: name.to_string(), ..Location::default() };
-    let data_dir = path.ancestors().nth(3).filter(|_| path.ends_with("member/snap/db"));
-    if let Some(data_dir) = data_dir {
-        run.data_dir.get_or_init(|| data_dir.to_owned());
-    }
-
-    let snapshot = etcd_sources::open(&location, settings)?.snapshot(&Scratch::parent())?;
-    match data_dir {
-        Some(data_dir) => warn_of_log(run, data_dir, &file),
-        None => warn_of_hash(run, &snapshot),
-    }
-    Ok(snapshot)
+    let mut source = etcd_sources::open(&location, settings)?;
+    let Some(directory) = Directory::around(path) else {
+        return source.snapshot(&Scratch::parent()).inspect(|snapshot| warn_of_hash(run, snapshot));
+    };
+    run.data_dir.get_or_init(|| directory.data_dir);
+    source.snapshot(run.scratch.path()?)
 }
 
 /// A database begins with the number of its first page, 0. No packed form does.
@@ -236,6 +231,7 @@ fn unpacked(run: &Run, location: &Location, settings: &Settings) -> Result<Snaps
     run.output.working(format_args!("unpacking {}", location.path));
     let snapshot = etcd_sources::open(location, settings)?.snapshot(run.scratch.path()?)?;
     run.output.warn_all(&snapshot.warnings);
+    let snapshot = etcd_sources::with_archived_log(snapshot, &location.path, settings, run.scratch.path()?)?;
     warn_of_hash(run, &snapshot);
     Ok(snapshot)
 }
@@ -244,18 +240,5 @@ fn warn_of_hash(run: &Run, snapshot: &Snapshot) {
     if snapshot.lacks_hash() {
         run.output
             .warn(format_args!("{} has no SHA-256 at its end, so only its structure can be checked", snapshot.name()));
-    }
-}
-
-/// etcd writes its log first, and the database up to a tenth of a second later.
-fn warn_of_log(run: &Run, data_dir: &Path, database: &File) {
-    let directory = Directory { data_dir: data_dir.to_owned(), wal_dir: None, host: None };
-    let later =
-        etcd_database::read_applied(database).ok().and_then(|applied| directory.later_writes(applied.unwrap_or(0)));
-    if let Some(later) = later.filter(|later| later.count > 0) {
-        run.output.warn(format_args!(
-            "the log has {} writes that the database lacks: the command salvage makes a snapshot with them",
-            later.count
-        ));
     }
 }

@@ -13,6 +13,8 @@ pub mod changes;
 mod cluster;
 /// The keys of a running Kubernetes.
 pub mod control_plane;
+/// The data directory of a stopped member, with its log.
+mod data_directory;
 /// Tells a change from another one with the same revisions.
 pub mod fingerprint;
 /// What the stores have.
@@ -47,6 +49,7 @@ mod stored;
 pub mod usage;
 
 pub use cluster::Cluster;
+pub use data_directory::with_archived_log;
 pub use index::Search;
 pub use open::{open, open_carried};
 pub use scope::Scope;

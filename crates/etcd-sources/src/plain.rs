@@ -1,9 +1,11 @@
-//! A snapshot that is not packed, or the database in the data directory of a stopped member. It is read where it is.
+//! A snapshot that is not packed, or the data directory of a stopped member. It is read where it is, unless a log continues it.
 
+use crate::data_directory::DataDirectory;
 use crate::settings::Settings;
 use crate::snapshot::Snapshot;
 use crate::source::{Saved, Source};
 use ansible_protocol::Failure;
+use etcd_facts::usage::Breakdown;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
@@ -18,6 +20,10 @@ impl<'a> Plain<'a> {
         let name = name.map_or_else(|| path.display().to_string(), str::to_owned);
         let database = Some(path.join("member/snap/db")).filter(|database| database.is_file());
         Self { path: database.unwrap_or_else(|| path.to_owned()), name, settings }
+    }
+
+    fn file(&self) -> Snapshot {
+        Snapshot::of_file(self.path.clone(), self.name(), self.settings.without_hash)
     }
 }
 
@@ -35,7 +41,14 @@ impl Source for Plain<'_> {
         Ok(self.path.clone())
     }
 
-    fn snapshot(&mut self, _scratch: &Path) -> Result<Snapshot, Failure> {
-        Ok(Snapshot::of_file(self.path.clone(), self.name(), self.settings.without_hash))
+    fn snapshot(&mut self, scratch: &Path) -> Result<Snapshot, Failure> {
+        let directory = DataDirectory::around(&self.path, &self.name).filter(|_| self.settings.without_hash);
+        let replayed = directory.map(|directory| directory.with_log(scratch)).transpose()?.flatten();
+        Ok(replayed.unwrap_or_else(|| self.file()))
+    }
+
+    /// It describes the file, with its free pages.
+    fn usage(&mut self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
+        self.file().usage(top, scratch)
     }
 }

@@ -31,6 +31,11 @@ impl<'a> Stored<'a> {
         Ok(Self { store: etcd_stores::open(&place, settings.access())?, object: object.to_owned(), name, settings })
     }
 
+    /// The object as it is stored.
+    pub(crate) fn content(&self) -> Result<impl io::Read, Failure> {
+        self.store.read(&self.object, None)
+    }
+
     fn unpack(&self, version: Option<&str>, dest: &Path) -> Result<Saved, Failure> {
         Saved::unpack(&self.settings.unpacking(&self.name), self.store.read(&self.object, version)?, dest)
     }
