@@ -6,6 +6,8 @@
 pub mod damage;
 /// Random bytes for the readers.
 pub mod fuzz;
+/// Restores, starts and other attempts before the salvage.
+pub mod history;
 /// Data directories in memory.
 pub mod image;
 /// The client, and what it knows.
@@ -35,7 +37,7 @@ pub struct Outcomes(pub BTreeMap<&'static str, u32>);
 impl Display for Outcomes {
     fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
         let total: u32 = self.0.values().sum();
-        write!(formatter, "{total} damaged copies")?;
+        write!(formatter, "{total} salvages")?;
         self.0.iter().try_for_each(|(outcome, count)| write!(formatter, "; {count} {outcome}"))
     }
 }

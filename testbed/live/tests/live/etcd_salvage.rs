@@ -1,7 +1,9 @@
 //! Salvage of real data directories. The judge is a client's journal of what it was told, and a server with the result.
 
 mod freed;
+mod histories;
 mod refused;
+mod releases;
 mod runs;
 mod stale;
 mod values;

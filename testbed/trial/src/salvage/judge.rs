@@ -56,6 +56,15 @@ impl Judge {
 ///
 /// With the message of the tool.
 pub fn restore(snapshot: &Path, member: &Member, cluster: &Cluster) -> Result<()> {
+    restore_with(snapshot, member, cluster, &["--initial-cluster-token", "restored"])
+}
+
+/// Like [`restore`], with these flags for the token and the revision.
+///
+/// # Errors
+///
+/// With the message of the tool.
+pub fn restore_with(snapshot: &Path, member: &Member, cluster: &Cluster, flags: &[&str]) -> Result<()> {
     etcd_host::files::existing(std::fs::remove_dir_all(member.data_dir()))?;
     let tool = member.version().executable(if member.version() == Version::V3_4 { "etcdctl" } else { "etcdutl" });
     let members: Vec<String> = cluster.members().iter().map(Member::initial_cluster).collect();
@@ -63,8 +72,7 @@ pub fn restore(snapshot: &Path, member: &Member, cluster: &Cluster) -> Result<()
     let mut command = Command::new(tool);
     command.args(["snapshot", "restore"]).arg(snapshot).arg("--data-dir").arg(member.data_dir());
     command.args(["--name", member.name(), "--initial-advertise-peer-urls", &member.peer_url()]);
-    let output =
-        command.args(["--initial-cluster", &members.join(","), "--initial-cluster-token", "restored"]).output()?;
+    let output = command.args(["--initial-cluster", &members.join(",")]).args(flags).output()?;
     ensure!(output.status.success(), "it cannot be restored: {}", String::from_utf8_lossy(&output.stderr));
     Ok(())
 }

@@ -80,13 +80,14 @@ fn main() -> Result<()> {
                     "corruption",
                     "snapshots",
                     "salvage",
+                    "histories",
                     "power",
                 ])
                 .help("Only this one; all without"),
         )
         .arg(number("points").help(
             "How many of each: moments (20), sequences of members (60), situations of hosts (150), changes (200), times 60 \
-             damages to snapshots or 50 to data directories, kills of each kind on each version of etcd, power cuts in 100 writes to a disk",
+             damages to snapshots or 50 to data directories or 50 histories, kills of each kind on each version of etcd, power cuts in 100 writes to a disk",
         ))
         .arg(number("seed").help("Repeats the campaign that printed it, or the sequence"))
         .arg(
@@ -138,6 +139,10 @@ fn main() -> Result<()> {
     if wanted("salvage") {
         salvaging::run(moments, seed, etcd)
             .with_context(|| format!("again: {}", bed::again("salvage", moments, seed)))?;
+    }
+    if wanted("histories") {
+        salvaging::run_histories(moments, seed, etcd)
+            .with_context(|| format!("again: {}", bed::again("histories", moments, seed)))?;
     }
     let campaign = |etcd: &str| bed::Campaign::new(text("bed"), etcd.to_owned());
     let usual = etcd.unwrap_or("package");

@@ -19,13 +19,36 @@ const SCENES: [(usize, Start, u32); 6] = [
 const COPIES: u32 = 50;
 /// The cases of the fuzzer for each copy of a restored cluster.
 const CASES: u32 = 10;
+/// The histories for each point.
+const HISTORIES: u32 = 50;
 
-/// Runs it on one version, or on all.
+/// The chosen versions, each with its number among all.
+fn versions(etcd: Option<&str>) -> impl Iterator<Item = (Version, u64)> {
+    Version::ALL.into_iter().zip(0..).filter(move |(version, _)| etcd.is_none_or(|only| only == version.series()))
+}
+
+/// Salvages histories of one version, or of all.
+pub(crate) fn run_histories(points: u32, seed: u64, etcd: Option<&str>) -> Result<()> {
+    let (mut outcomes, mut failed) = (Outcomes::default(), 0);
+    for (version, number) in versions(etcd) {
+        let count = (points * HISTORIES).div_ceil(Version::ALL.len() as u32);
+        let result = salvage::history::run(version, count, seed.wrapping_add(number << 32), &mut outcomes);
+
+        say(&format!("histories of etcd {}; so far {outcomes}", version.series()));
+        if let Err(error) = result {
+            say(&format!("{error:#}"));
+            failed += 1;
+        }
+    }
+    ensure!(!outcomes.0.is_empty(), "nothing was salvaged: --etcd takes 3.4, 3.5, 3.6 or 3.7");
+    ensure!(failed == 0, "{failed} versions had wrong results: see above");
+    Ok(())
+}
+
+/// Salvages damaged copies of one version, or of all.
 pub(crate) fn run(points: u32, seed: u64, etcd: Option<&str>) -> Result<()> {
     let (mut outcomes, mut failed) = (Outcomes::default(), 0);
-    let versions =
-        Version::ALL.into_iter().zip(0..).filter(|(version, _)| etcd.is_none_or(|only| only == version.series()));
-    for (version, number) in versions {
+    for (version, number) in versions(etcd) {
         for ((members, start, tenths), offset) in SCENES.into_iter().zip(number * 10_u64..) {
             let seed = seed.wrapping_add(offset << 32);
             let copies = (points * COPIES * tenths).div_ceil(10 * Version::ALL.len() as u32);

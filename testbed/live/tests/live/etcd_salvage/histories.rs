@@ -1,0 +1,204 @@
+//! Data directories with which something was tried before the salvage: a restore, a start, or files from elsewhere.
+
+use super::runs::{damage, put, salvage_of};
+use super::{is, log, offsets};
+use etcd_salvage::{Backup, Report, Salvage, Verdict};
+use etcd_testbed::{Cluster, Options, Version, wait_for};
+use etcd_trial::salvage::damage::{SECTOR, frames};
+use etcd_trial::salvage::image::{DB, Image};
+use etcd_trial::salvage::judge::restore;
+use etcd_trial::salvage::{Outcomes, history};
+use std::path::{Path, PathBuf};
+use test_case::test_case;
+
+fn single() -> Cluster {
+    Cluster::start(Version::Debian, 1, Options::default())
+}
+
+fn put_all(cluster: &Cluster, keys: &str) {
+    keys.split(' ').for_each(|key| put(cluster, key));
+}
+
+fn back_up(cluster: &Cluster, name: &str) -> PathBuf {
+    let path = cluster.directory().join(name);
+    cluster.etcdctl(&["snapshot", "save", path.to_str().unwrap()]);
+    path
+}
+
+fn restore_and_start(cluster: &Cluster, backup: &Path) {
+    cluster.member(0).kill();
+    restore(backup, cluster.member(0), cluster).unwrap();
+    cluster.member(0).start();
+}
+
+/// Stops the member, and returns its files.
+fn stopped(cluster: &Cluster) -> Image {
+    cluster.member(0).stop();
+    Image::read(&cluster.member(0).data_dir()).unwrap()
+}
+
+fn without(image: &Image, part: &str) -> Image {
+    Image(image.0.clone().into_iter().filter(|(path, _)| !path.starts_with(part)).collect())
+}
+
+fn with_part_of(image: &Image, part: &str, other: &Image) -> Image {
+    let theirs = other.0.clone().into_iter().filter(|(path, _)| path.starts_with(part));
+    Image(without(image, part).0.into_iter().chain(theirs).collect())
+}
+
+/// Salvages these files. Returns the report, and the keys of the result.
+pub(super) fn salvage(image: &Image, backups: &[&Path], version: Version) -> (Report, String) {
+    let dir = tempfile::tempdir().unwrap();
+    let (data_dir, target) = (dir.path().join("data"), dir.path().join("salvaged.db"));
+    image.write(&data_dir).unwrap();
+    let backups = backups.iter().map(|path| Backup::from(path.to_path_buf())).collect();
+    let report = Salvage { backups, etcd: version.executable("etcd"), ..salvage_of(data_dir) }.write(&target).unwrap();
+
+    let keys = etcd_database::read_file(&target, |file| etcd_database::read_keys(file, b"/")).unwrap();
+    (report, Vec::from_iter(keys.keys().map(|key| String::from_utf8_lossy(key))).join(" "))
+}
+
+#[track_caller]
+fn gives(image: &Image, backups: &[&Path], (verdict, keys): (Verdict, &str), parts: &[&str]) {
+    let (report, found) = salvage(image, backups, Version::Debian);
+    is(&report, verdict, parts);
+    assert_eq!(found, keys, "{report}");
+}
+
+/// Starts etcd on damaged files, and writes a key that is not looked at until the server no longer skips the entries.
+fn start_anyway(cluster: &Cluster) {
+    cluster.member(0).spawn();
+    wait_for("an answer", || cluster.try_etcdctl(&["--command-timeout=200ms", "put", "attempt", "x"]).is_ok());
+}
+
+#[test]
+fn no_verdict_on_random_histories_is_wrong() {
+    let mut outcomes = Outcomes::default();
+    history::run(Version::Debian, 30, 1, &mut outcomes).unwrap();
+    assert!(outcomes.0.contains_key("complete"), "{outcomes}");
+}
+
+#[test]
+fn a_log_that_starts_with_a_restore_is_applied_to_an_earlier_backup_without_a_proof() {
+    let cluster = single();
+    restore_and_start(&cluster, &back_up(&cluster, "empty.db"));
+    put_all(&cluster, "/a1 /a2 /a3 /a4 /a5");
+    let restored = back_up(&cluster, "restored.db");
+    put(&cluster, "/taken-back");
+    let later = back_up(&cluster, "later.db");
+
+    restore_and_start(&cluster, &restored);
+    let after = back_up(&cluster, "after.db");
+    put(&cluster, "/new");
+    let whole = stopped(&cluster);
+    let (lost, keys) = (without(&whole, DB), "/a1 /a2 /a3 /a4 /a5 /new");
+
+    gives(&lost, &[&restored], (Verdict::Partial, keys), &["the log starts with a restore", "restored.db"]);
+    gives(&lost, &[&later], (Verdict::Partial, &format!("{keys} /taken-back")), &["deleted keys may be back"]);
+    gives(&lost, &[&restored, &after], (Verdict::Complete, keys), &["from the backup", "after.db"]);
+    gives(&whole, &[&restored], (Verdict::Complete, keys), &[]);
+
+    // A copy has a new time, but lacks the log's writes.
+    let copy = cluster.directory().join("copy.db");
+    std::fs::write(&copy, std::fs::read(&restored).unwrap()).unwrap();
+    gives(&lost, &[&copy], (Verdict::Partial, keys), &["the log starts with a restore"]);
+
+    // After another restore, the same index stands for other keys.
+    restore_and_start(&cluster, &later);
+    put(&cluster, "/newer");
+    let (report, _) = salvage(&without(&stopped(&cluster), DB), &[&after], Version::Debian);
+    is(&report, Verdict::Partial, &["after.db was taken before the log had its entry"]);
+}
+
+#[test]
+fn a_database_is_kept_after_a_start_without_its_log() {
+    let cluster = single();
+    put_all(&cluster, "/a1 /a2 /a3");
+    let backup = back_up(&cluster, "backup.db");
+    cluster.member(0).stop();
+    std::fs::remove_dir_all(cluster.member(0).data_dir().join("member/wal")).unwrap();
+    start_anyway(&cluster);
+    put(&cluster, "/new");
+
+    let image = stopped(&cluster);
+    gives(&image, &[], (Verdict::Consistent, "/a1 /a2 /a3 /new"), &["a log that was deleted or cut"]);
+    let (report, _) = salvage(&without(&image, DB), &[&backup], Version::Debian);
+    is(&report, Verdict::Partial, &["backup.db has the same members, but writes that the result lacks"]);
+}
+
+#[test]
+fn a_database_is_kept_after_a_start_with_a_log_that_was_cut() {
+    let cluster = single();
+    put_all(&cluster, "/a1 /a2 /a3 /a4 /a5");
+    cluster.member(0).stop();
+    damage(cluster.member(0), |image| {
+        let (segment, offset) = (log(image).clone(), offsets(log(image), b"/a2")[0]);
+        log(image).zero_from(frames(&segment).into_iter().find(|frame| frame.contains(&offset)).unwrap().start);
+    });
+    start_anyway(&cluster);
+    put(&cluster, "/new");
+    gives(&stopped(&cluster), &[], (Verdict::Consistent, "/a1 /a2 /a3 /a4 /a5 /new"), &["deleted or cut"]);
+}
+
+#[test]
+fn a_backup_shows_that_a_cluster_has_started_again_without_its_data() {
+    let cluster = single();
+    put(&cluster, "/old");
+    let backup = back_up(&cluster, "backup.db");
+    cluster.member(0).kill();
+    std::fs::remove_dir_all(cluster.member(0).data_dir()).unwrap();
+    cluster.member(0).start();
+    put_all(&cluster, "/new1 /new2");
+    gives(&stopped(&cluster), &[&backup], (Verdict::Consistent, "/new1 /new2"), &["backup.db has the same members"]);
+}
+
+#[test_case("other", "belong to different clusters"; "with other IDs")]
+#[test_case("testbed", "have different histories"; "with the same IDs")]
+fn a_database_is_kept_beside_the_log_of_another_cluster(token: &str, cause: &str) {
+    let cluster = single();
+    put_all(&cluster, "/a1 /a2");
+    let own = stopped(&cluster);
+    std::fs::remove_dir_all(cluster.member(0).data_dir()).unwrap();
+    cluster.member(0).configure("initial-cluster-token", token);
+    cluster.member(0).start();
+    put_all(&cluster, "/b1 /b2 /b3 /b4");
+    let other = stopped(&cluster);
+
+    gives(&with_part_of(&own, "member/wal", &other), &[], (Verdict::Partial, "/a1 /a2"), &[cause]);
+
+    // One more segment does not make the log another cluster's.
+    let mut mixed = own.clone();
+    *mixed.file("member/wal/0000000000000001-0000000000000009.wal") = log(&mut other.clone()).clone();
+    let verdict = if token == "other" { Verdict::Complete } else { Verdict::Consistent };
+    gives(&mixed, &[], (verdict, "/a1 /a2"), &["not used"]);
+}
+
+#[test_case(false, Verdict::Complete; "a torn last write")]
+#[test_case(true, Verdict::Consistent; "a hole before committed entries")]
+fn the_copy_that_a_repair_leaves_shows_what_etcd_has_cut(has_later_entries: bool, verdict: Verdict) {
+    let cluster = single();
+    put(&cluster, "/before");
+    let older = stopped(&cluster);
+    cluster.member(0).start();
+    cluster.etcdctl(&["put", "/torn", &"t".repeat(4 * SECTOR)]);
+    if has_later_entries {
+        put_all(&cluster, "/lost1 /lost2");
+    }
+    cluster.member(0).kill();
+
+    damage(cluster.member(0), |image| {
+        *image = with_part_of(image, DB, &older);
+        let sector = offsets(log(image), b"/torn")[0].next_multiple_of(SECTOR) + SECTOR;
+        match has_later_entries {
+            true => log(image).set(sector, &[0; SECTOR]),
+            false => log(image).zero_from(sector),
+        }
+    });
+    cluster.member(0).start();
+    put(&cluster, "/repaired");
+
+    let image = stopped(&cluster);
+    assert_eq!(image.paths("broken").len(), 1);
+    let parts: &[&str] = if has_later_entries { &["has cut committed entries", ".wal.broken"] } else { &[] };
+    gives(&image, &[], (verdict, "/before /repaired"), parts);
+}
