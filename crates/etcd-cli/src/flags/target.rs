@@ -6,6 +6,7 @@ use ansible_protocol::Failure;
 use clap::Args;
 use etcd_backup_program::direct::Given;
 use etcd_backup_program::exposure::refuse_exposed_flag;
+use etcd_host::{disk, git};
 use serde_json::{Value, json};
 use std::path::{Component, Path, PathBuf};
 
@@ -69,22 +70,27 @@ impl TargetFlags {
         self.check_encryption(&copy_to, run)?;
 
         let dir = dir.map_or_else(|| usual_dir(&cluster).and_then(|dir| absolute(&dir)), Ok)?;
-        Ok(Given {
-            cluster,
-            connection: run.connection()?.clone(),
-            dir,
-            copy_to,
-            credentials,
-            keep: None,
-            keep_days: None,
-            recording_keep: None,
-        })
+        let connection = run.connection()?.clone();
+        for named in self.to.iter().filter(|place| !place.contains(":/")).map(Path::new).chain(self.dir.as_deref()) {
+            keep_out_of_git(&absolute(named)?)?;
+        }
+        Ok(Given { cluster, connection, dir, copy_to, credentials, keep: None, keep_days: None, recording_keep: None })
     }
 
     fn check_encryption(&self, copy_to: &[Value], run: &Run) -> Result<(), Failure> {
         let installed = run.own_backups().map(|config| config.destinations.as_slice()).unwrap_or_default();
         if self.plain { Ok(()) } else { refuse_exposed_flag(copy_to, installed) }
     }
+}
+
+/// Makes git ignore the snapshots and recordings in a directory that is new, or in a checkout.
+fn keep_out_of_git(dir: &Path) -> Result<(), Failure> {
+    if dir.exists() && !git::is_in_checkout(dir) {
+        return Ok(());
+    }
+    disk::make_dir(dir, 0o700)?;
+    git::ignore_matching(dir, &["/*.db", "/*.db.*", "/.*.part", "/recording/"])
+        .map_err(|error| Failure::io(format_args!("keep {} out of git", dir.display()), error))
 }
 
 /// Without `..`, which a destination must not have. The directory need not exist yet.

@@ -164,3 +164,12 @@ fn the_printed_steps_raise_the_revision_once() {
     assert!(!for_old_tools.contains("--bump-revision"), "{for_old_tools}");
     follow(&for_old_tools);
 }
+
+#[test]
+fn git_takes_no_backup() {
+    let (_cluster, shell) = single();
+    shell.ok("etcdctl put /a 1; quorum-etcd backup --to before; git init; mkdir own; touch own/notes");
+    shell.ok("quorum-etcd backup --to own --to new");
+    assert_eq!(shell.ok("ls before/*.db own/*.db new/*.db").lines().count(), 3);
+    assert_eq!(shell.ok("git ls-files --others --exclude-standard --exclude .gitignore"), "own/notes\n");
+}
