@@ -1,6 +1,6 @@
 //! The Ansible module `etcd_password`: keeps a cluster's root password on the controller.
 
-use ansible_protocol::{Kind, ModuleSpec, Opt, Support};
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_password",
@@ -13,6 +13,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     options: &[
         Opt::new("path", Kind::Path, &["The file, in a directory that holds only passwords."]).required(),
         Opt::new("password", Kind::Str, &["The password."]).required().no_log(),
+        Opt::new(
+            "hosts",
+            Kind::List(&Kind::Str),
+            &["The hosts of the cluster, which tell it from others with the same name."],
+        )
+        .default(Default::Strs(&[])),
     ],
     fragments: &[],
     rules: &[],

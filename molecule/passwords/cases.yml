@@ -77,7 +77,7 @@ steps:
 
   - name: The command of the refusal gives it a random one
     args: [-l, etcd, -e, etcd_root_password_previous=Etcd.Root]
-    leaves: [file /etc/etcd/etcd.pass, file /etc/etcd/users.json, revision]
+    leaves: [file /etc/etcd/etcd.pass, file /etc/etcd/users.json, authentication]
     proves: "{{ members_have_it }}"
 
   - name: A snapshot from before does not bring the public one back

@@ -286,6 +286,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         let controller =
             ignored::Controller { inventory, secrets, files: &files, monitors: &monitors, run_tags, steps };
         findings.warnings.extend(controller.keep_out_of_git());
+        passwords.note_hosts();
     }
     let environments: BTreeMap<&str, File> =
         clusters.iter().map(|(name, cluster)| (name.as_str(), environment(cluster))).collect();

@@ -9,6 +9,7 @@ use ansible_protocol::{Failure, Fault, listed};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, GeneratedPassword, Steps};
 use etcd_host::files;
+use etcd_variables::text;
 use itertools::Itertools;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -75,6 +76,15 @@ impl RootPasswords {
         self.0.get(cluster)?.file.as_deref()
     }
 
+    /// Keeps the lists of hosts beside the kept passwords up to date, because members come and go.
+    pub(crate) fn note_hosts(&self) {
+        let kept = self.0.values().filter_map(|password| password.generated.as_ref());
+        for password in kept.filter(|password| password.is_kept && password.path.exists()) {
+            // Once no listed host is left, runs ask the members again.
+            let _ = etcd_pki::password::note_hosts(&password.path, &password.hosts);
+        }
+    }
+
     /// Notes in the cluster what the planner needs to know about it.
     pub(crate) fn describe(&self, cluster: &mut Cluster) {
         let Some(password) = self.0.get(&cluster.name) else { return };
@@ -120,11 +130,8 @@ impl<'a> Search<'a> {
                     continue;
                 }
                 Origin::Kept => {
-                    let path = self.kept_file(&name, &hosts);
-                    RootPassword {
-                        file: Some(path.clone()),
-                        generated: Some(GeneratedPassword { path, is_kept: true }),
-                    }
+                    let kept = self.place(&name, &hosts);
+                    RootPassword { file: Some(kept.path.clone()), generated: Some(kept) }
                 }
                 Origin::Found(password) if password == PUBLIC => {
                     self.report_public(&name, &hosts, findings);
@@ -153,7 +160,7 @@ impl<'a> Search<'a> {
         // While nobody logs in with the public password, a random one takes its place.
         let drops_public = self.writes_password() && !self.inventory.authenticates(hosts);
         let stays = |password: &String| Some(password) != replaced.as_ref() && !(drops_public && password == PUBLIC);
-        if read(&self.kept_file(cluster, hosts)).is_some_and(|password| stays(&password)) {
+        if read(&self.place(cluster, hosts).path).is_some_and(|password| stays(&password)) {
             return Origin::Kept;
         }
         let Some(run_dir) = self.run_dir else { return Origin::Unasked };
@@ -182,17 +189,23 @@ impl<'a> Search<'a> {
         self.inventory.configures || self.inventory.role == "etcd_adopt"
     }
 
-    fn kept_file(&self, cluster: &str, hosts: &[String]) -> PathBuf {
-        let variables = hosts.iter().find_map(|host| self.inventory.hosts.get(host));
-        self.inventory.authorities.pki_dir(variables).join(DIRECTORY).join(cluster)
+    /// Where the cluster's password is kept, or would be.
+    fn place(&self, cluster: &str, hosts: &[String]) -> GeneratedPassword {
+        let variables = |host: &String| self.inventory.hosts.get(host);
+        let dir = self.inventory.authorities.pki_dir(hosts.iter().find_map(variables)).join(DIRECTORY);
+
+        // Two inventories may use the same names for different machines.
+        let target = |host: &String| variables(host).and_then(|own| text(own, "ansible_host")).unwrap_or(host.clone());
+        let hosts: Vec<String> = hosts.iter().map(target).sorted().collect();
+        GeneratedPassword { path: etcd_pki::password::file_of(&dir, cluster, &hosts), hosts, is_kept: true }
     }
 
     fn unkept(&self, cluster: &str, hosts: &[String], password: &str) -> Result<RootPassword, Failure> {
-        let path = self.kept_file(cluster, hosts);
+        let place = self.place(cluster, hosts);
         // A job of AWX would keep it again each time.
-        let is_kept = crate::identity::is_deleted_after_job(&path);
+        let is_kept = crate::identity::is_deleted_after_job(&place.path);
         let file = self.hand_over(&run_name(cluster), password)?;
-        Ok(RootPassword { file, generated: Some(GeneratedPassword { path, is_kept }) })
+        Ok(RootPassword { file, generated: Some(GeneratedPassword { is_kept, ..place }) })
     }
 
     /// Writes the password for the tasks of this run. Ansible deletes the directory when it ends.

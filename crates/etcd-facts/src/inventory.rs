@@ -63,6 +63,8 @@ pub struct Cluster {
 pub struct GeneratedPassword {
     /// Its file beside the CA.
     pub path: PathBuf,
+    /// The addresses or names at which Ansible reaches the hosts of its cluster.
+    pub hosts: Vec<String>,
     /// Whether that file needs no writing.
     pub is_kept: bool,
 }

@@ -1,4 +1,7 @@
 //! Keeps a cluster's generated root password beside the CA.
+//!
+//! Inventories in one directory share that place, and their clusters may have the same name. So a hidden file beside each password lists the
+//! hosts of its cluster.
 
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_host::{files, git};
@@ -12,6 +15,7 @@ use std::path::{Path, PathBuf};
 pub struct Params {
     path: PathBuf,
     password: SecretString,
+    hosts: Vec<String>,
 }
 
 /// Writes the file or, in check mode, predicts that.
@@ -20,13 +24,13 @@ pub struct Params {
 ///
 /// Fails if the file cannot be written, unless the project is read-only and has none: runs then ask the members each time.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let Params { path, password } = params;
+    let Params { path, password, hosts } = params;
     let content = format!("{}\n", password.expose_secret());
     let mut outcome = Outcome::new(!std::fs::read_to_string(&path).is_ok_and(|found| found == content));
     if !outcome.changed || context.check_mode {
         return Ok(outcome);
     }
-    match write(&path, &content) {
+    match write(&path, &content, &hosts) {
         Ok(()) => {}
         Err(error) if is_read_only(&error) && !path.exists() => {
             outcome.changed = false;
@@ -37,10 +41,41 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     Ok(outcome)
 }
 
-fn write(path: &Path, content: &str) -> io::Result<()> {
+/// The file in this directory for the cluster with these hosts: `CLUSTER`, or `CLUSTER+2` and so on if those belong to other clusters.
+#[must_use]
+pub fn file_of(dir: &Path, cluster: &str, hosts: &[String]) -> PathBuf {
+    let numbered = (2..).map(|number| dir.join(format!("{cluster}+{number}")));
+    let mut candidates = std::iter::once(dir.join(cluster)).chain(numbered);
+    let is_theirs =
+        |path: &PathBuf| noted_hosts(path).is_none_or(|noted| noted.iter().any(|host| hosts.contains(host)));
+    candidates.find(is_theirs).unwrap_or_default()
+}
+
+/// Notes whose password the file has. Writes nothing if that is known.
+///
+/// # Errors
+///
+/// Fails if the list cannot be written.
+pub fn note_hosts(path: &Path, hosts: &[String]) -> io::Result<()> {
+    if hosts.is_empty() || noted_hosts(path).is_some_and(|noted| noted == hosts) {
+        return Ok(());
+    }
+    files::write_atomic(&list_of(path), format!("{}\n", hosts.join("\n")).as_bytes(), None, 0o600)
+}
+
+fn noted_hosts(path: &Path) -> Option<Vec<String>> {
+    Some(std::fs::read_to_string(list_of(path)).ok()?.lines().map(str::to_owned).collect())
+}
+
+fn list_of(path: &Path) -> PathBuf {
+    path.with_file_name(format!(".{}.hosts", path.file_name().unwrap_or_default().to_string_lossy()))
+}
+
+fn write(path: &Path, content: &str, hosts: &[String]) -> io::Result<()> {
     let dir = files::parent(path);
     files::create_directories(dir, 0o700)?;
     git::ignore_directory(dir)?;
+    note_hosts(path, hosts)?;
     files::write_atomic(path, content.as_bytes(), None, 0o600)?;
     // The file that this one replaces may have been encrypted, and so an exception.
     git::ignore_directory(dir)

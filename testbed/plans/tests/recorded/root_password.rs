@@ -87,6 +87,31 @@ fn another_controller_takes_the_password_of_the_members(passwords: [&str; 3]) {
     assert!(has_step(&run.converge().accepted(), "keep_password"));
 }
 
+#[test]
+fn another_inventory_in_the_directory_has_its_own_password() {
+    let staging = Run::on("fresh").configuring();
+    let production = HOSTS.iter().fold(staging.clone(), |run, host| {
+        run.set_on(host, json!({ "ansible_host": host.replace("192.0.2", "198.51.100") }))
+    });
+    for (run, file) in [(&staging, "passwords/etcd"), (&production, "passwords/etcd+2")] {
+        assert_eq!(run.begin().inventory().accepted()["unresolved"]["password"], true);
+        let inventory = run.finding(NONE).inventory().accepted();
+        let place = &inventory["clusters"]["etcd"]["generated_password"];
+        assert_eq!(place["path"], json!(run.path(file)));
+        call::<EtcdPassword>(json!({ "path": place["path"], "hosts": place["hosts"], "password": file })).accepted();
+    }
+    let file = |run: &Run| run.begin().inventory().accepted()["hosts"][FIRST]["root_password_file"].clone();
+    assert_eq!(file(&staging), json!(staging.path("passwords/etcd")));
+    assert_eq!(file(&production), json!(staging.path("passwords/etcd+2")));
+
+    // One host after the other is replaced.
+    let mut moved = staging.clone();
+    for host in HOSTS {
+        moved = moved.set_on(host, json!({ "ansible_host": host.replace("192.0.2", "203.0.113") }));
+        assert_eq!(file(&moved), json!(staging.path("passwords/etcd")));
+    }
+}
+
 #[test_case(PUBLIC)]
 #[test_case("Of.The.Inventory")]
 fn a_password_in_the_inventory_counts(password: &str) {
