@@ -47,8 +47,10 @@ pub fn watch() {
         let ignored = ignored_signals();
         let handled = [SIGHUP, SIGINT, SIGQUIT, SIGTERM].into_iter().filter(|signal| ignored >> (signal - 1) & 1 == 0);
         // Without the handlers, a signal acts like SIGKILL, and the next run removes the files.
-        if let Ok(mut signals) = Signals::new(handled) {
-            thread::spawn(move || signals.forever().for_each(handle));
+        let Ok(mut signals) = Signals::new([0; 0]) else { return };
+        let handlers = signals.handle();
+        if thread::Builder::new().spawn(move || signals.forever().for_each(handle)).is_ok() {
+            handled.for_each(|signal| _ = handlers.add_signal(signal));
         }
     });
 }
