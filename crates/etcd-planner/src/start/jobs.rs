@@ -88,16 +88,19 @@ impl ClusterStart<'_> {
         jobs::replacements(&self.seen, observed)
     }
 
-    /// The changes of jobs on a host that joins.
-    pub(super) fn joining_jobs(&self, member: &Member, observed: &Observed) -> Vec<Row> {
+    /// The changes of jobs that the table and the summary show for a host that joins.
+    pub(super) fn shown_joining_jobs(&self, member: &Member, observed: &Observed) -> Vec<Row> {
+        let mut changes = self.joining_jobs(member, observed);
         if self.has_only_default_jobs(member, observed) && !self.scope.check_mode {
-            return self.inherited_rows(member, observed);
+            let implied = jobs::changes(&member.host, observed);
+            changes.retain(|row| implied.iter().all(|other| other.step != row.step));
         }
-        [jobs::changes(&member.host, observed), self.inherited_rows(member, observed)].concat()
+        changes
     }
 
-    fn inherited_rows(&self, member: &Member, observed: &Observed) -> Vec<Row> {
-        let mut changes = Vec::new();
+    /// The changes of jobs on a host that joins.
+    pub(super) fn joining_jobs(&self, member: &Member, observed: &Observed) -> Vec<Row> {
+        let mut changes = jobs::changes(&member.host, observed);
         for job in self.inherited_jobs(member) {
             if !jobs::differs(observed, job) && !observed.schedules.contains_key(&job.unit_file()) {
                 changes.push(Row::new(&member.host, format!("install {}", job.unit()), "the other members have it"));

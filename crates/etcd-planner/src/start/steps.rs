@@ -246,7 +246,7 @@ impl ClusterStart<'_> {
         } else {
             step.changes("promote its member", "it is a learner, and etcd_learner is false");
         }
-        step.rows(self.joining_jobs(member, seen));
+        step.rows(self.shown_joining_jobs(member, seen));
     }
 
     /// The client URLs on which members of the run listen until they restart.

@@ -121,6 +121,16 @@ fn hosts_that_join_get_the_scheduled_jobs_of_a_member() {
 }
 
 #[test]
+fn a_host_that_joins_gets_the_default_jobs_without_a_line_in_the_summary() {
+    let mut new = fresh();
+    new["job_differences"] = json!([["backup", "missing"], ["drill", "missing"]]);
+    let observed = [("10.0.0.4", new), ("10.0.0.5", fresh())];
+    let outcome = joined(five(json!({ "etcd_init": "existing" })), &observed, Some(live([true; 3]))).unwrap();
+    assert!(outcome.values["hosts"]["10.0.0.4"]["inherited"].is_object());
+    assert!(!outcome.values["summary"].to_string().contains("etcd-drill.timer"));
+}
+
+#[test]
 fn a_host_joins_only_with_a_release_of_the_clusters_series() {
     let mut cluster = live([true; 3]);
     for member in cluster["members"].as_array_mut().unwrap() {
