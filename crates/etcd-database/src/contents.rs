@@ -17,6 +17,8 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 pub struct Contents {
     /// The revision that a restored cluster starts with.
     pub revision: i64,
+    /// The revision of its last record; 0 without any. It is below `revision` if a compaction has removed the last deletions.
+    pub last_record: i64,
     /// The revision up to which earlier versions of keys may be gone.
     pub compacted: i64,
     /// The number of keys at its last revision.
@@ -101,10 +103,11 @@ impl Contents {
             return Err(Damage::structure("it is a bbolt database, but does not belong to etcd"));
         };
         let compaction = compaction(&mut walk, meta)?;
-        let mut count = Count { counts, compaction, last: 1, live: 0, unsettled: HashSet::new() };
+        let mut count = Count { counts, compaction, last: 0, live: 0, unsettled: HashSet::new() };
         walk.entries(keys, &mut |name, value| count.add(name, value).and_then(|()| visit(name, value)))?;
         let compacted = compaction.revision();
-        let mut found = Self { revision: count.last.max(compacted), compacted, ..Self::default() };
+        let mut found =
+            Self { revision: count.last.max(compacted).max(1), last_record: count.last, compacted, ..Self::default() };
         let name = |key: &[u8]| String::from_utf8_lossy(key).into_owned();
         for bucket in buckets.iter().filter(|bucket| !matches!(bucket.name.as_slice(), b"meta" | b"key")) {
             walk.entries(bucket, &mut |key, value| {

@@ -102,7 +102,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
                 let data_dir = wanted.data_dir.display();
                 return Err(refused!(OtherRun; "{data_dir} has just been changed by another run: run it again"));
             }
-            let made = target.make(&wanted, &tool, path, snapshot.sealed)?;
+            let made = target.make(&wanted.for_tool(&snapshot.contents), &tool, path, snapshot.sealed)?;
             // A rollback changes the record before it checks for running restores, so it cannot be missed here.
             record::check(params.restore_record.as_deref(), &wanted)?;
             storage::apply(&plan.steps)?;

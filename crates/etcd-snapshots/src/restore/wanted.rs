@@ -2,6 +2,7 @@
 
 use ansible_protocol::Failure;
 use etcd_cluster::hex;
+use etcd_database::Contents;
 use etcd_facts::MAX_BUMP;
 use etcd_host::datadir::{Identity, founding_cluster_id, founding_member_id};
 use etcd_host::files::resolve_owner;
@@ -33,7 +34,7 @@ pub struct Restore {
 }
 
 /// The member to restore.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Wanted {
     pub(crate) data_dir: PathBuf,
     /// None if the log is in the `member` directory.
@@ -53,6 +54,13 @@ pub(crate) struct Wanted {
 }
 
 impl Wanted {
+    /// The options with the bump that a tool needs. It counts from the last record, which a snapshot without keys lacks, and which
+    /// may be older than a compaction.
+    pub(crate) fn for_tool(&self, contents: &Contents) -> Self {
+        let unrecorded = if self.bump == 0 { 0 } else { contents.revision.abs_diff(contents.last_record) };
+        Self { bump: self.bump + unrecorded, ..self.clone() }
+    }
+
     /// Reads the options.
     ///
     /// # Errors
