@@ -35,6 +35,8 @@ cases:
     args: []
     leaves: [etcd-1]
     alters: [etcd-1 unit loaded active enabled, etcd-1 file /etc/etcd/etcd.conf root:etcd 640]
+    # The run before this one has left its mask.
+    proves: on etcd-1 find /run/systemd/system -maxdepth 1 -name '*etcd.service*' | diff /dev/null -
 
   - name: A second run does not install packages again
     host: 0

@@ -34,6 +34,8 @@ pub mod instance;
 pub mod kubernetes;
 /// The mark on the files of the collection.
 pub mod mark;
+/// The mask of a package's unit.
+pub mod mask;
 /// Mount points.
 pub mod mounts;
 /// The record of a host's member.

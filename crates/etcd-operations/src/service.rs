@@ -50,9 +50,11 @@ use etcd_advice::Playbook;
 use etcd_cluster::block_on;
 use etcd_host::datadir::DataDir;
 use etcd_host::systemd::Unit;
+use etcd_host::{mask, unit_file};
 use etcd_supervisor::{Phase, State, Supervisor};
 use params::Desired;
 use plan::{Plan, plan};
+use std::path::Path;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
@@ -65,6 +67,14 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     } else {
         etcd_supervisor::select(&params.name, Some(&params.data_dir))
     };
+    // Our unit has replaced that of a package, or the member is removed.
+    let is_removed = matches!(params.state, Desired::Stopped) && !params.enabled;
+    if !context.check_mode
+        && supervisor.unit().trim_end_matches(".service") == "etcd"
+        && (is_removed || Path::new(unit_file::PATH).is_file())
+    {
+        mask::remove()?;
+    }
     converge(&params, supervisor.as_ref(), context)
 }
 

@@ -10,16 +10,13 @@ use etcd_advice::{Setting, refused};
 use etcd_config::version::Version;
 use etcd_host::patching::drop_ins;
 use etcd_host::release::PROGRAMS;
-use etcd_host::systemd::{self, systemctl};
-use etcd_host::{files, programs};
+use etcd_host::{files, mask, programs};
 use etcd_wait::Wait;
 use std::ffi::OsStr;
 use std::path::Path;
 use std::time::Duration;
 use tempfile::TempDir;
 
-/// The unit of the packages.
-const UNIT: &str = "etcd.service";
 /// apt's package lists.
 const LISTS: &str = "/var/lib/apt/lists";
 /// Package lists are updated after this time.
@@ -228,14 +225,14 @@ impl Manager {
     fn install(self, request: Request, params: &Params) -> Result<(), Failure> {
         let outdated = self.update();
         self.refuse_offered(&self.simulate(request), params)?;
-        let masked = mask()?;
+        mask::add()?;
         let Err(complaint) = self.run(self.arguments(), request) else { return sync() };
         // Without its lists, apt knows no package.
         let complaint = outdated.filter(|_| complaint.cause == Cause::Unknown).unwrap_or(complaint);
         // With another cause, some packages may be there, and must not start a server later.
-        if masked && complaint.cause != Cause::Other {
+        if complaint.cause != Cause::Other {
             // If this fails, the mask does no harm.
-            let _ = systemctl(&["unmask", "--runtime", UNIT]);
+            let _ = mask::remove();
         }
         Err(complaint.failure(self.program(), &request.packages.join(" ")))
     }
@@ -285,18 +282,6 @@ fn has_rpm(package: &str) -> bool {
 fn sync() -> Result<(), Failure> {
     let synced = ["/usr", "/etc", "/var"].into_iter().try_for_each(|dir| files::sync_file_system(Path::new(dir)));
     synced.map_err(|error| Failure::io("sync the files of the packages", error))
-}
-
-/// Prevents the package from starting its own server, as Debian's packages do. The mask is temporary, and the unit that
-/// the role writes later overrides it. Returns whether the unit was masked.
-fn mask() -> Result<bool, Failure> {
-    // Without systemd, the package starts nothing either.
-    let Ok(unit) = systemd::show(UNIT) else { return Ok(false) };
-    if matches!(unit.load_state.as_str(), "loaded" | "masked") {
-        return Ok(false);
-    }
-    systemctl(&["mask", "--runtime", UNIT])?;
-    Ok(true)
 }
 
 /// Whether a package's version is the requested one, of which a `*` may stand for the end.
