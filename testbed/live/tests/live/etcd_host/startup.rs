@@ -1,6 +1,6 @@
 //! Explaining why a member did not start.
 
-use etcd_host::startup::{explain, is_damaged};
+use etcd_host::startup::{complaint, explain, is_damaged};
 use etcd_testbed::{Cluster, Member, Options, Version, wait_for};
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
@@ -288,5 +288,24 @@ fn different_data_is_reported_and_not_damage_by_version() {
         }
         says(version, &ended(right), &["its data differs from that of another member", "./etcd-recover.yml"]);
         assert!(!end_of(right).0, "{version:?}");
+    }
+}
+
+#[test]
+fn rejected_settings_are_quoted_by_version() {
+    let cases = [
+        ("--no-such-flag", None, "flag provided but not defined: -no-such-flag"),
+        ("--snapshot-count=many", None, "invalid value \"many\" for flag -snapshot-count"),
+        ("--heartbeat-interval=900", None, "should be at least as 5 times as --heartbeat-interval"),
+        ("--name=one", Some(("ETCD_NAME", "other")), "ETCD_NAME"),
+    ];
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
+        for (flag, variable, cause) in cases {
+            let output =
+                Command::new(version.executable("etcd")).arg(flag).env_clear().envs(variable).output().unwrap();
+            let log = [output.stderr, output.stdout].concat();
+            let quoted = complaint(&Vec::from_iter(String::from_utf8_lossy(&log).lines())).unwrap();
+            says(version, &quoted, &[cause]);
+        }
     }
 }
