@@ -26,7 +26,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
-            .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "scanned", "keys", "usage_readers", "usage", "history", "worker"])
+            .choices(&["start", "restart", "remove", "last_snapshot", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "scanned", "keys", "usage_readers", "usage", "history", "worker"])
             .required(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them."]),
         Opt::new("read", Kind::Dict, &["Options to fill with the results that a task registered on the hosts of the batch: the option's name, and that of the variable."]),
@@ -119,6 +119,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("recovers", Kind::Bool, &["With O(state=restore), whether a recovery has found that the cluster has no quorum. With O(state=start), whether a recovery lets the hosts join."]).default(Default::Bool(false)),
         Opt::new("time", Kind::Str, &["The time in the names of moved data directories, in UTC, as V(20260102T030405Z). Defaults to the current one. With O(state=restore)."]),
         Opt::new("restore", Kind::Dict, &["The plan of the restore, RV(restore) of the last call. With O(state=restore_ready) and O(state=restored)."]),
+        Opt::new("without_limit", Kind::Bool, &["Whether the run has no C(-l). It then removes no more than one cluster. With O(state=remove)."]).default(Default::Bool(false)),
+        Opt::new("saved", Kind::Dict, &["What M(quorum.etcd.etcd_snapshot) returned in a loop over RV(snapshots). With O(state=last_snapshot)."]).default(Default::EmptyDict),
         Opt::new("predicted", Kind::Dict, &["The result of M(quorum.etcd.etcd_snapshot) in check mode on each host. With O(state=restore_ready)."]).default(Default::EmptyDict),
         Opt::new("returned", Kind::Dict, &["The result of M(quorum.etcd.etcd_data) on each host whose previous data is put back, in check mode with O(state=restore_ready)."])
             .default(Default::EmptyDict),
@@ -153,6 +155,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredIf("state", "start", &["clusters", "steps"]),
         Rule::RequiredIf("state", "restart", &["clusters"]),
         Rule::RequiredIf("state", "remove", &["clusters", "steps"]),
+        Rule::RequiredIf("state", "last_snapshot", &["clusters"]),
         Rule::RequiredIf("state", "restore", &["clusters", "fetch_dir"]),
         Rule::RequiredIf("state", "restore_ready", &["restore"]),
         Rule::RequiredIf("state", "restored", &["clusters", "restore"]),
@@ -209,6 +212,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("safe_to_start", "bool", "Whether members may be started. If one of them does not serve as configured, M(quorum.etcd.etcd_info) has to query the cluster first.").when("O(state=start)"),
         Ret::new("speakers", "dict", "For each cluster, the host that queries and changes it, whose member serves. A cluster that is not running yet has none.").when("O(state=start)"),
         Ret::new("voices", "dict", "The former name of RV(delegates).").when("O(state=start)"),
+        Ret::new("outdated", "dict", "The snapshot to delete on each host, because a later one replaces it.").when("O(state=last_snapshot)"),
         Ret::new("restore", "dict", include_str!("docs/returned_restore.txt")).when("O(state=restore) or O(state=restore_ready)"),
         Ret::new("serving_config", "dict", "The keys of the configuration with which a host that was prepared for a restore creates no other cluster.").when("O(state=restore) or O(state=restore_ready)"),
         Ret::new("host", "str", "The chosen host.").when("O(state=worker)"),

@@ -5,7 +5,7 @@ use etcd_cluster::connection::CONNECTION;
 
 const OPTIONS: &[Opt] = &[
     Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
-        .choices(&["saved", "verified", "restored", "listed", "compared"])
+        .choices(&["saved", "replayed", "verified", "restored", "listed", "compared"])
         .default(Default::Str("saved")),
     Opt::new("path", Kind::Path, &[include_str!("docs/path.txt")]),
     Opt::new("dir", Kind::Path, &[include_str!("docs/dir.txt")]),
@@ -29,7 +29,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new("key_prefix", Kind::Str, &["With O(state=listed) and O(state=compared), only the keys that begin with this."]).default(Default::Str("")),
     Opt::new("other", Kind::Path, &["With O(state=compared), the later snapshot."]),
     Opt::new("show_values", Kind::Bool, &["With O(state=listed) and O(state=compared), whether to return values too. They may be secrets."]).default(Default::Bool(false)),
-    Opt::new("data_dir", Kind::Path, &["The data directory to restore to. If it is a mount point, only its subdirectory C(member) is replaced."]),
+    Opt::new("data_dir", Kind::Path, &["The data directory to restore to. If it is a mount point, only its subdirectory C(member) is replaced.", "With O(state=replayed), the data directory to save."]),
     Opt::new("wal_dir", Kind::Path, &["The directory of the write-ahead log, if it is not in O(data_dir)."]),
     Opt::new("name", Kind::Str, &["The member's name in O(initial_cluster)."]),
     Opt::new(
@@ -73,6 +73,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     fragments: &[&CONNECTION],
     rules: &[
         Rule::MutuallyExclusive(&["path", "dir"]),
+        Rule::RequiredIf("state", "replayed", &["dir", "data_dir"]),
         Rule::RequiredIf("state", "verified", &["path"]),
         Rule::RequiredIf("state", "listed", &["path"]),
         Rule::RequiredIf("state", "compared", &["path", "other"]),

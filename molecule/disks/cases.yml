@@ -1,8 +1,8 @@
 ---
 # Each case starts with the hosts as the previous one left them.
 helpers: |
-  away() { on "$1" sh -c 'systemctl stop etcd; mv /data /elsewhere; mkdir /data; systemctl start --no-block etcd'; }
-  back() { on "$1" sh -c 'rm -r /data; mv /elsewhere /data'; }
+  away() { on "$1" sh -c 'systemctl stop etcd; mv /data /var/tmp/elsewhere; mkdir /data; systemctl start --no-block etcd'; }
+  back() { on "$1" sh -c 'rm -r /data; mv /var/tmp/elsewhere /data'; }
   # Stands for a mounted disk: the mount is gone after a boot, and the data is in /disk.
   mount_disk() { on "$1" mount --bind /disk /data; }
   refuses() { [[ $(on "$1" journalctl --boot --unit etcd --output cat) == *"etcd is not started: $2"* ]]; }

@@ -38,8 +38,10 @@ def log_end($all):
   | (if any($all[]; .cluster.leader) or .index == $oldest then 100 else 200 end) as $index
   | fixed({term: 2, $index, commit: $index, applied: $index});
 
+# Situations lose data by moving it aside, so that they can get it back. Tests add such data themselves.
 def host($all):
-  update("supervised"; update("version"; text) | fixed({failure: "FAILURE"}))
+  del(.displaced)
+  | update("supervised"; update("version"; text) | fixed({failure: "FAILURE"}))
   | update("machine";
     with_entries(.key as $key | .value |= update("known"; . as $value
       | "\($key) of \(first($all[] | select(.host.machine[$key].known == $value)).name)")))

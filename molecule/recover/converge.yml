@@ -111,7 +111,7 @@
             fill large
           args: ["-e", "{{ small | to_json }}"]
           leaves: ['^etcd-[123] (process|revision)', ' revision ']
-          says: [has the alarm NOSPACE]
+          says: [has the alarm NOSPACE, /var/backups/etcd/compaction-etcd-]
 
         - name: The cluster accepts writes again
           prepare: etcdctl etcd-1 put /written again

@@ -290,7 +290,9 @@ codes! {
             "it may know only the members that leave; `-e etcd_force=unreachable` overrides it";
         ConsumerStranded: Conflict, "a Patroni with `use_proxies` that has started with none of the remaining members",
             "it never learns of others; restart it, or `-e etcd_force=in_use`";
-        NoLastSnapshot: Conflict, "a cluster of which no member serves",
+        SeveralClusters: InvalidOption, "a run without `-l` that would remove more than one cluster",
+            "a forgotten limit would end them all; `-l all` says that you mean it";
+        NoLastSnapshot: Conflict, "a cluster of which no member serves, and no majority has its data",
             "no last snapshot can be taken; `-e etcd_rm_snapshot=false` skips it";
         MembersLeftBehind: Conflict, "a cluster with members that the inventory lacks, or with unreachable hosts that may still serve",
             "they would be left behind; `-e etcd_force=unreachable` overrides it for the latter";
@@ -370,6 +372,8 @@ codes! {
             "you decide what is lost; the message names the survivor with the newest data";
         QuorumOfData: Conflict, "a cluster that does not serve although a quorum of its members has its data",
             "the cause is elsewhere; unless those members run, `-e etcd_force=salvage` makes a new cluster from their data, and `-e etcd_force=replace` continues with that of one";
+        DataDisplaced: Conflict, "a cluster whose data lies beside empty or missing data directories, as after they were renamed",
+            "the message has the commands that put it back; a recovery with `etcd_snapshot` or `etcd_recover_from` leaves it where it is";
         NoData: Conflict, "a cluster of which no inspected host has usable data, without `etcd_snapshot` or on new hosts",
             "restore a snapshot, or create the cluster";
         SalvageIncomplete: Conflict, "a salvage that is only consistent or partial",

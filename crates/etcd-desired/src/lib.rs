@@ -112,6 +112,8 @@ pub struct Params {
     /// The run's `--tags` and `--skip-tags`.
     run_tags: Vec<String>,
     skip_tags: Vec<String>,
+    /// The tags that select the steps instead, for a role that includes another one.
+    only_tags: Option<Vec<String>>,
     /// Whether these select a task of the role that has no tags of its own.
     selected: Option<bool>,
     /// Whether the run removes members.
@@ -176,7 +178,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let monitored = params.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
     // Role `etcd` passes its tag `etcd_clean` on to a removal, which must not select the other steps of that role.
     let selected = params.selected.filter(|selected| !(params.removes && *selected));
-    let mut tags = steps::effective(&params.run_tags, selected);
+    let mut tags = params.only_tags.clone().unwrap_or_else(|| steps::effective(&params.run_tags, selected));
     // In a removal of its own, no task has those tags.
     tags.retain(|tag| !(params.removes && selected.is_some() && steps::CLEAN.contains(&tag.as_str())));
     let mut steps = steps::select(&tags, &params.skip_tags);

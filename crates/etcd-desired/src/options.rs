@@ -41,6 +41,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("selected", Kind::Bool, &["Whether the tags of the run select the whole role, because it inherits one of them. If unset, tags that are not of the roles may select any step."]),
         Opt::new("skip_tags", Kind::List(&Kind::Str), &["The C(--skip-tags) of the run."]).default(Default::Strs(&[])),
         Opt::new("removed_members", Kind::Raw, &["C(etcd_rm_members). With it, the hosts of a removal stay among the endpoints of applications."]),
+        Opt::new("only_tags", Kind::List(&Kind::Str), &["The tags that select the steps instead of those of the run, for a role that includes another one."]),
         Opt::new("removes", Kind::Bool, &["Whether the run removes members. The task then fails if C(etcd_safeguard) is true, unless the run has the tag C(etcd_purge)."]).default(Default::Bool(false)),
         Opt::new("resolves", Kind::Bool, &["Whether the caller can resolve host names on the hosts. If the inventory has such names, the module then returns only RV(unresolved). Otherwise it refuses them."]).default(Default::Bool(false)),
         Opt::new("gathers", Kind::Bool, &["Whether the caller would gather facts. If a variable may need them, the module then returns only RV(unresolved)."]).default(Default::Bool(false)),

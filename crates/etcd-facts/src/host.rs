@@ -1,7 +1,7 @@
 //! The facts of a host that are checked before anything is written on it. `etcd_info` returns them.
 
 use crate::kubernetes::Pod;
-use crate::{Fact, Firewall, Installer, Opening, Paths, StoppedMember, Supervised, Untrusted};
+use crate::{Fact, Firewall, Installer, Opening, Paths, SnapshotRoom, StoppedMember, Supervised, Untrusted, WalSize};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -9,6 +9,19 @@ use std::path::{Path, PathBuf};
 
 /// The peer URL that etcd advertises by default.
 pub const DEFAULT_PEER_URL: &str = "http://localhost:2380";
+
+/// The data of a member, in a directory that no member uses.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct DisplacedData {
+    /// The directory with `snap` and `wal`, which etcd names `member`.
+    pub path: PathBuf,
+    /// The last entry of the log that its database has applied.
+    pub applied: u64,
+    /// When its database was last written, in RFC 3339.
+    pub written_at: String,
+    /// The members of its cluster.
+    pub members: Vec<crate::Listed>,
+}
 
 /// The facts of a host.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
@@ -30,6 +43,15 @@ pub struct Host {
     /// The data directories among those whose units say all that a description needs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub describable: Vec<PathBuf>,
+    /// The room in the directories for snapshots that were asked for.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub snapshot_room: Vec<SnapshotRoom>,
+    /// The size of the member's WAL, if that takes most of the space of its data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub large_wal: Option<WalSize>,
+    /// Databases near the data directory that have more than it, as after it was renamed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub displaced: Vec<DisplacedData>,
     /// The release that its member runs, or whose data it has, if an etcd of another series has been installed over that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replaced_release: Option<String>,

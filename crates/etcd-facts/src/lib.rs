@@ -92,7 +92,8 @@ pub use file::{BACKUP_CREDENTIALS, Directory, File, PASSWORD_FILE, PROGRAM, Poli
 pub use force::Force;
 pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
 pub use host::{
-    Configured, DEFAULT_PEER_URL, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings,
+    Configured, DEFAULT_PEER_URL, DisplacedData, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place,
+    Settings,
 };
 pub use info::{
     AuthEffects, Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log,
@@ -113,7 +114,7 @@ pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Securit
 pub use selection::KeySelection;
 pub use service::{Restart, Tried, stops_member};
 pub use snapshot::{Location, MAX_BUMP, Phase, Restored, Snapshot};
-pub use space::Space;
+pub use space::{SnapshotRoom, Space, WalSize};
 pub use supervised::{ExpiredCertificate, ForeignUnit, Supervised};
 pub use timer::{Obstacle, Timer};
 pub use unit::Unit;

@@ -1,8 +1,9 @@
 //! Free space, and how much of it must be left to etcd, which exits if it cannot create its next WAL file.
 
+use crate::datadir;
 use crate::facts::settings;
 use crate::process::Process;
-use etcd_facts::{Settings, Space};
+use etcd_facts::{Settings, SnapshotRoom, Space, WalSize};
 use nix::sys::statvfs::statvfs;
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -78,6 +79,23 @@ pub fn observe(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Space> {
     Some(Space { data: data.free, wal: wal.filter(|wal| wal.device != data.device).map(|wal| wal.free) })
 }
 
+/// The size of a member's WAL, if it has more files than etcd always needs, and they take more than its database.
+#[must_use]
+pub fn large_wal(data_dir: &Path, wal_dir: Option<&Path>) -> Option<WalSize> {
+    let size = |path: &Path| path.metadata().map_or(0, |found| found.len());
+    let segments = etcd_wal::segments(&datadir::wal(data_dir, wal_dir)).ok()?;
+    let wal = WalSize { files: segments.len(), bytes: segments.iter().map(|path| size(path)).sum() };
+    (wal.files > 2 && wal.bytes > size(&data_dir.join("member/snap/db"))).then_some(wal)
+}
+
+/// The room for a snapshot in a directory. `None` if its file system does not report it.
+#[must_use]
+pub fn for_snapshot(dir: &Path, data_dir: &Path) -> Option<SnapshotRoom> {
+    let (found, data) = (FileSystem::of(dir).ok()??, FileSystem::of(data_dir).ok().flatten());
+    let shares_data_disk = data.is_some_and(|data| data.device == found.device);
+    Some(SnapshotRoom { dir: dir.to_owned(), bytes: found.free.saturating_sub(found.reserve()), shares_data_disk })
+}
+
 /// How many bytes are missing for a copy of this size, if any.
 #[must_use]
 pub fn lacking(space: Space, copy: u64) -> Option<u64> {
@@ -127,6 +145,22 @@ mod tests {
     #[test_case(100 * MB, Some(0), None; "a WAL on another disk")]
     fn a_copy_leaves_room_for_the_wal(data: u64, wal: Option<u64>, lacks: Option<u64>) {
         assert_eq!(lacking(Space { data, wal }, 65 * MB), lacks);
+    }
+
+    #[test_case(2, 1, None; "the files that etcd always has")]
+    #[test_case(4, 500, None; "a larger database")]
+    #[test_case(4, 1, Some(WalSize { files: 4, bytes: 4 * WAL_FILE }); "many files")]
+    fn a_wal_is_large_beside_its_database(files: u64, database: u64, wanted: Option<WalSize>) {
+        let data = tempfile::tempdir().unwrap();
+        let create = |name: String, bytes| {
+            let path = data.path().join("member").join(name);
+            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+            std::fs::File::create(path).unwrap().set_len(bytes).unwrap();
+        };
+        (0..files).for_each(|number| create(format!("wal/{number:016x}-{number:016x}.wal"), WAL_FILE));
+        create("snap/db".into(), database * MB);
+
+        assert_eq!(large_wal(data.path(), None), wanted);
     }
 
     #[test]

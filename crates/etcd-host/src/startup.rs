@@ -26,9 +26,12 @@ const ANNOUNCED: &str = "\"published local member to cluster";
 /// etcd logs this only at level info.
 const LOCKED: &str = "db file is flocked by another process";
 
+/// The kernel's error for a full disk.
+const NO_SPACE: &str = "no space left on device";
+
 /// Kernel errors that prevent access to the data, which may be undamaged.
 const MACHINE: &[&str] = &[
-    "no space left on device",
+    NO_SPACE,
     "disk quota exceeded",
     "read-only file system",
     "input/output error",
@@ -226,6 +229,12 @@ pub fn explain<S: AsRef<str>>(lines: &[S], host: &str) -> Option<String> {
 #[must_use]
 pub fn blames_host(message: &str) -> bool {
     MACHINE.iter().chain(&["permission denied"]).any(|mark| message.contains(mark))
+}
+
+/// Whether a log says that a disk is full.
+#[must_use]
+pub fn lacks_space(lines: &[String]) -> bool {
+    lines.iter().any(|line| line.contains(NO_SPACE))
 }
 
 /// Ignores errors that do not prevent a start, such as rejected client requests.

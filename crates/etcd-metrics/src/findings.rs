@@ -43,6 +43,7 @@ fn evidence(settings: &Settings, facts: &Facts, memory: &Memory) -> Evidence {
             data_dir: settings.own.data_dir.display().to_string(),
             wal_dir: settings.own.wal_dir.as_ref().map(|path| path.display().to_string()),
             space,
+            large_wal: facts.host.large_wal,
         });
     }
     evidence

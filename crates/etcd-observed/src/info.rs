@@ -2,6 +2,8 @@
 
 /// The contents of a cluster.
 mod contents;
+/// The member's data in another directory.
+mod displaced;
 /// What only reading all of the member's data shows.
 mod examined;
 /// The etcd that the unit starts.
@@ -64,6 +66,7 @@ pub struct Params {
     hash: bool,
     compare: bool,
     hash_dirs: Vec<PathBuf>,
+    snapshot_dirs: Vec<PathBuf>,
     contents_at: Option<i64>,
     restore_file: PathBuf,
     backup_status_dir: PathBuf,

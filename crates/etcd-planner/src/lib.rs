@@ -13,6 +13,8 @@ mod backups;
 mod catalogue;
 /// Applications that use a cluster.
 mod consumers;
+/// Data that its members do not use.
+mod displaced;
 /// The newest snapshot of each cluster.
 mod fetching;
 /// Interrupted runs of force-new-cluster.
@@ -125,6 +127,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
                 .with("wave_count", count)
         }
         Params::Remove(request) => removal::run(&request, context, &mut findings)?,
+        Params::LastSnapshot(request) => removal::last_snapshot::run(&request, context, &mut findings)?,
         Params::Restore(restore) => {
             let plan = restoring::plan(&restore, &mut findings);
             findings.report()?;

@@ -3,6 +3,7 @@
 use crate::hosts::standalone;
 use crate::observed::{Observed, members_seen};
 use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address;
 use etcd_facts::{Cluster, DataState, Force, Member};
 use itertools::Itertools;
@@ -39,6 +40,20 @@ impl<'a> Moved<'a> {
         !self.members.is_empty() && self.members.iter().all(is_gone)
     }
 
+    /// Whether nothing but the inventory has the new addresses yet, and the hosts no longer have the old ones.
+    pub(crate) fn is_certain(&self) -> bool {
+        self.is_final() && self.members.iter().all(|(member, seen)| !seen.is_at(&member.peer_url))
+    }
+
+    /// Whether so many of our members have moved that the others are no quorum, which could change their peer URLs.
+    pub(crate) fn needs_restore(&self) -> bool {
+        let is_ours = |(member, seen): &(&Member, &Observed)| {
+            !seen.is_supervised() && standalone(self.cluster, member, seen).is_none()
+        };
+        let staying = self.cluster.members.len() - self.members.len();
+        staying < quorum(self.cluster.members.len()) && self.only_member().is_none() && self.members.iter().all(is_ours)
+    }
+
     /// The cause and the next step if no member can start where the inventory has it. A supervised one starts where its tool has it.
     pub(crate) fn all(&self) -> Option<Refusal> {
         let configurable = self.members.iter().filter(|(_, seen)| !seen.is_supervised()).count();
@@ -56,14 +71,13 @@ impl<'a> Moved<'a> {
         if let Some(refusal) = self.members.iter().find_map(|(member, seen)| standalone(self.cluster, member, seen)) {
             return Some(refusal);
         }
-        // Among equal ones, the first.
-        let newest = self.with_data.iter().rev().max_by_key(|(_, seen)| seen.newness());
-        let (source, _) = newest.filter(|_| !self.members.is_empty())?;
+        self.members.first()?;
         let places =
             self.members.iter().map(|(member, _)| format!("{} to {}", member.host, member.peer_url)).join(", ");
-        Some(refusal!(AddressChanged, name, converge = Playbook::Etcd.run().limit(name).tag("etcd_config"),
-            restore = Playbook::Restore.run().set("etcd_snapshot", format!("{}:{}/member/snap/db", source.host, source.data_dir)).force(Force::Unhashed).limit(name);
-            "the inventory moves members of cluster {name}, {places}, while the cluster is down, so they would not find each other: use the old addresses, and move one member at a time while the others serve; if the old addresses are gone for good, stop etcd on all hosts, write the new ones, and restore the newest data: {converge} && {restore}"))
+        let recover = Playbook::Recover.run().limit(name);
+        let recover = if self.is_certain() || !self.needs_restore() { recover } else { recover.force(Force::Salvage) };
+        Some(refusal!(AddressChanged, name, recover = recover;
+            "the inventory moves members of cluster {name}, {places}, while the cluster is down, so they would not find each other: use the old addresses, and move one member at a time while the others serve; if the old addresses are gone for good, this brings the cluster back with its data: {recover}"))
     }
 }
 

@@ -27,6 +27,8 @@ pub enum Params {
     Restart(Restart),
     /// Remove members or clusters.
     Remove(removal::Request),
+    /// Give the last snapshots of removed clusters their latest writes.
+    LastSnapshot(removal::last_snapshot::Request),
     /// Restore a snapshot, or put the previous data back.
     Restore(restoring::Request),
     /// Check whether all hosts are ready for a restore: first by their predictions, then also by whether they have the snapshot.
@@ -81,7 +83,7 @@ impl Params {
             Self::Start(start) if start.round > 0 => Progress::LaterRound,
             Self::Recover(recovery) if recovery.has_repaired() => Progress::Repaired,
             Self::Upgrade(upgrade) if upgrade.has_begun() => Progress::Upgraded,
-            Self::Consumers(_) => Progress::PerRefusal,
+            Self::Consumers(_) | Self::LastSnapshot(_) => Progress::PerRefusal,
             _ => Progress::Unchanged,
         }
     }
@@ -92,6 +94,7 @@ impl Params {
             Self::Start(Start { clusters, .. })
             | Self::Restart(Restart { clusters, .. })
             | Self::Remove(removal::Request { clusters, .. })
+            | Self::LastSnapshot(removal::last_snapshot::Request { clusters, .. })
             | Self::Restore(restoring::Request { clusters, .. })
             | Self::Restored(Restored { clusters, .. })
             | Self::Recover(recovery::Request { clusters, .. })

@@ -32,6 +32,8 @@ mod rivals;
 mod running;
 /// Clusters whose data is damaged.
 mod salvage;
+/// Members that each run a cluster of their own.
+mod split;
 /// The steps on each host, and the report.
 mod tasks;
 /// Members in containers, or of scripts.
@@ -180,6 +182,9 @@ fn repair(
     if let Some(problems) = pods::first(cluster, request, recovery) {
         return problems;
     }
+    if let Some(problems) = split::first(cluster, request, recovery) {
+        return problems;
+    }
     let planner = match ClusterRecovery::new(cluster, request, findings) {
         Ok(planner) => planner,
         Err(problem) => return vec![problem],
@@ -195,6 +200,9 @@ fn repair(
     // These options are checked against the state of the cluster first.
     let replaces_data = request.passes() == 0 && !(request.from.is_empty() && request.snapshot.is_empty());
     let restoring = under_way(cluster, &planner.seen);
+    if let Some(displaced) = planner.displaced().filter(|_| restoring.is_none()) {
+        return vec![displaced];
+    }
     if !replaces_data
         && restoring.is_none()
         && let Some(problems) = planner.logins(recovery, findings)

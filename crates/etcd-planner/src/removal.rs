@@ -5,6 +5,8 @@
 mod cleanup;
 /// Removal of a whole cluster.
 mod ending;
+/// The last snapshot, once the members are stopped.
+pub(crate) mod last_snapshot;
 /// Removal of some members.
 mod leaving;
 /// Results of earlier releases.
@@ -17,6 +19,7 @@ mod steps;
 use crate::answers::Answers;
 use crate::hosts::{self, Purpose};
 use crate::leaving::Leaving;
+use crate::live::Listing;
 use crate::observed::{Live, Observed, read};
 use crate::steps::{Delegation, StepList, Task};
 use ansible_protocol::{Context, Failure, Outcome};
@@ -46,6 +49,8 @@ pub struct Request {
     /// The steps that the tags select. `all` includes every step, independent of the tags.
     steps: Steps,
     all: bool,
+    /// Whether the run has no `-l`.
+    without_limit: bool,
     /// The hosts of the group `infra`, and the files with the members' scrape targets on them.
     monitors: Vec<String>,
     targets: Vec<Target>,
@@ -81,6 +86,23 @@ impl Request {
         self.all || self.steps.data
     }
 
+    /// Whether members are stopped.
+    fn stops(&self) -> bool {
+        self.all || self.steps.stop
+    }
+
+    /// Refuses to end several clusters only because `-l` was forgotten.
+    fn unselected(&self) -> Option<Refusal> {
+        let names = self.clusters.keys().collect_vec();
+        let ends_all = self.without_limit && self.members.is_none() && (self.stops() || self.deletes());
+        let first = names.first().filter(|_| ends_all && names.len() > 1)?;
+
+        Some(refusal!(SeveralClusters, names.iter().join(","), one = Command::again().limit(first),
+            all = Command::again().limit("all");
+            "the run has no -l, and would remove the clusters {}: select one, as in {one}; to remove all of them: {all}",
+            names.iter().join(" and ")))
+    }
+
     /// Whether a last snapshot is taken.
     fn saves(&self) -> bool {
         self.all || self.steps.snapshot
@@ -97,6 +119,9 @@ struct Removal {
     leaving: Vec<Leaving>,
     /// The hosts that take the last snapshots of removed clusters.
     snapshots: Vec<Delegation>,
+    /// The hosts whose logs are read for those snapshots after the stop.
+    #[serde(skip)]
+    logs: Vec<String>,
     /// The files with scrape targets to delete.
     targets: Vec<File>,
     /// Warnings about what remains on hosts, and how to remove it later.
@@ -132,6 +157,9 @@ pub(crate) struct HostRemoval {
     /// The owner of the data.
     member_id: Option<String>,
     cluster_id: Option<String>,
+    /// An entry of the log up to which the snapshot of the serving cluster has all writes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    saved_through: Option<u64>,
     /// The hosts of the group `infra`, if this host deletes the scrape targets for all.
     monitors: Vec<String>,
 }
@@ -175,6 +203,7 @@ fn plan(request: &Request, findings: &mut Findings) -> Removal {
             return removal;
         }
     };
+    findings.problems.extend(request.unselected());
     findings.problems.extend(hosts::one_machine(&request.observed));
     let (mut unknown, mut known) = (members.clone().unwrap_or_default(), Vec::new());
     for cluster in request.clusters.values() {
@@ -270,8 +299,15 @@ impl<'a> ClusterRemoval<'a> {
             forced: gone || member.is_forced(Force::Restart),
             member_id: seen.and_then(|seen| seen.data.member_id.clone()),
             cluster_id: seen.and_then(|seen| seen.data.cluster_id.clone()),
+            saved_through: self.applied_by_leader().filter(|_| ends && self.saving_host().is_some()),
             monitors: Vec::new(),
         }
+    }
+
+    /// The last entry that the leader had applied when it was inspected. Any later snapshot has it.
+    fn applied_by_leader(&self) -> Option<u64> {
+        let view = self.view?;
+        Some(view.by_id(view.leader.as_deref())?.status.as_ref()?.raft_applied_index)
     }
 
     /// Refuses to delete unreadable data, and data of other clusters.

@@ -7,7 +7,9 @@ use crate::status::size;
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::{Cluster, Member, Space};
 use etcd_host::space::{self, WAL_RESERVE};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::path::Path;
 
 /// The free space by member ID, for `etcd_maintenance`. It lacks members whose host was not inspected.
 pub(crate) type Spaces = BTreeMap<String, Option<Space>>;
@@ -44,6 +46,7 @@ pub(crate) fn disk(member: &Member, seen: &Observed) -> Option<Disk> {
         data_dir: member.data_dir.clone(),
         wal_dir: member.wal_dir.clone(),
         space: seen.space?,
+        large_wal: seen.host.large_wal,
     })
 }
 
@@ -74,6 +77,23 @@ pub(crate) fn for_joining(member: &Member, seen: &Observed, live: &Live) -> Opti
     Some(refusal!(NoSpace, member.host;
         "{directory} on {} has too little space for a new member, with a database of {} and its WAL: free at least {} there",
         member.host, size(database), at_least(lacking)))
+}
+
+/// A host and a directory in which a snapshot leaves room for a defragmentation. The directories that hosts list first are preferred.
+pub(crate) fn for_snapshot<'a>(
+    hosts: impl Iterator<Item = (&'a Member, &'a Observed)>,
+    live: &Live,
+) -> Option<(&'a Member, &'a Path)> {
+    let snapshot = u64::try_from(largest_database(live)?).ok()?;
+    let in_use = live.members.iter().filter_map(|listed| Some(listed.status.as_ref()?.db_size_in_use)).max()?;
+
+    let places =
+        hosts.flat_map(|(member, seen)| seen.host.snapshot_room.iter().enumerate().map(move |place| (member, place)));
+    let spare = places.filter_map(|(member, (rank, room))| {
+        let copy = if room.shares_data_disk { space::defragmented(in_use) } else { 0 };
+        Some((rank, Reverse(room.bytes.checked_sub(snapshot + copy)?), member, room.dir.as_path()))
+    });
+    spare.min_by_key(|(rank, spare, ..)| (*rank, *spare)).map(|(.., member, dir)| (member, dir))
 }
 
 /// The announcement of a snapshot.

@@ -66,6 +66,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
             .unwrap_or("etcd-cluster");
         let mut due: Vec<_> = members.into_iter().filter(|(_, _, instance)| !instance.managed).collect();
         findings.problems.extend(comparison::problems(cluster, &due, &request.desired));
+        findings.problems.extend(crate::displaced::refusal(cluster, &status.seen).filter(|_| !due.is_empty()));
         let Some(live) = status.live.as_ref().filter(|_| !due.is_empty()) else {
             findings.problems.extend(status.outage().into_iter().filter(|_| !due.is_empty()));
             continue;

@@ -50,6 +50,8 @@ mod report;
 mod request;
 /// The small buckets of a database.
 mod tables;
+/// The snapshot of the member with the newest log.
+mod whole_log;
 /// Zeroed sectors within values.
 mod zeros;
 

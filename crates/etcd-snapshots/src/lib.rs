@@ -20,6 +20,8 @@ pub mod keys;
 pub mod origin;
 /// The options of the state `saved`.
 mod params;
+/// The state `replayed`.
+mod replayed;
 /// The state `restored`.
 mod restore;
 /// The state `saved`.
@@ -36,6 +38,7 @@ pub mod unpack;
 mod verified;
 
 pub use params::Save;
+pub use replayed::Replay;
 pub use restore::Restore;
 pub use save::{Saved, Written, delete, save};
 
@@ -51,6 +54,7 @@ use verified::verify;
 #[expect(missing_docs, reason = "the table of the module describes them")]
 pub enum Params {
     Saved(Save),
+    Replayed(Replay),
     Listed(keys::Params),
     Compared(keys::Params),
     Verified { path: PathBuf, without_hash: bool },
@@ -65,6 +69,7 @@ pub enum Params {
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     match params {
         Params::Saved(params) => block_on(save(&params, context)).map(|(saved, rest)| rest.with("snapshot", saved)),
+        Params::Replayed(params) => replayed::replay(&params, context),
         Params::Listed(params) => keys::list(&params),
         Params::Compared(params) => keys::compare(&params),
         Params::Verified { path, without_hash } => verify(&path, without_hash),

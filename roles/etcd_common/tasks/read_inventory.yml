@@ -37,6 +37,7 @@
         configures: _etcd_configures
         repairs: _etcd_repairs
         run_tags: ansible_run_tags
+        only_tags: _etcd_only_tags
         skip_tags: ansible_skip_tags
         resolved: _etcd_resolved
         round: _etcd_round

@@ -4,6 +4,7 @@
     log: true
     examine: true
     logins: true
+    snapshot_dirs: ["{{ _etcd_parsed_backup_dir }}", "{{ _etcd_parsed_data }}/snapshots"]
     copies: "{{ _etcd_member.copies }}"
   # Hosts that are down, or where nothing can be started, are part of the diagnosis.
   ignore_unreachable: true

@@ -21,6 +21,7 @@
     members: "{{ etcd_rm_members | default(omit) }}"
     steps: "{{ _etcd_inventory.steps }}"
     all: "{{ _etcd_removes_all | default(false) }}"
+    without_limit: "{{ ansible_limit is not defined }}"
     monitors: "{{ groups.infra | default([]) }}"
     targets: "{{ _etcd_inventory.targets }}"
     read: {observed: _etcd_remove_seen, outside: _etcd_asked}

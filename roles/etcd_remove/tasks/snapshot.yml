@@ -14,13 +14,3 @@
   any_errors_fatal: true
   register: _etcd_remove_saved
   tags: [always, etcd_snapshot]
-
-- name: Report where the last snapshot is
-  ansible.builtin.debug:
-    msg: "cluster {{ item.item.cluster }} is saved in {{ item.snapshot.path }} on {{ item.item.host }}"
-  loop: "{{ _etcd_remove_saved.results }}"
-  loop_control:
-    label: "{{ item.item.cluster }}"
-  run_once: true
-  when: not ansible_check_mode
-  tags: [always, etcd_snapshot]

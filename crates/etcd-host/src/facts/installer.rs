@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 const MANIFESTS: [&str; 2] = ["etc/kubernetes/manifests", "var/lib/rancher/rke2/agent/pod-manifests"];
 const K3S_DATA: &str = "var/lib/rancher/k3s/server/db/etcd";
 /// The data directories of kubeadm and Kubespray, of Debian's package, and of the rpms.
-const USUAL_DATA: [&str; 3] = ["var/lib/etcd", "var/lib/etcd/default", "var/lib/etcd/default.etcd"];
+pub const USUAL_DATA: [&str; 3] = ["var/lib/etcd", "var/lib/etcd/default", "var/lib/etcd/default.etcd"];
 
 /// Where Docker and Podman have their volumes.
 const VOLUMES: [&str; 2] = ["var/lib/docker/volumes", "var/lib/containers/storage/volumes"];

@@ -69,6 +69,11 @@ pub(crate) fn observe(params: &Params) -> Host {
         old_systemd: systemd::version().filter(|version| *version < systemd::OLDEST),
         paths: access::observe(&params.data_dir, params.wal_dir.as_deref(), binary.as_deref()),
         untrusted: fapolicyd::observe(binary.as_deref()),
+        snapshot_room: params
+            .snapshot_dirs
+            .iter()
+            .filter_map(|dir| etcd_host::space::for_snapshot(dir, &params.data_dir))
+            .collect(),
         automatic_reboot: params.timers.then(unattended::automatic_reboot).flatten(),
         ..etcd_host::facts::observe(&wanted, &unit, supervised)
     };
@@ -83,6 +88,11 @@ pub(crate) fn observe(params: &Params) -> Host {
         facts.stopped = stopped_members(params, &facts);
         let directories = facts.stopped.iter().map(|stopped| stopped.data_dir.clone());
         facts.describable = directories.filter(|path| etcd_supervisor::of_data(path).supervised().is_some()).collect();
+    }
+    // Our unit does not start without its data, but that of another installer creates a cluster.
+    let is_created = facts.has_other_installer() && data.identity().is_some_and(|identity| identity.by_etcd);
+    if is_created || matches!(data, DataDir::Absent) {
+        facts.displaced = super::displaced::observe(&params.data_dir);
     }
     let unmounted = unmounted.or_else(|| own.unmounted(params, &data));
     let client_urls = Started::read(&params.files).client_urls;

@@ -39,6 +39,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
             "With O(hash), databases above 4 MiB are compared by snapshots, each saved for a moment in the first of these that has room.",
             "Writes then do not wait, and the hashes are not those of etcdctl.",
         ]).default(Default::Strs(&[])),
+        Opt::new("snapshot_dirs", Kind::List(&Kind::Path), &["Report how much room each of these directories has for a snapshot."]).default(Default::Strs(&[])),
         Opt::new("password_file", Kind::Path, &["If this file has another password than O(login_password), O(logins) is implied. If the member rejects the password, O(configuration) leaves the file out."]),
         Opt::new("metrics", Kind::Bool, &["Return the metrics of the host's own member, and the hash of its keys, as text."]).default(Default::Bool(false)),
         Opt::new("wait", Kind::Bool, &["Wait first, at most O(timeout), while another run adds, removes or restarts a member of the cluster. It continues on its host if its controller was killed."])

@@ -8,7 +8,7 @@ use etcd_advice::{Command, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, ClusterView, Health};
 use etcd_facts::Tried;
-use etcd_host::startup;
+use etcd_host::{space, startup};
 use etcd_supervisor::{Exit, Log, Phase, State, Supervisor};
 use etcd_wait::Wait;
 use std::time::Duration;
@@ -167,7 +167,7 @@ impl Start<'_> {
             return Trouble::Loading(tried(Failure::new(Fault::Timeout, msg), false, true));
         }
 
-        let logged = cause_in_log(&lines, self.advised_host(state));
+        let logged = self.cause(state, &lines);
         let see = if lines.is_empty() { format!("; see {source}") } else { String::new() };
         let msg = format!("{name} is {status} but the member does not serve in time: {}{logged}{see}", cause.msg);
         let kind = if cause.kind == ErrorKind::Unreachable { ErrorKind::Timeout } else { cause.kind };
@@ -178,9 +178,19 @@ impl Start<'_> {
         let (name, status) = (self.supervisor.name(), &state.status);
         let Log { lines, source, supervisor } = self.supervisor.log(state);
 
-        let logged = cause_in_log(&lines, self.advised_host(state));
+        let logged = self.cause(state, &lines);
         let msg = format!("{name} does not stay up ({supervisor}: {status}){logged}; see {source}");
         tried(Failure::new(Fault::Io, msg), startup::is_damaged(&lines), false)
+    }
+
+    /// What the log gives as the cause, and for a full disk, whether the WAL has filled it.
+    fn cause(&self, state: &State, lines: &[String]) -> String {
+        let logged = cause_in_log(lines, self.advised_host(state));
+        let wal = space::large_wal(&self.params.data_dir, self.params.wal_dir.as_deref());
+        match wal.filter(|_| startup::lacks_space(lines)) {
+            Some(wal) => format!("{logged}; {}", wal.explanation()),
+            None => logged,
+        }
     }
 
     /// The host, if runs that change its configuration can be advised. A failed takeover puts the old unit back.

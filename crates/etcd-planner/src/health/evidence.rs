@@ -1,7 +1,7 @@
 //! The facts that the checks read. Each collector fills in what it can get.
 
 use super::{CERTIFICATE_WARNING_DAYS, FULL, SECONDS_PER_DAY, WORTH, Witness};
-use etcd_facts::{Backups, Fact, Facts, Hashes, Live, LiveMember, Space, Timer};
+use etcd_facts::{Backups, Fact, Facts, Hashes, Live, LiveMember, Space, Timer, WalSize};
 use etcd_report::status::{MemberStatus, Role};
 use std::collections::BTreeMap;
 
@@ -92,6 +92,8 @@ pub struct Disk {
     pub wal_dir: Option<String>,
     /// The free bytes.
     pub space: Space,
+    /// The size of its WAL, if that takes most of the space of its data.
+    pub large_wal: Option<WalSize>,
 }
 
 /// The jobs and the clock of a host.

@@ -78,12 +78,15 @@ impl Disk {
     }
 
     fn describe(&self, directory: &str, bytes: u64, file: &str) -> String {
+        let has_wal = self.space.wal.is_none() || directory != self.data_dir;
+        let cause = self.large_wal.filter(|_| has_wal).map(|wal| format!("; {}", wal.explanation()));
         format!(
-            "the disk of {directory} on {} has only {} free, and {} exits when it has no space for {file}: free at least {} there, or enlarge the disk",
+            "the disk of {directory} on {} has only {} free, and {} exits when it has no space for {file}: free at least {} there, or enlarge the disk{}",
             self.host,
             free(bytes),
             self.member,
-            at_least(WAL_RESERVE - bytes)
+            at_least(WAL_RESERVE - bytes),
+            cause.unwrap_or_default()
         )
     }
 }

@@ -2,6 +2,7 @@
 
 use super::request::Request;
 use super::tasks::DataOwner;
+use crate::displaced;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, hosts_unseen, read};
 use etcd_advice::{Command, Findings, Playbook, Refusal};
@@ -102,6 +103,19 @@ impl<'a> ClusterRecovery<'a> {
             .members
             .iter()
             .filter(|member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id))
+    }
+
+    /// The data that the members do not use, unless the user has said with which data to continue.
+    pub(super) fn displaced(&self) -> Option<Refusal> {
+        let is_named = !self.request.from.is_empty() || !self.request.snapshot.is_empty();
+        let refusal =
+            displaced::refusal(self.cluster, &self.seen).filter(|_| !is_named && !self.request.has_repaired())?;
+        let restore = if self.live.is_some() {
+            self.restore("FILE")
+        } else {
+            Playbook::Recover.run().set("etcd_snapshot", "FILE")
+        };
+        Some(refusal.or("to restore a snapshot instead:", restore))
     }
 
     /// The message about a missing mount, if the member's data may be on it.

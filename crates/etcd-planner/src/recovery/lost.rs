@@ -21,6 +21,9 @@ impl ClusterRecovery<'_> {
         if let Some(result) = self.salvaged() {
             return Vec::from_iter(result.map(|accepted| self.restore_salvaged(accepted, recovery)).err());
         }
+        if let Some(problems) = self.readdress(recovery) {
+            return problems;
+        }
         // Starting members would only fail, with errors that look like damage.
         if let Some(problem) = Moved::of(self.cluster, &self.seen).all().filter(|_| self.request.snapshot.is_empty()) {
             return vec![problem];

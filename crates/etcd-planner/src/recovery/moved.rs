@@ -1,10 +1,11 @@
-//! Members of another tool whose host has another address. That tool changes their settings and certificates, but the
+//! Members whose host has another address. Role `etcd` or their own tool changes their settings and certificates, but the
 //! peer URL is in the cluster's data.
 
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains};
 use super::tasks::{Action, Recovery};
 use crate::live::Listing;
+use crate::moved::Moved;
 use crate::observed::Live;
 use etcd_advice::{Refusal, refusal};
 use etcd_cluster::guard::quorum;
@@ -36,6 +37,36 @@ impl ClusterRecovery<'_> {
             recovery.add(Action::MoveMember, host, "change its peer URL");
         }
         !moved.is_empty()
+    }
+
+    /// Plans to give our members the files for their new addresses, and to salvage their data, which the next pass restores there.
+    /// Returns the problems, or `None` if the cluster does not need that, or the user has to ask for it.
+    pub(super) fn readdress(&self, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
+        let moved = Moved::of(self.cluster, &self.seen);
+        let is_wanted =
+            self.cluster.is_forced(Force::Salvage) || moved.is_certain() && self.request.snapshot.is_empty();
+        if !(moved.needs_restore() && is_wanted && self.request.from.is_empty()) {
+            return None;
+        }
+        // A restore is for one cluster.
+        if self.request.clusters.len() > 1 {
+            return moved.while_down().map(|problem| vec![problem]);
+        }
+
+        let remains = match self.remains() {
+            Ok(remains) => remains,
+            Err(problem) => return Some(vec![problem]),
+        };
+        let name = &self.cluster.name;
+        let cause = format!("the members of cluster {name} look for each other at addresses that they no longer have");
+        let problems = self.salvage_because(cause, &remains, recovery);
+        if problems.is_empty() {
+            recovery
+                .intends
+                .push(format!("cluster {name}: first write the new addresses into its files and certificates"));
+            self.cluster.hosts.iter().for_each(|host| recovery.add(Action::Readdress, host, "write its new address"));
+        }
+        Some(problems)
     }
 
     /// Without a quorum, only a restore changes peer URLs. `None` unless the old ones are why there is none.

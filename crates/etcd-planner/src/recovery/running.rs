@@ -212,12 +212,28 @@ impl ClusterRecovery<'_> {
             return;
         }
         recovery.found.push(found);
+        self.save_history(live, recovery);
         recovery.intends.push(format!(
             "cluster {name}: compact to the newest revision, which deletes earlier values of keys; defragment the members one by one, the leader last; then disarm the alarm if there is enough space"
         ));
         recovery.disks.insert(name.clone(), room::spaces(self.cluster, &self.seen, live));
         recovery.add(Action::FreeSpace, delegate, "compact, defragment and disarm NOSPACE");
         recovery.space.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
+    }
+
+    /// Plans a snapshot with the earlier values that a compaction deletes. Without room for one, writes matter more.
+    fn save_history(&self, live: &Live, recovery: &mut Recovery) {
+        let name = &self.cluster.name;
+        let serving = self.members_seen().filter(|(_, seen)| seen.serving);
+        let Some((member, dir)) = room::for_snapshot(serving, live) else {
+            recovery.found.push(format!("no host of cluster {name} has room for a snapshot before the compaction"));
+            return;
+        };
+
+        recovery.intends.push(format!("cluster {name}: save a snapshot in {} on {}", dir.display(), member.host));
+        let step = recovery.steps.add(Action::Snapshot, &member.host);
+        step.changes("save a snapshot", "").announce(room::saving(Some(live)));
+        recovery.snapshot_dirs.insert(member.host.clone(), dir.to_owned());
     }
 }
 

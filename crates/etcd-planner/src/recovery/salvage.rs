@@ -39,6 +39,17 @@ impl ClusterRecovery<'_> {
 
     /// Stops all members, and salvages their data on the host that has the newest.
     pub(super) fn salvage(&self, remains: &Remains<'_>, recovery: &mut Recovery) -> Vec<Refusal> {
+        let cause = format!("cluster {} has no quorum of members with sound data", self.cluster.name);
+        self.salvage_because(cause, remains, recovery)
+    }
+
+    /// Plans the salvage, and reports this as the reason for it.
+    pub(super) fn salvage_because(
+        &self,
+        cause: String,
+        remains: &Remains<'_>,
+        recovery: &mut Recovery,
+    ) -> Vec<Refusal> {
         let name = &self.cluster.name;
         if let Some(problem) = restoring::without(&hosts_unseen(self.cluster, &self.seen).collect_vec()) {
             return vec![problem];
@@ -54,7 +65,7 @@ impl ClusterRecovery<'_> {
         let Some((worker, _)) = with_data.iter().max_by_key(|found| (can_apply(found), found.1.newness())) else {
             return Vec::new();
         };
-        recovery.found.push(format!("cluster {name} has no quorum of members with sound data"));
+        recovery.found.push(cause);
         recovery.found.extend(remains.damaged.iter().map(|found| self.damage_of(*found)));
 
         let failed = with_data.iter().filter(|(_, seen)| !seen.logged_failure().is_empty());

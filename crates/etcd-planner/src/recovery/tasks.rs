@@ -11,6 +11,7 @@ use etcd_facts::Tried;
 use itertools::Itertools;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 
 /// What a step does, in the order in which a pass does it. The role has a file of tasks with each name.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,6 +24,8 @@ pub(super) enum Action {
     RepairLogins,
     ResetPassword,
     MoveMember,
+    /// Write the files and certificates of members that all have new addresses.
+    Readdress,
     /// Before the API servers start, because nothing would show an interrupted run that it is still due afterwards.
     RestartKubelets,
     StartControlPlane,
@@ -43,6 +46,8 @@ pub(super) enum Action {
     Leave,
     /// Late, so that the alarm remains while any member may have wrong data.
     Disarm,
+    /// Save the earlier values of keys, which the next step deletes.
+    Snapshot,
     FreeSpace,
     Join,
     JoinSupervised,
@@ -91,6 +96,8 @@ pub(crate) struct Recovery {
     pub(super) aside: BTreeMap<String, DataOwner>,
     /// Clusters that have to free space.
     pub(super) space: Vec<Delegation>,
+    /// The hosts that save a snapshot of those clusters first, and where.
+    pub(super) snapshot_dirs: BTreeMap<String, PathBuf>,
     /// The free space of their members, by cluster.
     pub(super) disks: BTreeMap<String, Spaces>,
     /// The cluster that role `etcd_restore` restores from the snapshot. Empty if there is none.

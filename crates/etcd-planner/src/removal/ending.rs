@@ -1,10 +1,11 @@
 //! Plans the removal of a whole cluster. Checks that no member is left behind and no client uses it, and takes a last snapshot.
 
 use super::{ClusterRemoval, Removal, labels};
-use crate::observed::{in_use, most_common};
+use crate::observed::{Observed, in_use, most_common};
 use crate::own;
 use crate::steps::Delegation;
 use etcd_advice::{Code, Command, Findings, Playbook, Refusal, refusal};
+use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::Peer;
 use etcd_facts::{DataState, Force, Member};
 
@@ -16,12 +17,9 @@ impl ClusterRemoval<'_> {
         findings.problems.extend(in_use(Code::RemoveInUse, self.cluster, &self.seen, "remove it"));
         let token = own::token(self.cluster, self.seen.values(), false).unwrap_or_else(|| self.cluster.name.clone());
         let founding = own::founding_id(self.cluster, &token);
-        findings.problems.extend(self.foreign_data(self.id().or_else(|| most_common(&self.seen, &founding))));
-        match self.saved_from() {
-            Ok(Some(host)) => removal.snapshots.push(Delegation { cluster: self.cluster.name.clone(), host }),
-            Ok(None) => {}
-            Err(problem) => findings.problems.push(problem),
-        }
+        let id = self.id().or_else(|| most_common(&self.seen, &founding));
+        findings.problems.extend(self.foreign_data(id));
+        findings.problems.extend(self.save(id, removal).err());
         removal.hosts.extend(self.going().map(|member| (member.host.clone(), self.host(member, true, true))));
     }
 
@@ -56,22 +54,50 @@ impl ClusterRemoval<'_> {
         })
     }
 
-    /// The host that takes the last snapshot: that of the leader, or else of another healthy member.
-    fn saved_from(&self) -> Result<Option<String>, Refusal> {
+    /// Plans the last snapshot of the cluster with this ID: from a member that serves, or else from the data of the stopped ones.
+    fn save(&self, id: Option<&str>, removal: &mut Removal) -> Result<(), Refusal> {
         let wants = self.request.saves() && self.going().any(|member| member.saves);
         let holds = self.seen.values().any(|seen| seen.data.state == DataState::Member);
         if !wants || !holds {
-            return Ok(None);
+            return Ok(());
         }
+
+        let with_data = self.seen.iter().filter(|(_, seen)| seen.data.cluster_id.as_deref() == id);
+        let with_data = Vec::from_iter(with_data.map(|(host, _)| (*host).to_owned()));
+        match self.saving_host() {
+            Some(host) => removal.snapshots.push(Delegation { cluster: self.cluster.name.clone(), host }),
+            None if self.can_save_data(&with_data) => {}
+            None => return Err(self.unsaved()),
+        }
+        removal.logs.extend(with_data);
+        Ok(())
+    }
+
+    /// The host of the leader, or else of another healthy member.
+    pub(super) fn saving_host(&self) -> Option<String> {
         let leader = self.roster.as_ref().and_then(|roster| roster.leader);
         let leads = |member: &Member| self.peer(member).is_some_and(|peer| Some(peer.id) == leader);
         let serves = |member: &&Member| self.seen.get(member.host.as_str()).is_some_and(|seen| seen.serving);
-        let host = self.going().filter(serves).max_by_key(|member| leads(member));
-        host.map(|member| Some(member.host.clone())).ok_or_else(|| {
-            refusal!(NoLastSnapshot, self.cluster.name, converge = Playbook::Etcd,
-                option = Command::again().set("etcd_rm_snapshot", false);
-                "no member of cluster {} serves, so its last snapshot cannot be taken: start the cluster first ({converge}); to remove it without a snapshot, or if an interrupted run has taken it: {option}",
-                self.cluster.name)
-        })
+        self.going().filter(serves).max_by_key(|member| leads(member)).map(|member| member.host.clone())
+    }
+
+    /// Whether these hosts have a majority's data, and so every acknowledged write, with no etcd on it once the run has stopped them.
+    fn can_save_data(&self, hosts: &[String]) -> bool {
+        let is_usable = |seen: &Observed| {
+            seen.data.had_leader && seen.version.is_some() && (self.request.stops() || !seen.is_active())
+        };
+        let voters = Vec::from_iter(self.going().filter(|member| self.cluster.votes(member)));
+        let usable = voters.iter().filter(|member| {
+            hosts.contains(&member.host) && self.seen.get(member.host.as_str()).is_some_and(is_usable)
+        });
+        usable.count() >= quorum(voters.len())
+    }
+
+    fn unsaved(&self) -> Refusal {
+        refusal!(NoLastSnapshot, self.cluster.name, recover = Playbook::Recover,
+            option = Command::again().set("etcd_rm_snapshot", false);
+            "no member of cluster {} serves, and no majority has its data, so its last snapshot cannot be taken: repair the cluster \
+             first ({recover}); to remove it without a snapshot, or if an interrupted run has taken it: {option}",
+            self.cluster.name)
     }
 }

@@ -26,6 +26,8 @@ pub(super) enum Action {
     Restart,
     Leave,
     Stop,
+    /// Read the logs of the stopped members, and plan how the last snapshot gets their latest writes.
+    CompleteSnapshot,
     DeleteData,
     /// Delete configuration, certificates and units.
     Clean,
@@ -36,12 +38,18 @@ impl ClusterRemoval<'_> {
     /// Adds the steps for what was decided about the cluster and its hosts.
     pub(super) fn steps(&self, removal: &mut Removal) {
         let last_known = self.last_known(removal).map(|member| member.host.as_str());
-        let Removal { steps, hosts, leaving, snapshots, results, .. } = removal;
+        let Removal { steps, hosts, leaving, snapshots, logs, results, .. } = removal;
         let name = &self.cluster.name;
         for snapshot in snapshots.iter().filter(|snapshot| snapshot.cluster == *name) {
             let step = steps.add(Action::Snapshot, &snapshot.host);
             step.changes("save a last snapshot", format!("cluster {name} will be removed"))
                 .announce(room::saving(self.view));
+        }
+        let is_saved = snapshots.iter().any(|snapshot| snapshot.cluster == *name);
+        for (turn, host) in logs.iter().filter(|host| self.cluster.hosts.contains(host)).enumerate() {
+            let row =
+                Row::new(name, "save a last snapshot of the members' data", format!("cluster {name} will be removed"));
+            steps.add(Action::CompleteSnapshot, host).rows((!is_saved && turn == 0).then_some(row));
         }
         let leaving: Vec<_> = leaving.iter().filter(|leaving| leaving.cluster == *name).collect();
         for leaving in &leaving {
@@ -90,7 +98,7 @@ impl ClusterRemoval<'_> {
             steps.add(action, host).rows(changes.then(|| Row::new(host, what, why)));
         };
         let (all, tags) = (self.request.all, self.request.steps);
-        if all || tags.stop {
+        if self.request.stops() {
             add(Action::Stop, "stop and disable etcd", runs(seen) || seen.unit.unit_file_state == "enabled");
         }
         let Some(member) = self.going().find(|member| going.gone && member.host == host) else { return };

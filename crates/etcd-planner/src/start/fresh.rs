@@ -96,6 +96,9 @@ impl ClusterStart<'_> {
                 of(&former[0]), own.name, own.data_dir.display()));
         }
 
+        if let Some(displaced) = crate::displaced::refusal(self.cluster, &self.seen) {
+            return Some(displaced.or("to create a new, empty cluster anyway:", Force::Bootstrap));
+        }
         Some(refusal!(FormerMember, self.cluster.name, recover = Playbook::Recover,
             restore = Playbook::Restore.run().set("etcd_snapshot", "FILE"), force = Force::Bootstrap;
             "{} of cluster {} had data in {}, which is missing, and a new cluster would be empty: mount the disk with the data, and etcd starts by itself; if the data is lost on some of the hosts: {recover}; if it is lost on all of them, restore a snapshot: {restore}; to create a new, empty cluster anyway: {force}",

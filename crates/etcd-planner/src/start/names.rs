@@ -6,7 +6,7 @@ use crate::moved::Moved;
 use crate::observed::{Live, LiveMember, Observed};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::Member;
+use etcd_facts::{Force, Member};
 use itertools::Itertools;
 
 impl ClusterStart<'_> {
@@ -65,7 +65,8 @@ impl ClusterStart<'_> {
             let all = self.outside().next().is_none() || self.seen.values().any(Observed::looked);
             // A restore needs the new addresses in the files.
             let moved = Moved::of(self.cluster, &self.seen);
-            return Vec::from_iter(moved.while_down().filter(|_| all && (self.scope.starts || !moved.is_final())));
+            let is_meant = moved.is_final() || self.cluster.is_forced(Force::Salvage);
+            return Vec::from_iter(moved.while_down().filter(|_| all && (self.scope.starts || !is_meant)));
         };
         let moved = self.with_data().filter_map(|(member, seen)| {
             let known = live.by_id(seen.data.member_id.as_deref()).filter(|known| !known.peer_urls.is_empty())?;

@@ -30,9 +30,7 @@ impl Inventory for Described<'_> {
         let name = &cluster.name;
         let recover = Playbook::Recover.run().limit(name);
         match remedy {
-            Remedy::KeepOneCluster => format!(
-                "decide which one to keep; on the hosts of the others, stop etcd and move its data directory; then run {recover}"
-            ),
+            Remedy::KeepOneCluster => format!("decide which one to keep; {recover} says how"),
             Remedy::ReplaceMembers(_) => format!("{recover} repairs that, or says what it needs"),
             Remedy::ChooseData => format!("{recover} compares them again, and says what it needs"),
             Remedy::RestoreVoters => format!("bring the others back; {recover} repairs them, or says what they need"),

@@ -29,6 +29,10 @@ impl ClusterStatus<'_> {
             needs.extend(messages.into_iter().map(|message| Finding::new(code, urgency, message)));
         };
 
+        // First, because it is the cause of an outage, and a cluster that started empty has no other finding.
+        let displaced = crate::displaced::refusal(self.cluster, &self.seen);
+        add(Check::Members, Urgency::Critical, Refusal::messages(displaced.as_slice()));
+
         let (outage, alarms) = (self.outage(), self.alarms());
         let by_hand = Vec::from_iter(hosts::manual_repair(self.cluster, &self.seen));
         for cause in &outage {

@@ -39,13 +39,13 @@ fn note_other(index: &mut Index, parent: &str, name: &str, size: u64) {
     }
 }
 
-/// Scheduled backups have the first half of the cluster's ID. Those before an upgrade, a takeover, a stop or a removal have all of it.
+/// Scheduled backups have the first half of the cluster's ID. Those before an upgrade, a takeover, a stop, a compaction or a removal have all of it.
 fn indexed(cluster: &str, parent: &str, name: &str, size: u64) -> Option<Indexed> {
     let (stem, lineage, entry) = Lineage::split(name)?;
     let kind = stem.strip_suffix(cluster)?;
     // Otherwise, the last snapshot of a removed cluster etcd-pg would count as a backup of pg.
     let digits = name[stem.len() + 1..].find('-')?;
-    let kinds: &[&str] = if digits == 8 { &["etcd-"] } else { &["upgrade-", "takeover-", "stop-", ""] };
+    let kinds: &[&str] = if digits == 8 { &["etcd-"] } else { &["upgrade-", "takeover-", "stop-", "compaction-", ""] };
     if !kinds.contains(&kind) {
         return None;
     }

@@ -6,12 +6,16 @@ mod durable;
 mod interrupted;
 /// Expired snapshots.
 mod kept;
+/// Saving a stopped member.
+mod replayed;
 /// Restoring data directories.
 mod restored;
 /// Saving, with all versions of etcd.
 mod saved;
 /// Refusals.
 mod trouble;
+/// Restoring a cluster without keys.
+mod without_keys;
 
 use ansible_protocol::Failure;
 use etcd_modules::EtcdSnapshot;

@@ -316,11 +316,11 @@ fn mistyped_members_are_refused() {
 #[test]
 fn a_cluster_is_not_removed_without_a_last_snapshot() {
     let down = |member: &mut Member| member.serves = false;
-    let scene = Scene::new(3, &[0, 1, 2]).with(0, down).with(1, down).with(2, down);
+    let empty = |member: &mut Member| (member.serves, member.started) = (false, false);
+    let scene = Scene::new(3, &[0, 1, 2]).with(0, down).with(1, empty).with(2, empty);
     scene.refused(&[Code::NoLastSnapshot], &["-e etcd_rm_snapshot=false"]);
     assert!(scene.set("etcd_rm_snapshot", json!(false)).plan().is_ok());
     // Without data there is nothing to save.
-    let empty = |member: &mut Member| (member.serves, member.started) = (false, false);
     assert!(Scene::new(2, &[0, 1]).with(0, empty).with(1, empty).plan().is_ok());
 }
 
@@ -360,8 +360,9 @@ fn members_missing_in_the_inventory_are_removed_by_name() {
 fn a_refusal_has_the_right_kind() {
     let failure = Scene::new(3, &[0]).with(2, |member| member.serves = false).plan().unwrap_err();
     assert_eq!(failure.kind, ErrorKind::QuorumRisk);
-    let stopped =
-        (0..3).fold(Scene::new(3, &[0, 1, 2]), |scene, index| scene.with(index, |member| member.serves = false));
+    let stopped = (0..3).fold(Scene::new(3, &[0, 1, 2]), |scene, index| {
+        scene.with(index, |member| (member.serves, member.started) = (false, index == 0))
+    });
     assert_eq!(stopped.plan().unwrap_err().kind, ErrorKind::Conflict);
 }
 

@@ -19,8 +19,12 @@ mod connections;
 mod consumers;
 /// Jobs, and differences from the inventory.
 mod desired;
+/// Data beside the data directories.
+mod displaced;
 /// Creating and joining clusters.
 mod founding;
+/// Full databases and full disks.
+mod full_disks;
 /// TLS and authentication that a cluster gets, or would lose.
 mod hardening;
 /// Snapshots of several clusters with one name.
@@ -35,6 +39,8 @@ mod input;
 mod inventory;
 /// kubeadm's static pods, and API servers beside other members.
 mod kubernetes;
+/// The last snapshot of a removed cluster.
+mod last_snapshot;
 /// Members that stay learners.
 mod learners;
 /// `etcd-maintain.yml` and `etcd-status.yml`.
@@ -63,6 +69,8 @@ mod restore;
 mod root_password;
 /// The inventory and the command line of a run.
 mod run;
+/// Members that each have a cluster of their own.
+mod split;
 /// The steps of `etcd.yml`.
 mod steps;
 mod timelines;

@@ -12,7 +12,7 @@ fn new_address(host: &str) -> String {
 
 /// A cluster of these hosts that is down, because they have other addresses. The inventory has the new ones.
 fn renumbered(hosts: &[&str]) -> Run {
-    let mut run = Run::on("healthy").edit(|host, facts| {
+    let mut run = crate::advice::situation("healthy").edit(|host, facts| {
         (facts["serving"], facts["cluster"]) = (json!(false), Value::Null);
         facts["cluster_error"] = json!({ "kind": "unreachable", "reason": "connection refused" });
         facts["unit"]["active_state"] = json!("failed");
@@ -33,12 +33,26 @@ fn the_only_member_moves_with_its_data() {
 }
 
 #[test]
+fn a_recovery_brings_back_members_that_have_all_moved() {
+    let plan = renumbered(&HOSTS).recover().accepted();
+    assert_eq!(crate::steps::in_role("etcd_recover", &plan["steps"], FIRST), ["pause", "readdress", "stop", "salvage"]);
+}
+
+#[test]
+fn a_recovery_moves_members_to_another_port_only_on_request() {
+    let run = crate::advice::situation("stopped").set(json!({ "etcd_peer_port": 2480 }));
+    run.recover().refused(&[Code::AddressChanged], &["./etcd-recover.yml -l etcd -e etcd_force=salvage"]);
+    run.tags(&["etcd_config"]).converge().refused(&[Code::AddressChanged], &["-e etcd_force=salvage"]);
+
+    let forced = run.force("salvage");
+    assert_eq!(etcd_plans::hosts_of(&forced.recover().accepted(), "readdress"), json!(HOSTS));
+    forced.tags(&["etcd_config"]).converge().accepted();
+}
+
+#[test]
 fn several_members_get_their_addresses_before_a_restore() {
     let run = renumbered(&HOSTS);
-    run.converge().refused(
-        &[Code::AddressChanged],
-        &["the inventory moves members", "./etcd.yml -l etcd -t etcd_config && ./etcd-restore.yml"],
-    );
+    run.converge().refused(&[Code::AddressChanged], &["the inventory moves members", "./etcd-recover.yml -l etcd"]);
     run.tags(&["etcd_config"]).converge().accepted();
     run.restore("good").refused(
         &[Code::AddressNotConfigured],

@@ -42,7 +42,7 @@ impl Run {
         let (hosts, members) = (self.play_hosts(), self.variable("etcd_rm_members"));
         let ends = inventory["removal"]["ends"] != json!([]) && members.is_null();
         let options = json!({
-            "state": "remove", "hosts": hosts, "members": members, "steps": inventory["steps"], "targets": inventory["targets"],
+            "state": "remove", "hosts": hosts, "without_limit": !self.is_limited(), "members": members, "steps": inventory["steps"], "targets": inventory["targets"],
             "outside": self.registered(&names(&inventory["removal"]["ask"]), "member"),
         });
         plan(&inventory, self.registered(&hosts, if ends { "usage" } else { "member" }), &options)

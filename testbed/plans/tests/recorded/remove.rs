@@ -45,8 +45,31 @@ fn a_cluster_with_a_running_member_on_an_unreachable_host() {
 }
 
 #[test]
-fn a_stopped_cluster_has_no_last_snapshot() {
-    let run = Run::on("stopped");
+fn a_stopped_cluster_is_saved_from_its_data() {
+    let plan = Run::on("stopped").remove().accepted();
+    let steps = crate::steps::in_role("etcd_remove", &plan["steps"], FIRST);
+    assert_eq!(steps, ["stop", "complete_snapshot", "delete_data", "clean"]);
+}
+
+#[test]
+fn several_clusters_are_removed_only_with_a_limit() {
+    let names = HOSTS.into_iter().zip(["red", "green", "blue"]);
+    let run = names
+        .fold(crate::advice::situation("fresh"), |run, (host, name)| run.set_on(host, json!({ "etcd_cluster": name })));
+
+    run.remove().refused(&[Code::SeveralClusters], &["the clusters blue and green and red", "-l blue", "-l all"]);
+    run.limit(&HOSTS).remove().accepted();
+    run.tags(&["etcd_deregister"]).remove().accepted();
+}
+
+#[test]
+fn a_minority_of_stopped_members_has_no_last_snapshot() {
+    let run = Run::on("stopped").edit(|host, facts| {
+        if host != FIRST {
+            let data = &mut facts["data"];
+            (data["state"], data["member_id"], data["cluster_id"]) = (json!("absent"), json!(null), json!(null));
+        }
+    });
     run.remove().refused(&[Code::NoLastSnapshot], &["no member of cluster etcd serves", "-e etcd_rm_snapshot=false"]);
     assert_eq!(deleted(&run.set(json!({ "etcd_rm_snapshot": "false" }))), HOSTS);
 }

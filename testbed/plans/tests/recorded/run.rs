@@ -117,6 +117,10 @@ impl Run {
         run
     }
 
+    pub(crate) fn is_limited(&self) -> bool {
+        self.limit.is_some()
+    }
+
     pub(crate) fn play_hosts(&self) -> Vec<String> {
         self.limit.clone().unwrap_or_else(|| self.hosts.keys().cloned().collect())
     }

@@ -101,7 +101,10 @@ fn the_summary_names_only_members_that_exist() {
 fn a_cluster_is_saved_before_it_is_removed() {
     let plan = Run::on("healthy").remove().accepted();
     let saves = plan["snapshots"][0]["host"].as_str().unwrap();
-    assert_eq!(in_role("etcd_remove", &plan["steps"], saves), ["snapshot", "stop", "delete_data", "clean"]);
+    assert_eq!(
+        in_role("etcd_remove", &plan["steps"], saves),
+        ["snapshot", "stop", "complete_snapshot", "delete_data", "clean"]
+    );
     says(&plan["steps"][0]["lines"], &["is saving a snapshot of a database of"]);
     says(&plan["summary"], &["done - delete the data (192.0.2.11, 192.0.2.12, 192.0.2.13)"]);
 }
@@ -152,7 +155,7 @@ fn a_member_without_data_leaves_before_it_joins() {
 }
 
 #[test_case(false, &[]; "of another role")]
-#[test_case(true, &["snapshot", "stop", "delete_data", "clean"]; "inherited")]
+#[test_case(true, &["snapshot", "stop", "complete_snapshot", "delete_data", "clean"]; "inherited")]
 fn a_tag_of_the_play_selects_all_steps_of_a_removal_or_none(selected: bool, wanted: &[&str]) {
     let plan = Run::on("healthy").tags(&["site"]).with(json!({ "selected": selected })).remove().accepted();
     let names = plan["steps"].as_array().unwrap().iter().map(|step| &step["name"]);

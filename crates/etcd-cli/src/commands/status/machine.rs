@@ -53,6 +53,7 @@ fn disk_of(running: &Running, live: &Live) -> Option<Disk> {
         data_dir: running.process.data_dir.display().to_string(),
         wal_dir: settings.and_then(|settings| Some(settings.wal_dir.as_ref()?.display().to_string())),
         space: space::observe(&running.data_dir, running.wal_dir.as_deref())?,
+        large_wal: space::large_wal(&running.data_dir, running.wal_dir.as_deref()),
     })
 }
 
@@ -64,6 +65,7 @@ fn configured_disk() -> Option<Disk> {
         data_dir: settings.data_dir.display().to_string(),
         wal_dir: settings.wal_dir.as_ref().map(|path| path.display().to_string()),
         space: space::observe(&settings.data_dir, settings.wal_dir.as_deref())?,
+        large_wal: space::large_wal(&settings.data_dir, settings.wal_dir.as_deref()),
         member: settings.name,
     })
 }

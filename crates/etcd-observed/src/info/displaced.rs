@@ -1,0 +1,53 @@
+//! Finds a member's data after its directory was renamed, or its unit has got another path. etcd then starts an empty cluster.
+
+use ansible_protocol::clock;
+use etcd_database::member;
+use etcd_facts::{DisplacedData, Listed};
+use etcd_host::facts::installer::USUAL_DATA;
+use etcd_host::files;
+use itertools::Itertools;
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+/// The databases near the data directory that have applied more entries than its own. The one that has the most is first.
+pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
+    let own = member::applied(&data_dir.join("member/snap/db")).unwrap_or(0);
+    let trees = places(data_dir).flat_map(|place| [place.join("member"), place]);
+    let trees =
+        trees.filter(|tree| tree.join("snap/db").is_file()).filter_map(|tree| tree.canonicalize().ok()).unique();
+
+    let used = data_dir.join("member").canonicalize().ok();
+    let found = trees.filter(|tree| Some(tree) != used.as_ref()).filter_map(describe);
+    found.filter(|data| data.applied > own).sorted_by_key(|data| std::cmp::Reverse(data.applied)).collect()
+}
+
+/// The directories inside, beside and above it, those with its name below another parent, and the usual ones.
+fn places(data_dir: &Path) -> impl Iterator<Item = PathBuf> {
+    let parent = files::parent(data_dir);
+    let name = data_dir.file_name().unwrap_or_default();
+    let moved_with_parent = directories(files::parent(parent)).map(move |other| other.join(name));
+    let usual = USUAL_DATA.into_iter().map(|path| Path::new("/").join(path));
+
+    directories(data_dir).chain(directories(parent)).chain([parent.to_owned()]).chain(moved_with_parent).chain(usual)
+}
+
+fn directories(parent: &Path) -> impl Iterator<Item = PathBuf> {
+    let entries = files::entries(parent).filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()));
+    entries.filter(|entry| !is_ours(&entry.file_name().to_string_lossy())).map(|entry| entry.path())
+}
+
+/// Whether a run has given a directory this name: to data that it has replaced, or to its temporary files.
+fn is_ours(name: &str) -> bool {
+    name.starts_with('.') || name.rsplit('.').next().and_then(clock::read_compact).is_some()
+}
+
+fn describe(path: PathBuf) -> Option<DisplacedData> {
+    let db = File::open(path.join("snap/db")).ok()?;
+    let written_at = jiff::Timestamp::try_from(db.metadata().ok()?.modified().ok()?).ok()?;
+    Some(DisplacedData {
+        applied: etcd_database::read_applied(&db).ok()??,
+        written_at: format!("{written_at:.0}"),
+        members: etcd_database::read_members(&db).ok()?.iter().map(Listed::from).collect(),
+        path,
+    })
+}

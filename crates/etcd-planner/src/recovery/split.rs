@@ -1,0 +1,75 @@
+//! Members that each have a cluster of their own, as when each was started or restored with only itself in `initial-cluster`.
+//! Their data cannot be merged, so the user chooses whose stays.
+
+use super::cluster::ClusterRecovery;
+use super::remains::Found;
+use super::request::Request;
+use super::tasks::Recovery;
+use crate::hosts::{self, Purpose};
+use crate::observed::read;
+use crate::restoring::under_way;
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_facts::Cluster;
+use itertools::Itertools;
+
+/// Leaves one of these clusters, which the other hosts join in the next pass. Returns the problems, or `None` if there is no such split.
+pub(super) fn first(cluster: &Cluster, request: &Request, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
+    let seen = read(cluster, &request.observed, &mut Findings::default());
+    let planner = ClusterRecovery { cluster, request, seen, live: None, view: None };
+    let (single, others): (Vec<_>, Vec<_>) = planner.members_seen().partition(|found| is_single(*found));
+
+    let has_larger = others.iter().any(|(_, facts)| facts.serving);
+    let is_replaced = !request.snapshot.is_empty() && single.iter().all(|(_, facts)| !facts.serving);
+    if single.len() < 2
+        || has_larger
+        || is_replaced
+        || request.unsupervised
+        || under_way(cluster, &planner.seen).is_some()
+    {
+        return None;
+    }
+
+    let problems = hosts::problems(cluster, &planner.seen, Purpose::Repair);
+    if !problems.is_empty() {
+        return Some(problems);
+    }
+    let Some((kept, _)) = single.iter().find(|(member, _)| member.host == request.from) else {
+        return Some(vec![planner.choices(&single)]);
+    };
+
+    recovery.found.push(cause(&single));
+    for (member, _) in single.iter().filter(|(member, _)| member.host != kept.host) {
+        recovery.intends.push(format!(
+            "{}: stop its member, and rename its data directory; then join the cluster of {}",
+            member.host, kept.host
+        ));
+        planner.clear(member, recovery);
+    }
+    planner.complete_for_pods(recovery, &mut Findings::default());
+    Some(Vec::new())
+}
+
+/// Whether the host's database lists no other member. An interrupted force-new-cluster has its own way to go on.
+fn is_single((_, facts): Found<'_>) -> bool {
+    facts.listed().len() == 1 && !facts.may_be_own_cluster()
+}
+
+fn cause(single: &[Found<'_>]) -> String {
+    let hosts = single.iter().map(|(member, facts)| format!("{} ({})", member.host, facts.log()));
+    format!("{} each have a cluster of their own, with different data", hosts.format(" and "))
+}
+
+impl ClusterRecovery<'_> {
+    fn choices(&self, single: &[Found<'_>]) -> Refusal {
+        let name = &self.cluster.name;
+        let refusal = refusal!(SplitCluster, name;
+            "of cluster {name}, {}: see with etcdctl on each host which one has your keys; the others keep their data under another \
+             name, and join it", cause(single));
+
+        single.iter().fold(refusal, |refusal, (member, _)| {
+            let keep = Playbook::Recover.run().set("etcd_recover_from", &member.host);
+            let keep = if self.request.clusters.len() > 1 { keep.limit(name) } else { keep };
+            refusal.or(&format!("to keep the data of {}:", member.host), keep)
+        })
+    }
+}

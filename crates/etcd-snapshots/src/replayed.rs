@@ -1,0 +1,80 @@
+//! The state `replayed`: saves a stopped member, with the writes that only its log has.
+
+use ansible_protocol::{Context, Failure, Fault, Outcome, clock};
+use etcd_advice::refused;
+use etcd_host::part::Part;
+use etcd_host::scratch::Scratch;
+use etcd_host::{datadir, disk, files};
+use etcd_lineage::series::Series;
+use etcd_salvage::{Directory, Report, Verdict};
+use serde::Deserialize;
+use serde_json::json;
+use std::path::{Path, PathBuf};
+
+/// The options.
+#[derive(Debug, Deserialize)]
+pub struct Replay {
+    dir: PathBuf,
+    prefix: String,
+    data_dir: PathBuf,
+    wal_dir: Option<PathBuf>,
+    binary: String,
+}
+
+/// Writes a new snapshot into the directory. Check mode reads nothing.
+pub(crate) fn replay(params: &Replay, context: &Context) -> Result<Outcome, Failure> {
+    if !Series::is_word(&params.prefix) {
+        return Err(Failure::invalid_option(
+            "prefix must be letters, digits, . _ and -, and begin with a letter or digit",
+        ));
+    }
+    crate::target::check_dir(&params.dir)?;
+    if context.check_mode {
+        return Ok(Outcome::new(true));
+    }
+
+    let data_dir = params.data_dir.display();
+    let Some(identity) = datadir::observe(&params.data_dir, params.wal_dir.as_deref()).identity() else {
+        return Err(refused!(NoData; "{data_dir} contains no data of a member"));
+    };
+    let cluster_id = etcd_cluster::hex(identity.cluster_id);
+
+    // The name has the revision, which is known only afterwards.
+    let scratch = Scratch::create(&params.dir, "replay", None)?;
+    let unnamed = scratch.path().join("snapshot.db");
+    let Report { revision, total_keys, .. } = params.write(&unnamed)?;
+    let path = keep(&unnamed, &params.dir, &Series::new(&params.prefix, &cluster_id), revision)?;
+    scratch.remove()?;
+
+    let snapshot = json!({ "path": path, "revision": revision, "total_keys": total_keys, "cluster_id": cluster_id });
+    Ok(Outcome::new(true).with("snapshot", snapshot))
+}
+
+impl Replay {
+    /// Fails unless the result has the whole log.
+    fn write(&self, target: &Path) -> Result<Report, Failure> {
+        let etcd = etcd_supervisor::of_data(&self.data_dir).etcd(&self.binary)?.ok_or_else(|| {
+            let msg = format!("this host has no {} to apply the log with: install the member's release", self.binary);
+            Failure::new(Fault::Io, msg)
+        })?;
+        let directory = Directory { data_dir: self.data_dir.clone(), wal_dir: self.wal_dir.clone(), host: None };
+
+        let report = directory.write_with_whole_log(&etcd, target)?;
+        if report.verdict == Verdict::Complete {
+            return Ok(report);
+        }
+        Err(refused!(NoLastSnapshot, recover = etcd_advice::Playbook::Recover;
+            "{} gives no complete snapshot ({}), and nothing was saved: {recover} repairs the cluster",
+            self.data_dir.display(), report.to_string().replace('\n', "; ")))
+    }
+}
+
+/// Gives the file the next name of its series.
+fn keep(unnamed: &Path, dir: &Path, series: &Series, revision: i64) -> Result<PathBuf, Failure> {
+    let names = disk::file_names(dir).map_err(|error| Failure::io(format_args!("list {}", dir.display()), error))?;
+    let entries = Vec::from_iter(names.iter().filter_map(|name| series.entry(name)));
+    let path = dir.join(series.name(Series::free_time(&entries, clock::now()), revision));
+
+    Part::adopt(unnamed).map_err(|error| files::unwritten(&path, error))?.publish(&path)?;
+    Ok(path)
+}

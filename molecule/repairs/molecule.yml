@@ -1,0 +1,8 @@
+---
+# Repairs that keep all data: no keys yet, new addresses, renamed data, clusters of one, NOSPACE, and a removal under a writer.
+ansible:
+  playbooks:
+    converge: ../shared/journey.yml
+scenario:
+  name: repairs
+  test_sequence: [converge, destroy]

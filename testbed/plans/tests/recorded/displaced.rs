@@ -1,0 +1,51 @@
+//! Data that lies beside the members' data directories.
+
+use crate::advice::situation;
+use crate::run::Run;
+use crate::verdict::{Verdict, says};
+use crate::{FIRST, HOSTS};
+use etcd_advice::Code;
+use serde_json::{Value, json};
+
+/// These hosts have a database of a member with their own address and this port in `/data/before`.
+fn with_data_beside(run: &Run, hosts: &[&str], port: u16) -> Run {
+    run.edit(|host, facts| {
+        let own = facts["host"]["members"]["known"].as_array().filter(|_| port == 2380).cloned();
+        let members = own.map_or_else(|| json!([{ "id": "7", "name": "a", "peer_urls": [format!("https://{host}:{port}")] }]), Value::from);
+        let data = json!({ "path": "/data/before/member", "applied": 900, "written_at": "2026-01-02T03:04:05Z", "members": members });
+        if hosts.contains(&host) {
+            facts["host"]["displaced"] = json!([data]);
+        }
+    })
+}
+
+#[test]
+fn renamed_data_is_named_before_a_restore_or_an_empty_cluster() {
+    let run = with_data_beside(&situation("all_data_lost"), &HOSTS, 2380);
+    let parts = ["/data/before/member on 192.0.2.11 has 900 entries", "mv -T /data/before/member /data/etcd/member"];
+
+    run.recover().refused(&[Code::DataDisplaced], &parts);
+    run.converge().refused(&[Code::DataDisplaced], &parts);
+    says(&run.status().accepted()["report"], &parts);
+    assert_eq!(run.set(json!({ "etcd_snapshot": "/b.db" })).recover().accepted()["recovery"]["restore"], "etcd");
+    run.force("bootstrap").converge().accepted();
+}
+
+#[test]
+fn a_cluster_that_started_empty_names_the_data_beside_it() {
+    let run = with_data_beside(&situation("healthy"), &HOSTS, 2380);
+    let parts = ["has less, in a cluster that started empty", "mv -T /data/etcd/member /data/etcd/member.unused"];
+
+    run.recover().refused(&[Code::DataDisplaced], &parts);
+    says(&run.status().accepted()["report"], &parts);
+}
+
+#[test]
+fn the_data_of_another_instance_is_not_named() {
+    with_data_beside(&situation("all_data_lost"), &HOSTS, 2382).recover().refused(&[Code::NoData], &[]);
+}
+
+#[test]
+fn a_copy_on_one_host_does_not_hold_up_a_quorum() {
+    with_data_beside(&situation("healthy"), &[FIRST], 2380).recover().accepted();
+}
