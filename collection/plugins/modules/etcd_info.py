@@ -129,6 +129,12 @@ options:
     type: list
     elements: path
     default: []
+  snapshot_dirs:
+    description:
+      - Report how much room each of these directories has for a snapshot.
+    type: list
+    elements: path
+    default: []
   password_file:
     description:
       - >
@@ -553,6 +559,11 @@ def main():
                 "default": False,
             },
             "hash_dirs": {
+                "type": "list",
+                "elements": "path",
+                "default": [],
+            },
+            "snapshot_dirs": {
                 "type": "list",
                 "elements": "path",
                 "default": [],

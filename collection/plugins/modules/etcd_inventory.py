@@ -161,6 +161,11 @@ options:
     description:
       - C(etcd_rm_members). With it, the hosts of a removal stay among the endpoints of applications.
     type: raw
+  only_tags:
+    description:
+      - The tags that select the steps instead of those of the run, for a role that includes another one.
+    type: list
+    elements: str
   removes:
     description:
       - >
@@ -599,6 +604,10 @@ def main():
             },
             "removed_members": {
                 "type": "raw",
+            },
+            "only_tags": {
+                "type": "list",
+                "elements": "str",
             },
             "removes": {
                 "type": "bool",

@@ -32,6 +32,9 @@ options:
         V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to
         choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged
         snapshot of each cluster.
+      - >
+        V(last_snapshot) decides, after the members of a removed cluster have stopped, whether their logs
+        have writes that its snapshot lacks.
       - V(worker) chooses a host that answers and has room, from O(indexed).
       - V(usage_readers) chooses the members whose databases are read, and V(usage) reports what fills them.
       - V(history) reports the changes that were read from recordings.
@@ -41,6 +44,7 @@ options:
       - start
       - restart
       - remove
+      - last_snapshot
       - restore
       - restore_ready
       - restored
@@ -504,6 +508,18 @@ options:
         The plan of the restore, RV(restore) of the last call. With O(state=restore_ready) and
         O(state=restored).
     type: dict
+  without_limit:
+    description:
+      - Whether the run has no C(-l). It then removes no more than one cluster. With O(state=remove).
+    type: bool
+    default: false
+  saved:
+    description:
+      - >
+        What M(quorum.etcd.etcd_snapshot) returned in a loop over RV(snapshots). With
+        O(state=last_snapshot).
+    type: dict
+    default: {}
   predicted:
     description:
       - The result of M(quorum.etcd.etcd_snapshot) in check mode on each host. With O(state=restore_ready).
@@ -881,6 +897,10 @@ voices:
   description: The former name of RV(delegates).
   type: dict
   returned: O(state=start)
+outdated:
+  description: The snapshot to delete on each host, because a later one replaces it.
+  type: dict
+  returned: O(state=last_snapshot)
 restore:
   description: >
     The plan: whether it C(moves) data, is a C(rollback) and C(sends) the snapshot; why it is
@@ -1072,6 +1092,7 @@ def main():
                     "start",
                     "restart",
                     "remove",
+                    "last_snapshot",
                     "restore",
                     "restore_ready",
                     "restored",
@@ -1405,6 +1426,14 @@ def main():
             "restore": {
                 "type": "dict",
             },
+            "without_limit": {
+                "type": "bool",
+                "default": False,
+            },
+            "saved": {
+                "type": "dict",
+                "default": {},
+            },
             "predicted": {
                 "type": "dict",
                 "default": {},
@@ -1497,6 +1526,7 @@ def main():
             ["state", "start", ["clusters", "steps"]],
             ["state", "restart", ["clusters"]],
             ["state", "remove", ["clusters", "steps"]],
+            ["state", "last_snapshot", ["clusters"]],
             ["state", "restore", ["clusters", "fetch_dir"]],
             ["state", "restore_ready", ["restore"]],
             ["state", "restored", ["clusters", "restore"]],

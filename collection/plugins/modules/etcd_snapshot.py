@@ -25,6 +25,10 @@ options:
   state:
     description:
       - With V(saved), the database of a member is saved to a file and verified.
+      - >
+        With V(replayed), the stopped member in O(data_dir) is saved to O(dir), with all entries of its
+        log, also those that it did not know to be committed. So it has to be the member with the newest log.
+        This needs O(binary), and room for the database and 128 MB more.
       - With V(verified), the file O(path) is verified. This needs no cluster.
       - >
         With V(listed), its keys are returned, and with V(compared), those that differ in the file
@@ -37,6 +41,7 @@ options:
     default: saved
     choices:
       - saved
+      - replayed
       - verified
       - restored
       - listed
@@ -140,6 +145,7 @@ options:
       - >
         The data directory to restore to. If it is a mount point, only its subdirectory C(member) is
         replaced.
+      - With O(state=replayed), the data directory to save.
     type: path
   wal_dir:
     description:
@@ -495,7 +501,7 @@ def main():
             "state": {
                 "type": "str",
                 "default": "saved",
-                "choices": ["saved", "verified", "restored", "listed", "compared"],
+                "choices": ["saved", "replayed", "verified", "restored", "listed", "compared"],
             },
             "path": {
                 "type": "path",
@@ -636,6 +642,7 @@ def main():
             },
         },
         required_if=[
+            ["state", "replayed", ["dir", "data_dir"]],
             ["state", "verified", ["path"]],
             ["state", "listed", ["path"]],
             ["state", "compared", ["path", "other"]],
