@@ -106,6 +106,12 @@ fn check(path: &Path, written: Option<&Written>) -> Result<Snapshot, Failed> {
     let trouble = match stored::verify(path) {
         Ok(found) if written.is_some_and(|written| written.sha256 == found.sha256) => return Ok(found),
         Ok(found) => format!("{} differs from what was written to it: its SHA-256 is {}", path.display(), found.sha256),
+        Err(_) if matches!(path.try_exists(), Ok(false)) => {
+            let removed = etcd_advice::refused!(OtherRun;
+                "{} was deleted before it could be verified, probably by a backup that copies into that directory with a shorter \
+                 retention: run this one again", path.display());
+            return Err(removed.into());
+        }
         Err(failure) => failure.msg,
     };
     let gone = match files::remove(path) {

@@ -65,10 +65,10 @@ fn the_next_export_removes_what_a_killed_one_has_left() {
     let mut export = StalledExport::start("", "out/x.db");
     export.signal(Signal::SIGKILL);
     export.process.wait().unwrap();
-    assert_eq!(export.shell.path("out").read_dir().unwrap().count(), 1);
+    assert_eq!(export.shell.path("tmp").read_dir().unwrap().count(), 1);
 
-    export.shell.refuses("echo text >text; quorum-etcd export out/y.db --from text", "is not a snapshot");
-    assert_eq!(export.shell.ok("ls -A out"), "");
+    export.shell.refuses("echo text | gzip >text.gz; quorum-etcd export out/y.db --from text.gz", "is not a snapshot");
+    assert_eq!(export.shell.ok("find out tmp -mindepth 1"), "");
 }
 
 #[test]
