@@ -15,3 +15,4 @@ bugfixes:
     ``export`` and ``salvage`` print raise them too.
   - A listing of a bucket that is truncated without a token, repeats a page, or is another document is an error. It was taken for complete.
   - An object in an archive storage class such as Glacier is reported as that, with the command that restores it.
+  - A restore saves the keys of the v2 API, which no snapshot has, to ``DATA_DIR.v2store.TIME.json`` on each member. It only warned.

@@ -25,7 +25,7 @@ pub(crate) fn lost_by_restore(cluster: &Cluster, observed: &BTreeMap<&str, Obser
         return None;
     };
     Some(format!(
-        "cluster {} {has} {V2_KEYS}: the restored cluster lacks them, and they stay only in the former data directories",
+        "cluster {} {has} {V2_KEYS}: the restored cluster lacks them, so each member saves them to a file beside its data directory",
         cluster.name
     ))
 }

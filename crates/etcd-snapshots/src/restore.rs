@@ -13,6 +13,10 @@ mod record;
 mod stage;
 /// The host's tool that restores.
 mod tool;
+/// Saves the keys of the v2 API.
+mod v2_keys;
+/// The store of the v2 API.
+mod v2_store;
 /// The checked options.
 mod wanted;
 
@@ -31,6 +35,7 @@ use std::io;
 use std::path::Path;
 use std::time::Instant;
 use tool::Tool;
+use v2_keys::V2Keys;
 pub use wanted::Restore;
 use wanted::Wanted;
 
@@ -94,7 +99,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
         Err(_) if context.check_mode && params.predicted.iter().any(etcd_facts::stops_member) => {}
         Err(failure) if context.check_mode => outcome.warn(format!("{}; a real run would fail here", failure.msg)),
         Err(failure) => return Err(failure),
-        Ok(_) if context.check_mode => {}
+        Ok(_) if context.check_mode => outcome.warnings.extend(V2Keys::of(&wanted, &time).map(|keys| keys.warning())),
         // The lock is held until the end, because etcd waits for it before it opens the old database.
         Ok(_guard) => {
             record::check(params.restore_record.as_deref(), &wanted)?;
@@ -105,6 +110,10 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
             let made = target.make(&wanted.for_tool(&snapshot.contents), &tool, path, snapshot.sealed)?;
             // A rollback changes the record before it checks for running restores, so it cannot be missed here.
             record::check(params.restore_record.as_deref(), &wanted)?;
+            if let Some(keys) = V2Keys::of(&wanted, &time) {
+                keys.save()?;
+                outcome.warn(keys.warning());
+            }
             storage::apply(&plan.steps)?;
             made.put(&target).and_then(|()| check(&wanted, &seen)).map_err(|error| failed(&wanted, &plan, &error))?;
             restored.revision = Some(made.revision);

@@ -8,6 +8,8 @@ mod killed;
 mod places;
 /// Refusals.
 mod trouble;
+/// Keys of the v2 API.
+mod v2_keys;
 
 use super::{ok, run};
 use etcd_host::datadir::{self, DataDir, Identity};
