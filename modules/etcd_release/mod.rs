@@ -15,6 +15,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("packages", Kind::List(&Kind::Str), &[include_str!("docs/packages.txt")]),
         Opt::new("version", Kind::Str, &["The requested version, such as V(3.6.14), or its series, such as V(3.6). The task fails for an archive or packages of another version. By default, that of the archive or the packages."]),
         Opt::new("series", Kind::List(&Kind::Str), &["The series of etcd that the host's cluster has, such as V(3.6). The task fails for a release of another one, unless it is only staged."]).default(Default::Strs(&[])),
+        Opt::new("new_cluster", Kind::Bool, &["Whether a cluster is about to be created with the release. The task then fails for one that can lose data."])
+            .default(Default::Bool(false))
+            .hidden(),
         Opt::new("sha256", Kind::Str, &["The SHA-256 of O(archive), in hexadecimal. The task fails for another one."]),
         Opt::new("directory", Kind::Path, &[include_str!("docs/directory.txt")])
             .default(Default::Str("/opt/etcd")),

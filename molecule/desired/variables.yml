@@ -161,7 +161,12 @@ walked_members:
     proves: served 2379 -serial | grep -x serial=1234
   etcd_cert_method:
     value: files
-    set: {etcd_cert_file: "{{ mine }}/copied.crt", etcd_key_file: "{{ mine }}/copied.key", etcd_cert_command: null, etcd_cert_names: []}
+    set:
+      etcd_cert_file: "{{ mine }}/copied.crt"
+      etcd_key_file: "{{ mine }}/copied.key"
+      etcd_cert_command: null
+      etcd_cert_names: []
+      etcd_config_extra: {max-wals: 6, bcrypt-cost: 4, peer-transport-security: {allowed-hostname: []}}
     prepare: issue copied {{ mine }}/pki
     finding: a new certificate
     row: copy its certificate
@@ -230,6 +235,7 @@ walked_members:
     set: {etcd_version: "3.5", etcd_monitoring: false, etcd_init: existing}
     prepare: |
       rm -f {{ bed_dir }}/group_vars/etcd/etcd_{*_file,cert_*,pki_dir}.yml
+      echo 'etcd_config_extra: {max-wals: 6, bcrypt-cost: 4}' >{{ bed_dir }}/group_vars/etcd/etcd_config_extra.yml
       {{ shared }}/play {{ bed }} etcd.yml
       on etcd-1 grep quorum-peer-etcd /run/etcd/etcd.conf
       members 1 2

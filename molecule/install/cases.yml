@@ -23,10 +23,10 @@ cases:
 
   - name: Packages of another patch release are refused before anything is started
     host: 0
-    args: [-e, etcd_version=3.5.1]
+    args: [-e, etcd_version=3.5.4]
     fails: true
     leaves: [etcd-1 (packages|user|unit|link|directory /etc/etcd|directory /var/lib/etcd)]
-    says: ["and etcd_version asks for 3.5.1", set etcd_packages to packages of that version]
+    says: ["and etcd_version asks for 3.5.4", set etcd_packages to packages of that version]
     # The package's own server was not started.
     restore: on etcd-1 sh -c '! pgrep -x etcd'
 
@@ -86,18 +86,35 @@ cases:
     says: ["the archive has etcd for riscv64, and this host is"]
     restore: on etcd-2 sh -c '! ls -d /opt/etcd && ! ls /var/cache/.quorum-release-*'
 
-  - name: A release archive is fetched and installed, and the cluster is created
+  - name: An archive without checksums is not fetched
     host: 1
     prepare: |
       builds=${QUORUM_ETCD_CACHE:-/var/cache/quorum.etcd}/etcd
       {{ root }}/testbed/etcd/build 3.6
       tar --create --gzip --file {{ archive }} --transform 's,^3.6,etcd-v3.6-linux,' --directory $builds --dereference 3.6
       cd {{ bed_dir }}/web
-      sha256sum *.tar.gz >SHA256SUMS
       setsid {{ ansible_playbook_python }} -m http.server --bind {{ server }} 8000 </dev/null >../web.log 2>&1 &
       echo $! >../web.pid
       await bash -c ': </dev/tcp/{{ server }}/8000'
     args: &archive [-e, etcd_install_method=archive, -e, "etcd_archive=http://{{ server }}:8000/etcd-v3.6-linux.tar.gz", -e, etcd_version=3.6]
+    settings: {no_proxy: "{{ server }}"}
+    fails: true
+    leaves: []
+    says: [its server answers 404 for SHA256SUMS, "append #sha256=DIGEST"]
+    restore: if grep 'GET /etcd-v3.6-linux.tar.gz' {{ bed_dir }}/web.log; then exit 1; fi
+
+  - name: An archive with another digest than the one in its URL is not installed
+    host: 1
+    args: [-e, etcd_install_method=archive, -e, '{"etcd_archive": "http://{{ server }}:8000/etcd-v3.6-linux.tar.gz#sha256={{ "0" * 64 }}"}']
+    settings: {no_proxy: "{{ server }}"}
+    fails: true
+    leaves: []
+    says: [did not match]
+
+  - name: A release archive is fetched and installed, and the cluster is created
+    host: 1
+    prepare: cd {{ bed_dir }}/web; sha256sum *.tar.gz >SHA256SUMS
+    args: *archive
     settings: {no_proxy: "{{ server }}"}
     leaves: [etcd-2]
     alters:

@@ -120,12 +120,13 @@ names:
     args: [-e, "@{{ bed_dir }}/own.yml"]
     fails: true
     leaves: []
-    says: [it lacks the name quorum-peer-etcd, "{allowed-hostname: []}"]
+    says: [it lacks the name quorum-peer-etcd, "{allowed-hostname: []}", would accept every certificate of their CA]
   - name: They are accepted once the members do not require it
     args: [-e, '{"etcd_config_extra": {"bcrypt-cost": 4, "peer-transport-security": {"allowed-hostname": []}}}']
     unaudited: the inventory is as before
     proves: |
-      {{ shared }}/play {{ bed }} etcd.yml -e @{{ bed_dir }}/own.yml
+      {{ shared }}/play {{ bed }} etcd.yml -e @{{ bed_dir }}/own.yml \
+        -e '{"etcd_config_extra": {"bcrypt-cost": 4, "peer-transport-security": {"allowed-hostname": []} } }'
       on etcd-2 cat /etc/etcd/server.crt | cmp - {{ bed_dir }}/files/pki/etcd-2.crt
   - name: And the collection's CA issues them again
 

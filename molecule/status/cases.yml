@@ -9,11 +9,18 @@ cases:
 
   - name: Role etcd refuses them
     playbook: etcd.yml
-    args: [-e, etcd_preflight=refuse, -e, etcd_data=/dev/shm/etcd]
+    args: [-e, etcd_preflight=refuse]
     fails: true
     leaves: []
-    says: ["/dev/shm/etcd on {{ addresses[0] }}", tmpfs]
+    says: ["{{ addresses[2] }} cannot connect to"]
     restore: on etcd-3 ip route del unreachable {{ addresses[0] }}
+
+  - name: Data in memory is refused without a preflight too
+    playbook: etcd.yml
+    args: [-e, etcd_data=/dev/shm/etcd]
+    fails: true
+    leaves: []
+    says: ["/dev/shm/etcd on {{ addresses[0] }}", type tmpfs]
 
   - name: Create it
     playbook: etcd.yml

@@ -100,6 +100,10 @@ codes! {
             "its clients would be locked out; `etcd_tls: false` keeps it, and `etcd_plain_clients: true` [moves it to TLS](../guides/hardening.md)";
         MigrationIncomplete: Conflict, "a move to TLS without all hosts, all steps, or while members do not serve",
             "members would lose each other";
+        OpenPeerPort: Conflict, "your own certificates for peers from the CA of clients, without `allowed-cn` or `allowed-hostname`",
+            "any client could act as a member, without a login; `allowed-hostname: []` accepts that";
+        WorldReadableFile: Conflict, "a password for an application's file that every user can read, if the application might not read it otherwise",
+            "set its `group` and `mode`";
         Weakens: Conflict, "`etcd_tls: false`, `etcd_authentication: false` or `etcd_plain_clients: true` for a cluster that is better protected; a new member that would be more open than the others",
             "a variable in the wrong group must not open a cluster";
         ClientsLockedOut: Conflict, "enabling authentication while the cluster has clients for which the inventory has no user",
@@ -132,6 +136,8 @@ codes! {
             "the member would be renamed and restarted, and its metrics would get other labels";
         DiskNotMounted: Conflict, "a disk that should be mounted and is not, whatever the directory holds instead; a process that serves data hidden beneath a mount",
             "what is there is not the member's data, which is not lost; after a restore, the old data would return with the disk, and hide what was written since";
+        DataInMemory: Conflict, "a new member whose data directory or WAL would be on tmpfs or ramfs",
+            "a reboot would lose its data, and a power cut that of the whole cluster";
         WalOnMountPoint: Conflict, "`wal-dir` that is itself a mount point, for a member that does not exist yet",
             "etcd cannot create its log there";
         ClosedDirectory: Conflict, "a directory that the user `etcd` cannot enter, on the way to its data, its log or its executable",

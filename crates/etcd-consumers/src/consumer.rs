@@ -151,7 +151,7 @@ const ENDPOINTS: &[Opt] = &[
     Opt::new("content", Kind::Str, &[include_str!("../docs/content.txt")]),
     Opt::new("owner", Kind::Str, &["The owner of the file. By default, the present one, or that of the certificate."]),
     Opt::new("group", Kind::Str, &["Its group."]),
-    Opt::new("mode", Kind::Raw, &["Its mode, in octal. By default, the present one, or V(0640)."]),
+    Opt::new("mode", Kind::Raw, &["Its mode, in octal. By default, the present one, or V(0640). A file that gets a password then loses the access of other users, and a file of the group C(root) gets the group of the application if that needs it."]),
     REACTION,
 ];
 

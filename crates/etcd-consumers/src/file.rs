@@ -2,14 +2,17 @@
 
 use crate::consumer::Endpoints;
 use crate::failure;
-use crate::format::{Content, Format};
+use crate::format::{Content, Format, Values};
+use crate::privacy::Attributes;
+use crate::unit::Application;
 use crate::{keys, ownership, patroni};
 use ansible_protocol::{Diff, Failure, Object};
+use etcd_advice::refused;
 use etcd_config::file::parse;
-use etcd_host::files::{create_directories, existing, parent, read_mode, resolve_owner, write_atomic};
+use etcd_host::files::{create_directories, existing, parent, read_mode, resolve_owner, resolve_user, write_atomic};
 use serde_json::Value;
 use std::os::unix::fs::MetadataExt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The permissions of a new file, which may contain a password.
 const MODE: u32 = 0o640;
@@ -35,12 +38,17 @@ impl Change {
     }
 
     /// Compares the file with its desired content and attributes. `owner` is the user and the group of a new file without its own.
-    pub(crate) fn of(file: &Endpoints, content: Content, owner: &(String, String)) -> Result<Option<Self>, Failure> {
+    pub(crate) fn of(
+        file: &Endpoints,
+        values: &Values,
+        owner: &(String, String),
+        application: &Application<'_>,
+    ) -> Result<Option<Self>, Failure> {
         // A link stays.
         let path = file.path.canonicalize().unwrap_or_else(|_| file.path.clone());
         let before = existing(std::fs::read_to_string(&path))
             .map_err(|error| Failure::io(format!("read {}", path.display()), error))?;
-        let after = updated(file, before.as_deref(), content);
+        let after = updated(file, before.as_deref(), values.render(file)?);
         let after = after.map_err(|problem| failure(format!("{} {problem}", path.display())))?;
         let present = path.metadata().ok();
         let present_owner = present.as_ref().map(|one| (one.uid(), one.gid()));
@@ -56,6 +64,12 @@ impl Change {
             Some(mode) => read_mode(mode).map_err(invalid)?,
             None => present_mode.unwrap_or(MODE),
         };
+        let mut attributes = Attributes { owner: wanted, mode };
+        if attributes.is_public() && file.mode.is_none() && values.show_password(file)? {
+            attributes = closed(file, &path, attributes, application)?;
+        }
+
+        let Attributes { owner: wanted, mode } = attributes;
         let same = Some(wanted) == present_owner && Some(mode) == present_mode;
         if after.is_none() && same {
             return Ok(None);
@@ -74,13 +88,6 @@ impl Change {
         Diff::of(self.path.to_string_lossy(), shown(&self.before, "the previous"), shown(&self.after, "the new"))
     }
 
-    /// A warning if every user can read it. The application may be one of them, so that is not changed.
-    pub(crate) fn exposure(&self) -> Option<String> {
-        let (path, mode) = (self.path.display(), self.mode);
-        (mode & 0o004 != 0)
-            .then(|| format!("every user can read {path} (mode {mode:04o}), which has a password: set endpoints.mode"))
-    }
-
     pub(crate) fn write(&self) -> Result<(), Failure> {
         let failed = |error| Failure::io(format!("write {}", self.path.display()), error);
         create_directories(parent(&self.path), 0o777).map_err(failed)?;
@@ -89,6 +96,29 @@ impl Change {
         }
         write_atomic(&self.path, self.after.as_bytes(), Some(self.owner), self.mode).map_err(failed)
     }
+}
+
+/// The attributes with which a file that every user can read may have a password.
+fn closed(
+    file: &Endpoints,
+    path: &Path,
+    public: Attributes,
+    application: &Application<'_>,
+) -> Result<Attributes, Failure> {
+    let reader = application.user()?.as_deref().and_then(resolve_user);
+    let closed = match (reader, &file.group) {
+        (Some(reader), group) => public.closed(reader, group.is_none()),
+        // The inventory says who reads it.
+        (None, Some(_)) => public.closed((u32::MAX, public.owner.1), false),
+        (None, None) => None,
+    };
+
+    closed.ok_or_else(|| {
+        refused!(WorldReadableFile;
+            "every user can read {} (mode {mode:04o}), so it is not given a password, and its application might not read it with \
+             another mode: add group: GROUP_OF_THE_APPLICATION and mode: '0640' to its endpoints in etcd_consumers, or mode: \
+             '{mode:04o}' to show the password to all", path.display(), mode = public.mode)
+    })
 }
 
 /// The new text of the file. `None` if it stays.

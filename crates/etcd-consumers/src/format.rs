@@ -36,6 +36,7 @@ pub(crate) enum Content {
 }
 
 /// What a consumer needs to know. A value that it does not have is empty.
+#[derive(Clone)]
 pub(crate) struct Values {
     endpoints: Vec<String>,
     ca_file: String,
@@ -98,6 +99,12 @@ impl Values {
         // The name of a server may have colons, but no brackets.
         let server = |host: &String| format!("    server {} {host} check\n", host.replace(['[', ']'], ""));
         HAPROXY.to_owned() + &self.hosts().iter().map(server).collect::<String>()
+    }
+
+    /// Whether the file has the password in it, which not all formats and templates do.
+    pub(crate) fn show_password(&self, file: &Endpoints) -> Result<bool, Failure> {
+        let other = Self { password: format!("{}-", self.password), ..self.clone() };
+        Ok(!self.password.is_empty() && self.render(file)? != other.render(file)?)
     }
 
     /// The file in this format.

@@ -8,6 +8,8 @@
 mod consumer;
 /// The control plane of Kubernetes.
 pub mod control_plane;
+/// Finds the user with a password.
+mod discovery;
 /// The file with the endpoints, compared with that on the host.
 mod file;
 /// The formats of that file.
@@ -22,6 +24,8 @@ mod options;
 mod ownership;
 /// What Patroni reads, and when.
 mod patroni;
+/// Closes a file that gets a password.
+mod privacy;
 /// Requests to the application.
 mod probe;
 /// Templates of endpoint files.
@@ -41,6 +45,7 @@ use file::Change;
 use format::Values;
 pub use options::TABLE;
 
+use secrecy::SecretString;
 use serde::Deserialize;
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
@@ -92,17 +97,29 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
 }
 
 impl Params {
-    fn username(&self) -> String {
+    fn username(&self) -> Result<String, Failure> {
         let name = &self.consumer.name;
         let text = self.consumer.endpoints_file().and_then(|path| std::fs::read_to_string(path).ok());
         let present = text.as_deref().and_then(|text| username::find(name, text));
         let derived = self.consumer.username();
-        match self.username.as_deref() {
+        Ok(match self.username.as_deref() {
             Some("") if text.as_ref().is_some_and(|text| text.contains(&derived)) => derived,
             Some("") => present.map_or_else(|| username::next(name, &[]), str::to_owned),
             Some(given) => given.to_owned(),
-            None => present.map_or(derived, str::to_owned),
-        }
+            None => match self.password_in_file()? {
+                Some(password) => {
+                    discovery::user_with(password, &self.consumer, &text.unwrap_or_default(), &self.endpoints)?
+                }
+                None => present.map_or(derived, str::to_owned),
+            },
+        })
+    }
+
+    /// The password, if the application's file gets it.
+    fn password_in_file(&self) -> Result<Option<&SecretString>, Failure> {
+        let values = Values::of(&self.consumer, &self.endpoints, self.consumer.name.clone());
+        let is_shown = self.consumer.endpoints.as_ref().map_or(Ok(false), |file| values.show_password(file))?;
+        Ok(self.consumer.user.as_ref().and_then(|user| user.password.as_ref()).filter(|_| is_shown))
     }
 
     /// Waits until the application knows an endpoint that goes on serving.
@@ -125,11 +142,11 @@ impl Params {
         let consumer = &self.consumer;
         let application = Application::observe(consumer, &self.state_dir)?;
         let file = consumer.endpoints.as_ref();
-        let username = self.username();
+        let username = self.username()?;
         let change = match file {
             Some(file) => {
-                let content = Values::of(consumer, &self.endpoints, username.clone()).render(file)?;
-                Change::of(file, content, &consumer.owner())?
+                let values = Values::of(consumer, &self.endpoints, username.clone());
+                Change::of(file, &values, &consumer.owner(), &application)?
             }
             None => None,
         };
@@ -162,7 +179,6 @@ impl Params {
             outcome.warnings.extend(checked.map_err(|problem| refused!(ConsumerTooOld; "{problem}"))?);
         }
         let password = consumer.has_password();
-        outcome.warnings.extend(change.as_ref().filter(|_| password).and_then(Change::exposure));
         let secret = password || file.is_some_and(ownership::is_shared);
         outcome.diff.extend(change.as_ref().map(|change| change.diff(secret)));
         if context.check_mode {

@@ -13,7 +13,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("endpoints", Kind::List(&Kind::Str), &["The client URLs of the members."]).required(),
         Opt::new("username", Kind::Str, &[
             "The name of the user with the application's password, from RV(quorum.etcd.etcd_auth#module:auth.consumers). If it is empty, the name in the file stays, and a new file gets the first number.",
-            "If it is not set, a numbered name in the file stays. Otherwise, the name is the one that M(quorum.etcd.etcd_auth) creates without its option C(numbered_users).",
+            "If it is not set, the task finds that user by logging in to O(endpoints) with the certificate and the password of the application. If that is not possible, and the file does not have the password already, it fails.",
         ]),
         Opt::new("login", Kind::Bool, &["Whether its files get the user and the password. Some clients fail with them while the cluster has no authentication."]).default(Default::Bool(true)),
         Opt::new("remaining", Kind::List(&Kind::Str), &[include_str!("../docs/remaining.txt")]),

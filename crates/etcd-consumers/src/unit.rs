@@ -79,6 +79,16 @@ impl<'a> Application<'a> {
         Ok(Self { consumer, unit, started, has_read, stamp, pending })
     }
 
+    /// The user as which it reads its files: that of its unit, or else the one that the inventory gives them to.
+    pub(crate) fn user(&self) -> Result<Option<String>, Failure> {
+        if let Some(unit) = &self.unit {
+            let user = systemd::property(&unit.name, "User")?;
+            return Ok(Some(if user.is_empty() { "root".to_owned() } else { user }));
+        }
+        let of_file = self.consumer.endpoints.as_ref().and_then(|file| file.owner.clone());
+        Ok(of_file.or_else(|| self.consumer.certificate.as_ref()?.owner.clone()))
+    }
+
     /// What it has to do, after these changes of the two. One that does not run reads its files when it starts.
     pub(crate) fn due(&self, endpoints: bool, certificate: bool, restored_at: Option<Timestamp>) -> Reaction {
         let runs = |unit: &Unit| unit.is_running() || unit.active_state == "failed";

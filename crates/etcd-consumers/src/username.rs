@@ -34,7 +34,12 @@ pub fn next(consumer: &str, users: &[&str]) -> String {
     let taken: Vec<u16> = users.iter().filter_map(number).collect();
     let highest = taken.iter().copied().max().unwrap_or(0);
     let free = (highest + 1..=9999).chain(1..highest).find(|number| !taken.contains(number));
-    format!("{consumer}-{:05}", free.unwrap_or(0))
+    numbered(consumer, free.unwrap_or(0))
+}
+
+/// The name with [`Suffix::Number`].
+pub(crate) fn numbered(consumer: &str, number: u16) -> String {
+    format!("{consumer}-{number:05}")
 }
 
 /// The name with [`Suffix::Digest`].

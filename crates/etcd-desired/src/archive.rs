@@ -18,6 +18,9 @@ pub(crate) struct Archive {
     url: Option<String>,
     /// The URL of the checksums that are published with it.
     checksums: Option<String>,
+    /// Its digest, which the user's URL has after `#sha256=`. No checksums are fetched then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sha256: Option<String>,
 }
 
 impl Archive {
@@ -28,15 +31,22 @@ impl Archive {
         let Some((directory, name)) = address.rsplit_once('/').filter(|_| is_url) else {
             // Ansible would search for a relative path in the directories of the role.
             let path = std::path::absolute(named).unwrap_or_else(|_| named.into());
-            return Self { path: path.display().to_string(), url: None, checksums: None };
+            return Self { path: path.display().to_string(), url: None, checksums: None, sha256: None };
         };
         let name = if name.is_empty() || name.starts_with('.') { NAMELESS } else { name };
         // The version may only be in a directory of the URL.
         let version = if directory.contains(VERSION) && !name.contains(VERSION) { "{version}-" } else { "" };
+        let (url, sha256) = named.split_once("#sha256=").map_or((named, None), |(url, digest)| (url, Some(digest)));
+        // A file that was fetched without this digest is not that archive.
+        let digest = sha256
+            .and_then(|digest| digest.get(..16))
+            .filter(|start| start.bytes().all(|digit| digit.is_ascii_hexdigit()));
+        let digest = digest.map(|start| format!("{start}-")).unwrap_or_default();
         Self {
-            path: releases.join(format!("{version}{name}")).display().to_string(),
-            url: Some(named.to_owned()),
+            path: releases.join(format!("{digest}{version}{name}")).display().to_string(),
+            url: Some(url.to_owned()),
             checksums: Some(format!("{directory}/SHA256SUMS")),
+            sha256: sha256.map(str::to_owned),
         }
     }
 
@@ -71,6 +81,14 @@ mod tests {
     }
 
     #[test]
+    fn a_digest_in_the_url_is_checked_and_not_sent() {
+        let digest = "0123456789abcdef".repeat(4);
+        let archive = Archive::of(&format!("https://host/etcd.tgz?token=a#sha256={digest}"), Path::new("/releases"));
+        assert_eq!((archive.url.as_deref(), archive.sha256), (Some("https://host/etcd.tgz?token=a"), Some(digest)));
+        assert_eq!(archive.path, "/releases/0123456789abcdef-etcd.tgz");
+    }
+
+    #[test]
     fn the_versions_of_local_archives_are_found() {
         let directory = tempfile::tempdir().unwrap();
         for name in ["etcd-v3.6.16-linux.tar.gz", "etcd-v3.6-linux.tar.gz", "etcd-v3.5.35-linux.tar", "SHA256SUMS"] {
@@ -89,7 +107,7 @@ mod tests {
         let path = std::env::current_dir().unwrap().join("files/etcd?.tar.gz").display().to_string();
         assert_eq!(
             Archive::of("files/etcd?.tar.gz", Path::new("/releases")),
-            Archive { path, url: None, checksums: None }
+            Archive { path, url: None, checksums: None, sha256: None }
         );
     }
 }

@@ -13,6 +13,9 @@ pub struct Paths {
     pub closed: Vec<(Part, Obstruction)>,
     /// Programs that root runs, and directories above them, that another user can change.
     pub exposed: Vec<(Part, Obstruction)>,
+    /// The directories of the member's data and WAL that a reboot empties, each with the type of its file system.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub in_memory: Vec<(PathBuf, String)>,
 }
 
 /// Files that are written together.

@@ -73,6 +73,9 @@ pub struct Security {
     pub method: CertMethod,
     /// Whether the user has separate files for the peer port.
     pub peer_files: bool,
+    /// Whether its peers have the user's certificates from the CA of clients, and the inventory does not say which names pass.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub peers_unspecified: bool,
     /// What its host connects with.
     pub files: ClientFiles,
     /// Whom its configuration lets in.
@@ -89,6 +92,7 @@ impl Default for Security {
             client: None,
             method: CertMethod::Ca,
             peer_files: false,
+            peers_unspecified: false,
             files: ClientFiles::default(),
             openings: BTreeSet::new(),
         }

@@ -44,6 +44,7 @@ pub fn observe(data_dir: &Path, wal_dir: Option<&Path>, etcd: Option<&Path>) -> 
             .chain(of(Part::Config, closed_configuration()))
             .collect(),
         exposed: of(Part::Program, exposed(&check)).chain(of(Part::Release, exposed_releases(&releases))).collect(),
+        in_memory: [data_dir].into_iter().chain(wal_dir).filter_map(in_memory).collect(),
     }
 }
 
@@ -52,6 +53,11 @@ pub fn observe(data_dir: &Path, wal_dir: Option<&Path>, etcd: Option<&Path>) -> 
 pub fn closed_configuration() -> Vec<Obstruction> {
     let user = LazyCell::new(|| User::etcd().in_unit());
     if crate::unit_file::is_ours() { closed(Path::new(crate::space::CONFIG_FILE), &[], || &user) } else { Vec::new() }
+}
+
+fn in_memory(directory: &Path) -> Option<(PathBuf, String)> {
+    let kind = crate::mounts::kind(directory).ok()?;
+    ["tmpfs", "ramfs", "devtmpfs", "rootfs"].contains(&kind.as_str()).then(|| (directory.to_owned(), kind))
 }
 
 fn of(part: Part, found: impl IntoIterator<Item = Obstruction>) -> impl Iterator<Item = (Part, Obstruction)> {

@@ -28,7 +28,7 @@ pub fn holding(directory: &Path) -> io::Result<PathBuf> {
     Ok(nearest(directory, &points(&table).collect::<Vec<_>>()))
 }
 
-/// The type of the file system that contains an existing directory, such as `ext4`.
+/// The type of the file system that contains a directory, such as `ext4`. The directory may not exist yet.
 ///
 /// # Errors
 ///

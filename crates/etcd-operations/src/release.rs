@@ -34,6 +34,7 @@ pub(crate) mod user;
 pub use params::Params;
 
 use ansible_protocol::{Context, Failure, Outcome};
+use etcd_host::programs;
 use home::Home;
 use std::io;
 
@@ -45,9 +46,12 @@ use std::io;
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     params.check()?;
     if let Some(names) = &params.packages {
-        return packages::run(names, &params, context);
+        let outcome = packages::run(names, &params, context)?;
+        let installed = programs::etcd(&params.binary).filter(|_| params.new_cluster);
+        return params.check_defect(installed.as_deref().and_then(programs::etcd_version)).map(|()| outcome);
     }
     let plan = plan::plan(&params, &observe::observe(&params), None)?;
+    params.check_defect(plan.version)?;
     if !context.check_mode && !plan.steps.is_empty() {
         return change(&params);
     }
@@ -69,6 +73,7 @@ fn change(params: &Params) -> Result<Outcome, Failure> {
         let release = archive::unpack(archive, params.sha256.as_deref(), &stage.path().join(apply::NEW))?;
         plan = plan::plan(params, &observed, Some(&release))?;
     }
+    params.check_defect(plan.version)?;
     apply::apply(&plan.steps, params, stage.path())?;
     Ok(report::of_plan(params, &plan))
 }

@@ -125,6 +125,7 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
         if purpose.writes() {
             problems.extend(check.places());
         }
+        problems.extend(check.in_memory(purpose));
     }
     problems.extend(expired_files(&cluster.name, seen).filter(|_| repairs));
     let others = checks(cluster, seen).filter(|check| !(repairs && check.seen.is_supervised()));

@@ -77,7 +77,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new("if_enabled", Kind::Bool, &["Change nothing while authentication is disabled."])
         .default(Default::Bool(false)),
     Opt::new("numbered_users", Kind::Bool, &[include_str!("../docs/numbered_users.txt")])
-        .default(Default::Bool(false)),
+        .default(Default::Bool(true)),
     Opt::new("exact", Kind::Bool, &["The listed users and roles have nothing but what is listed. It implies O(purge_grants) and O(purge_permissions), and a user without O(users[].roles) has no roles."])
         .default(Default::Bool(false)),
     Opt::new("repair", Kind::Bool, &[

@@ -21,13 +21,22 @@
       ansible.builtin.uri:
         url: "{{ _etcd_archive.checksums }}"
         status_code: [200, 403, 404]
+      when: _etcd_archive.sha256 == ''
       register: _etcd_checksums  # noqa: var-naming[no-role-prefix]
+
+    - name: Refuse an archive that cannot be verified
+      ansible.builtin.fail:
+        msg: >-
+          the archive cannot be verified, because its server answers {{ _etcd_checksums.status }} for SHA256SUMS next to it: put that
+          file there, or append #sha256=DIGEST to the URL in etcd_archive, with the digest from the SHA256SUMS of etcd's release;
+          or fetch the archive yourself, and set etcd_archive to its path
+      when: _etcd_checksums.status | default(200) != 200
 
     - name: Fetch the archive
       ansible.builtin.get_url:
         url: "{{ _etcd_archive.url }}"
         dest: "{{ _etcd_archive.path }}"
-        checksum: "{{ 'sha256:' ~ _etcd_archive.checksums if _etcd_checksums.status == 200 else omit }}"
+        checksum: "sha256:{{ _etcd_archive.sha256 | default(_etcd_archive.checksums, true) }}"
         mode: '0644'
         timeout: 60
       # The first host fetches it, also for the others.

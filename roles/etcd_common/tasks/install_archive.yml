@@ -4,6 +4,7 @@
     archive: "{{ _etcd_archive_copy }}"
     version: "{{ _etcd_release_version | default(omit, true) }}"
     series: "{{ _etcd_this.series | default(omit) }}"
+    new_cluster: "{{ _etcd_this.founds | default(false) }}"
     binary: "{{ _etcd_parsed_binary }}"
     state: "{{ _etcd_release_state }}"
   check_mode: true

@@ -25,6 +25,7 @@ pub(crate) fn read(variables: &Object) -> Security {
         client: client(variables).filter(|_| tls),
         method,
         peer_files: tls && text(variables, "etcd_peer_cert_file").is_some(),
+        peers_unspecified: tls && leaves_peers_unspecified(variables, method),
         files: originals.map_or_else(ClientFiles::default, |Sources { certificate, key, ca }| ClientFiles {
             ca_cert: shown(ca),
             client_cert: shown(certificate),
@@ -33,6 +34,20 @@ pub(crate) fn read(variables: &Object) -> Security {
         // They follow from the whole configuration.
         openings: Default::default(),
     }
+}
+
+/// Only certificates that runs issue are known to have the peer name.
+fn leaves_peers_unspecified(variables: &Object, method: CertMethod) -> bool {
+    let section = &value_or_default(variables, "etcd_config_extra")[etcd_config::peers::SECTION];
+    let has_own_files = method == CertMethod::Files
+        || text(variables, "etcd_peer_cert_file").is_some()
+        || super::authority::has_own_peers(variables);
+    let has_names = ["allowed-cn", "allowed-hostname"].iter().any(|key| section.get(key).is_some());
+
+    let peer_ca =
+        text(variables, "etcd_peer_ca_file").filter(|file| Some(file) != text(variables, "etcd_ca_file").as_ref());
+    let has_own_ca = peer_ca.is_some() || section.get("trusted-ca-file").is_some_and(|file| file != "/etc/etcd/ca.crt");
+    has_own_files && !has_names && !has_own_ca
 }
 
 fn client(variables: &Object) -> Option<ClientCertificate> {

@@ -1,6 +1,8 @@
 //! The module's options.
 
 use ansible_protocol::Failure;
+use etcd_advice::refused;
+use etcd_config::upgrade::{defect, without_defect};
 use etcd_config::version::{NotAVersion, Version};
 use etcd_host::release::Releases;
 use serde::Deserialize;
@@ -15,6 +17,8 @@ pub struct Params {
     pub(crate) version: Option<Asked>,
     #[serde(default)]
     pub(crate) series: Vec<Asked>,
+    #[serde(default)]
+    pub(crate) new_cluster: bool,
     pub(crate) sha256: Option<String>,
     pub(crate) directory: PathBuf,
     pub(crate) bin_dir: PathBuf,
@@ -81,6 +85,15 @@ impl Params {
     /// This version and the newest series of the cluster, if it is known and belongs to none of them.
     pub(crate) fn other_series(&self, found: Option<Version>) -> Option<(Version, Asked)> {
         found.filter(|found| !self.series.iter().any(|series| series.fits(*found))).zip(self.series.last().copied())
+    }
+
+    /// Refuses a release that can lose data, if a cluster is about to be created with it.
+    pub(crate) fn check_defect(&self, found: Option<Version>) -> Result<(), Failure> {
+        let Some(release) = found.filter(|_| self.new_cluster) else { return Ok(()) };
+        let Some(defect) = defect(release).filter(|defect| defect.loses_data) else { return Ok(()) };
+        Err(refused!(DefectiveRelease;
+            "no cluster is created with etcd {release}, which {}: set etcd_version to {} or newer, etcd_install_method to archive, and \
+             etcd_archive to that release", defect.effect, without_defect(release)))
     }
 
     pub(crate) fn releases(&self) -> Releases {

@@ -1,6 +1,6 @@
 //! Checks the addresses and the directories of a member.
 
-use super::HostCheck;
+use super::{HostCheck, Purpose};
 use etcd_advice::{Refusal, refusal};
 use etcd_cluster::membership::address::{self, is_link_local};
 use etcd_facts::{DataState, Fact};
@@ -14,6 +14,24 @@ impl HostCheck<'_> {
         problems.extend(self.seen.unmounted(&self.member.host));
         problems.extend(self.log_on_a_mount_point());
         problems
+    }
+
+    /// Refuses to give a host data that its next reboot would lose. A member that has its data there already is left alone.
+    pub(super) fn in_memory(&self, purpose: Purpose) -> Option<Refusal> {
+        let is_absent = self.seen.data.state == DataState::Absent;
+        let gets_data = match purpose {
+            Purpose::Converge => is_absent || self.member.clean == Some(true),
+            Purpose::Repair => is_absent,
+            Purpose::Configure | Purpose::Upgrade | Purpose::Remove => false,
+        };
+        let (directory, kind) = self.facts.paths.in_memory.first().filter(|_| gets_data)?;
+
+        let is_data = directory == Path::new(&self.member.data_dir);
+        let setting =
+            if is_data { "etcd_data: /var/lib/etcd" } else { "etcd_config_extra: {wal-dir: /var/lib/etcd-wal}" };
+        Some(refusal!(DataInMemory, self.member.host;
+            "{} on {} is in a file system of type {kind}, so a reboot would lose the member's data: mount a disk there, or name a directory on one, as with {setting}",
+            directory.display(), self.member.host))
     }
 
     /// Checks that an interface has each listen address.

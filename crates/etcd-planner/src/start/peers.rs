@@ -8,7 +8,7 @@ use super::cluster::{ClusterStart, Scope};
 use crate::live::{Listing, is_at};
 use crate::observed::Observed;
 use ansible_protocol::{Object, listed};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::Member;
 use serde::Serialize;
 
@@ -120,6 +120,23 @@ impl ClusterStart<'_> {
         let restarts_all = self.scope.round == 0 && self.scope.steps.launch && self.outside().next().is_none();
         let is_open = |name| self.open(name).any(|(_, seen)| supports(seen));
         restarts_all && self.peer_name().is_some_and(is_open) && self.seen.values().any(Observed::presents_another)
+    }
+
+    /// Refuses the user's own certificates for peers, unless the inventory says which certificates of their CA are those of members.
+    ///
+    /// A cluster that was taken over has had that setting from its installer. A join is a part of a recovery too, which must not wait.
+    pub(super) fn open_peer_port(&self) -> Option<Refusal> {
+        let is_adopted = |seen: &Observed| seen.host.has_other_installer() || seen.host.taken_over && !self.cleans();
+        let is_exempt = self.members_seen().any(|(member, seen)| member.joins || is_adopted(seen));
+        let open = self.members_seen().filter(|(member, _)| member.security.peers_unspecified);
+        let hosts = Vec::from_iter(open.map(|(member, _)| member.host.as_str()));
+
+        let name = &self.cluster.name;
+        (self.scope.steps.conf && !is_exempt && !hosts.is_empty()).then(|| {
+            refusal!(OpenPeerPort, name;
+                "with your own certificates, the peer port of {} would accept every certificate of their CA, also a client's, and etcd checks no logins there: name what only members have, as with etcd_config_extra: {{peer-transport-security: {{allowed-cn: [CN_OF_EACH_MEMBER]}}}} or {{allowed-hostname: [NAME_THAT_ALL_MEMBERS_HAVE]}}, or give peers another CA with etcd_peer_ca_file; to accept them all, set allowed-hostname: [] there",
+                listed(&hosts))
+        })
     }
 
     /// The warning about members that go on accepting any certificate of the CA.

@@ -60,6 +60,7 @@ pub(crate) fn plan(
     for cluster in clusters.values() {
         let planner = ClusterStart::new(cluster, observed, outside, scope, findings);
         if let Some(stage) = planner.check(findings) {
+            findings.problems.extend(planner.releases_that_lose_data().chain(planner.open_peer_port()));
             plan.add_cluster(&planner, stage);
             planners.push(planner);
         }

@@ -3,7 +3,8 @@
 use super::cluster::ClusterStart;
 use crate::observed::{Live, Observed, is_wanted_version};
 use crate::{hosts, releases};
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_config::upgrade::{defect, without_defect};
 use etcd_config::version::{KNOWN, Version};
 use etcd_facts::{DataState, InstallMethod, Member, UnitEtcd};
 use etcd_host::release;
@@ -51,6 +52,24 @@ impl ClusterStart<'_> {
             let (version, host) = (seen.version.as_deref()?, &member.host);
             Some(refusal!(VersionTooOld, host;
                 "etcd {version} on {host} is too old: install {major}.{minor} or newer first{archive}"))
+        })
+    }
+
+    /// Refuses to create a cluster with a release that can lose data. Where only the installation shows the release, that refuses it.
+    pub(super) fn releases_that_lose_data(&self) -> impl Iterator<Item = Refusal> {
+        let is_created = self.cleans() || self.live.is_none() && self.with_data().next().is_none();
+        let founders = self.members_seen().filter(move |(member, _)| self.scope.starts && is_created && !member.joins);
+        founders.filter_map(|(member, seen)| {
+            // A series such as 3.5 is no release.
+            let requested = member.version.as_deref().filter(|version| version.matches('.').count() == 2);
+            let release = if self.installs_now(member, seen) { requested?.parse().ok()? } else { seen.release()? };
+            let effect = defect(release).filter(|defect| defect.loses_data)?.effect;
+
+            let better = Command::again().set("etcd_version", without_defect(release).to_string());
+            Some(refusal!(DefectiveRelease, member.host,
+                option = better.set("etcd_install_method", InstallMethod::Archive).set("etcd_archive", releases::archive([seen]));
+                "{} would create cluster {} with etcd {release}, which {effect}: install a later release with {option}, or better put these variables into the inventory",
+                member.host, self.cluster.name))
         })
     }
 

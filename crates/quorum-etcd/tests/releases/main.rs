@@ -27,7 +27,10 @@ fn today() -> Interface {
 }
 
 /// What was given up because it was not safe. The changelog has the upgrade step for each.
-const GIVEN_UP: &[&str] = &[r#"lost: variable etcd etcd_root_password: default "Etcd.Root""#];
+const GIVEN_UP: &[&str] = &[
+    r#"lost: variable etcd etcd_root_password: default "Etcd.Root""#,
+    "lost: option etcd_auth numbered_users: default false",
+];
 
 #[test]
 fn the_public_interface_only_grows() {

@@ -11,6 +11,7 @@ _etcd_archive:  # noqa: var-naming[no-role-prefix]
   path: "{{ _etcd_member.archive.path | replace('{version}', _etcd_release_version) }}"
   url: "{{ _etcd_member.archive.url | default('', true) | replace('{version}', _etcd_release_version) }}"
   checksums: "{{ _etcd_member.archive.checksums | default('', true) | replace('{version}', _etcd_release_version) }}"
+  sha256: "{{ _etcd_member.archive.sha256 | default('') }}"
 
 # Pigsty's variable with the proxies for downloads.
 _etcd_proxy_env: "{{ proxy_env if proxy_env | default(none) is mapping else {} }}"  # noqa: var-naming[no-role-prefix]

@@ -256,3 +256,16 @@ fn only_an_unused_release_is_removed() {
     host.run_thrice(&absent);
     assert!(!host.path("opt/etcd").join(old).exists() && host.path("opt/etcd/3.7.99").exists());
 }
+
+#[test]
+fn an_archive_that_loses_data_creates_no_cluster() {
+    let host = Host::new();
+    let archive = host.path("etcd.tar.gz");
+    pack(&archive, "etcd", &script("3.5.1"));
+
+    let failure = host.run(&json!({ "archive": archive, "new_cluster": true })).unwrap_err();
+    assert!(failure.msg.contains("etcd 3.5.1, which can leave members with different data"), "{failure}");
+    assert!(!host.path("bin/etcd").exists());
+    // A member of a cluster that has this release may need it again.
+    assert!(host.run(&json!({ "archive": archive })).unwrap().changed);
+}

@@ -24,10 +24,10 @@ fn all_problems_of_all_hosts_are_reported_at_once() {
 #[test]
 fn force_stops_another_instance_only_if_it_has_no_keys() {
     let cause = "192.0.2.12 runs another etcd instance";
-    Run::on("foreign")
-        .force("foreign")
-        .converge()
-        .refused(&[Code::DropIn, Code::ForeignInstance, Code::WalOnMountPoint], &[cause, "snapshot save FILE"]);
+    Run::on("foreign").force("foreign").converge().refused(
+        &[Code::DataInMemory, Code::DropIn, Code::ForeignInstance, Code::WalOnMountPoint],
+        &[cause, "snapshot save FILE"],
+    );
     let run = Run::on("foreign_without_keys");
     run.converge().refused(&[Code::ForeignInstance], &[cause, "-e etcd_force=foreign"]);
     assert_eq!(run.force("foreign").converge().accepted()["hosts"][SECOND]["replaces"], json!(["etcd.service"]));
@@ -35,9 +35,10 @@ fn force_stops_another_instance_only_if_it_has_no_keys() {
 
 #[test]
 fn a_recovery_refuses_another_instance() {
-    Run::on("foreign")
-        .recover()
-        .refused(&[Code::DropIn, Code::ForeignInstance], &["192.0.2.12 runs another etcd instance"]);
+    Run::on("foreign").recover().refused(
+        &[Code::DataInMemory, Code::DropIn, Code::ForeignInstance],
+        &["192.0.2.12 runs another etcd instance"],
+    );
 }
 
 #[test]

@@ -74,6 +74,8 @@ mod split;
 /// The steps of `etcd.yml`.
 mod steps;
 mod timelines;
+/// Disks, releases and certificates that would lose data, or let others in.
+mod unsafe_choices;
 /// `etcd-upgrade.yml`.
 mod upgrade;
 /// What fills a database.

@@ -1,8 +1,13 @@
 //! The users of applications, when their passwords change.
 
 use super::{actions, can_log_in, converge, ok, single};
-use etcd_testbed::Version;
+use ansible_protocol::Failure;
+use etcd_modules::EtcdConsumer;
+use etcd_testbed::{Cluster, Version};
 use serde_json::{Value, json};
+use std::fs;
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
+use std::path::PathBuf;
 
 fn consumer(password: &str, state: &str) -> Value {
     json!({ "name": "app", "hosts": ["a"], "state": state, "user": { "password": password, "readwrite": ["/app/"] } })
@@ -121,4 +126,90 @@ fn the_user_of_a_certificate_is_retired_once_there_is_a_password() {
     let with_password = [consumer("F1rst!", "present")];
     ok(&cluster, &inventory(&with_password, &json!({})));
     assert_eq!(users(&ok(&cluster, &inventory(&with_password, &json!({ "retire": true })))), ["app-00001"]);
+}
+
+/// The file of an application on this machine, and the cluster that has its user.
+struct Application {
+    cluster: Cluster,
+    directory: tempfile::TempDir,
+}
+
+impl Application {
+    fn new() -> Self {
+        let (cluster, directory) = (single(Version::Debian), tempfile::tempdir().unwrap());
+        let (pki, client) = (cluster.pki(), cluster.pki().client());
+        for (file, name) in [
+            (pki.ca_cert().to_owned(), "ca.crt"),
+            (client.cert.clone(), "client.crt"),
+            (client.key.clone(), "client.key"),
+        ] {
+            fs::copy(file, directory.path().join(name)).unwrap();
+        }
+        Self { cluster, directory }
+    }
+
+    fn file(&self) -> PathBuf {
+        self.directory.path().join("etcd.json")
+    }
+
+    /// Runs `etcd_auth` with nothing but the application and these options.
+    fn create_user(&self, password: &str, more: Value) {
+        let mut options = json!({ "root_password": "S3cret!", "login_user": "root", "login_password": "S3cret!" });
+        options["consumers"] = json!([consumer(password, "present")]);
+        options.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        ok(&self.cluster, &options);
+    }
+
+    /// Runs `etcd_consumer` without `username`, and returns the name in the file.
+    fn write_file(&self, password: &str, mut endpoints: Value) -> Result<String, Failure> {
+        let mut consumer = consumer(password, "present");
+        (endpoints["format"], endpoints["path"]) = ("json".into(), json!(self.file()));
+        (consumer["hosts"], consumer["endpoints"]) = (json!([]), endpoints);
+        consumer["certificate"] = json!({ "directory": self.directory.path() });
+        let options =
+            json!({ "consumer": consumer, "endpoints": self.cluster.endpoints(), "state_dir": self.directory.path() });
+        crate::module::run::<EtcdConsumer>(options)?;
+
+        let written: Value = serde_json::from_slice(&fs::read(self.file()).unwrap()).unwrap();
+        Ok(written["username"].as_str().unwrap().to_owned())
+    }
+}
+
+#[test]
+fn without_options_names_have_numbers_and_files_get_the_name_that_works() {
+    let application = Application::new();
+    application.create_user("F1rst!", json!({ "numbered_users": false }));
+    application.create_user("F1rst!", json!({}));
+    let earlier = application.write_file("F1rst!", json!({})).unwrap();
+    assert!(can_log_in(&application.cluster, &earlier, "F1rst!") && earlier.len() == "app-3f9a".len(), "{earlier}");
+
+    for (password, name) in [("Sec0nd!", "app-00001"), ("Th1rd!", "app-00002")] {
+        let failure = application.write_file(password, json!({})).unwrap_err();
+        assert!(failure.msg.contains("create it with etcd_auth first"), "{failure}");
+        application.create_user(password, json!({}));
+        assert_eq!(application.write_file(password, json!({})).unwrap(), name);
+        assert!(can_log_in(&application.cluster, name, password));
+    }
+
+    application.cluster.member(0).kill();
+    assert_eq!(application.write_file("Th1rd!", json!({})).unwrap(), "app-00002");
+}
+
+#[test]
+fn a_file_that_all_can_read_gets_a_password_only_on_request() {
+    etcd_testbed::require_root();
+    let application = Application::new();
+    application.create_user("F1rst!", json!({}));
+    let mode_after = |endpoints: Value| {
+        fs::write(application.file(), "{\"own\": 1}").unwrap();
+        fs::set_permissions(application.file(), fs::Permissions::from_mode(0o644)).unwrap();
+        application.write_file("F1rst!", endpoints).map(|_| application.file().metadata().unwrap().mode() & 0o777)
+    };
+
+    let failure = mode_after(json!({})).unwrap_err();
+    assert!(failure.msg.contains("every user can read") && failure.msg.contains("mode: '0640'"), "{failure}");
+    assert_eq!(fs::read_to_string(application.file()).unwrap(), "{\"own\": 1}");
+
+    assert_eq!(mode_after(json!({ "owner": "nobody", "group": "nogroup" })).unwrap(), 0o640);
+    assert_eq!(mode_after(json!({ "mode": "0644" })).unwrap(), 0o644);
 }
