@@ -273,7 +273,10 @@ options:
             type: str
           mode:
             description:
-              - Its mode, in octal. By default, the present one, or V(0640).
+              - >
+                Its mode, in octal. By default, the present one, or V(0640). A file that gets a password then loses
+                the access of other users, and a file of the group C(root) gets the group of the application if that
+                needs it.
             type: raw
           on_change:
             description:
@@ -328,11 +331,11 @@ options:
   numbered_users:
     description:
       - >
-        Give the user for a new password of one of O(consumers) the next number, instead of four digits
-        that help to guess the password. RV(auth.consumers) has the names, for
-        O(quorum.etcd.etcd_consumer#module:username).
+        Give the user for a new password of one of O(consumers) the next number. With V(false), its name
+        ends with four digits of a hash, which help to guess the password. Such users stay until their
+        passwords change. RV(auth.consumers) has the names, for O(quorum.etcd.etcd_consumer#module:username).
     type: bool
-    default: false
+    default: true
   exact:
     description:
       - >
@@ -684,7 +687,7 @@ def main():
             },
             "numbered_users": {
                 "type": "bool",
-                "default": False,
+                "default": True,
             },
             "exact": {
                 "type": "bool",

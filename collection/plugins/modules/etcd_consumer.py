@@ -156,7 +156,10 @@ options:
             type: str
           mode:
             description:
-              - Its mode, in octal. By default, the present one, or V(0640).
+              - >
+                Its mode, in octal. By default, the present one, or V(0640). A file that gets a password then loses
+                the access of other users, and a file of the group C(root) gets the group of the application if that
+                needs it.
             type: raw
           on_change:
             description:
@@ -208,8 +211,9 @@ options:
         The name of the user with the application's password, from
         RV(quorum.etcd.etcd_auth#module:auth.consumers). If it is empty, the name in the file stays, and a new file gets the first number.
       - >
-        If it is not set, a numbered name in the file stays. Otherwise, the name is the one that
-        M(quorum.etcd.etcd_auth) creates without its option C(numbered_users).
+        If it is not set, the task finds that user by logging in to O(endpoints) with the certificate and
+        the password of the application. If that is not possible, and the file does not have the password
+        already, it fails.
     type: str
   login:
     description:

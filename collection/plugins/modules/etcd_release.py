@@ -63,6 +63,13 @@ options:
     type: list
     elements: str
     default: []
+  new_cluster:
+    description:
+      - >
+        Whether a cluster is about to be created with the release. The task then fails for one that can
+        lose data.
+    type: bool
+    default: false
   sha256:
     description:
       - The SHA-256 of O(archive), in hexadecimal. The task fails for another one.
@@ -188,6 +195,11 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
+            },
+            "new_cluster": {
+                "type": "bool",
+                "default": False,
+                "no_log": True,
             },
             "sha256": {
                 "type": "str",

@@ -225,10 +225,10 @@ argument_specs:
           - >
             The release archive that V(archive) unpacks, such as C(etcd-v3.6.14-linux-amd64.tar.gz): a path on
             the controller, or a URL. From a URL, it is fetched once to C(files/releases) beside the inventory
-            file, or C(DIRECTORY.files/releases) beside an inventory directory, and verified if the server has
-            C(SHA256SUMS) next to it. C({version}) in it stands for C(etcd_version) and, during an upgrade, for the
-            version of each step. For a static pod, drills and repairs use its programs in place of those in the
-            image.
+            file, or C(DIRECTORY.files/releases) beside an inventory directory, and verified by C(SHA256SUMS) next
+            to it on the server, or by C(#sha256=DIGEST) at the end of the URL. Without either, it is refused.
+            C({version}) in it stands for C(etcd_version) and, during an upgrade, for the version of each step. For
+            a static pod, drills and repairs use its programs in place of those in the image.
         type: str
         default: ""
       etcd_binary:
