@@ -116,6 +116,13 @@ fn salvage_with(action: &str) -> Shell {
 }
 
 #[test]
+fn a_salvage_does_not_replace_a_file_that_appears_meanwhile() {
+    let shell = salvage_with("echo mine >out/x.db");
+    shell.refuses("quorum-etcd salvage data out/x.db --etcd ./etcd", "x.db exists already");
+    assert_eq!(shell.ok("ls -A out; cat out/x.db"), "x.db\nmine\n");
+}
+
+#[test]
 fn a_signal_leaves_nothing_of_a_salvage() {
     let shell = salvage_with("kill $PPID; while kill -0 $PPID; do :; done");
     assert_eq!(shell.ok("quorum-etcd salvage data out/x.db --etcd ./etcd || echo $?; ls -A out"), "143\n");
