@@ -106,8 +106,10 @@ impl Choice<'_> {
                  the log, which has {writes}, salvage a copy of the directory without that database"
             )
         };
-        let (number, was_served) =
-            (base.database().and_then(Database::directory), shared.last && comparison.different > 0);
+        // A backup with a later entry shows that the member has gone on, perhaps with another database.
+        let is_latest = self.bases.iter().all(|other| other.applied() <= base.applied());
+        let was_served = is_latest && shared.last && comparison.different > 0;
+        let number = base.database().and_then(Database::directory);
         Ok(number.map(|number| Conflict { number, continued_after, was_served, sentence }))
     }
 
