@@ -1,5 +1,7 @@
 ---
 fast: &fast [--skip-tags, etcd_pause]
+# The beginning of the hosts' later addresses. The steps are rendered before the hosts move.
+moved: "{{ addresses[0] | regex_replace('[0-9]+$', '2') }}"
 has: |
   has() { local host; for host in etcd-1 etcd-2 etcd-3; do [[ $(own $host get --print-value-only "$1") == "$2" ]]; done; }
 
@@ -20,8 +22,7 @@ steps:
     prepare: |
       etcdctl etcd-1 put /moved last
       all systemctl kill --signal=STOP etcd
-      first={{ addresses[0] }}
-      for n in 1 2 3; do {{ testbed }} move {{ bed }} etcd-$n "${first%.*}.2$n"; done
+      for n in 1 2 3; do {{ testbed }} move {{ bed }} etcd-$n {{ moved }}$n; done
       all systemctl kill --signal=KILL etcd
     playbook: etcd-recover.yml
     args: *fast
@@ -32,7 +33,7 @@ steps:
     prepare: all sh -c 'systemctl stop etcd; mv /data/etcd /data/before'
     playbook: etcd-recover.yml
     fails: true
-    says: ["/data/before/member on {{ addresses[0] }} has"]
+    says: ["/data/before/member on {{ moved }}1 has"]
     proves: all sh -c "$(printed | tr -s '\n ' ' ' | grep -o 'mkdir -p -m 700 [^;]*' | head -1)"
 
   - name: The cluster serves that data again
@@ -54,11 +55,11 @@ steps:
       done
     playbook: etcd-recover.yml
     fails: true
-    says: [each have a cluster of their own, "-e etcd_recover_from={{ addresses[1] }}"]
+    says: [each have a cluster of their own, "-e etcd_recover_from={{ moved }}2"]
 
   - name: The others join the chosen one
     playbook: etcd-recover.yml
-    args: [-e, "etcd_recover_from={{ addresses[1] }}", --skip-tags, etcd_pause]
+    args: [-e, "etcd_recover_from={{ moved }}2", --skip-tags, etcd_pause]
     proves: "{{ has }} has /whose etcd-2"
 
   - name: The quota is small
