@@ -29,6 +29,12 @@ options:
       - The password.
     type: str
     required: true
+  hosts:
+    description:
+      - The hosts of the cluster, which tell it from others with the same name.
+    type: list
+    elements: str
+    default: []
 extends_documentation_fragment:
   - quorum.etcd.native
 attributes:
@@ -72,6 +78,11 @@ def main():
                 "type": "str",
                 "required": True,
                 "no_log": True,
+            },
+            "hosts": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
             },
         },
         supports_check_mode=True,
