@@ -3,7 +3,6 @@
 # all applications know the members that there are.
 ansible:
   env:
-    ROOT_PASSWORD: Etcd.Root
     ETCD: '3.5'
     HOSTS: --count 5
 scenario:

@@ -9,4 +9,4 @@
 
 - name: Replace the root password of the snapshot
   ansible.builtin.include_tasks: ../../etcd_common/tasks/reset_password.yml
-  when: _etcd_restore_login.etcd.logins.enabled | default(false) and not _etcd_restore_login.etcd.logins.accepted
+  when: _etcd_restore_login.etcd.logins.known.enabled | default(false) and not _etcd_restore_login.etcd.logins.known.accepted

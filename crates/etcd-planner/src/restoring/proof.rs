@@ -148,6 +148,8 @@ impl<'a> RestoredCluster<'a> {
                 "cluster {name} serves, but its data could not be compared, because {}",
                 unknown_password(name)
             ));
+        } else if wrong && hashes.is_none() && self.plan.keeps_password {
+            self.problems.push("root still has the password of the snapshot, so jobs cannot log in".into());
         } else if wrong && hashes.is_none() {
             self.warnings.push(format!(
                 "cluster {name} serves, but its root password is that of the snapshot, not that of the inventory, so its data could not be compared. \
