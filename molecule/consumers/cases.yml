@@ -27,6 +27,7 @@ cases:
     prepare: |
       # One of them logs in by its certificate.
       echo 'etcd_config_extra: {bcrypt-cost: 4, client-transport-security: {client-cert-auth: true}}' >"{{ bed_dir }}/group_vars/all.yml"
+      setting etcd_root_password Etcd.Root
       for host in etcd-6 etcd-7; do
         on $host sh -c 'cat >/etc/patroni/config.yml; chown postgres: /etc/patroni/config.yml' <<CONFIG
       scope: pg-main   # ours

@@ -13,7 +13,7 @@ upgrades:
 
   - name: One run goes over the newest 3.5 to 3.6
     args: "{{ archives + ['-e', 'etcd_version=3.6', '-e', 'etcd_upgrade_path=true'] }}"
-    leaves: [revision, process, /opt/etcd, /usr/local/bin/etcd, /etc/systemd/system/etcd.service]
+    leaves: [revision, process, /opt/etcd, /usr/local/bin/etcd, /etc/systemd/system/etcd.service, /etc/etcd/etcd.conf]
     alters: [etcd-1 process, etcd-2 process, etcd-3 process, etcd-1 link /opt/etcd/current 3.6., etcd-3 link /opt/etcd/current 3.6.]
     says: [cluster etcd has etcd 3.6.]
 
@@ -66,7 +66,7 @@ outages:
 downgrades:
   - name: One run goes back over 3.6 to 3.5
     args: &back "{{ archives + ['-e', 'etcd_version=3.5', '-e', 'etcd_upgrade_path=true', '-e', 'etcd_force=downgrade'] }}"
-    leaves: [revision, process, /opt/etcd]
+    leaves: [revision, process, /opt/etcd, /etc/etcd/etcd.conf]
     alters: [etcd-1 process, etcd-2 process, etcd-3 process, etcd-1 link /opt/etcd/current 3.5., etcd-3 link /opt/etcd/current 3.5.]
     says: [downgrade etcd to 3.6., cluster etcd has etcd 3.5.]
 

@@ -43,7 +43,8 @@ steps:
     playbook: etcd-upgrade.yml
     args: [-e, etcd_upgrade_path=true]
     writer: [etcd-1]
-    leaves: "{{ upgraded }}"
+    # etcd 3.6 has another setting for its check of hashes.
+    leaves: "{{ upgraded + ['/etc/etcd/etcd.conf'] }}"
     says: [cluster etcd has etcd 3.6.]
 
   - name: A second run changes nothing
@@ -67,5 +68,5 @@ steps:
     playbook: etcd-upgrade.yml
     args: [-e, etcd_force=downgrade]
     writer: [etcd-1]
-    leaves: [revision, process, /opt/etcd]
+    leaves: [revision, process, /opt/etcd, /etc/etcd/etcd.conf]
     says: [cluster etcd has etcd 3.5.]

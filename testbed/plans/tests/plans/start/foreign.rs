@@ -417,7 +417,7 @@ fn a_member_moves_only_after_its_cluster_was_changed() {
     refused(
         planned(moved(&[0, 1, 2]), &observed(false)),
         &[Code::AddressChanged],
-        &["moves members of cluster etcd", "while the cluster is down", "./etcd-restore.yml"],
+        &["moves members of cluster etcd", "while the cluster is down", "./etcd-recover.yml -l etcd"],
     );
     // After a change of the cluster, it may move.
     let mut changed = observed(true);

@@ -185,9 +185,10 @@ fn a_password_that_is_part_of_names_is_refused() {
 }
 
 #[test]
-fn an_even_number_of_members_and_the_default_password_are_warnings() {
+fn an_even_number_of_members_and_the_public_password_are_warnings() {
     let mut hosts = inventory(&[("10.0.0.1", json!({"etcd_seq": 1})), ("::2", json!({"etcd_seq": 2}))]);
-    hosts["secrets"] = json!({ "10.0.0.1": {} });
+    let public = &with_secrets(&json!({ "etcd_root_password": "Etcd.Root" }))["secrets"][HOSTS[0]];
+    hosts["secrets"] = json!({ "10.0.0.1": public, "::2": public });
     let outcome = run(hosts).unwrap();
     assert_eq!(outcome.warnings.len(), 2);
     assert_eq!(outcome.values["hosts"]["::2"]["client_url"], "https://[::2]:2379");
