@@ -72,7 +72,6 @@ mod tests {
     #[test_case("3.6.17", json!({ GATES_KEY: { "InitialCorruptCheck": true } }), json!({ GATES_KEY: "InitialCorruptCheck=true,CompactHashCheck=true" }); "beside other gates")]
     #[test_case("3.5.16", json!({ GATES_KEY: "CompactHashCheck=false" }), json!({ KEY: false }); "turned off by its gate")]
     #[test_case("3.6.17", json!({ KEY: false }), json!({ GATES_KEY: "CompactHashCheck=false" }); "turned off by its key")]
-    #[expect(clippy::needless_pass_by_value, reason = "the cases are values")]
     fn each_release_gets_its_own_form(version: &str, given: Value, expected: Value) {
         assert_eq!(Value::from(written(version, &given)), expected);
     }

@@ -80,7 +80,7 @@ impl Part {
             }
             // Some file systems support neither this kind of rename nor links.
             Err(PersistError { file, .. }) if existing(target.symlink_metadata())?.is_none() => {
-                drop(file.persist(target)?)
+                drop(file.persist(target)?);
             }
             Err(PersistError { error, .. }) => return Err(error),
         }

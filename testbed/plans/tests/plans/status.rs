@@ -81,7 +81,7 @@ fn members_whose_data_differs_are_critical() {
 #[test]
 fn a_comparison_that_has_failed_is_reported_as_not_made() {
     let plan = edited(|_, facts| {
-        (facts["cluster"]["hashes"], facts["cluster"]["not_compared"]) = (Value::Null, json!("no room"))
+        (facts["cluster"]["hashes"], facts["cluster"]["not_compared"]) = (Value::Null, json!("no room"));
     });
     assert_eq!(plan["status"]["etcd"]["not_checked"][0], json!({ "code": "data", "reason": "no room" }));
     assert!(plan["report"].to_string().contains("not checked: data (no room)"), "{plan:#}");
