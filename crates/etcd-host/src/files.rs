@@ -71,7 +71,7 @@ pub fn stage(path: &Path, content: &[u8], owner: Option<(u32, u32)>, mode: u32) 
         fchown(file.as_file(), Some(user), Some(group))?;
     }
     file.as_file().set_permissions(Permissions::from_mode(mode))?;
-    file.write_all(content)?;
+    file.as_file_mut().write_all(content)?;
     file.as_file().sync_all()?;
     Ok(Staged { file, target: path.to_owned() })
 }
