@@ -124,8 +124,8 @@ impl<'a> Target<'a> {
         };
         let bumped = tool.needs_bumped_copy(wanted).then(|| data.bumped_copy(path, wanted.bump));
         let bumped = bumped.transpose().map_err(failed)?;
-        let (path, sealed) = bumped.as_deref().map_or((path, sealed), |copy| (copy, true));
-        tool.restore(wanted, path, sealed, (&new, wal.as_deref()), data.tool_lock().map_err(failed)?)?;
+        let lock = data.tool_lock().map_err(failed)?;
+        tool.restore(wanted, path, bumped.as_deref(), sealed, (&new, wal.as_deref()), lock)?;
         let tool = tool.path.display();
         match datadir::observe(&new, wal.as_deref()) {
             DataDir::Member(identity) if wanted.is(&identity) => {}

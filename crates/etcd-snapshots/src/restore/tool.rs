@@ -91,6 +91,7 @@ impl Tool {
         &self,
         wanted: &Wanted,
         snapshot: &Path,
+        bumped_copy: Option<&Path>,
         sealed: bool,
         (data_dir, wal_dir): (&Path, Option<&Path>),
         lock: Stdio,
@@ -101,7 +102,7 @@ impl Tool {
             option
         };
         let mut command = command(&self.path);
-        command.args(["snapshot", "restore"]).arg(snapshot).stdin(lock);
+        command.args(["snapshot", "restore"]).arg(bumped_copy.unwrap_or(snapshot)).stdin(lock);
         command.arg(option("data-dir", &data_dir)).args(wal_dir.map(|wal_dir| option("wal-dir", &wal_dir)));
         command.arg(option("name", &wanted.name)).arg(option("initial-cluster", &wanted.initial_cluster));
         command.arg(option("initial-cluster-token", &wanted.token));
@@ -109,7 +110,7 @@ impl Tool {
         if wanted.bump > 0 && self.bumps {
             command.arg(format!("--bump-revision={}", wanted.bump)).arg("--mark-compacted");
         }
-        command.args((!sealed).then_some("--skip-hash-check"));
+        command.args((!sealed && bumped_copy.is_none()).then_some("--skip-hash-check"));
         let failed = |said: String| {
             let (tool, snapshot) = (self.path.display(), snapshot.display());
             let msg = format!("{tool} could not restore {snapshot}: {said}; nothing was changed");

@@ -11,7 +11,7 @@ fn a_snapshot_is_synced_before_and_after_it_gets_its_name() {
     let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("saved.db");
-    let old = dir.path().join("etcd-main-20200101T000000Z-5.db");
+    let old = dir.path().join("etcd-main-20200101T000000Z-1.db");
     std::fs::write(&path, "").unwrap();
     std::fs::write(&old, "").unwrap();
     // A new name, with an old snapshot that expires, and an existing name, which uses another system call.
