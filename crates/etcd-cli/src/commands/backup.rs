@@ -8,7 +8,6 @@ use clap::{Args, value_parser};
 use etcd_backup_program::direct::Given;
 use etcd_report::text::size;
 use serde_json::json;
-use std::path::Path;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -43,7 +42,8 @@ impl Backup {
             }
             None => self.target.given(run, |_| {
                 is_temporary = true;
-                run.scratch.path().map(Path::to_owned)
+                // A backup locks its directory, and would wait for the lock that marks the temporary one as in use.
+                Ok(run.scratch.path()?.join("backup"))
             })?,
         };
 
