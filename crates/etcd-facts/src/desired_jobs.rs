@@ -27,9 +27,9 @@ pub struct Jobs {
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
 pub enum JobRun {
-    /// That of their own role. A job that cannot be installed fails the run.
+    /// A run of the jobs' own role. A job that cannot be installed fails the run.
     OwnRole,
-    /// That of role `etcd`. A job that cannot be installed is a warning.
+    /// A run of role `etcd`. A job that cannot be installed is a warning.
     Cluster,
     /// The same after the step that writes the member's files, which include the program and the keys of [`JobMember`].
     Configured,

@@ -131,7 +131,7 @@ impl Live {
         Ok(read_at(&self.get(key, GetOptions::new().with_count_only(), 0).await?, 0))
     }
 
-    /// Those of these keys that exist, at one revision; 0 stands for the current one. It needs no permission for the keys between them.
+    /// The given keys that exist, at one revision; 0 stands for the current one. It needs no permission for the keys between them.
     pub async fn read_each(&self, mut names: &[&[u8]], mut revision: i64) -> Result<Keys, Failure> {
         let (mut keys, mut most) = (Keys::new(), OPERATIONS);
         while !names.is_empty() {

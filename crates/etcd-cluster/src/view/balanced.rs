@@ -32,7 +32,7 @@ fn may_lead_to_others(endpoint: &str, members: &[MemberView]) -> bool {
         || advertisers.any(|member| matches!(member.health, Health::Unhealthy(ErrorKind::Conflict, _)))
 }
 
-/// Those of the missing members that answer at this endpoint.
+/// The missing members that answer at this endpoint.
 async fn behind(session: &Session, endpoint: &str, mut missing: Vec<MemberView>) -> Vec<MemberView> {
     let (mut found, mut answered) = (Vec::new(), BTreeSet::new());
     for made in 0..BALANCED_CONNECTIONS {

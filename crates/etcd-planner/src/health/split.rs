@@ -19,7 +19,7 @@ pub struct Witness {
     pub members: Vec<String>,
     /// The ID of the member that runs there, if one does.
     pub member_id: Option<String>,
-    /// The same for all witnesses that reach the same process.
+    /// A value that all witnesses share if they reach the same process.
     pub process: String,
 }
 

@@ -72,7 +72,7 @@ fn root_of(roots: &Roots, key: &[u8]) -> Option<Root> {
     roots.iter().find(|root| root.parse(key).is_some()).map(Root::main)
 }
 
-/// Those of these cluster-scoped objects that do not exist now.
+/// The given cluster-scoped objects that do not exist now.
 async fn missing(live: &Live, root: &Root, directory: &str, names: BTreeSet<String>) -> Result<Vec<String>, Failure> {
     let mut missing = Vec::new();
     for name in names {

@@ -118,7 +118,7 @@ impl Trial {
         undos
     }
 
-    /// The same undo as the playbook runs it: the module gets the two states that the recording has. It learns of no later deletion.
+    /// Runs an undo as the playbook does: the module gets the two states that the recording has. It learns of no later deletion.
     fn as_task(&self, undo: &Undo) -> Option<String> {
         let words = Vec::from_iter(undo.line.split(' '));
         let timeline = words[words.iter().position(|word| *word == "--timeline")? + 1];
