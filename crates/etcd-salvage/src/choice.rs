@@ -16,6 +16,7 @@ use crate::release::Disputed;
 use crate::replay::Replay;
 use crate::report::{Doubts, Report, Verdict, counted, shown};
 use crate::tables::MEMBERS;
+use crate::unproved::LastTransactions;
 use ansible_protocol::Failure;
 use itertools::Itertools;
 use std::cmp::Reverse;
@@ -154,6 +155,14 @@ impl<'a> Choice<'a> {
             )));
         }
         if let Some(doubts) = Disputed::after(base, self.log).map_err(unreadable)?.doubts() {
+            made.doubt(doubts);
+        }
+
+        let seen = made.used.iter().map(|used| self.bases[*used].applied()).max().unwrap_or(made.applied);
+        let transactions = LastTransactions::after(seen, self.log).map_err(unreadable)?;
+        if !transactions.is_empty()
+            && let Some(doubts) = self.read_result(|result| transactions.doubts(result))?
+        {
             made.doubt(doubts);
         }
         Ok(())

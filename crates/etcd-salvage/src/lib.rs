@@ -50,6 +50,8 @@ mod report;
 mod request;
 /// The small buckets of a database.
 mod tables;
+/// The transactions whose outcome the log does not show.
+mod unproved;
 /// The snapshot of the member with the newest log.
 mod whole_log;
 /// Zeroed sectors within values.

@@ -7,6 +7,8 @@ use prost::Message;
 
 /// The path under which etcd 3.4 and 3.5 set the cluster version.
 const V2_VERSION: &str = "/0/version";
+/// The end of the path under which they set the attributes of a member.
+const V2_ATTRIBUTES: &str = "/attributes";
 /// How many bits of a request's ID count milliseconds. They stand before a counter of 8 bits.
 const TIME_BITS: u32 = 40;
 
@@ -111,6 +113,11 @@ impl Request {
     pub(crate) fn concerns_cluster(&self) -> bool {
         let of_members = self.member_attributes_set.is_some() || self.downgrade_info_set.is_some();
         self.v2.is_some() || self.cluster_version_set.is_some() || of_members
+    }
+
+    /// Whether a member publishes its name and addresses, as it does at each start before it serves clients.
+    pub(crate) fn announces_start(&self) -> bool {
+        self.member_attributes_set.is_some() || self.v2.as_ref().is_some_and(|v2| v2.path.ends_with(V2_ATTRIBUTES))
     }
 
     /// The cluster version that it sets.

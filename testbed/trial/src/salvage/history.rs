@@ -127,16 +127,12 @@ impl History {
     /// The values that the database, the log or a backup with the member's ID has anywhere in its bytes.
     fn traces(&self) -> Result<ledger::Traces> {
         let mut traces = ledger::Traces::default();
-        for (path, content) in &self.image.0 {
-            match path.extension().and_then(|end| end.to_str()) {
-                // A damaged last record looks like a write that was torn, and never acknowledged.
-                Some("broken") => {}
-                Some("wal") => traces.requested.extend(ledger::values_in(content.used())),
-                _ => traces.applied.extend(ledger::values_in(content.used())),
-            }
+        // A damaged last record looks like a write that was torn, and never acknowledged.
+        for (_, content) in self.image.0.iter().filter(|(path, _)| path.extension().is_none_or(|end| end != "broken")) {
+            traces.extend(ledger::values_in(content.used()));
         }
         for saved in self.backups.iter().filter(|saved| saved.token == self.token) {
-            traces.applied.extend(ledger::values_in(&std::fs::read(&saved.path)?));
+            traces.extend(ledger::values_in(&std::fs::read(&saved.path)?));
         }
         Ok(traces)
     }

@@ -202,3 +202,45 @@ fn the_copy_that_a_repair_leaves_shows_what_etcd_has_cut(has_later_entries: bool
     let parts: &[&str] = if has_later_entries { &["has cut committed entries", ".wal.broken"] } else { &[] };
     gives(&image, &[], (verdict, "/before /repaired"), parts);
 }
+
+/// Puts a key with a transaction that requires the revision of its last change, which is 0 if it does not exist.
+fn swap(cluster: &Cluster, key: &str, revision: i64) -> bool {
+    let script = format!(
+        "printf 'mod(\"{key}\") = \"{revision}\"\\n\\nput {key} swapped\\n\\n\\n' | \"$0\" --endpoints \"$1\" txn"
+    );
+    let mut shell = std::process::Command::new("sh");
+    shell.args(["-c", &script]).arg(Version::Debian.executable("etcdctl")).arg(cluster.member(0).client_url());
+    shell.output().unwrap().stdout.starts_with(b"SUCCESS")
+}
+
+#[test]
+fn a_transaction_that_has_met_another_database_is_named() {
+    let cluster = single();
+    put_all(&cluster, "/a1 /a2 /a3");
+    cluster.member(0).stop();
+    std::fs::remove_dir_all(cluster.member(0).data_dir().join("member/wal")).unwrap();
+    start_anyway(&cluster);
+    assert!(swap(&cluster, "/a3", 4));
+
+    gives(
+        &without(&stopped(&cluster), DB),
+        &[],
+        (Verdict::Partial, ""),
+        &["fails when the log is applied again", "the keys /a3"],
+    );
+}
+
+#[test]
+fn a_transaction_that_has_failed_for_its_client_too_leaves_no_doubt() {
+    let cluster = single();
+    assert!(swap(&cluster, "/raced", 0) && !swap(&cluster, "/raced", 0));
+    assert!(swap(&cluster, "/retried", 0) && !swap(&cluster, "/retried", 2));
+    put(&cluster, "/retried");
+    gives(&without(&stopped(&cluster), DB), &[], (Verdict::Complete, "/raced /retried"), &[]);
+
+    // This backup has seen the start.
+    cluster.member(0).start();
+    let backup = back_up(&cluster, "backup.db");
+    assert!(!swap(&cluster, "/raced", 0));
+    gives(&without(&stopped(&cluster), DB), &[&backup], (Verdict::Complete, "/raced /retried"), &[]);
+}

@@ -20,13 +20,7 @@ pub(super) fn value(number: u64) -> String {
 }
 
 /// The values that files have.
-#[derive(Debug, Default)]
-pub(super) struct Traces {
-    /// In a database or a backup, which shows that the write was applied.
-    pub(super) applied: BTreeSet<String>,
-    /// In the log, which shows only the request.
-    pub(super) requested: BTreeSet<String>,
-}
+pub(super) type Traces = BTreeSet<String>;
 
 /// The values in the bytes of a file.
 pub(super) fn values_in(bytes: &[u8]) -> impl Iterator<Item = String> {
@@ -41,9 +35,6 @@ pub(super) struct Ledger {
     writes: Vec<(String, Option<String>)>,
     /// Each state that a server has had with these files, or with files that have taken their place.
     served: Vec<Rc<State>>,
-    /// The values that a transaction has put after such a loss. Its comparison has read a database that the log may not
-    /// make again, so the request does not show that it succeeded.
-    conditional: BTreeSet<String>,
     /// Whether something has happened that can take writes away without a trace.
     pub(super) may_have_lost: bool,
 }
@@ -60,12 +51,6 @@ impl Ledger {
         apply(&mut state, key, value);
         self.served.push(state.into());
         self.writes.push((key.to_owned(), value.map(str::to_owned)));
-    }
-
-    /// Notes an acknowledged put that depended on the revision of its key.
-    pub(super) fn swap(&mut self, key: &str, value: &str) {
-        self.write(key, Some(value));
-        self.conditional.extend(self.may_have_lost.then(|| value.to_owned()));
     }
 
     /// Notes that files of another history have taken the place of some of the member's.
@@ -97,10 +82,6 @@ impl Ledger {
         self.check_through(last.map_or(0, |last| last + 1), found, traces)
     }
 
-    fn has_trace(&self, value: &str, traces: &Traces) -> bool {
-        traces.applied.contains(value) || (traces.requested.contains(value) && !self.conditional.contains(value))
-    }
-
     fn check_through(&self, count: usize, found: &State, traces: &Traces) -> Result<()> {
         for (key, value) in found {
             let was_served = self.served.iter().any(|state| state.get(key) == Some(value));
@@ -111,7 +92,7 @@ impl Ledger {
         for (position, (key, value)) in self.writes.iter().enumerate().rev() {
             if found.get(key) == value.as_ref() {
                 settled.insert(key);
-            } else if let Some(value) = value.as_ref().filter(|value| self.has_trace(value, traces))
+            } else if let Some(value) = value.as_ref().filter(|value| traces.contains(*value))
                 && position < count
                 && !settled.contains(key)
             {
@@ -144,7 +125,7 @@ mod tests {
         ledger.may_have_lost = true;
         assert!(ledger.check_complete(&found, &traces).is_ok());
 
-        traces.requested.extend(values_in(format!("..{}..", value(1)).as_bytes()));
+        traces.extend(values_in(format!("..{}..", value(1)).as_bytes()));
         assert!(ledger.check_complete(&found, &traces).is_err() && ledger.check_consistent(&found, &traces).is_err());
         assert!(ledger.check_consistent(&State::from([("/k/old".to_owned(), value(1))]), &traces).is_ok());
     }

@@ -175,7 +175,7 @@ async fn write(client: &mut Client, history: &mut History, rng: &mut Rng) -> Res
             let revision = read.kvs().first().map_or(0, etcd_client::KeyValue::mod_revision);
             let txn = Txn::new().when([Compare::mod_revision(key.as_str(), CompareOp::Equal, revision)]);
             if client.txn(txn.and_then([TxnOp::put(key.as_str(), value.as_str(), None)])).await?.succeeded() {
-                history.ledger.swap(&key, &value);
+                history.ledger.write(&key, Some(&value));
             }
         }
         _ => {
