@@ -59,11 +59,7 @@ impl Work {
                 Ok(())
             }
             Step::WriteFile { path, content, attributes, .. } => {
-                let staged =
-                    files::stage(path, &content.read()?, Some((attributes.uid, attributes.gid)), attributes.mode)?;
-                if let Some(time) = content.modified()? {
-                    staged.set_modified(time)?;
-                }
+                let staged = content.stage(path, (attributes.uid, attributes.gid), attributes.mode)?;
                 self.staged.insert(path.clone(), staged);
                 Ok(())
             }

@@ -1,10 +1,10 @@
 //! The content of files. The collection's executable has several megabytes, so a copy has its modification time, and is only compared
 //! piece by piece if that differs.
 
-use std::borrow::Cow;
+use etcd_host::files::{self, Staged};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
-use std::time::SystemTime;
+use std::path::Path;
 
 /// The running executable.
 const OWN: &str = "/proc/self/exe";
@@ -20,19 +20,16 @@ pub(crate) enum Content {
 }
 
 impl Content {
-    /// The bytes, which for the executable are read now.
-    pub(crate) fn read(&self) -> io::Result<Cow<'_, [u8]>> {
+    /// Writes it under a temporary name. A copy of the executable gets its modification time.
+    pub(crate) fn stage(&self, path: &Path, owner: (u32, u32), mode: u32) -> io::Result<Staged> {
         match self {
-            Self::Bytes(bytes) => Ok(Cow::Borrowed(bytes)),
-            Self::Executable => std::fs::read(OWN).map(Cow::Owned),
-        }
-    }
-
-    /// The modification time that a copy of the executable gets.
-    pub(crate) fn modified(&self) -> io::Result<Option<SystemTime>> {
-        match self {
-            Self::Bytes(_) => Ok(None),
-            Self::Executable => std::fs::metadata(OWN)?.modified().map(Some),
+            Self::Bytes(bytes) => files::stage(path, &bytes[..], Some(owner), mode),
+            Self::Executable => {
+                let own = File::open(OWN)?;
+                let staged = files::stage(path, &own, Some(owner), mode)?;
+                staged.set_modified(own.metadata()?.modified()?)?;
+                Ok(staged)
+            }
         }
     }
 

@@ -135,7 +135,7 @@ pub struct Prepared {
 
 impl Prepared {
     fn of(params: Params, context: &Context) -> Result<Self, Failure> {
-        let mut comparison = compare(&params, context)?;
+        let mut comparison = compare(&params, context, false)?;
         if params.foreign_files != Policy::Replace && !params.units.is_empty() {
             foreign::refuse_exposed(&comparison.wanted)?;
         }
@@ -166,6 +166,17 @@ impl Prepared {
     ///
     /// The failure to report.
     pub fn apply(self, context: &Context) -> Result<Outcome, Failure> {
+        let written = self.write(context)?;
+        Written::reload([&written])?;
+        written.start()
+    }
+
+    /// Changes the files, except in check mode. A reload of systemd takes longer than that, so several sets can share one.
+    ///
+    /// # Errors
+    ///
+    /// The failure to report.
+    pub fn write(self, context: &Context) -> Result<Written, Failure> {
         let Self { params, comparison, timers } = self;
         let backups = if context.check_mode {
             Default::default()
@@ -180,14 +191,52 @@ impl Prepared {
             outcome = outcome.with("actions", actions);
         }
         outcome.warnings = [comparison.warnings.clone(), comparison.foreign.warnings(&backups)].concat();
-        if !context.check_mode {
-            timers.after(systemctl).map_err(|failure| failure.with("changed", true))?;
-        }
+        let timers = if context.check_mode { units::Plan::default() } else { timers };
+        timers.unload(systemctl).map_err(after_change)?;
         if !params.restarts_follow {
             outcome.warnings.extend(comparison.pending());
         }
-        Ok(outcome)
+        Ok(Written { outcome, timers })
     }
+}
+
+/// Files that are written, and whose units have yet to be loaded and started.
+pub struct Written {
+    outcome: Outcome,
+    timers: units::Plan,
+}
+
+impl Written {
+    /// Enables the units of all these, and has systemd read its files again if one of them needs that.
+    ///
+    /// # Errors
+    ///
+    /// Kind `io`, with the message of systemctl.
+    pub fn reload<'a>(all: impl IntoIterator<Item = &'a Self>) -> Result<(), Failure> {
+        let plans = Vec::from_iter(all.into_iter().map(|written| &written.timers));
+        units::Plan::load(&plans, systemctl).map_err(after_change)
+    }
+
+    /// Starts the units after [`Self::reload`], and returns all changes.
+    ///
+    /// # Errors
+    ///
+    /// Kind `io`, with the message of systemctl.
+    pub fn start(self) -> Result<Outcome, Failure> {
+        self.timers.start(systemctl).map_err(after_change)?;
+        Ok(self.outcome)
+    }
+
+    /// Adds warnings to the result.
+    #[must_use]
+    pub fn warning(mut self, warnings: Vec<String>) -> Self {
+        self.outcome.warnings.extend(warnings);
+        self
+    }
+}
+
+fn after_change(failure: Failure) -> Failure {
+    failure.with("changed", true)
 }
 
 /// The changes that the module would make to the configuration and the files. No configuration is tested, and nothing is
@@ -201,7 +250,7 @@ pub fn changes(mut params: Params) -> Option<(Preview, Vec<String>)> {
         etcd_config::peers::keep(config, &etcd_config::file::parse(&present).unwrap_or_default());
     }
     let context = Context { check_mode: true, ..Context::default() };
-    let comparison = compare(&params, &context).ok()?;
+    let comparison = compare(&params, &context, true).ok()?;
     let (config, keys) = (comparison.config().map(|(_, file)| file.path.as_path()), comparison.changed_keys());
     let change = |step: &Step| match step.path() {
         path if Some(path) == config && !keys.is_empty() => format!("{} ({})", path.display(), keys.join(", ")),
@@ -221,8 +270,8 @@ struct Comparison {
     warnings: Vec<String>,
 }
 
-/// Checks the options, and compares them with the host.
-fn compare(params: &Params, context: &Context) -> Result<Comparison, Failure> {
+/// Checks the options, and compares them with the host. For a preview, only the paths of the steps have to be right.
+fn compare(params: &Params, context: &Context, is_preview: bool) -> Result<Comparison, Failure> {
     let mut findings = Findings::default();
     let desired = match &params.config {
         Some(given) => {
@@ -240,7 +289,7 @@ fn compare(params: &Params, context: &Context) -> Result<Comparison, Failure> {
     let mut foreign = Foreign::sort_out(&mut wanted, params.foreign_files);
     wanted.files.extend(params.reserved.iter().filter_map(|path| foreign.reserve(path, params.foreign_files)));
     foreign.refuse()?;
-    sandbox::fill(&mut wanted.files, desired.as_ref().map(|desired| &desired.config), &params.etcd_binary);
+    sandbox::fill(&mut wanted.files, desired.as_ref().map(|desired| &desired.config), &params.etcd_binary, is_preview);
     findings.problems.extend(units::unreadable(&params.schedules));
     let mut disk = Disk::observe(&wanted);
     foreign.unlink(&wanted, &mut disk);

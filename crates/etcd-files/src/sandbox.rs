@@ -11,6 +11,7 @@ use ansible_protocol::Object;
 use etcd_host::programs;
 use itertools::Itertools;
 use needs::Needs;
+use std::path::Path;
 use std::process::Stdio;
 
 /// What stands for the directives in the content of a file.
@@ -55,10 +56,14 @@ const HOME: &str = "ProtectHome=yes";
 const TMP: &str = "PrivateTmp=yes";
 
 /// Puts the directives into the files that have the placeholder.
-pub(crate) fn fill(files: &mut [WantedFile], config: Option<&Object>, binary: &str) {
-    for present in files.iter_mut().filter(|file| !file.sensitive).filter_map(|file| file.present.as_mut()) {
+///
+/// To find those that the host supports, it starts a service. With `is_preview`, it saves that for a file that changes in any case.
+pub(crate) fn fill(files: &mut [WantedFile], config: Option<&Object>, binary: &str, is_preview: bool) {
+    let has_sandbox = |path: &Path| std::fs::read_to_string(path).is_ok_and(|unit| unit.contains(HEADER));
+    for WantedFile { path, present, .. } in files.iter_mut().filter(|file| !file.sensitive) {
+        let Some(present) = present else { continue };
         let text = String::from_utf8_lossy(present.content.bytes());
-        if text.contains(PLACEHOLDER) {
+        if text.contains(PLACEHOLDER) && (!is_preview || has_sandbox(path)) {
             let lines = lines(config.unwrap_or(&Object::new()), binary);
             present.content = text.replace(PLACEHOLDER, &lines).into_bytes().into();
         }

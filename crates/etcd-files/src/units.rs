@@ -124,19 +124,31 @@ impl Plan {
         Ok(())
     }
 
-    /// Runs the actions that follow the changes of files.
-    ///
-    /// # Errors
-    ///
-    /// Kind `io`, with the message of systemctl.
-    pub(crate) fn after(&self, systemctl: Systemctl) -> Result<(), Failure> {
+    /// Has systemd forget the timers that start again. Their files are written.
+    pub(crate) fn unload(&self, systemctl: Systemctl) -> Result<(), Failure> {
         // The stop comes first, because the others reload the files.
-        for (word, timer) in ["stop", "disable", "enable"].into_iter().cartesian_product(&self.unload) {
-            systemctl(&[word, timer])?;
+        let mut commands = ["stop", "disable", "enable"].into_iter().cartesian_product(&self.unload);
+        commands.try_for_each(|(word, timer)| systemctl(&[word, timer]).map(drop))
+    }
+
+    /// Enables the units of several plans, with one reload.
+    pub(crate) fn load(plans: &[&Self], systemctl: Systemctl) -> Result<(), Failure> {
+        let actions = || plans.iter().flat_map(|plan| &plan.actions);
+        let units =
+            actions().filter(|(word, _)| *word == "enable").filter_map(|(_, unit)| unit.as_deref()).collect_vec();
+        if !units.is_empty() {
+            // `enable` reloads too.
+            systemctl(&[&["enable"], &units[..]].concat())?;
+        } else if actions().any(|(word, _)| *word == "daemon-reload") {
+            systemctl(&["daemon-reload"])?;
         }
-        // `enable` reloads too, and a reload takes longer than all else here.
-        let enables_first = matches!(self.actions[..], [("daemon-reload", _), ("enable", _), ..]);
-        self.commands().skip(usize::from(enables_first)).try_for_each(|words| systemctl(&words).map(drop))
+        Ok(())
+    }
+
+    /// Starts or restarts the units.
+    pub(crate) fn start(&self, systemctl: Systemctl) -> Result<(), Failure> {
+        let mut starting = self.commands().filter(|words| ["start", "restart"].contains(&words[0]));
+        starting.try_for_each(|words| systemctl(&words).map(drop))
     }
 
     fn commands(&self) -> impl Iterator<Item = Vec<&str>> {
@@ -270,6 +282,8 @@ mod tests {
             Ok(String::new())
         })
         .unwrap();
-        plan.after(|_| panic!("unexpected call")).unwrap();
+        plan.unload(|_| panic!("unexpected call")).unwrap();
+        Plan::load(&[&plan], |_| panic!("unexpected call")).unwrap();
+        plan.start(|_| panic!("unexpected call")).unwrap();
     }
 }

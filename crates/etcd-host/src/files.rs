@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::fmt::Display;
 use std::fs::{DirBuilder, DirEntry, File, OpenOptions, Permissions};
-use std::io::{self, Write};
+use std::io::{self, Read};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, chown, fchown};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
@@ -62,7 +62,7 @@ pub fn create_atomic(path: &Path, content: &[u8], owner: Option<(u32, u32)>, mod
 /// # Errors
 ///
 /// Fails with the error of the first failing step. The temporary file is then removed.
-pub fn stage(path: &Path, content: &[u8], owner: Option<(u32, u32)>, mode: u32) -> io::Result<Staged> {
+pub fn stage(path: &Path, mut content: impl Read, owner: Option<(u32, u32)>, mode: u32) -> io::Result<Staged> {
     let name = path.file_name().ok_or_else(|| io::Error::new(io::ErrorKind::InvalidInput, "not a file name"))?;
     let name = name.to_string_lossy();
     temporary::sweep(parent(path), Some(&name), END);
@@ -71,7 +71,7 @@ pub fn stage(path: &Path, content: &[u8], owner: Option<(u32, u32)>, mode: u32) 
         fchown(file.as_file(), Some(user), Some(group))?;
     }
     file.as_file().set_permissions(Permissions::from_mode(mode))?;
-    file.as_file_mut().write_all(content)?;
+    io::copy(&mut content, file.as_file_mut())?;
     file.as_file().sync_all()?;
     Ok(Staged { file, target: path.to_owned() })
 }
@@ -322,7 +322,7 @@ mod tests {
     #[test]
     fn an_unused_staged_file_is_removed() {
         let dir = tempfile::tempdir().unwrap();
-        drop(stage(&dir.path().join("a"), b"x", None, 0o600).unwrap());
+        drop(stage(&dir.path().join("a"), &b"x"[..], None, 0o600).unwrap());
         assert!(names(dir.path()).is_empty());
     }
 

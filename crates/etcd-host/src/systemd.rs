@@ -135,7 +135,15 @@ pub(crate) fn booted_at() -> Option<u64> {
 ///
 /// Fails with kind `io` and the error output of systemctl.
 pub fn systemctl(arguments: &[&str]) -> Result<String, Failure> {
-    let output = run(command("systemctl").args(arguments).args(["--no-pager", "--no-ask-password"]))
+    let mut systemctl = command("systemctl");
+    // A unit's file replaces the init script of a package. To enable that too, Debian would reload systemd twice more.
+    if let ["enable", .., unit] = arguments
+        && Path::new(UNITS).join(unit).with_extension("service").is_file()
+    {
+        systemctl.env("SYSTEMCTL_SKIP_SYSV", "1");
+    }
+
+    let output = run(systemctl.args(arguments).args(["--no-pager", "--no-ask-password"]))
         .map_err(|error| Failure::io("run systemctl, which manages the member", error))?
         .map_err(|said| {
             let words = arguments.iter().filter(|word| !word.starts_with("--")).join(" ");

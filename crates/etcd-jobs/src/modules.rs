@@ -5,11 +5,12 @@ use crate::plan::{Host, Plan, compare};
 use crate::{node_exporter, recorder};
 use ansible_protocol::{Context, Failure, Kind, Object, Opt, Outcome};
 use etcd_facts::{DesiredJob, Job, JobMember, JobRun, Jobs, Place, Policy, Presence};
+use etcd_files::Written;
 use etcd_host::facts::{self, Wanted};
 use etcd_host::{mark, systemd};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The option with the keys for object stores.
 pub const CREDENTIALS: Opt =
@@ -44,15 +45,27 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         credentials: credentials.as_ref().map(ExposeSecret::expose_secret),
         inherited,
     };
-    let mut plans = compare(&jobs, &host);
-    if jobs.run == JobRun::OwnRole {
-        // A refusal comes before the first write.
-        plans.sort_by_key(|(_, plan)| plan.is_ok());
+    let plans = compare(&jobs, &host);
+    // A refusal comes before the first write.
+    if let Some(failure) =
+        plans.iter().find_map(|(_, plan)| plan.as_ref().err()).filter(|_| jobs.run == JobRun::OwnRole)
+    {
+        return Err(failure.clone().with("changed", false));
     }
-    let (mut outcome, mut left) = (Outcome::new(false), Vec::new());
-    for (job, plan) in plans {
-        let Err(failure) = plan.and_then(|plan| apply(&jobs, job, plan, context, &mut outcome)) else { continue };
+
+    let write = |job, plan| Unstarted::write(&jobs, job, plan, context);
+    let written = Vec::from_iter(plans.into_iter().map(|(job, plan)| (job, plan.and_then(|plan| write(job, plan)))));
+    Written::reload(written.iter().filter_map(|(_, job)| Some(&job.as_ref().ok()?.files)))?;
+
+    let (mut outcome, mut failures) = (Outcome::new(false), Vec::new());
+    for (job, unstarted) in written {
+        let Err(failure) = unstarted.and_then(|one| start(&jobs, job, one, context, &mut outcome)) else { continue };
         outcome.changed |= failure.details.get("changed").is_some_and(|changed| changed == true);
+        failures.push((job, failure));
+    }
+
+    let mut left = Vec::new();
+    for (job, failure) in failures {
         if jobs.run == JobRun::OwnRole {
             return Err(failure.with("changed", outcome.changed));
         }
@@ -67,17 +80,37 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     Ok(outcome.with("left", left))
 }
 
-fn apply(jobs: &Jobs, job: Job, plan: Plan, context: &Context, outcome: &mut Outcome) -> Result<(), Failure> {
-    let is_named = jobs.desired.iter().any(|desired| desired.job == job && desired.presence == Presence::Present);
-    let exported = plan.metrics().filter(|_| job == Job::Metrics && is_named);
-    let recording = plan.status_dir().filter(|_| job == Job::Recorder && !context.check_mode);
-    let settings = std::fs::read(job.settings_file()).ok();
-    let applied = plan.apply(context)?;
-    let has_changed = applied.changed;
-    outcome.add(applied);
-    if settings != std::fs::read(job.settings_file()).ok() {
+/// A job whose files are written.
+struct Unstarted {
+    files: Written,
+    has_new_settings: bool,
+    /// The file with the status as metrics, if this job exports it.
+    exported: Option<PathBuf>,
+    /// The directory with the recorder's status, if the task waits for that.
+    recording: Option<PathBuf>,
+}
+
+impl Unstarted {
+    fn write(jobs: &Jobs, job: Job, plan: Plan, context: &Context) -> Result<Self, Failure> {
+        let is_named = jobs.desired.iter().any(|desired| desired.job == job && desired.presence == Presence::Present);
+        let exported = plan.metrics().filter(|_| job == Job::Metrics && is_named);
+        let recording = plan.status_dir().filter(|_| job == Job::Recorder && !context.check_mode);
+
+        let settings = std::fs::read(job.settings_file()).ok();
+        let files = plan.write(context)?;
+        Ok(Self { files, has_new_settings: settings != std::fs::read(job.settings_file()).ok(), exported, recording })
+    }
+}
+
+fn start(jobs: &Jobs, job: Job, unstarted: Unstarted, context: &Context, outcome: &mut Outcome) -> Result<(), Failure> {
+    let Unstarted { files, has_new_settings, exported, recording } = unstarted;
+    let started = files.start()?;
+    let has_changed = started.changed;
+    outcome.add(started);
+    if has_new_settings {
         restart_readers(job.spec().base)?;
     }
+
     if let Some(directory) = recording
         && runs(&jobs.member)?
     {
@@ -108,9 +141,14 @@ fn runs(member: &JobMember) -> Result<bool, Failure> {
 }
 
 fn remove(jobs: &[Job], context: &Context) -> Result<Outcome, Failure> {
-    let (installed, mut outcome) = (Installed::read(), Outcome::new(false));
-    for job in jobs.iter().rev() {
-        outcome.add(Plan::removal(*job, &installed, job.is_base())?.apply(context)?);
+    let installed = Installed::read();
+    let remove = |job: &Job| Plan::removal(*job, &installed, job.is_base())?.write(context);
+    let removed = jobs.iter().rev().map(remove).collect::<Result<Vec<_>, _>>()?;
+    Written::reload(&removed)?;
+
+    let mut outcome = Outcome::new(false);
+    for files in removed {
+        outcome.add(files.start()?);
     }
     Ok(outcome)
 }

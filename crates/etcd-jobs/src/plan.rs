@@ -4,10 +4,10 @@ use crate::installed::Installed;
 use crate::settings::Settings;
 use crate::values::Values;
 use crate::{backup, files, node_exporter};
-use ansible_protocol::{Context, Failure, Outcome};
+use ansible_protocol::{Context, Failure};
 use etcd_advice::Code;
 use etcd_facts::{DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE, Presence};
-use etcd_files::{FileSet, Prepared};
+use etcd_files::{FileSet, Prepared, Written};
 use etcd_host::{mark, systemd};
 use serde_json::json;
 use std::path::PathBuf;
@@ -216,8 +216,8 @@ impl Plan {
         Ok(Self { job, settings: None, with_settings, files, differences, warnings: Vec::new() })
     }
 
-    /// Writes or removes its files, and starts or stops its unit.
-    pub(crate) fn apply(self, context: &Context) -> Result<Outcome, Failure> {
+    /// Writes its files, or stops it and removes them.
+    pub(crate) fn write(self, context: &Context) -> Result<Written, Failure> {
         let files = if self.settings.is_none() && !context.check_mode {
             // Until it ends, a service may write results that the comparison has not seen.
             self.stop()?;
@@ -225,9 +225,7 @@ impl Plan {
         } else {
             self.files
         };
-        let mut outcome = files.apply(context)?;
-        outcome.warnings.extend(self.warnings);
-        Ok(outcome)
+        Ok(files.write(context)?.warning(self.warnings))
     }
 
     fn stop(&self) -> Result<(), Failure> {
