@@ -8,6 +8,8 @@ breaking_changes:
   - >-
     The controller's directories of secrets and snapshots get a ``.gitignore``. To commit a ``ca.key`` right after ``ansible-vault encrypt``,
     use ``git add --force``. If you have committed a plain one, remove it with ``git rm --cached``, and rotate the CA.
+  - >-
+    ``-t etcd_ca_rotate`` is refused while git tracks ``ca.key``, because the new key is not encrypted. Run ``git rm --cached`` for it first.
 security_fixes:
   - A cluster no longer gets a root password that the manual prints, and ``git add`` no longer stages the key of the CA, keys and passwords of
     applications, or fetched snapshots.

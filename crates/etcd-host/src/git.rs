@@ -1,10 +1,13 @@
 //! Keeps secrets and snapshots out of git, with rules in the `.gitignore` of their own directory. Other lines of that file stay.
 
 use crate::files;
+use ansible_protocol::Failure;
+use etcd_advice::{quoted, refused};
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
+use std::process::Command;
 
 const FILE: &str = ".gitignore";
 const BEGIN: &str = "# Begin of the rules of quorum.etcd, which keep secrets and snapshots out of git.";
@@ -65,6 +68,25 @@ pub fn is_in_checkout(dir: &Path) -> bool {
     dir.canonicalize().is_ok_and(|dir| dir.ancestors().any(|ancestor| ancestor.join(".git").exists()))
 }
 
+/// Refuses to put a secret into a file that git tracks, because no rule keeps such a file out of the next commit.
+///
+/// # Errors
+///
+/// With the command that ends the tracking.
+pub fn refuse_tracked(path: &Path) -> Result<(), Failure> {
+    let (dir, name) = (files::parent(path), path.file_name().unwrap_or_default());
+    let mut git = Command::new("git");
+    let listed = git.arg("-C").arg(dir).args(["--literal-pathspecs", "ls-files", "--"]).arg(name).output();
+    if !listed.is_ok_and(|listed| !listed.stdout.is_empty()) {
+        return Ok(());
+    }
+
+    Err(refused!(UnusablePath;
+        "git tracks {}, and would commit the unencrypted secret that this run puts there: run git -C {} rm --cached {}, and \
+         this again; afterwards, encrypt the file with ansible-vault before you add it",
+        path.display(), quoted(&dir.to_string_lossy()), quoted(&name.to_string_lossy())))
+}
+
 fn is_vaulted(path: &Path) -> bool {
     let mut header = [0; VAULT_HEADER.len()];
     path.is_file()
@@ -93,7 +115,6 @@ fn update(dir: &Path, change: impl FnOnce(Vec<String>) -> Vec<String>) -> io::Re
 mod tests {
     use super::*;
     use std::fs;
-    use std::process::Command;
 
     /// What git would stage of a project.
     fn staged(project: &Path) -> Vec<String> {
@@ -126,6 +147,23 @@ mod tests {
         fs::write(ca.join("ca.key"), "-----BEGIN").unwrap();
         ignore_directory(&ca).unwrap();
         assert_eq!(staged(project.path()), [""; 0]);
+    }
+
+    #[test]
+    fn no_secret_replaces_a_file_that_git_tracks() {
+        let project = tempfile::tempdir().unwrap();
+        let key = project.path().join("ca.key");
+        fs::write(&key, "$ANSIBLE_VAULT;1.1;AES256\n6162").unwrap();
+        refuse_tracked(&key).unwrap();
+        assert_eq!(staged(project.path()), ["ca.key"]);
+        refuse_tracked(&key).unwrap();
+
+        let shell = |line: &str| Command::new("sh").args(["-c", line]).current_dir(project.path()).status().unwrap();
+        assert!(shell("git add ca.key").success());
+        let message = refuse_tracked(&key).unwrap_err().msg;
+        let remedy = message.split_once(": run ").unwrap().1.split_once(", and this again").unwrap().0;
+        assert!(shell(remedy).success(), "{message}");
+        refuse_tracked(&key).unwrap();
     }
 
     #[test]

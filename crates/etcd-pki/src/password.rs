@@ -27,6 +27,9 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let Params { path, password, hosts } = params;
     let content = format!("{}\n", password.expose_secret());
     let mut outcome = Outcome::new(!std::fs::read_to_string(&path).is_ok_and(|found| found == content));
+    if outcome.changed {
+        git::refuse_tracked(&path)?;
+    }
     if !outcome.changed || context.check_mode {
         return Ok(outcome);
     }

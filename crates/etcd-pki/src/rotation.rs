@@ -54,6 +54,7 @@ pub(crate) fn advance(params: &Params, now: Timestamp, context: &Context) -> Res
                 "the CA in {} was issued by \"{}\", and a new one would not be: have a new one issued, and change \
                  over by hand", dir.display(), found.certificate.issuer));
         }
+        git::refuse_tracked(&dir.join(KEY))?;
         due.push((progress(dir, &found.all), dir, found));
     }
     // After an interruption, directories that are behind catch up, so that all end together.
