@@ -32,6 +32,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("proxies", "str", "The variables of the environment that name a proxy, separated by spaces. etcd must not use any."),
         Ret::new("consumers", "dict", include_str!("docs/returned_consumers.txt")),
         Ret::new("missing_authorities", "list", "The directories without a certificate authority."),
+        Ret::new("claims", "list", "The clusters of those authorities, for M(quorum.etcd.etcd_cert)."),
         Ret::new("steps", "dict", include_str!("docs/returned_steps.txt")),
         Ret::new("removal", "dict", "C(ends) has the clusters that the run removes completely, and C(ask) the other hosts of the remaining clusters, which are not part of the run.").when("O(removes)"),
         Ret::new("refusals", "list", include_str!("docs/returned_refusals.txt")).when("when refused"),

@@ -23,6 +23,16 @@ steps:
       test ! -e {{ kept }}
       if printed | grep -Ff {{ bed_dir }}/first; then exit 1; fi
 
+  - name: Without the CA, its run asks the members too, and is refused for that alone
+    prepare: mv {{ bed_dir }}/files/pki {{ bed_dir }}/pki.away
+    restore: mv {{ bed_dir }}/pki.away {{ bed_dir }}/files/pki
+    fails: true
+    leaves: []
+    says: [Ask the host, certificate authority]
+    proves: |
+      test ! -e {{ bed_dir }}/files/pki
+      if printed | grep -i 'another root password'; then exit 1; fi
+
   - name: Its run keeps their password, also for one host
     args: [-l, "{{ addresses[1] }}"]
     leaves: []

@@ -9,6 +9,13 @@ breaking_changes:
     belong to members: add ``peer-transport-security: {allowed-cn: [NAME]}`` or ``{allowed-hostname: [NAME]}`` to ``etcd_config_extra``.
     ``{allowed-hostname: []}`` keeps the peer port open to all of them. Clusters that were taken over are not affected.
   - >-
+    With etcd 3.5.14, which cannot check the names of peers, ``quorum.etcd.etcd`` is refused: upgrade etcd, or add
+    ``peer-transport-security: {allowed-hostname: []}`` to ``etcd_config_extra``.
+  - >-
+    If two inventories share a CA, and their clusters have the same name, ``quorum.etcd.etcd`` is refused for the second one, because each
+    would accept the other's members as peers. Set ``etcd_pki_dir`` for it, copy ``ca/ca.crt`` and ``ca/ca.key`` there, and run
+    ``-t etcd_ca_rotate``.
+  - >-
     An archive is no longer fetched from a server without ``SHA256SUMS``. Append ``#sha256=DIGEST`` to the URL in ``etcd_archive``, or
     set that to the path of a file that you have fetched.
   - >-

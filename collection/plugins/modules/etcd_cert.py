@@ -57,6 +57,14 @@ options:
         The directory with C(ca.key) and C(ca.crt) to sign with. With O(state=requested), the directory in
         which the CA will be created.
     type: path
+  claims:
+    description:
+      - >
+        With O(state=authority), the clusters to note beside their CA, as M(quorum.etcd.etcd_inventory)
+        returns them.
+    type: list
+    elements: dict
+    default: []
   ca_key:
     description:
       - The CA's key in PEM format, if C(ca.key) is encrypted with ansible-vault.
@@ -477,6 +485,11 @@ def main():
             },
             "ca_dir": {
                 "type": "path",
+            },
+            "claims": {
+                "type": "list",
+                "elements": "dict",
+                "default": [],
             },
             "ca_key": {
                 "type": "str",

@@ -210,6 +210,13 @@ options:
       - Whether a recovery configures the members, which a public root password does not prevent.
     type: bool
     default: false
+  has_members:
+    description:
+      - >
+        Whether M(quorum.etcd.etcd_plan) has found hosts in use. Otherwise those of a cluster without a CA
+        are not asked for root's password.
+    type: bool
+    default: false
   plain_peers:
     description:
       - >
@@ -434,6 +441,11 @@ missing_authorities:
   type: list
   returned: success
   elements: str
+claims:
+  description: The clusters of those authorities, for M(quorum.etcd.etcd_cert).
+  type: list
+  returned: success
+  elements: str
 steps:
   description: >
     The steps that the tags select: C(install), C(dirs), C(conf), C(env), C(certify), C(auth),
@@ -632,6 +644,10 @@ def main():
                 "type": "path",
             },
             "repairs": {
+                "type": "bool",
+                "default": False,
+            },
+            "has_members": {
                 "type": "bool",
                 "default": False,
             },

@@ -100,7 +100,7 @@ codes! {
             "its clients would be locked out; `etcd_tls: false` keeps it, and `etcd_plain_clients: true` [moves it to TLS](../guides/hardening.md)";
         MigrationIncomplete: Conflict, "a move to TLS without all hosts, all steps, or while members do not serve",
             "members would lose each other";
-        OpenPeerPort: Conflict, "your own certificates for peers from the CA of clients, without `allowed-cn` or `allowed-hostname`",
+        OpenPeerPort: Conflict, "a peer port that others than members could enter: your own certificates without `allowed-cn` or `allowed-hostname`, etcd 3.5.14, or a second cluster with the same name and CA",
             "any client could act as a member, without a login; `allowed-hostname: []` accepts that";
         WorldReadableFile: Conflict, "a password for an application's file that every user can read, if the application might not read it otherwise",
             "set its `group` and `mode`";

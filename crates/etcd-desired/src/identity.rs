@@ -29,7 +29,7 @@ use crate::variables;
 use ansible_protocol::Object;
 use etcd_advice::{Findings, Refusal};
 use etcd_facts::{Cluster, Member};
-use etcd_variables::{Read, default_of, named, text_or_default};
+use etcd_variables::{Read, default_of, named, text, text_or_default};
 use itertools::Itertools;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -66,6 +66,8 @@ pub(crate) struct Inventory {
     pub(crate) certifies: bool,
     /// Whether it removes members, so that the inventory has more than the cluster will.
     pub(crate) removes: bool,
+    /// Whether a recovery runs role `etcd`, to recreate a member.
+    pub(crate) repairs: bool,
     /// The hosts with variables of Pigsty.
     pub(crate) pigsty_hosts: BTreeSet<String>,
     /// The hosts and variables that could not be rendered.
@@ -109,6 +111,18 @@ impl Inventory {
         wanted.password = !password_hosts.is_empty();
         wanted.hosts.extend(password_hosts);
         (lacks_names || wanted.password).then_some(wanted)
+    }
+
+    /// Whether the user runs role `etcd`.
+    pub(crate) fn converges(&self) -> bool {
+        self.configures && !self.removes && !self.repairs
+    }
+
+    /// The addresses or names at which Ansible reaches these hosts, sorted. Two inventories may use the same names for different machines.
+    pub(crate) fn machines(&self, hosts: &[String]) -> Vec<String> {
+        let machine =
+            |host: &String| self.hosts.get(host).and_then(|own| text(own, "ansible_host")).unwrap_or(host.clone());
+        hosts.iter().map(machine).sorted().collect()
     }
 
     /// The variables from which names, paths and addresses are derived.

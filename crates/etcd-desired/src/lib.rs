@@ -25,6 +25,8 @@ mod input;
 mod kubernetes;
 /// What monitoring needs.
 mod monitoring;
+/// Clusters of several inventories with one name.
+mod namesakes;
 /// The options.
 mod options;
 /// The values of variables in their plain form.
@@ -132,6 +134,8 @@ pub struct Params {
     run_dir: Option<PathBuf>,
     /// Whether a recovery runs role `etcd`.
     repairs: bool,
+    /// Whether the plan has found hosts in use, in a cluster that seemed to be new.
+    has_members: bool,
     /// Whether the caller would gather the facts that variables need.
     gathers: bool,
     /// The hosts whose members keep a peer URL with http for now.
@@ -224,11 +228,12 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         configures: params.configures,
         certifies: params.configures && steps.certify,
         removes: params.removes,
+        repairs: params.repairs,
         resolved: params.resolved.clone(),
         plain_peers: params.plain_peers,
     };
     let (run_dir, answers) = (params.run_dir.as_deref().filter(|_| params.resolves), params.host_passwords.as_ref());
-    let search = root_password::Search::new(&inventory, &secrets, steps, run_dir, answers, params.repairs)?;
+    let search = root_password::Search::new(&inventory, &secrets, steps, run_dir, answers, params.has_members)?;
     if let Some(unresolved) = inventory.unresolved(search.unasked_hosts()).filter(|_| params.resolves) {
         return Ok(Outcome::new(false).with("unresolved", unresolved));
     }
@@ -258,6 +263,8 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         findings.warnings.extend(ineffective::overridden(cluster, &inventory.hosts, monitored));
     }
     findings.problems.extend(steps.rotate.then(|| rotation::refusals(&inventory, &clusters)).into_iter().flatten());
+    let claims = namesakes::Claims::of(&inventory, &clusters, &places.sources);
+    findings.problems.extend(claims.refusals());
     let [file, earlier_file] =
         [(&params.file, "etcd_snapshot"), (&params.earlier_file, "etcd_usage_since")].map(|(file, variable)| {
             file.as_ref()?.location(variable).map_err(|problem| findings.problems.push(problem)).ok()
@@ -289,6 +296,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
             ignored::Controller { inventory, secrets, files: &files, monitors: &monitors, run_tags, steps };
         findings.warnings.extend(controller.keep_out_of_git());
         passwords.note_hosts();
+        claims.update(leaving);
     }
     let environments: BTreeMap<&str, File> =
         clusters.iter().map(|(name, cluster)| (name.as_str(), environment(cluster))).collect();
@@ -301,6 +309,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         .with("resolved", &params.resolved)
         .with("removal", scope)
         .with("missing_authorities", inventory.authorities.missing())
+        .with("claims", claims.of_missing_authorities())
         .with("clusters", &clusters)
         .with("hosts", hosts)
         .with("releases", releases)

@@ -49,6 +49,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("host_passwords", Kind::Str, &["If RV(unresolved) asks for root's C(password), JSON with the lists C(hosts) and C(passwords): what M(quorum.etcd.etcd_resolve) returned on each."]).no_log(),
         Opt::new("run_dir", Kind::Path, &["With O(resolves), a private directory that is deleted after the run. It gets the root passwords that are neither in the inventory nor kept beside the CA."]),
         Opt::new("repairs", Kind::Bool, &["Whether a recovery configures the members, which a public root password does not prevent."]).default(Default::Bool(false)),
+        Opt::new("has_members", Kind::Bool, &["Whether M(quorum.etcd.etcd_plan) has found hosts in use. Otherwise those of a cluster without a CA are not asked for root's password."]).default(Default::Bool(false)),
         Opt::new("plain_peers", Kind::List(&Kind::Str), &["The hosts whose members keep a peer URL with http in this round of a move to TLS, as M(quorum.etcd.etcd_plan) returned them."]).default(Default::Strs(&[])),
         Opt::new("round", Kind::Int, &["The number of that round. After the first one, a refusal says that hosts have changed."]).default(Default::Int(0)),
         Opt::new("file", Kind::Dict, &["A snapshot file. C(named) is C(HOST:/FILE) with one of the C(hosts) of the inventory, or a path on this machine. A relative path starts at C(directory).", "Instead, C(time) or C(revision) names a target in a recording."]),

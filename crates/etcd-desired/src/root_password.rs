@@ -3,13 +3,12 @@
 //! It is the one that is kept beside the CA, or else the one that the members have, or else a new random one. Results have no secrets, so
 //! tasks read it from a file: the kept one, or one in Ansible's private directory for this run.
 
-use crate::identity::Inventory;
+use crate::identity::{Inventory, security};
 use crate::secrets::Secrets;
 use ansible_protocol::{Failure, Fault, listed};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, GeneratedPassword, Steps};
 use etcd_host::files;
-use etcd_variables::text;
 use itertools::Itertools;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -39,8 +38,8 @@ pub(crate) struct Search<'a> {
     run_dir: Option<&'a Path>,
     /// `None` until the hosts have been asked.
     answers: Option<HostAnswers>,
-    /// Whether a recovery runs role `etcd`, to recreate a member.
-    repairs: bool,
+    /// Whether the plan has found hosts in use, in a cluster that seemed to be new.
+    has_members: bool,
 }
 
 /// Where a cluster's password comes from.
@@ -53,6 +52,8 @@ enum Origin {
     Found(String),
     /// The hosts have to be asked.
     Unasked,
+    /// The cluster seems to be new, which saves the question. The plan has it asked if the hosts show otherwise.
+    Presumed,
     /// No host has one.
     Nowhere,
 }
@@ -101,13 +102,13 @@ impl<'a> Search<'a> {
         steps: Steps,
         run_dir: Option<&'a Path>,
         answers: Option<&SecretString>,
-        repairs: bool,
+        has_members: bool,
     ) -> Result<Self, Failure> {
         let answers = answers.map(|json| serde_json::from_str(json.expose_secret())).transpose();
         // The parser's message could quote a password.
         let answers =
             answers.map_err(|_| Failure::invalid_option("host_passwords lacks the lists hosts and passwords"))?;
-        Ok(Self { inventory, secrets, steps, run_dir, answers, repairs })
+        Ok(Self { inventory, secrets, steps, run_dir, answers, has_members })
     }
 
     /// The hosts that have to be asked for their password first.
@@ -138,6 +139,12 @@ impl<'a> Search<'a> {
                     RootPassword { file: self.hand_over(&run_name(&name), PUBLIC)?, generated: None }
                 }
                 Origin::Found(password) => self.unkept(&name, &hosts, &password)?,
+                Origin::Presumed => {
+                    let generated =
+                        GeneratedPassword { is_kept: false, is_presumed: true, ..self.place(&name, &hosts) };
+                    let file = self.hand_over(&format!("{}-presumed", run_name(&name)), &random()?)?;
+                    RootPassword { file, generated: Some(generated) }
+                }
                 Origin::Nowhere if self.writes_password() => {
                     findings.problems.extend(self.needed_by_pigsty(&name, &hosts));
                     self.unkept(&name, &hosts, &random()?)?
@@ -167,21 +174,35 @@ impl<'a> Search<'a> {
         if let Some(password) = read(&run_dir.join(run_name(cluster))).filter(stays) {
             return Origin::Found(password);
         }
-        let Some(answers) = &self.answers else { return Origin::Unasked };
+        let Some(answers) = &self.answers else {
+            return if self.seems_new(hosts) { Origin::Presumed } else { Origin::Unasked };
+        };
         let own = answers.hosts.iter().zip(&answers.passwords).filter(|(host, _)| hosts.contains(host));
         let found = own.filter_map(|(_, password)| password.clone()).filter(|password| !password.is_empty());
         most_likely(found.filter(stays)).map_or(Origin::Nowhere, Origin::Found)
     }
 
-    /// The password that this run replaces by a random one: `etcd_root_password_previous`.
-    fn replaced(&self, hosts: &[String]) -> Option<String> {
-        let changes_logins = self.converges() && self.steps.auth;
-        hosts.iter().find_map(|host| self.secrets.previous(host)).filter(|_| changes_logins)
+    /// Whether the run would create the cluster's CA, and inspects all its hosts before it uses the password. A run that asks them for
+    /// addresses asks for the password too, at no cost.
+    fn seems_new(&self, hosts: &[String]) -> bool {
+        let Inventory { play_hosts, authorities, .. } = self.inventory;
+        let lacks_authority = |host: &String| {
+            self.inventory
+                .hosts
+                .get(host)
+                .is_some_and(|own| security::read(own).issues() && authorities.is_missing(own))
+        };
+        let creates = self.inventory.converges() && self.steps.starts && !self.steps.clean && !self.has_members;
+        creates
+            && hosts.iter().all(|host| play_hosts.contains(host) && lacks_authority(host))
+            && !self.is_pigsty(hosts)
+            && self.inventory.unresolved(Vec::new()).is_none()
     }
 
-    /// Whether the user runs role `etcd`.
-    fn converges(&self) -> bool {
-        self.inventory.configures && !self.inventory.removes && !self.repairs
+    /// The password that this run replaces by a random one: `etcd_root_password_previous`.
+    fn replaced(&self, hosts: &[String]) -> Option<String> {
+        let changes_logins = self.inventory.converges() && self.steps.auth;
+        hosts.iter().find_map(|host| self.secrets.previous(host)).filter(|_| changes_logins)
     }
 
     /// Whether the run gives members their password file, as a takeover does too.
@@ -194,10 +215,9 @@ impl<'a> Search<'a> {
         let variables = |host: &String| self.inventory.hosts.get(host);
         let dir = self.inventory.authorities.pki_dir(hosts.iter().find_map(variables)).join(DIRECTORY);
 
-        // Two inventories may use the same names for different machines.
-        let target = |host: &String| variables(host).and_then(|own| text(own, "ansible_host")).unwrap_or(host.clone());
-        let hosts: Vec<String> = hosts.iter().map(target).sorted().collect();
-        GeneratedPassword { path: etcd_pki::password::file_of(&dir, cluster, &hosts), hosts, is_kept: true }
+        let hosts = self.inventory.machines(hosts);
+        let path = etcd_pki::password::file_of(&dir, cluster, &hosts);
+        GeneratedPassword { path, hosts, is_kept: true, is_presumed: false }
     }
 
     fn unkept(&self, cluster: &str, hosts: &[String], password: &str) -> Result<RootPassword, Failure> {
@@ -228,7 +248,7 @@ impl<'a> Search<'a> {
             refusal!(PublicPassword, cluster, generate = generate;
                 "cluster {cluster} has the root password {PUBLIC}, which is public: to keep it, add the line \"etcd_root_password: {PUBLIC}\" to the inventory; to replace it by a random one, after which clients with the old one fail: {generate}")
         };
-        findings.refuse_if(self.converges(), [refusal]);
+        findings.refuse_if(self.inventory.converges(), [refusal]);
     }
 
     fn public_in_inventory(&self, cluster: &str, hosts: &[String]) -> Option<String> {

@@ -67,6 +67,9 @@ pub struct GeneratedPassword {
     pub hosts: Vec<String>,
     /// Whether that file needs no writing.
     pub is_kept: bool,
+    /// Whether it was generated without asking the hosts for theirs, because the cluster seems to be new.
+    #[serde(default)]
+    pub is_presumed: bool,
 }
 
 /// Variables for the run's hosts beside a playbook, which Ansible has not loaded.

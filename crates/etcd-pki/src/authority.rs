@@ -86,6 +86,9 @@ pub(crate) fn ensure(params: &Params, now: Timestamp, context: &Context) -> Resu
             }),
         );
     }
+    for claim in params.claims.iter().filter(|_| !context.check_mode) {
+        claim.note().map_err(|error| files::unwritten(&claim.path(), error))?;
+    }
     Ok(outcome.with("authorities", authorities))
 }
 

@@ -12,6 +12,8 @@ pub mod ca;
 mod certificate;
 /// Chains of certificates.
 mod chain;
+/// Which cluster has a name.
+pub mod claim;
 /// The state `copied`.
 mod copied;
 /// Whether a host needs a certificate, and why.

@@ -8,6 +8,8 @@ const OPTIONS: &[Opt] = &[
         .default(Default::Str("present")),
     Opt::new("ca_dirs", Kind::List(&Kind::Path), &["The directories with C(ca.key) and C(ca.crt)."]),
     Opt::new("ca_dir", Kind::Path, &["The directory with C(ca.key) and C(ca.crt) to sign with. With O(state=requested), the directory in which the CA will be created."]),
+    Opt::new("claims", Kind::List(&Kind::Dict), &["With O(state=authority), the clusters to note beside their CA, as M(quorum.etcd.etcd_inventory) returns them."])
+        .default(Default::Strs(&[])),
     Opt::new("ca_key", Kind::Str, &["The CA's key in PEM format, if C(ca.key) is encrypted with ansible-vault."]).no_log(),
     Opt::new("trusted", Kind::List(&Kind::Dict), &[include_str!("../docs/trusted.txt")])
         .default(Default::Strs(&[])),

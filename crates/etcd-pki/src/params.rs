@@ -1,6 +1,7 @@
 //! The module's options, and their conversion to what each state needs.
 
 use crate::certificate::Certificate;
+use crate::claim::Claim;
 use crate::copied::Texts;
 use crate::decide::Wanted;
 use crate::disk::Files;
@@ -47,6 +48,7 @@ pub struct Params {
     pub(crate) state: State,
     ca_dirs: Option<Vec<PathBuf>>,
     pub(crate) ca_dir: Option<PathBuf>,
+    pub(crate) claims: Vec<Claim>,
     pub(crate) ca_common_name: String,
     pub(crate) ca_validity_days: i64,
     pub(crate) renew_ca: bool,

@@ -3,6 +3,7 @@
   quorum.etcd.etcd_cert:
     state: authority
     ca_dirs: "{{ _etcd_inventory.missing_authorities }}"
+    claims: "{{ _etcd_inventory.claims }}"
     trusted: "{{ ansible_play_hosts | map('extract', hostvars) | map(attribute='_etcd_written.trusted', default=[]) | flatten }}"
   delegate_to: localhost
   connection: local

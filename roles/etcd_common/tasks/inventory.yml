@@ -11,6 +11,8 @@
   tags: [always, etcd_assert]
 
 - name: Ask the hosts for what it leaves open
-  ansible.builtin.include_tasks: ../../etcd_common/tasks/ask_hosts.yml
+  ansible.builtin.include_tasks: ../../etcd_common/tasks/{{ 'ask_facts' if _etcd_inventory.unresolved.facts is defined else 'resolve' }}.yml
+  vars:
+    _etcd_has_gathered: true
   when: _etcd_inventory.unresolved is defined
   tags: [always, etcd_assert]

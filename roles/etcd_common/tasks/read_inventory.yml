@@ -36,6 +36,7 @@
         removed_members: etcd_rm_members
         configures: _etcd_configures
         repairs: _etcd_repairs
+        has_members: _etcd_has_members
         run_tags: ansible_run_tags
         only_tags: _etcd_only_tags
         skip_tags: ansible_skip_tags

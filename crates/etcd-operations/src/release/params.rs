@@ -87,13 +87,15 @@ impl Params {
         found.filter(|found| !self.series.iter().any(|series| series.fits(*found))).zip(self.series.last().copied())
     }
 
-    /// Refuses a release that can lose data, if a cluster is about to be created with it.
+    /// Refuses a release that can lose data or leaves the peer port open, if a cluster is about to be created with it.
     pub(crate) fn check_defect(&self, found: Option<Version>) -> Result<(), Failure> {
         let Some(release) = found.filter(|_| self.new_cluster) else { return Ok(()) };
-        let Some(defect) = defect(release).filter(|defect| defect.loses_data) else { return Ok(()) };
+        let loss = defect(release).filter(|defect| defect.loses_data).map(|defect| defect.effect);
+        let opening = (release == etcd_config::peers::UNSUPPORTED).then_some("cannot check the names of peers");
+        let Some(effect) = loss.or(opening) else { return Ok(()) };
         Err(refused!(DefectiveRelease;
-            "no cluster is created with etcd {release}, which {}: set etcd_version to {} or newer, etcd_install_method to archive, and \
-             etcd_archive to that release", defect.effect, without_defect(release)))
+            "no cluster is created with etcd {release}, which {effect}: set etcd_version to {} or newer, etcd_install_method to archive, and \
+             etcd_archive to that release", without_defect(release)))
     }
 
     pub(crate) fn releases(&self) -> Releases {

@@ -6,6 +6,8 @@ use serde::Serialize;
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "name", rename_all = "snake_case")]
 pub(crate) enum Action {
+    /// Ask the hosts for root's password, and plan again.
+    AskPassword,
     /// Check whether the hosts of new members are ready for etcd.
     Preflight,
     /// Check that the CA key can be decrypted.

@@ -7,9 +7,12 @@
 use super::cluster::{ClusterStart, Scope};
 use crate::live::{Listing, is_at};
 use crate::observed::Observed;
+use crate::releases;
 use ansible_protocol::{Object, listed};
-use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::Member;
+use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_config::peers::UNSUPPORTED;
+use etcd_config::upgrade::without_defect;
+use etcd_facts::{InstallMethod, Member};
 use serde::Serialize;
 
 /// What a host's member requires of its peers after this run.
@@ -123,20 +126,43 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses the user's own certificates for peers, unless the inventory says which certificates of their CA are those of members.
-    ///
-    /// A cluster that was taken over has had that setting from its installer. A join is a part of a recovery too, which must not wait.
     pub(super) fn open_peer_port(&self) -> Option<Refusal> {
-        let is_adopted = |seen: &Observed| seen.host.has_other_installer() || seen.host.taken_over && !self.cleans();
-        let is_exempt = self.members_seen().any(|(member, seen)| member.joins || is_adopted(seen));
         let open = self.members_seen().filter(|(member, _)| member.security.peers_unspecified);
         let hosts = Vec::from_iter(open.map(|(member, _)| member.host.as_str()));
 
         let name = &self.cluster.name;
-        (self.scope.steps.conf && !is_exempt && !hosts.is_empty()).then(|| {
+        (self.chooses_peers() && !hosts.is_empty()).then(|| {
             refusal!(OpenPeerPort, name;
                 "with your own certificates, the peer port of {} would accept every certificate of their CA, also a client's, and etcd checks no logins there: name what only members have, as with etcd_config_extra: {{peer-transport-security: {{allowed-cn: [CN_OF_EACH_MEMBER]}}}} or {{allowed-hostname: [NAME_THAT_ALL_MEMBERS_HAVE]}}, or give peers another CA with etcd_peer_ca_file; to accept them all, set allowed-hostname: [] there",
                 listed(&hosts))
         })
+    }
+
+    /// Refuses the release that cannot require the peer name, unless the inventory says which peers pass.
+    pub(super) fn unchecked_peers(&self) -> Option<Refusal> {
+        let is_unchecked = |(member, seen): &(&Member, &Observed)| {
+            member.peer_name.is_some() && self.release_after(member, seen) == Some(UNSUPPORTED)
+        };
+        let (hosts, seen): (Vec<&str>, Vec<&Observed>) =
+            self.members_seen().filter(is_unchecked).map(|(member, seen)| (member.host.as_str(), seen)).unzip();
+
+        let name = &self.cluster.name;
+        let run =
+            if self.with_data().next().is_some() { Playbook::Upgrade.run().limit(name) } else { Command::again() };
+        (self.chooses_peers() && !hosts.is_empty()).then(|| {
+            let better = run.set("etcd_version", without_defect(UNSUPPORTED).to_string());
+            refusal!(OpenPeerPort, name,
+                better = better.set("etcd_install_method", InstallMethod::Archive).set("etcd_archive", releases::archive(seen));
+                "etcd {UNSUPPORTED} cannot check the names of peers, so the peer port of {} would accept every certificate of the CA, also a client's, and etcd checks no logins there: install a later release with {better}, and put these variables into the inventory; to accept them all, add the line \"etcd_config_extra: {{peer-transport-security: {{allowed-hostname: []}}}}\"",
+                listed(&hosts))
+        })
+    }
+
+    /// Whether this run decides who passes on the peer port. A cluster that was taken over has that setting from its installer. A join is
+    /// a part of a recovery too, which must not wait.
+    fn chooses_peers(&self) -> bool {
+        let is_adopted = |seen: &Observed| seen.host.has_other_installer() || seen.host.taken_over && !self.cleans();
+        self.scope.steps.conf && !self.members_seen().any(|(member, seen)| member.joins || is_adopted(seen))
     }
 
     /// The warning about members that go on accepting any certificate of the CA.
@@ -153,7 +179,7 @@ impl ClusterStart<'_> {
                 converge = Playbook::Etcd
             )
         } else {
-            format!("etcd {} cannot check the names of peers: upgrade it", etcd_config::peers::UNSUPPORTED)
+            format!("etcd {UNSUPPORTED} cannot check the names of peers: upgrade it")
         };
         (!hosts.is_empty()).then(|| {
             format!("the peer port of {} accepts every certificate of the CA, because {cause}", listed(&hosts))
@@ -162,5 +188,5 @@ impl ClusterStart<'_> {
 }
 
 fn supports(seen: &Observed) -> bool {
-    seen.release() != Some(etcd_config::peers::UNSUPPORTED)
+    seen.release() != Some(UNSUPPORTED)
 }

@@ -60,7 +60,8 @@ pub(crate) fn plan(
     for cluster in clusters.values() {
         let planner = ClusterStart::new(cluster, observed, outside, scope, findings);
         if let Some(stage) = planner.check(findings) {
-            findings.problems.extend(planner.releases_that_lose_data().chain(planner.open_peer_port()));
+            findings.problems.extend(planner.releases_that_lose_data());
+            findings.problems.extend(planner.open_peer_port().or_else(|| planner.unchecked_peers()));
             plan.add_cluster(&planner, stage);
             planners.push(planner);
         }

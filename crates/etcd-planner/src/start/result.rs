@@ -4,7 +4,7 @@ use super::action::Action;
 use super::cluster::Scope;
 use super::plan::Plan;
 use super::settings::Writes;
-use super::{files, released};
+use super::{files, released, root_password};
 use crate::params::Start;
 use crate::steps::{Name, Task};
 use ansible_protocol::{Context, Failure, Outcome};
@@ -15,6 +15,10 @@ use std::hash::{BuildHasher, Hasher, RandomState};
 
 /// Plans `state=start`.
 pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    if start.clusters.values().any(|cluster| root_password::is_presumed_wrongly(cluster, &start.observed)) {
+        return Ok(Outcome::new(false).with("steps", [Task::of_run(Action::AskPassword)]));
+    }
+
     let steps = start.steps;
     let scope = Scope {
         starts: start.starts,

@@ -2,10 +2,11 @@
 
 use super::action::Action;
 use super::cluster::ClusterStart;
+use crate::answers::Answers;
 use crate::observed::Observed;
 use crate::steps::StepList;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Fact};
+use etcd_facts::{Cluster, DataState, Fact};
 
 impl ClusterStart<'_> {
     /// Keeps a password that is new, or that only the members have, before etcd or any host gets it.
@@ -33,6 +34,13 @@ impl ClusterStart<'_> {
                 "the members of cluster {name} have another root password in /etc/etcd/etcd.pass than {path}: delete that file, and the next run takes theirs; to give them that of the file instead: {change}")
         })
     }
+}
+
+/// Whether the inventory has generated a password without asking the hosts, although one of them may have the cluster's.
+pub(super) fn is_presumed_wrongly(cluster: &Cluster, observed: &Answers) -> bool {
+    let is_unused = |seen: &Observed| seen.data.state == DataState::Absent && !seen.has_other_password;
+    cluster.generated_password.as_ref().is_some_and(|password| password.is_presumed)
+        && !cluster.hosts.iter().all(|host| observed.found.get(host).is_some_and(is_unused))
 }
 
 fn accepts_password(seen: &Observed) -> bool {

@@ -55,14 +55,19 @@ impl ClusterStart<'_> {
         })
     }
 
+    /// The release that the host has after this run. `None` if only the installation shows it.
+    pub(super) fn release_after(&self, member: &Member, seen: &Observed) -> Option<Version> {
+        // A series such as 3.5 is no release.
+        let requested = member.version.as_deref().filter(|version| version.matches('.').count() == 2);
+        if self.installs_now(member, seen) { requested?.parse().ok() } else { seen.release() }
+    }
+
     /// Refuses to create a cluster with a release that can lose data. Where only the installation shows the release, that refuses it.
     pub(super) fn releases_that_lose_data(&self) -> impl Iterator<Item = Refusal> {
         let is_created = self.cleans() || self.live.is_none() && self.with_data().next().is_none();
         let founders = self.members_seen().filter(move |(member, _)| self.scope.starts && is_created && !member.joins);
         founders.filter_map(|(member, seen)| {
-            // A series such as 3.5 is no release.
-            let requested = member.version.as_deref().filter(|version| version.matches('.').count() == 2);
-            let release = if self.installs_now(member, seen) { requested?.parse().ok()? } else { seen.release()? };
+            let release = self.release_after(member, seen)?;
             let effect = defect(release).filter(|defect| defect.loses_data)?.effect;
 
             let better = Command::again().set("etcd_version", without_defect(release).to_string());

@@ -15,7 +15,7 @@ const NONE: [&str; 3] = [""; 3];
 
 impl Run {
     /// Begins a run of Ansible, which has a private directory.
-    fn begin(&self) -> Self {
+    pub(crate) fn begin(&self) -> Self {
         let dir = tempfile::tempdir_in(self.path("")).unwrap().keep();
         self.with(json!({ "resolves": true, "run_dir": dir }))
     }
@@ -75,6 +75,29 @@ fn each_new_cluster_gets_its_own_password_which_a_step_keeps() {
     run.keep(&password);
     assert_eq!(run.begin().password(), password);
     assert!(!has_step(&run.begin().converge().accepted(), "keep_password"));
+}
+
+#[test]
+fn without_a_ca_the_hosts_are_asked_only_if_they_are_in_use() {
+    let without_ca = |situation: &str| {
+        let run = Run::on(situation).configuring();
+        fs::remove_dir_all(run.path("ca")).unwrap();
+        run
+    };
+    let fresh = without_ca("fresh");
+    assert!(fresh.begin().password().len() > 32);
+    assert!(has_step(&fresh.begin().converge().accepted(), "keep_password"));
+    assert_eq!(fresh.limit(&[FIRST]).begin().inventory().accepted()["unresolved"]["password"], true);
+
+    let configured = fresh.edit(|host, facts| facts["has_other_password"] = json!(host == FIRST));
+    for run in [configured, fresh.without_ssh(FIRST), without_ca("healthy")] {
+        let steps = &run.begin().converge().accepted()["steps"];
+        assert_eq!((&steps[0]["name"], &steps[1]), (&json!("ask_password"), &Value::Null));
+
+        let again = run.with(json!({ "has_members": true }));
+        assert_eq!(again.begin().inventory().accepted()["unresolved"]["password"], true);
+        assert_eq!(again.finding(["Theirs.1"; 3]).password(), "Theirs.1");
+    }
 }
 
 #[test_case(["Theirs.1", "Theirs.1", "Theirs.1"]; "of all")]

@@ -1,10 +1,12 @@
 //! Disks, releases and certificates with which a new cluster would lose data, or let others in.
 
-use crate::run::Run;
+use crate::run::{Run, call};
 use crate::verdict::Verdict;
-use crate::{FIRST, SECOND};
+use crate::{FIRST, HOSTS, SECOND};
 use etcd_advice::Code;
+use etcd_modules::EtcdCert;
 use serde_json::{Value, json};
+use std::fs;
 use test_case::test_case;
 
 /// The second host has this directory on a file system of this type.
@@ -78,4 +80,59 @@ fn own_certificates_need_a_name_for_peers(situation: &str, variables: Value) {
 #[test_case(json!({ "etcd_peer_cert_file": "/p.crt", "etcd_peer_key_file": "/p.key", "etcd_peer_ca_file": "/peers.crt" }); "another CA")]
 fn the_inventory_may_say_which_peers_pass(variables: Value) {
     with_own_certificates("fresh").set(variables).converge().accepted();
+}
+
+#[test_case("fresh", "release with -e etcd_version=3.5.23"; "a new cluster")]
+#[test_case("healthy", "./etcd-upgrade.yml -l etcd -e etcd_version=3.5.23"; "a cluster that exists")]
+fn a_release_that_checks_no_peer_names_needs_consent(situation: &str, remedy: &str) {
+    let run = with_release(situation, "3.5.14");
+    run.converge().refused(&[Code::OpenPeerPort], &["etcd 3.5.14 cannot check", remedy, "allowed-hostname: []"]);
+    run.set(json!({ "etcd_config_extra": { "peer-transport-security": { "allowed-hostname": [] } } }))
+        .converge()
+        .accepted();
+}
+
+/// A run with this inventory, whose hosts are in this network.
+fn of_inventory(run: &Run, file: &str, network: &str) -> Run {
+    let run = run.set(json!({ "etcd_root_password": "Of.The.Inventory" })).with(json!({ "inventory_sources": [file] }));
+    let machine = |host: &str| json!({ "ansible_host": host.replace("192.0.2", network), "etcd_address": host });
+    HOSTS.iter().fold(run, |run, host| run.set_on(host, machine(host))).begin()
+}
+
+#[test]
+fn two_inventories_do_not_share_a_name_and_a_ca() {
+    let project = Run::on("fresh");
+    let staging = of_inventory(&project, "/project/staging.yml", "198.51.100");
+    let production = of_inventory(&project, "/project/production.yml", "203.0.113");
+    staging.converge().accepted();
+
+    let (note, own_dir) = (project.path("ca/.etcd.cluster"), project.path("other"));
+    let parts = ["198.51.100.11", "/project/staging.yml", "\"etcd_pki_dir: ", &format!("rm {}", note.display())];
+    production.converge().refused(&[Code::OpenPeerPort], &parts);
+    production.with(json!({ "role": "etcd_backup" })).inventory().accepted();
+    production.set(json!({ "etcd_pki_dir": own_dir })).converge().accepted();
+
+    // The inventory is renamed, and later gets new hosts after the loss of a site.
+    of_inventory(&project, "/project/test.yml", "198.51.100").converge().accepted();
+    let moved = of_inventory(&project, "/project/test.yml", "198.18.0");
+    moved.converge().accepted();
+
+    moved.limit(&[FIRST]).with(json!({ "removes": true })).inventory().accepted();
+    production.converge().refused(&[Code::OpenPeerPort], &["198.18.0.11"]);
+    moved.with(json!({ "removes": true })).inventory().accepted();
+    production.converge().accepted();
+}
+
+#[test]
+fn a_new_ca_notes_its_first_cluster() {
+    let project = Run::on("fresh");
+    fs::remove_dir_all(project.path("ca")).unwrap();
+    let staging = of_inventory(&project, "/project/staging.yml", "198.51.100");
+    let inventory = staging.with(json!({ "configures": true })).inventory().accepted();
+    assert!(!project.path("ca").exists());
+
+    let options =
+        json!({ "state": "authority", "ca_dirs": inventory["missing_authorities"], "claims": inventory["claims"] });
+    call::<EtcdCert>(options).accepted();
+    of_inventory(&project, "/project/production.yml", "203.0.113").converge().refused(&[Code::OpenPeerPort], &[]);
 }

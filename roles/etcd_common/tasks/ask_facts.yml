@@ -5,19 +5,12 @@
   loop: "{{ _etcd_inventory.unresolved.hosts if inventory_hostname == ansible_play_batch[0] else [] }}"
   loop_control:
     loop_var: _etcd_asked_host
-  when: _etcd_inventory.unresolved.facts is defined
   tags: [always, etcd_assert]
 
 - name: Read the inventory with the facts
-  ansible.builtin.include_tasks: ../../etcd_common/tasks/read_inventory.yml
-  vars:
-    _etcd_has_gathered: true
-  when: _etcd_inventory.unresolved.facts is defined
-  tags: [always, etcd_assert]
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/read_inventory.yml
 
 - name: Ask for addresses and root's password
   ansible.builtin.include_tasks: ../../etcd_common/tasks/resolve.yml
-  vars:
-    _etcd_has_gathered: true
   when: _etcd_inventory.unresolved is defined
   tags: [always, etcd_assert]

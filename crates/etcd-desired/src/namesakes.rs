@@ -1,0 +1,66 @@
+//! Keeps two inventories from giving their clusters the same name and the same CA, and so the same peer name.
+
+use crate::identity::Inventory;
+use ansible_protocol::listed;
+use etcd_advice::{Playbook, Refusal, quoted, refusal};
+use etcd_facts::{CertMethod, Cluster};
+use etcd_host::files;
+use etcd_pki::claim::{Claim, Holder};
+use std::collections::BTreeMap;
+
+/// The names that the clusters of a run claim.
+pub(crate) struct Claims<'a> {
+    inventory: &'a Inventory,
+    all: Vec<(&'a Cluster, Claim)>,
+}
+
+impl<'a> Claims<'a> {
+    /// Those of the clusters that get their peer name from a CA in `etcd_pki_dir`. `sources` are the values of `-i`.
+    pub(crate) fn of(inventory: &'a Inventory, clusters: &'a BTreeMap<String, Cluster>, sources: &[String]) -> Self {
+        let claim = |cluster: &'a Cluster| {
+            let member = cluster.members.first()?;
+            let is_issued = member.security.method == CertMethod::Ca && member.peer_name.is_some();
+            let ca_dir = inventory.authorities.dir(inventory.hosts.get(&member.host).filter(|_| is_issued)?);
+            let holder = Holder { inventory: sources.to_vec(), hosts: inventory.machines(&cluster.hosts) };
+            Some((cluster, Claim { ca_dir, cluster: cluster.name.clone(), holder }))
+        };
+        Self { inventory, all: clusters.values().filter_map(claim).collect() }
+    }
+
+    /// Only role `etcd` is refused, because the other runs save and repair a cluster.
+    pub(crate) fn refusals(&self) -> impl Iterator<Item = Refusal> {
+        let claims = self.all.iter().filter(|_| self.inventory.converges());
+        claims.filter_map(|(_, claim)| Some(shared(claim, &claim.rival()?)))
+    }
+
+    /// Notes the clusters that the run configures, and frees the names of those that it removes. A read-only project stays as it is.
+    pub(crate) fn update(&self, is_leaving: impl Fn(&str) -> bool) {
+        for (cluster, claim) in self.all.iter().filter(|(_, claim)| claim.rival().is_none()) {
+            if cluster.hosts.iter().all(|host| is_leaving(host)) {
+                let _ = files::remove(&claim.path());
+            } else if self.inventory.converges() && !self.is_missing(claim) {
+                let _ = claim.note();
+            }
+        }
+    }
+
+    /// Those that are noted when their CA is created.
+    pub(crate) fn of_missing_authorities(&self) -> Vec<&Claim> {
+        self.all.iter().map(|(_, claim)| claim).filter(|claim| self.is_missing(claim)).collect()
+    }
+
+    fn is_missing(&self, claim: &Claim) -> bool {
+        self.inventory.authorities.missing().contains(&claim.ca_dir.as_path())
+    }
+}
+
+fn shared(claim: &Claim, rival: &Holder) -> Refusal {
+    let (name, ca_dir) = (&claim.cluster, claim.ca_dir.display());
+    let own_dir = format!("{}-{}", files::parent(&claim.ca_dir).display(), claim.holder.hosts[0]);
+    let hosts = Vec::from_iter(rival.hosts.iter().map(String::as_str));
+    refusal!(OpenPeerPort, name, rotate = Playbook::Etcd.run().tag("etcd_ca_rotate");
+        "cluster {name} on {}, of the inventory {}, has the same name and CA as this one, so each would let the other's members into \
+         its peer port: add the line \"etcd_pki_dir: {own_dir}\" to this inventory; if this cluster exists already, also copy ca.crt and \
+         ca.key from {ca_dir} to {own_dir}/ca, and replace that CA: {rotate}; if the other cluster is gone, instead: rm {}",
+        listed(&hosts), rival.inventory.join(", "), quoted(&claim.path().to_string_lossy()))
+}
