@@ -28,7 +28,7 @@ steps:
     restore: mv {{ bed_dir }}/pki.away {{ bed_dir }}/files/pki
     fails: true
     leaves: []
-    says: [Ask the host, certificate authority]
+    says: [Ask the members not in this run, -e etcd_force=new_ca]
     proves: |
       test ! -e {{ bed_dir }}/files/pki
       if printed | grep -i 'another root password'; then exit 1; fi
