@@ -3,6 +3,8 @@
 
 /// Whether etcd has carried out a request.
 mod admission;
+/// The writes before each key's last one.
+mod earlier;
 /// What the log says that a database contains.
 mod expected;
 /// The roles and permissions that the log has left.
@@ -15,6 +17,7 @@ mod names;
 mod ranges;
 
 pub(crate) use admission::ROOT;
+pub(crate) use earlier::contradiction;
 pub(crate) use expected::DEPTH;
 pub(crate) use ranges::Ranges;
 

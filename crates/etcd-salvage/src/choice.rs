@@ -158,7 +158,7 @@ impl<'a> Choice<'a> {
             made.doubt(doubts);
         }
 
-        let seen = made.used.iter().map(|used| self.bases[*used].applied()).max().unwrap_or(made.applied);
+        let seen = self.furthest(made).map_or(made.applied, Base::applied);
         let transactions = LastTransactions::after(seen, self.log).map_err(unreadable)?;
         if !transactions.is_empty()
             && let Some(doubts) = self.read_result(|result| transactions.doubts(result))?
@@ -166,6 +166,11 @@ impl<'a> Choice<'a> {
             made.doubt(doubts);
         }
         Ok(())
+    }
+
+    /// Of the bases that give the result, the one that has applied the most.
+    fn furthest(&self, made: &Made) -> Option<&Base<'a>> {
+        made.used.iter().map(|position| &self.bases[*position]).max_by_key(|base| base.applied())
     }
 
     /// The first sound base. A backup after the end of a damaged log is better, if it has a later revision.

@@ -4,6 +4,7 @@
 use super::{Choice, Made, unreadable};
 use crate::base::{Base, Database, Holder};
 use crate::belonging::{self, LoggedPuts};
+use crate::check;
 use crate::comparison::{Comparison, Records};
 use crate::report::{Doubts, counted};
 use ansible_protocol::Failure;
@@ -43,7 +44,7 @@ impl Choice<'_> {
             }
         }
 
-        if self.log.is_contradicted() && !self.rests_on_member(made) {
+        if self.log.is_contradicted() && !self.was_served(made).map_err(unreadable)? {
             let note =
                 "the member may have gone on with a database that had other writes than its log, and that is lost";
             made.doubt(Doubts::noting(note.to_owned()));
@@ -53,6 +54,12 @@ impl Choice<'_> {
         {
             self.missing.push(format!(
                 "{base} has keys from before the start of the log, so an earlier log is gone, perhaps with acknowledged writes"
+            ));
+        } else if let Some(base) = self.furthest(made).filter(|_| !self.log.is_overruled())
+            && let Some(contradiction) = check::contradiction(base, self.log).map_err(unreadable)?
+        {
+            self.missing.push(format!(
+                "{contradiction}: etcd may have been started with a database that did not fit the log, and have lost writes"
             ));
         }
         Ok(None)
@@ -138,7 +145,7 @@ impl Choice<'_> {
                 "{base} has the same members, but writes that the result lacks: the cluster may have lost its data or \
                  its log, and started again; if that backup is known to be obsolete, salvage without it"
             );
-            match self.rests_on_member(made) {
+            match self.was_served(made)? {
                 true => self.missing.push(sentence),
                 false => made.doubt(Doubts::noting(sentence)),
             }
@@ -150,7 +157,18 @@ impl Choice<'_> {
         Ok(())
     }
 
-    /// Whether a member's database gives the result. Its clients have then seen that state.
+    /// Whether clients have seen the state of the result: a member's database gives it, and no later write follows a start, which may have
+    /// been one with another database.
+    fn was_served(&self, made: &Made) -> io::Result<bool> {
+        let members = made.used.iter().map(|position| &self.bases[*position]).filter(|base| base.is_current());
+        let Some(applied) = members.map(Base::applied).max() else { return Ok(false) };
+
+        let requests = (applied + 1..=self.log.reach(applied)).map(|index| self.log.request(index));
+        requests
+            .process_results(|all| !all.skip_while(|request| !request.announces_start()).any(|later| later.writes()))
+    }
+
+    /// Whether a member's database gives the result.
     fn rests_on_member(&self, made: &Made) -> bool {
         made.used.iter().any(|position| self.bases[*position].is_current())
     }

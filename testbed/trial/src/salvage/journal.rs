@@ -210,10 +210,10 @@ impl Writer {
         Ok(())
     }
 
-    /// As Kubernetes writes. Some of them fail.
+    /// As Kubernetes writes. Some of them fail, because the client has read the key before or when it was created.
     async fn compare_and_swap(&mut self, key: &str, value: &[u8]) -> Result<()> {
-        let actual = self.now.keys.get(key).map_or(0, |known| known.numbers[1]);
-        let revision = if self.rng.u32(..5) == 0 { self.rng.i64(0..=actual) } else { actual };
+        let (created, actual) = self.now.keys.get(key).map_or((0, 0), |known| (known.numbers[0], known.numbers[1]));
+        let revision = if self.rng.u32(..5) == 0 { [0, created][self.rng.usize(..2)] } else { actual };
         let deletes = actual != 0 && self.rng.u32(..4) == 0;
         let write = if deletes { TxnOp::delete(key, None) } else { TxnOp::put(key, value, None) };
         let txn = Txn::new().when([Compare::mod_revision(key, CompareOp::Equal, revision)]);

@@ -228,14 +228,33 @@ fn a_transaction_that_has_met_another_database_is_named() {
         (Verdict::Partial, ""),
         &["fails when the log is applied again", "the keys /a3"],
     );
+
+    // etcd applies the log in the same way.
+    std::fs::remove_file(cluster.member(0).data_dir().join(DB)).unwrap();
+    cluster.member(0).start();
+    gives(&stopped(&cluster), &[], (Verdict::Consistent, ""), &["a client has read /a3 with revision 4"]);
+}
+
+#[test]
+fn a_put_that_etcd_has_skipped_is_missed_although_its_key_was_put_again() {
+    let cluster = single();
+    put_all(&cluster, "/same /same");
+    let other = stopped(&cluster);
+    std::fs::remove_dir_all(cluster.member(0).data_dir()).unwrap();
+    cluster.member(0).start();
+    cluster.etcdctl(&["put", "/same", "skipped"]);
+    put_all(&cluster, "/same /same /same");
+
+    let mixed = with_part_of(&stopped(&cluster), DB, &other);
+    gives(&mixed, &[], (Verdict::Consistent, "/same"), &[]);
 }
 
 #[test]
 fn a_transaction_that_has_failed_for_its_client_too_leaves_no_doubt() {
     let cluster = single();
     assert!(swap(&cluster, "/raced", 0) && !swap(&cluster, "/raced", 0));
-    assert!(swap(&cluster, "/retried", 0) && !swap(&cluster, "/retried", 2));
-    put(&cluster, "/retried");
+    assert!(swap(&cluster, "/retried", 0) && swap(&cluster, "/retried", 3));
+    assert!(!swap(&cluster, "/retried", 3) && swap(&cluster, "/retried", 4));
     gives(&without(&stopped(&cluster), DB), &[], (Verdict::Complete, "/raced /retried"), &[]);
 
     // This backup has seen the start.

@@ -1,0 +1,178 @@
+//! Whether a sound base has the earlier writes of the log, and not only each key's last one.
+//!
+//! etcd skips the entries up to the index of its database, whatever that database has. The later entries then hide that the two did not
+//! fit. What still shows it is a put without its record, or a client that has seen a revision which the key never had.
+
+use super::admission::Admission;
+use super::expected::DEPTH;
+use crate::base::Base;
+use crate::log::Log;
+use crate::record::{Record, hash, hash_put};
+use crate::report::shown;
+use crate::request::{Request, Write};
+use std::collections::{HashMap, HashSet};
+use std::io;
+
+/// What an entry says about a key, by [`hash`].
+#[derive(Clone, Copy, Debug)]
+enum Claim {
+    /// It got this value, by [`hash_put`].
+    Put { key: u64, put: u64 },
+    /// A client has read it with this revision.
+    Read { key: u64, revision: i64 },
+    /// It may have been put or deleted.
+    Changed { key: u64 },
+    /// Any key may have been deleted.
+    RangeDeleted,
+    /// Entries are lost here, so any key may have been put or deleted.
+    Gap,
+}
+
+/// What the entries after one of them show, up to the end of the base.
+struct Later {
+    /// The revision of the next put whose record is known. Up to there, the log has all writes.
+    known_until: i64,
+    /// The keys that may have been changed again before the revision of the compaction. `None` for all.
+    superseded: Option<HashSet<u64>>,
+}
+
+/// A record of a key. A deletion has no put.
+#[derive(Clone, Copy, Debug)]
+struct Change {
+    revision: i64,
+    put: Option<u64>,
+}
+
+/// The last entries that a base has applied, and its records of their keys.
+#[derive(Default)]
+struct Earlier {
+    /// With their indexes, the latest one first.
+    claims: Vec<(u64, Claim)>,
+    /// How many entries may have made each put, in any branch.
+    requested: HashMap<u64, u32>,
+    /// For each key, in order.
+    changes: HashMap<u64, Vec<Change>>,
+    compacted: i64,
+}
+
+/// Says how the base contradicts an entry that it has applied.
+pub(crate) fn contradiction(base: &Base<'_>, log: &Log) -> io::Result<Option<String>> {
+    let mut earlier = Earlier { compacted: base.buckets.tables.compacted(), ..Earlier::default() };
+    earlier.read_claims(base, log)?;
+    earlier.read_changes(base)?;
+    let Some((index, claim)) = earlier.first_contradicted() else { return Ok(None) };
+
+    let request = log.request(index)?;
+    Ok(Some(match claim {
+        Claim::Read { revision, .. } => {
+            let key = request.txn.as_ref().map(|txn| shown(&txn.compare[0].key)).unwrap_or_default();
+            format!(
+                "a client has read {key} with revision {revision}, by entry {index}, which that key never had in {base}"
+            )
+        }
+        _ => format!("{base} lacks the put of {} in entry {index}", shown(&request.put.unwrap_or_default().key)),
+    }))
+}
+
+impl Earlier {
+    fn read_claims(&mut self, base: &Base<'_>, log: &Log) -> io::Result<()> {
+        let (mut admission, mut following) = (Admission::new(&base.buckets.tables), base.applied());
+        for index in log.indexes_through(base.applied()).rev().take(DEPTH) {
+            if index < following {
+                self.claims.push((index, Claim::Gap));
+            }
+            following = index - 1;
+
+            let request = log.request(index)?;
+            let is_admitted = admission.undo(&request);
+            self.claims.extend(claim_of(&request).filter(|_| is_admitted).map(|claim| (index, claim)));
+            for write in request.operations() {
+                let claim = match write {
+                    Write::Put(put) => {
+                        *self.requested.entry(hash_put(&put.key, &put.value)).or_default() += 1;
+                        Claim::Changed { key: hash(&put.key[..]) }
+                    }
+                    Write::Delete(range) if range.end.is_empty() => Claim::Changed { key: hash(&range.key[..]) },
+                    Write::Delete(_) => Claim::RangeDeleted,
+                };
+                self.claims.push((index, claim));
+            }
+        }
+        Ok(())
+    }
+
+    fn read_changes(&mut self, base: &Base<'_>) -> io::Result<()> {
+        for (_, claim) in &self.claims {
+            if let Claim::Put { key, .. } | Claim::Read { key, .. } = claim {
+                self.changes.entry(*key).or_default();
+            }
+        }
+        base.leaves(&mut |leaf| {
+            for record in leaf.iter().filter_map(Record::of) {
+                if let Some(changes) = self.changes.get_mut(&hash(record.fields.key)) {
+                    let put = record.is_put().then(|| hash_put(record.fields.key, record.fields.value));
+                    changes.push(Change { revision: record.name.revision, put });
+                }
+            }
+            Ok(())
+        })
+        .map(drop)
+    }
+
+    fn first_contradicted(&self) -> Option<(u64, Claim)> {
+        let oldest_last = self.changes.values().flat_map(|changes| changes.iter().rev());
+        let revisions: HashMap<u64, i64> =
+            oldest_last.filter_map(|change| Some((change.put?, change.revision))).collect();
+        // A compaction removes the records of a key from its oldest on. So one that the log has not made must not be left before a later one.
+        let oldest_unlogged = |changes: &Vec<Change>| {
+            let is_unlogged = |change: &&Change| change.put.is_some_and(|put| !self.requested.contains_key(&put));
+            changes.iter().find(is_unlogged).map_or(i64::MAX, |change| change.revision)
+        };
+        let unlogged: HashMap<u64, i64> = self.changes.iter().map(|(key, all)| (*key, oldest_unlogged(all))).collect();
+
+        let mut later = Later { known_until: i64::MAX, superseded: Some(HashSet::new()) };
+        self.claims.iter().copied().find(|(_, claim)| match *claim {
+            Claim::Put { key, put } if !revisions.contains_key(&put) => {
+                let is_superseded = later.superseded.as_ref().is_none_or(|keys| keys.contains(&key));
+                self.compacted <= 0 || !is_superseded || unlogged[&key] < later.known_until
+            }
+            Claim::Read { key, revision } => self.never_had(key, revision),
+            _ => {
+                self.pass(*claim, &revisions, &mut later);
+                false
+            }
+        })
+    }
+
+    /// Moves to the time before a claim that the base does not contradict.
+    fn pass(&self, claim: Claim, revisions: &HashMap<u64, i64>, later: &mut Later) {
+        match claim {
+            // A value that was put several times does not show which record is this one's.
+            Claim::Put { put, .. } if self.requested[&put] == 1 => {
+                later.known_until = revisions[&put];
+                if later.known_until >= self.compacted {
+                    later.superseded = Some(HashSet::new());
+                }
+            }
+            Claim::Changed { key } => later.superseded.iter_mut().for_each(|keys| _ = keys.insert(key)),
+            Claim::RangeDeleted => later.superseded = None,
+            Claim::Gap => *later = Later { known_until: 0, superseded: None },
+            Claim::Put { .. } | Claim::Read { .. } => {}
+        }
+    }
+
+    fn never_had(&self, key: u64, revision: i64) -> bool {
+        let changes = &self.changes[&key];
+        let found = changes.binary_search_by_key(&revision, |change| change.revision);
+        found.is_err_and(|older| older > 0 || revision > self.compacted)
+    }
+}
+
+fn claim_of(request: &Request) -> Option<Claim> {
+    if let Some(put) = &request.put {
+        return Some(Claim::Put { key: hash(&put.key[..]), put: hash_put(&put.key, &put.value) });
+    }
+    let compare = request.txn.as_ref()?.compare.first()?;
+    let revision = compare.requires_revision().filter(|revision| *revision > 0)?;
+    Some(Claim::Read { key: hash(&compare.key[..]), revision })
+}
