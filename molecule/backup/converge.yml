@@ -62,7 +62,7 @@
             is active on $host systemctl is-active etcd-backup.timer
             is '' failed $host
             is 700 on $host stat -c %a /var/backups/etcd
-            on $host sh -c '! ls /etc/systemd/system/etcd-drill.timer 2>/dev/null'
+            is active on $host systemctl is-active etcd-drill.timer
           done
         executable: /bin/bash
       changed_when: false

@@ -19,6 +19,7 @@ use etcd_wait::Wait;
 use itertools::Itertools;
 use jiff::Timestamp;
 use serde_json::Value;
+use std::path::Path;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -194,7 +195,10 @@ fn suffices(config: &Config, record: &Value, me: Me, memory: &Memory) -> bool {
     let recorded: Vec<String> = serde_json::from_value(record["fingerprints"].clone()).unwrap_or_default();
     let since = me.leads.then(|| memory.begun.as_second().saturating_sub_unsigned(config.window.as_secs()));
     let is_outdated = memory.precedes_downgrade(record) || memory.precedes_rollback(record);
-    !me.able || !is_outdated && arrivals::are_served(config, &memory.copied, &recorded, since)
+    // The member may have lost its disk, and joined again.
+    let is_own = record["member"] == config.member && config.copy_to.is_empty();
+    let is_lost = is_own && !Path::new(text(record, "path")).exists();
+    !me.able || !is_outdated && !is_lost && arrivals::are_served(config, &memory.copied, &recorded, since)
 }
 
 /// Reads the keys once, and returns the result if there is one already.

@@ -6,8 +6,10 @@ use crate::reports::{Files, Reports};
 use ansible_protocol::Failure;
 use ansible_protocol::clock;
 use etcd_facts::backup::{Backup, Copied, Status, Storage};
+use etcd_host::disk::file_names;
 use etcd_host::exposition::{exposition, family};
-use etcd_host::files::{recorded, write_public};
+use etcd_host::files::{existing, recorded, write_public};
+use etcd_lineage::Saved;
 use etcd_stores::Place;
 use jiff::Timestamp;
 use serde::Serialize;
@@ -42,7 +44,9 @@ pub fn storage(settings: &Path) -> Option<Storage> {
     let config = Config::read(settings).ok()?;
     let has_copies_off_host = config.copy_to.iter().any(|copies| copies.place.is_off_host());
     let is_local = !has_copies_off_host && !Place::local(&config.dir).is_off_host();
-    Some(Storage { is_local, ended_histories: ended_histories(&config) })
+    let names = existing(file_names(&config.dir)).ok().map(Option::unwrap_or_default);
+    let has_snapshot = names.map(|names| names.iter().any(|name| Saved::of_path(name).is_some()));
+    Some(Storage { is_local, has_snapshot, ended_histories: ended_histories(&config) })
 }
 
 /// The record of a successful backup or drill.

@@ -59,6 +59,9 @@ pub struct Copied {
 pub struct Storage {
     /// Whether no copy leaves the host.
     pub is_local: bool,
+    /// Whether the host's directory has a snapshot. `None` if it cannot be listed.
+    #[serde(default)]
+    pub has_snapshot: Option<bool>,
     /// For each place with a history that has ended unexplained, its last file.
     pub ended_histories: Vec<String>,
 }

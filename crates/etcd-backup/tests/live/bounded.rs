@@ -73,3 +73,16 @@ fn a_member_that_no_longer_leads_keeps_the_snapshots_of_a_lost_cluster() {
     std::fs::remove_file(saved).unwrap();
     assert_eq!(observe().ended_histories, [""; 0]);
 }
+
+#[test]
+fn a_backup_whose_file_is_gone_does_not_count_within_the_window() {
+    let site = Site::start(Version::Debian, 1, Options::default());
+    site.configure_all(&json!({ "window": 3600 }));
+    let has_snapshot = || storage(&site.disk(0).join("backup.json")).unwrap().has_snapshot;
+    site.run(0, &[]).ok();
+    std::fs::remove_file(site.snapshots(0).remove(0)).unwrap();
+    assert_eq!(has_snapshot(), Some(false));
+
+    site.run(0, &[]).ok();
+    assert_eq!(has_snapshot(), Some(true));
+}

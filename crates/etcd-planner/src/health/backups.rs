@@ -22,6 +22,7 @@ impl Checks<'_> {
         let failures = known.iter().flat_map(|(host, backups)| failures(&host.name, backups));
         let messages = Vec::from_iter(failures.chain(self.old_copies(&known)).chain(self.old_backup(&known)));
         self.add(Check::Backups, Urgency::Warning, messages);
+        self.add(Check::Backups, Urgency::Warning, self.lost_snapshots(&known));
         self.add(Check::Backups, Urgency::Critical, self.ended_histories(&known));
         self.add(Check::Backups, Urgency::Note, self.only_local(&known));
     }
@@ -40,6 +41,22 @@ impl Checks<'_> {
             )
         };
         grouped(files).into_iter().map(message).collect()
+    }
+
+    /// One member takes the snapshots, so they may all have been on a disk that was replaced.
+    fn lost_snapshots(&self, known: &[(&HostFacts, &Backups)]) -> Option<String> {
+        let is_empty = |backups: &Backups| {
+            backups.storage.as_ref().is_some_and(|storage| storage.is_local && storage.has_snapshot == Some(false))
+        };
+        let has_read_all = self.evidence.has_all_hosts && known.len() == self.evidence.hosts.len();
+        let was_taken = known.iter().any(|(_, backups)| backups.taken_at.is_some());
+        (has_read_all && was_taken && known.iter().all(|(_, backups)| is_empty(backups))).then(|| {
+            format!(
+                "no host of cluster {} has a snapshot any more: take one now with {}",
+                self.evidence.name,
+                self.next_step(Remedy::BackUp)
+            )
+        })
     }
 
     fn only_local(&self, known: &[(&HostFacts, &Backups)]) -> Option<String> {

@@ -100,6 +100,21 @@ fn the_status_names_backups_that_stay_on_the_hosts_and_a_history_that_has_ended(
 }
 
 #[test]
+fn the_status_names_recorded_backups_of_which_no_file_is_left() {
+    let is_named = |holder: &str| {
+        let run = Run::on("healthy").edit(|host, facts| {
+            facts["backups"]["taken_at"] = json!("2999-01-01T00:00:00Z");
+            facts["backups"]["storage"] =
+                json!({ "is_local": true, "has_snapshot": host == holder, "ended_histories": [] });
+        });
+        run.status().accepted()["report"]
+            .to_string()
+            .contains("WARNING: no host of cluster etcd has a snapshot any more")
+    };
+    assert!(is_named("none") && !is_named(FIRST));
+}
+
+#[test]
 fn a_member_is_not_renamed_after_its_host() {
     let run = Run::on("healthy").set_on(FIRST, json!({ "etcd_seq": null }));
     run.converge().refused(&[Code::MemberRenamed], &["etcd_name: etcd-1"]);
