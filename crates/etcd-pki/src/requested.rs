@@ -129,7 +129,7 @@ fn lost_names(leaf: &Certificate, subject: &Subject, host: &Files) -> Option<Str
 fn postponement(host: &Files) -> String {
     format!(
         "the certificate in {} was issued by the previous CA, and is kept until this host trusts the new one: \
-         restart all members with the new CA file, then run this again",
+         run this again once all members have restarted with the new CA file",
         host.certificate.display()
     )
 }

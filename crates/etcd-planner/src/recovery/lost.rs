@@ -213,7 +213,7 @@ impl ClusterRecovery<'_> {
             return vec![];
         }
 
-        let restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
+        let restore = Playbook::Recover.run().set("etcd_snapshot", "latest");
         vec![if away.is_some() {
             refusal!(NoData, name, restore = restore;
                 "{found}; bring these hosts back first; if their data is lost too: {restore}")

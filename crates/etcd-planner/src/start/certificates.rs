@@ -48,7 +48,7 @@ impl ClusterStart<'_> {
         let issuers = issuers(issued.map(|(member, issuer)| (member.host.as_str(), issuer.description.as_str())));
         let owner = if issuers.is_empty() { "that its members trust".to_owned() } else { issuers };
         Some(refusal!(CaMissing, self.cluster.name, converge = Playbook::Etcd.run().force(Force::NewCa);
-            "the CA of cluster {}, {owner}, is not in {dir}, and members would reject the certificates of a new one: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them; if its key is lost for good, run {converge} twice for all hosts: the first run creates a CA that members trust beside the old one, and restarts them one by one; the second one replaces their certificates",
+            "the CA of cluster {}, {owner}, is not in {dir}, and members would reject the certificates of a new one: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them; if its key is lost for good, run {converge} twice for all hosts: the first run creates a CA that members trust beside the old one, and restarts them one by one; the second one replaces their certificates; then delete the old one's certificate, the last in {dir}/ca.crt, and run once more, so that members no longer trust it",
             self.cluster.name))
     }
 

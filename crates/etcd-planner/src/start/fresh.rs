@@ -100,7 +100,7 @@ impl ClusterStart<'_> {
             return Some(displaced.or("to create a new, empty cluster anyway:", Force::Bootstrap));
         }
         Some(refusal!(FormerMember, self.cluster.name, recover = Playbook::Recover,
-            restore = Playbook::Restore.run().set("etcd_snapshot", "FILE"), force = Force::Bootstrap;
+            restore = Playbook::Restore.run().set("etcd_snapshot", "latest"), force = Force::Bootstrap;
             "{} of cluster {} had data in {}, which is missing, and a new cluster would be empty: mount the disk with the data, and etcd starts by itself; if the data is lost on some of the hosts: {recover}; if it is lost on all of them, restore a snapshot: {restore}; to create a new, empty cluster anyway: {force}",
             hosts.join(", "), self.cluster.name, first.data_dir))
     }
