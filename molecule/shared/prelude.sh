@@ -90,7 +90,7 @@ staged() (
   repository=$(mktemp -d)
   trap 'rm -r "$repository"' EXIT
   git init --quiet --bare "$repository"
-  git -C "$BED_DIR" --git-dir "$repository" --work-tree . ls-files --others --exclude-standard "$1"
+  git -C "$BED_DIR" --git-dir "$repository" --work-tree . ls-files --others --exclude-standard --exclude .gitignore "$1"
 )
 
 # What the playbook of this case has printed.

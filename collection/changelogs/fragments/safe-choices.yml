@@ -14,7 +14,7 @@ breaking_changes:
   - >-
     If two inventories share a CA, and their clusters have the same name, ``quorum.etcd.etcd`` is refused for the second one, because each
     would accept the other's members as peers. Set ``etcd_pki_dir`` for it, copy ``ca/ca.crt`` and ``ca/ca.key`` there, and run
-    ``-t etcd_ca_rotate``.
+    ``-t etcd_ca_rotate``. Run any playbook once for an existing cluster before you create another one beside it, so that it is known.
   - >-
     An archive is no longer fetched from a server without ``SHA256SUMS``. Append ``#sha256=DIGEST`` to the URL in ``etcd_archive``, or
     set that to the path of a file that you have fetched.

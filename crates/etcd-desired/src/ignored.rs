@@ -4,6 +4,7 @@ use crate::identity::Inventory;
 use crate::places::Files;
 use crate::root_password;
 use crate::secrets::Secrets;
+use etcd_advice::{Playbook, quoted};
 use etcd_consumers::State;
 use etcd_facts::{Monitor, Steps};
 use etcd_host::{files, git};
@@ -48,7 +49,22 @@ impl Controller<'_> {
                 warnings.push(format!("cannot keep {} out of git: {error}", directory.path.display()));
             }
         }
+        warnings.extend(self.committed_keys());
         warnings
+    }
+
+    /// No rule helps for a key that git has already.
+    fn committed_keys(&self) -> impl Iterator<Item = String> {
+        let dirs = self.inventory.hosts.values().map(|variables| self.inventory.authorities.pki_dir(Some(variables)));
+        dirs.unique().map(|dir| dir.join("ca")).filter(|dir| git::has_plain_key(&dir.join("ca.key"))).map(|dir| {
+            format!(
+                "git has the unencrypted key of the CA in {}, so everybody with the repository can join its clusters: run git -C {} \
+                 rm --cached ca.key, commit, and replace the CA: {}",
+                dir.display(),
+                quoted(&dir.to_string_lossy()),
+                Playbook::Etcd.run().tag("etcd_ca_rotate")
+            )
+        })
     }
 
     /// The modules that create these directories write the rules too.

@@ -264,7 +264,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     }
     findings.problems.extend(steps.rotate.then(|| rotation::refusals(&inventory, &clusters)).into_iter().flatten());
     let claims = namesakes::Claims::of(&inventory, &clusters, &places.sources);
-    findings.problems.extend(claims.refusals());
+    claims.check(&mut findings);
     let [file, earlier_file] =
         [(&params.file, "etcd_snapshot"), (&params.earlier_file, "etcd_usage_since")].map(|(file, variable)| {
             file.as_ref()?.location(variable).map_err(|problem| findings.problems.push(problem)).ok()

@@ -2,11 +2,12 @@
 
 use crate::identity::Inventory;
 use ansible_protocol::listed;
-use etcd_advice::{Playbook, Refusal, quoted, refusal};
+use etcd_advice::{Findings, Playbook, Refusal, quoted, refusal};
 use etcd_facts::{CertMethod, Cluster};
 use etcd_host::files;
 use etcd_pki::claim::{Claim, Holder};
 use std::collections::BTreeMap;
+use std::path::Path;
 
 /// The names that the clusters of a run claim.
 pub(crate) struct Claims<'a> {
@@ -21,24 +22,27 @@ impl<'a> Claims<'a> {
             let member = cluster.members.first()?;
             let is_issued = member.security.method == CertMethod::Ca && member.peer_name.is_some();
             let ca_dir = inventory.authorities.dir(inventory.hosts.get(&member.host).filter(|_| is_issued)?);
-            let holder = Holder { inventory: sources.to_vec(), hosts: inventory.machines(&cluster.hosts) };
+            let holder = Holder {
+                inventory: sources.iter().map(|source| portable(source, &ca_dir)).collect(),
+                hosts: inventory.machines(&cluster.hosts),
+            };
             Some((cluster, Claim { ca_dir, cluster: cluster.name.clone(), holder }))
         };
         Self { inventory, all: clusters.values().filter_map(claim).collect() }
     }
 
-    /// Only role `etcd` is refused, because the other runs save and repair a cluster.
-    pub(crate) fn refusals(&self) -> impl Iterator<Item = Refusal> {
-        let claims = self.all.iter().filter(|_| self.inventory.converges());
-        claims.filter_map(|(_, claim)| Some(shared(claim, &claim.rival()?)))
+    /// Only role `etcd` is refused. The other runs warn, because they save and repair a cluster.
+    pub(crate) fn check(&self, findings: &mut Findings) {
+        let refusals = self.all.iter().filter_map(|(_, claim)| Some(shared(claim, &claim.rival()?)));
+        findings.refuse_if(self.inventory.converges(), refusals);
     }
 
-    /// Notes the clusters that the run configures, and frees the names of those that it removes. A read-only project stays as it is.
+    /// Notes the clusters of the run, and frees the names of those that it removes. A read-only project stays as it is.
     pub(crate) fn update(&self, is_leaving: impl Fn(&str) -> bool) {
         for (cluster, claim) in self.all.iter().filter(|(_, claim)| claim.rival().is_none()) {
             if cluster.hosts.iter().all(|host| is_leaving(host)) {
                 let _ = files::remove(&claim.path());
-            } else if self.inventory.converges() && !self.is_missing(claim) {
+            } else if !self.is_missing(claim) {
                 let _ = claim.note();
             }
         }
@@ -54,13 +58,20 @@ impl<'a> Claims<'a> {
     }
 }
 
+/// The part of a path that it does not share with the CA's directory, which is the same in each checkout of a project.
+fn portable(source: &str, ca_dir: &Path) -> String {
+    let below = ca_dir.ancestors().find_map(|common| Path::new(source).strip_prefix(common).ok());
+    below.map_or(source.to_owned(), |below| below.display().to_string())
+}
+
 fn shared(claim: &Claim, rival: &Holder) -> Refusal {
     let (name, ca_dir) = (&claim.cluster, claim.ca_dir.display());
-    let own_dir = format!("{}-{}", files::parent(&claim.ca_dir).display(), claim.holder.hosts[0]);
+    let own_dir = format!("files/pki-{}", claim.holder.hosts[0]);
     let hosts = Vec::from_iter(rival.hosts.iter().map(String::as_str));
     refusal!(OpenPeerPort, name, rotate = Playbook::Etcd.run().tag("etcd_ca_rotate");
         "cluster {name} on {}, of the inventory {}, has the same name and CA as this one, so each would let the other's members into \
-         its peer port: add the line \"etcd_pki_dir: {own_dir}\" to this inventory; if this cluster exists already, also copy ca.crt and \
-         ca.key from {ca_dir} to {own_dir}/ca, and replace that CA: {rotate}; if the other cluster is gone, instead: rm {}",
+         its peer port: add the line etcd_pki_dir: \"{{{{ inventory_dir }}}}/{own_dir}\" to the vars of this cluster's group; if it exists \
+         already, also copy ca.crt and ca.key from {ca_dir} to {own_dir}/ca beside its inventory, and replace that CA: {rotate}; if the \
+         other cluster is gone, instead: rm {}",
         listed(&hosts), rival.inventory.join(", "), quoted(&claim.path().to_string_lossy()))
 }

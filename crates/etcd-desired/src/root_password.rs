@@ -243,10 +243,10 @@ impl<'a> Search<'a> {
         let generate = Playbook::Etcd.run().limit(cluster).set("etcd_root_password_previous", PUBLIC);
         let refusal = if self.is_pigsty(hosts) {
             refusal!(PublicPassword, cluster;
-                "cluster {cluster} has the root password {PUBLIC}, which is public: to replace it, add the lines \"etcd_root_password: NEW_PASSWORD\" and \"etcd_root_password_previous: {PUBLIC}\" to the inventory; to keep it, add \"etcd_root_password: {PUBLIC}\"")
+                "cluster {cluster} has the root password {PUBLIC}, which is public: to replace it, add the lines \"etcd_root_password: NEW_PASSWORD\" and \"etcd_root_password_previous: {PUBLIC}\" to the vars of the group all; to keep it, add \"etcd_root_password: {PUBLIC}\"")
         } else {
             refusal!(PublicPassword, cluster, generate = generate;
-                "cluster {cluster} has the root password {PUBLIC}, which is public: to keep it, add the line \"etcd_root_password: {PUBLIC}\" to the inventory; to replace it by a random one, after which clients with the old one fail: {generate}")
+                "cluster {cluster} has the root password {PUBLIC}, which is public: to keep it, add the line \"etcd_root_password: {PUBLIC}\" to the vars of its group in the inventory; to replace it by a random one, after which clients with the old one fail: {generate}")
         };
         findings.refuse_if(self.inventory.converges(), [refusal]);
     }

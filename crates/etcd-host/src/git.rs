@@ -13,20 +13,24 @@ const FILE: &str = ".gitignore";
 const BEGIN: &str = "# Begin of the rules of quorum.etcd, which keep secrets and snapshots out of git.";
 const END: &str = "# End of the rules of quorum.etcd.";
 const EVERYTHING: &str = "*";
+/// The notes of which clusters use a CA. They go wherever its key does.
+const CLAIMS: &str = "/.*.cluster";
 const VAULT_HEADER: &[u8; 15] = b"$ANSIBLE_VAULT;";
 
-/// Ignores all of a directory that holds only our files, except those that Ansible Vault has encrypted.
+/// Ignores all of a directory that holds only our files, except those that Ansible Vault has encrypted. The rules themselves may be
+/// committed, so that they also protect a key that is copied into a clone.
 ///
 /// # Errors
 ///
 /// Fails if the rules cannot be written.
 pub fn ignore_directory(dir: &Path) -> io::Result<()> {
-    let mut exceptions = Vec::new();
+    let mut exceptions = vec![format!("!/{FILE}")];
     for path in files::entries(dir).map(|entry| entry.path()).filter(|path| is_vaulted(path)) {
         // A certificate is no secret, but a checkout that has it without its key has no usable CA.
         let certificate = path.extension().is_some_and(|ending| ending == "key").then(|| path.with_extension("crt"));
         let names = certificate.iter().chain([&path]).filter_map(|path| path.file_name());
         exceptions.extend(names.map(|name| format!("!{}", pattern(name))));
+        exceptions.extend(certificate.map(|_| format!("!{CLAIMS}")));
     }
     exceptions.sort();
     update(dir, |_| std::iter::once(EVERYTHING.to_owned()).chain(exceptions).collect())
@@ -75,9 +79,7 @@ pub fn is_in_checkout(dir: &Path) -> bool {
 /// With the command that ends the tracking.
 pub fn refuse_tracked(path: &Path) -> Result<(), Failure> {
     let (dir, name) = (files::parent(path), path.file_name().unwrap_or_default());
-    let mut git = Command::new("git");
-    let listed = git.arg("-C").arg(dir).args(["--literal-pathspecs", "ls-files", "--"]).arg(name).output();
-    if !listed.is_ok_and(|listed| !listed.stdout.is_empty()) {
+    if staged_content(path).is_none() {
         return Ok(());
     }
 
@@ -85,6 +87,20 @@ pub fn refuse_tracked(path: &Path) -> Result<(), Failure> {
         "git tracks {}, and would commit the unencrypted secret that this run puts there: run git -C {} rm --cached {}, and \
          this again; afterwards, encrypt the file with ansible-vault before you add it",
         path.display(), quoted(&dir.to_string_lossy()), quoted(&name.to_string_lossy())))
+}
+
+/// Whether git has this private key unencrypted. A filter such as git-crypt encrypts it only in the repository.
+#[must_use]
+pub fn has_plain_key(path: &Path) -> bool {
+    staged_content(path).is_some_and(|content| String::from_utf8_lossy(&content).contains("PRIVATE KEY-----"))
+}
+
+/// What the index has of a file. `None` if git does not track it.
+fn staged_content(path: &Path) -> Option<Vec<u8>> {
+    let dir = Some(files::parent(path)).filter(|dir| is_in_checkout(dir))?;
+    let object = format!(":./{}", path.file_name()?.to_str()?);
+    let output = Command::new("git").arg("-C").arg(dir).args(["cat-file", "blob", &object]).output().ok()?;
+    output.status.success().then_some(output.stdout)
 }
 
 fn is_vaulted(path: &Path) -> bool {
@@ -134,19 +150,19 @@ mod tests {
         let project = tempfile::tempdir().unwrap();
         let ca = project.path().join("ca");
         fs::create_dir_all(ca.join("rotation")).unwrap();
-        for name in ["ca.key", "ca.crt", "rotation/ca.key"] {
+        for name in ["ca.key", "ca.crt", ".etcd.cluster", "rotation/ca.key"] {
             fs::write(ca.join(name), "-----BEGIN").unwrap();
         }
         ignore_directory(&ca).unwrap();
-        assert_eq!(staged(project.path()), [""; 0]);
+        assert_eq!(staged(project.path()), ["ca/.gitignore"]);
 
         fs::write(ca.join("ca.key"), "$ANSIBLE_VAULT;1.1;AES256\n6162").unwrap();
         ignore_directory(&ca).unwrap();
-        assert_eq!(staged(project.path()), ["ca/ca.crt", "ca/ca.key"]);
+        assert_eq!(staged(project.path()), ["ca/.etcd.cluster", "ca/.gitignore", "ca/ca.crt", "ca/ca.key"]);
 
         fs::write(ca.join("ca.key"), "-----BEGIN").unwrap();
         ignore_directory(&ca).unwrap();
-        assert_eq!(staged(project.path()), [""; 0]);
+        assert_eq!(staged(project.path()), ["ca/.gitignore"]);
     }
 
     #[test]

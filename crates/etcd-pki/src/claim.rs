@@ -9,7 +9,7 @@ use std::path::PathBuf;
 /// The cluster that uses a name with a CA.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Holder {
-    /// The values of `-i`.
+    /// The values of `-i`, relative to the project.
     pub inventory: Vec<String>,
     /// The addresses or names at which Ansible reaches its hosts.
     pub hosts: Vec<String>,

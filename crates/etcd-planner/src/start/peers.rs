@@ -153,7 +153,7 @@ impl ClusterStart<'_> {
             let better = run.set("etcd_version", without_defect(UNSUPPORTED).to_string());
             refusal!(OpenPeerPort, name,
                 better = better.set("etcd_install_method", InstallMethod::Archive).set("etcd_archive", releases::archive(seen));
-                "etcd {UNSUPPORTED} cannot check the names of peers, so the peer port of {} would accept every certificate of the CA, also a client's, and etcd checks no logins there: install a later release with {better}, and put these variables into the inventory; to accept them all, add the line \"etcd_config_extra: {{peer-transport-security: {{allowed-hostname: []}}}}\"",
+                "etcd {UNSUPPORTED} cannot check the names of peers, so the peer port of {} would accept every certificate of the CA, also a client's, and etcd checks no logins there: install a later release with {better}, and put these variables into the inventory; to accept them all, add the line \"etcd_config_extra: {{peer-transport-security: {{allowed-hostname: []}}}}\" to the vars of its group",
                 listed(&hosts))
         })
     }

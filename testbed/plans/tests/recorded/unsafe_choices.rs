@@ -1,7 +1,7 @@
 //! Disks, releases and certificates with which a new cluster would lose data, or let others in.
 
 use crate::run::{Run, call};
-use crate::verdict::Verdict;
+use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND};
 use etcd_advice::Code;
 use etcd_modules::EtcdCert;
@@ -107,9 +107,14 @@ fn two_inventories_do_not_share_a_name_and_a_ca() {
     staging.converge().accepted();
 
     let (note, own_dir) = (project.path("ca/.etcd.cluster"), project.path("other"));
-    let parts = ["198.51.100.11", "/project/staging.yml", "\"etcd_pki_dir: ", &format!("rm {}", note.display())];
+    let parts = [
+        "198.51.100.11",
+        "inventory project/staging.yml",
+        "etcd_pki_dir: \"{{ inventory_dir }}/",
+        &format!("rm {}", note.display()),
+    ];
     production.converge().refused(&[Code::OpenPeerPort], &parts);
-    production.with(json!({ "role": "etcd_backup" })).inventory().accepted();
+    says(&production.with(json!({ "role": "etcd_backup" })).inventory().accepted()["warnings"], &parts);
     production.set(json!({ "etcd_pki_dir": own_dir })).converge().accepted();
 
     // The inventory is renamed, and later gets new hosts after the loss of a site.
