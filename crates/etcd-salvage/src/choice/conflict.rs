@@ -7,6 +7,7 @@ use crate::belonging::{self, LoggedPuts};
 use crate::check;
 use crate::comparison::{Comparison, Records};
 use crate::report::{Doubts, counted};
+use crate::unproved;
 use ansible_protocol::Failure;
 use itertools::Itertools;
 use std::io;
@@ -56,13 +57,21 @@ impl Choice<'_> {
                 "{base} has keys from before the start of the log, so an earlier log is gone, perhaps with acknowledged writes"
             ));
         } else if let Some(base) = self.furthest(made).filter(|_| !self.log.is_overruled())
-            && let Some(contradiction) = check::contradiction(base, self.log).map_err(unreadable)?
+            && let Some(contradiction) = self.misfit(base).map_err(unreadable)?
         {
             self.missing.push(format!(
                 "{contradiction}: etcd may have been started with a database that did not fit the log, and have lost writes"
             ));
         }
         Ok(None)
+    }
+
+    /// What shows that a sound base may not be the database with which the log was written.
+    fn misfit(&self, base: &Base<'_>) -> io::Result<Option<String>> {
+        match check::contradiction(base, self.log)? {
+            None => unproved::reapplied_in(base, self.log),
+            found => Ok(found),
+        }
     }
 
     /// Whether a member's database has writes that the result should have, and lacks.
@@ -103,7 +112,8 @@ impl Choice<'_> {
         let sentence = if continued_after.is_some() {
             format!(
                 "{base} has other writes than the log up to entry {}, as after a start with a log that was deleted or \
-                 cut: the result is made from the database, and lacks whatever only the former log had",
+                 cut, or with another database: the result is made from the database, and lacks the writes that only the \
+                 log or a former one had; to make it from the log, salvage a copy of the directory without that database",
                 base.applied()
             )
         } else {

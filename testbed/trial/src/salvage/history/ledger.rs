@@ -53,6 +53,12 @@ impl Ledger {
         self.writes.push((key.to_owned(), value.map(str::to_owned)));
     }
 
+    /// The ledger after a restore of a backup with this one. A person has chosen that state, whatever the server had lost before.
+    pub(super) fn restored(&self) -> Self {
+        let saved = self.served.last().into_iter().flat_map(|state| state.iter());
+        Self { writes: saved.map(|(key, value)| (key.clone(), Some(value.clone()))).collect(), ..self.clone() }
+    }
+
     /// Notes that files of another history have taken the place of some of the member's.
     pub(super) fn mix_with(&mut self, other: &Self) {
         self.served.splice(..0, other.served.iter().cloned());

@@ -61,7 +61,7 @@ impl Stage {
 
         history.events.push(format!("{} is restored with {flags:?}", backup.path.display()));
         history.image = Image::read(&self.member().data_dir())?;
-        history.ledger.clone_from(&backup.ledger);
+        history.ledger = backup.ledger.restored();
         Ok(())
     }
 
