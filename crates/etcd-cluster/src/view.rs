@@ -19,6 +19,9 @@ pub use etcd_facts::Status;
 use etcd_facts::{AlarmKind, Live, LiveMember, Trouble};
 use std::collections::BTreeMap;
 
+const STALLED: &str = "answers reads, but completes no write, as when disks hang, or after a start with a log that was deleted or cut; in \
+     that case, stop it, and salvage its data";
+
 /// The health of a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Health {
@@ -161,7 +164,7 @@ impl ClusterView {
     /// Those of [`Self::observe`].
     pub async fn observe_others(session: &Session, silent: Option<u64>) -> Result<Self, Failure> {
         let (client, list) = list_from_any(session).await?;
-        let auth = client.with_deadline(session.soon()).auth_state().await.ok();
+        let mut auth = client.with_deadline(session.soon()).auth_state().await;
         let mut id = list.header().map_or(0, ResponseHeader::cluster_id);
         let mut listed = Vec::from_iter(list.members().iter().map(MemberView::listed));
         if session.only_endpoints && listed.iter().all(|member| member.id == 0) {
@@ -182,9 +185,24 @@ impl ClusterView {
         } else {
             unadvertised::find(session, &mut members).await;
         }
+        // That request goes through the log, unlike the reads. So it shows a member that takes no writes.
+        let is_late =
+            |auth: &Result<_, Failure>| auth.as_ref().is_err_and(|failure| failure.kind == ErrorKind::Timeout);
+        let answering = list.header().map(ResponseHeader::member_id);
+        if let Some(member) =
+            members.iter_mut().find(|member| Some(member.id) == answering && member.health.is_healthy())
+            && is_late(&auth)
+            && !session.dial_timeout().is_zero()
+        {
+            auth = client.with_deadline(session.soon()).auth_state().await;
+            if is_late(&auth) {
+                member.health = Health::Unhealthy(ErrorKind::Timeout, format!("{} {STALLED}", client.endpoint()));
+            }
+        }
+
         members.sort_by(|a, b| (&a.name, a.id).cmp(&(&b.name, b.id)));
         let leader = majority_leader(&members);
-        Ok(Self { id, members, leader, auth, endpoint: client.endpoint().to_owned() })
+        Ok(Self { id, members, leader, auth: auth.ok(), endpoint: client.endpoint().to_owned() })
     }
 
     /// Finds a member by its ID.

@@ -179,3 +179,16 @@ fn a_refused_login_is_reported_even_if_a_member_is_down_by_version() {
         assert_eq!(look("secret").unwrap().members.len(), 3, "{version:?}");
     }
 }
+
+#[test]
+fn a_member_that_skips_all_writes_is_not_healthy() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    (0..30).for_each(|_| _ = cluster.etcdctl(&["put", "key", "value"]));
+    cluster.member(0).stop();
+    std::fs::remove_dir_all(cluster.member(0).data_dir().join("member/wal")).unwrap();
+    cluster.member(0).spawn();
+    etcd_testbed::wait_for("a read", || cluster.try_etcdctl(&["get", "key"]).is_ok());
+
+    let member = observe(&cluster).members.remove(0);
+    assert!(member.trouble().contains("completes no write"), "{member:?}");
+}
