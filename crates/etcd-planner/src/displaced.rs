@@ -1,6 +1,7 @@
 //! Clusters whose data is on their hosts, but not where their members look for it.
 
 use crate::observed::{Observed, members_seen};
+use ansible_protocol::clock;
 use etcd_advice::{Manual, Playbook, Refusal, quoted, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
@@ -34,10 +35,18 @@ pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Opt
     let places = found.iter().map(|(member, facts, data)| describe(member, facts, data)).join("; ");
     let moves =
         found.iter().map(|(member, facts, data)| format!("on {}: {}", member.host, moving_back(member, facts, data)));
+    let used = found.iter().find(|(_, facts, _)| facts.data.state != DataState::Absent);
+    let put_back = used.map(|(member, facts, _)| {
+        format!(
+            "; to add the keys that were written since, then run on {}: quorum-etcd put-back --all --from {}",
+            member.host,
+            aside(member, facts)
+        )
+    });
     Some(refusal!(DataDisplaced, cluster.name, recover = Playbook::Recover.run().after(Manual::RepairHost);
         "cluster {} has data that its members do not use, as after a directory was renamed or a path was changed: {places}; to use \
-         it, stop etcd on these hosts, and run {}; then {recover}; if it is not needed, move it to a place for backups",
-        cluster.name, moves.format("; ")))
+         it, stop etcd on these hosts, and run {}; then {recover}{}; if it is not needed, move it to a place for backups",
+        cluster.name, moves.format("; "), put_back.unwrap_or_default()))
 }
 
 /// The data on a host that has a member with its peer URL.
@@ -49,8 +58,7 @@ fn of_member<'a>(member: &Member, facts: &'a Observed) -> Option<&'a DisplacedDa
 }
 
 fn describe(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
-    let used =
-        if facts.data.state == DataState::Absent { "has no data" } else { "has less, in a cluster that started empty" };
+    let used = if facts.data.state == DataState::Absent { "has no data" } else { "has a cluster that started empty" };
     format!(
         "{} on {} has {} entries, written until {}, and {} {used}",
         data.path.display(),
@@ -67,7 +75,13 @@ fn moving_back(member: &Member, facts: &Observed, data: &DisplacedData) -> Strin
     let make_room = if facts.data.state == DataState::Absent {
         format!("mkdir -p -m 700 {dir} && chown --reference={found} {dir}")
     } else {
-        format!("mv -T {dir}/member {dir}/member.unused")
+        format!("mv -T {dir}/member {}", aside(member, facts))
     };
     format!("{make_room} && mv -T {found} {dir}/member")
+}
+
+/// The place for the data that the member uses now. Its name has a time, so later runs take it for data that was replaced on purpose.
+fn aside(member: &Member, facts: &Observed) -> String {
+    let now = jiff::Timestamp::from_second(facts.clock).unwrap_or_default();
+    quoted(&format!("{}/member.{}", member.data_dir, clock::compact(now)))
 }

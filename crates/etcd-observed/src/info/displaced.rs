@@ -7,9 +7,12 @@ use etcd_host::facts::installer::USUAL_DATA;
 use etcd_host::files;
 use itertools::Itertools;
 use std::fs::File;
+use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
-/// The databases near the data directory that have applied more entries than its own. The one that has the most is first.
+/// The databases near the data directory that have applied more entries than its own, or that were last written before it started empty.
+/// The one that has the most is first.
 pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
     let own = member::applied(&data_dir.join("member/snap/db")).unwrap_or(0);
     let trees = places(data_dir).flat_map(|place| [place.join("member"), place]);
@@ -18,7 +21,25 @@ pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
 
     let used = data_dir.join("member").canonicalize().ok();
     let found = trees.filter(|tree| Some(tree) != used.as_ref()).filter_map(describe);
-    found.filter(|data| data.applied > own).sorted_by_key(|data| std::cmp::Reverse(data.applied)).collect()
+    let started = started_empty(&data_dir.join("member"));
+    let is_earlier = |data: &DisplacedData| modified(&data.path.join("snap/db")).is_some_and(|at| Some(at) < started);
+    found
+        .filter(|data| data.applied > own || is_earlier(data))
+        .sorted_by_key(|data| std::cmp::Reverse(data.applied))
+        .collect()
+}
+
+/// When etcd has created this directory, as long as its files show that no restore has.
+fn started_empty(member: &Path) -> Option<SystemTime> {
+    // The name of a raft snapshot begins with its term, which is 1 only after a restore.
+    let is_restored =
+        files::entries(member.join("snap")).any(|file| file.file_name().as_bytes().starts_with(b"0000000000000001-"));
+    let has_first_segment = member.join("wal/0000000000000000-0000000000000000.wal").exists();
+    modified(member).filter(|_| has_first_segment && !is_restored)
+}
+
+fn modified(path: &Path) -> Option<SystemTime> {
+    path.metadata().ok()?.modified().ok()
 }
 
 /// The directories inside, beside and above it, those with its name below another parent, and the usual ones.
@@ -43,11 +64,33 @@ fn is_ours(name: &str) -> bool {
 
 fn describe(path: PathBuf) -> Option<DisplacedData> {
     let db = File::open(path.join("snap/db")).ok()?;
-    let written_at = jiff::Timestamp::try_from(db.metadata().ok()?.modified().ok()?).ok()?;
+    let written_at = jiff::Timestamp::try_from(modified(&path.join("snap/db"))?).ok()?;
     Some(DisplacedData {
         applied: etcd_database::read_applied(&db).ok()??,
         written_at: format!("{written_at:.0}"),
         members: etcd_database::read_members(&db).ok()?.iter().map(Listed::from).collect(),
         path,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_new_cluster_has_started_empty() {
+        let member = tempfile::tempdir().unwrap();
+        let create = |name: &str| {
+            let path = member.path().join(name);
+            std::fs::create_dir_all(files::parent(&path)).and_then(|()| File::create(path)).unwrap();
+        };
+        create("snap/0000000000000002-0000000000002711.snap");
+        assert_eq!(started_empty(member.path()), None);
+
+        create("wal/0000000000000000-0000000000000000.wal");
+        assert!(started_empty(member.path()).is_some());
+
+        create("snap/0000000000000001-0000000000000003.snap");
+        assert_eq!(started_empty(member.path()), None);
+    }
 }

@@ -34,7 +34,11 @@ fn renamed_data_is_named_before_a_restore_or_an_empty_cluster() {
 #[test]
 fn a_cluster_that_started_empty_names_the_data_beside_it() {
     let run = with_data_beside(&situation("healthy"), &HOSTS, 2380);
-    let parts = ["has less, in a cluster that started empty", "mv -T /data/etcd/member /data/etcd/member.unused"];
+    let parts = [
+        "has a cluster that started empty",
+        "mv -T /data/etcd/member /data/etcd/member.2",
+        "put-back --all --from /data/etcd/member.2",
+    ];
 
     run.recover().refused(&[Code::DataDisplaced], &parts);
     says(&run.status().accepted()["report"], &parts);
