@@ -3,7 +3,7 @@
 use ansible_protocol::Object;
 use etcd_cluster::membership::address::{join, parts};
 use etcd_config::flags::{self, SECTIONS};
-use etcd_facts::{Instance, Opening};
+use etcd_facts::{DEFAULT_PEER_URL, Instance, Opening};
 use itertools::Itertools;
 use serde_json::{Value, json};
 use std::net::IpAddr;
@@ -84,7 +84,7 @@ pub(crate) fn of(instance: &Instance) -> (Object, Vec<String>) {
 fn addresses(instance: &Instance, variables: &mut Value, extra: &mut Object) -> Vec<String> {
     let advertised = extra.shift_remove("advertise-client-urls").unwrap_or_default();
     let advertised: Vec<&str> = advertised.as_str().unwrap_or_default().split(',').collect();
-    let Some((mut client, peer)) = Place::best(&advertised).zip(Place::best(&instance.peer_urls())) else {
+    let Some((mut client, peer)) = Place::best(&advertised).zip(Place::best(&peer_urls(instance))) else {
         return vec![format!("the URLs {}", advertised.join(","))];
     };
     if !client.is_public() && peer.is_public() {
@@ -118,6 +118,16 @@ fn addresses(instance: &Instance, variables: &mut Value, extra: &mut Object) -> 
         .collect()
 }
 
+/// Those in the member's data, unless it is down, and its unit advertises and listens at others: its host has got a new address.
+fn peer_urls(instance: &Instance) -> Vec<&str> {
+    let (listed, advertised) = (instance.peer_urls(), instance.urls("initial-advertise-peer-urls"));
+    let listens = instance.urls("listen-peer-urls");
+    let has_moved = instance.down
+        && advertised.iter().any(|url| listens.contains(url) && *url != DEFAULT_PEER_URL)
+        && !listed.iter().any(|url| listens.contains(url));
+    if has_moved { advertised } else { listed }
+}
+
 /// The certificates stay where they are, because clients on the host may use them.
 fn certificates(instance: &Instance, variables: &mut Value, extra: &mut Object) {
     let files = |section: &str| FILES.map(|(key, _)| instance.text(&format!("{section}/{key}")));
@@ -145,5 +155,23 @@ fn certificates(instance: &Instance, variables: &mut Value, extra: &mut Object) 
             section.insert("client-cert-auth".into(), false.into());
         }
         extra.extend((!section.is_empty()).then(|| (name.to_owned(), section.into())));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use etcd_facts::Listed;
+
+    #[test]
+    fn a_member_that_is_down_has_moved_if_its_unit_listens_elsewhere() {
+        let (old, new) = ("http://192.0.2.1:2380", "http://192.0.2.2:2380");
+        for (down, listens, wanted) in [(true, new, new), (true, old, old), (false, new, old)] {
+            let config = json!({ "initial-advertise-peer-urls": new, "listen-peer-urls": listens });
+            let members = vec![Listed { id: String::new(), name: String::new(), peer_urls: vec![old.to_owned()] }];
+            let instance =
+                Instance { down, members, config: config.as_object().cloned().unwrap(), ..Instance::default() };
+            assert_eq!(peer_urls(&instance), [wanted]);
+        }
     }
 }
