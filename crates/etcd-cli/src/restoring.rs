@@ -31,6 +31,8 @@ pub(crate) fn steps(file: &Path, is_bumped: bool) -> Vec<String> {
 fn for_each_member(restore: &str, mut members: Vec<SavedMember>) -> Vec<String> {
     members.retain(|member| !member.name.is_empty() && !member.peer_urls.is_empty());
     members.sort_by(|one, other| one.name.cmp(&other.name));
+    // A database that has run with the log of another cluster has the members of both.
+    members.dedup_by(|one, other| one.name == other.name && one.peer_urls == other.peer_urls);
 
     let peers = |member: &SavedMember| member.peer_urls.iter().map(|url| format!("{}={url}", member.name)).join(",");
     let cluster = quoted(&members.iter().map(peers).join(","));
@@ -42,6 +44,6 @@ fn for_each_member(restore: &str, mut members: Vec<SavedMember>) -> Vec<String> 
     if members.is_empty() {
         return vec![format!("to restore it: {restore}")];
     }
-    let heading = "to restore it, stop all members, and start each one with the directory that its line makes:";
+    let heading = "to restore it, stop all members, and start each one with the directory that its line makes, which must belong to etcd's user:";
     [heading.to_owned()].into_iter().chain(commands).collect()
 }

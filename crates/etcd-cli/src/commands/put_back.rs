@@ -136,7 +136,7 @@ impl PutBack {
     ) -> Result<Vec<Changes>, Failure> {
         let flags = self.source.or_from(side.from.as_deref());
         let mut opened = origin::open(run, &flags, side.target)?;
-        let (revision, keys) = opened.source.keys(&Scope::new(selection)?, &opened.scratch)?;
+        let (revision, keys) = opened.source.keys(&Scope::new(selection)?, &opened.scratch).map_err(without_until)?;
         // A cluster that was restored or recreated may have a lower revision than an earlier snapshot.
         if !opened.is_live || side.from.is_none() {
             past.check_until(revision)?;
@@ -164,6 +164,17 @@ impl PutBack {
         }
         Ok(later)
     }
+}
+
+/// Says what is left to do if the cluster no longer has the revision of `--until`.
+fn without_until(failure: Failure) -> Failure {
+    if !failure.details.contains_key("unavailable") {
+        return failure;
+    }
+    refused!(KeysNotFound;
+        "the cluster does not have the revision of --until, as after a compaction, so nothing shows which keys were changed later, and \
+         nothing was written: run diff again; or leave out --until, --fingerprint, --overwrite and --delete, which puts back every \
+         missing key, whenever it was deleted")
 }
 
 fn agrees(run: &Run, plan: &Report) -> Result<bool, Failure> {

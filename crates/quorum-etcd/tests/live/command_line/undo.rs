@@ -53,6 +53,18 @@ fn after_a_compaction_a_missing_key_returns_only_as_far_as_a_snapshot_proves_its
 }
 
 #[test]
+fn an_undo_whose_last_revision_is_compacted_names_what_still_works() {
+    let (_cluster, shell) = single();
+    shell.ok("etcdctl put /a/1 v; etcdctl put /a/2 v; etcdctl snapshot save s.db; etcdctl del /a/2");
+    let undo = format!("{} --yes", undos(&shell.ok("quorum-etcd diff s.db"))[0]);
+    shell.ok("etcdctl put /b v; etcdctl compact 5 --physical");
+
+    shell.refuses(&undo, "leave out --until, --fingerprint");
+    shell.ok("quorum-etcd put-back --from s.db --at 3 --all --yes");
+    assert_eq!(shell.keys(), "/a/1\nv\n/a/2\nv\n/b\nv\n");
+}
+
+#[test]
 fn a_user_without_the_role_root_undoes_a_deletion() {
     let (_cluster, shell) = single();
     shell.ok("etcdctl put /app/a 1; etcdctl put /app/b 1; etcdctl del --prefix /app/; etcdctl put /app/b 2; etcdctl del /app/b
