@@ -18,6 +18,7 @@
             lead etcd-1 "${all[@]}"
             etcdctl etcd-1 put key value
             etcdctl etcd-1 role add reader
+          more: [-e, etcd_backup_keep=24]
           says: [etcd-1 took /var/backups/etcd/]
           proves: is 1 echo $(($(snapshots etcd-1 | wc -l) >= 2))
 

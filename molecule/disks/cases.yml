@@ -27,7 +27,7 @@ cases:
       - by its /etc/etcd/member.json
       - which is missing
       - "./etcd-recover.yml"
-      - "./etcd-restore.yml -e etcd_snapshot=FILE"
+      - "./etcd-restore.yml -e etcd_snapshot=latest"
       - "-e etcd_force=bootstrap"
 
   - name: Check mode fails in the same way

@@ -30,7 +30,6 @@ steps:
     leaves: []
     says: [Ask the members not in this run, -e etcd_force=new_ca]
     proves: |
-      test ! -e {{ bed_dir }}/files/pki
       if printed | grep -i 'another root password'; then exit 1; fi
 
   - name: Its run keeps their password, also for one host

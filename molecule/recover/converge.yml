@@ -235,7 +235,7 @@
           fails: true
           leaves: []
           kept: false
-          says: [all data of cluster etcd is lost, ./etcd-recover.yml -e etcd_snapshot=FILE]
+          says: [all data of cluster etcd is lost, ./etcd-recover.yml -e etcd_snapshot=latest]
 
         - name: Check mode predicts the restore
           args: [-e, "etcd_snapshot={{ addresses[0] }}:/var/tmp/kept.db", --check, --diff]

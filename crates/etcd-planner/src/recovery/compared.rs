@@ -72,7 +72,7 @@ impl ClusterRecovery<'_> {
         let right = counts.iter().find(|(_, count)| **count > voters().count() / 2).map(|(held, _)| *held);
         if right.is_none() && counts.len() > 1 {
             return Compared::Unclear(refusal!(NoMajority, name, restore = self.restore("FILE");
-                "the members of cluster {name} hold different data, and no majority agrees ({each}), so nothing shows which data is right: restore a snapshot: {restore}"));
+                "the members of cluster {name} hold different data, and no majority agrees ({each}), so nothing shows which data is right: restore a snapshot: {restore}; to keep the data of one member, first save that FILE with etcdctl snapshot save at its endpoint"));
         }
         // Recreated members copy the data of the leader.
         let leads = live.leader.as_deref().is_some_and(|leader| held.contains_key(leader));

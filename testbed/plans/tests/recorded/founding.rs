@@ -126,7 +126,7 @@ fn former_members_create_a_new_cluster_only_by_force() {
             "192.0.2.13 (member",
             "by its /etc/etcd/member.json",
             "./etcd-recover.yml",
-            "./etcd-restore.yml -e etcd_snapshot=FILE",
+            "./etcd-restore.yml -e etcd_snapshot=latest",
             "-e etcd_force=bootstrap",
         ],
     );

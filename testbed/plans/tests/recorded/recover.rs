@@ -143,7 +143,7 @@ fn a_cluster_does_not_continue_with_older_data() {
 fn without_any_data_a_recovery_needs_a_snapshot() {
     let run = Run::on("all_data_lost");
     run.recover()
-        .refused(&[Code::NoData], &["all data of cluster etcd is lost", "./etcd-recover.yml -e etcd_snapshot=FILE"]);
+        .refused(&[Code::NoData], &["all data of cluster etcd is lost", "./etcd-recover.yml -e etcd_snapshot=latest"]);
     assert_eq!(with_snapshot(&run).recover().accepted()["recovery"]["restore"], "etcd");
 }
 

@@ -233,7 +233,7 @@ fn without_a_quorum_etcd_snapshot_is_restored() {
     broken.ask("from", "10.0.0.2").refused(&[Code::InvalidRecovery], &["set only one of them"]);
     let all_lost = Scene::new(&[LOST; 3]);
     all_lost
-        .refused(&[Code::NoData], &["all data of cluster etcd is lost", "./etcd-recover.yml -e etcd_snapshot=FILE"]);
+        .refused(&[Code::NoData], &["all data of cluster etcd is lost", "./etcd-recover.yml -e etcd_snapshot=latest"]);
     assert_eq!(all_lost.ask("snapshot", "/b/x.db").plan()["restore"], "etcd");
     // Members with data are started first.
     let plan = Scene::new(&[DOWN, DOWN, LOST]).ask("snapshot", "/b/x.db").plan();

@@ -53,7 +53,7 @@ fn a_former_member_never_creates_a_cluster() {
             seen
         }),
     ];
-    let ways = ["./etcd-recover.yml", "./etcd-restore.yml -e etcd_snapshot=FILE", "-e etcd_force=bootstrap"];
+    let ways = ["./etcd-recover.yml", "./etcd-restore.yml -e etcd_snapshot=latest", "-e etcd_force=bootstrap"];
     for (what, seen) in evidence {
         let wanted: Vec<&str> = ways.into_iter().chain([what, HOSTS[0], HOSTS[1], HOSTS[2]]).collect();
         refused(planned(three(), &all(seen)), &[Code::FormerMember], &wanted);
