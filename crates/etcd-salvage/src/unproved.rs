@@ -8,7 +8,7 @@ use crate::check::{DEPTH, Ranges};
 use crate::log::Log;
 use crate::record::{Record, hash, hash_put};
 use crate::report::{Doubts, counted, shown};
-use crate::request::{Range, Request, Txn, Write};
+use crate::request::{Operation, Range, Request, Txn, Write};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io;
 use std::ops::Bound;
@@ -100,7 +100,7 @@ impl LastTransactions {
             compare.requires_revision().is_some_and(|revision| revision > 0)
                 && self.created.contains(&hash(&compare.key))
         });
-        for write in txn.success.iter().filter_map(|operation| operation.write()) {
+        for write in txn.success.iter().filter_map(Operation::write) {
             self.settle(write);
             let (key, put, lease) = match write {
                 Write::Put(put) if put.ignore_value => continue,

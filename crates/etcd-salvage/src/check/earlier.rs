@@ -1,7 +1,7 @@
 //! Whether a sound base has the earlier writes of the log, and not only each key's last one.
 //!
 //! etcd skips the entries up to the index of its database, whatever that database has. The later entries then hide that the two did not
-//! fit. What still shows it is a put without its record, or a client that has seen a revision which the key never had.
+//! fit. What still shows it is a put without its record, a record without its put, or a client that has seen a revision which the key never had.
 
 use super::admission::Admission;
 use super::expected::DEPTH;
@@ -52,6 +52,10 @@ struct Earlier {
     requested: HashMap<u64, u32>,
     /// For each key, in order.
     changes: HashMap<u64, Vec<Change>>,
+    /// The keys that were put without a value, which keeps the one they have.
+    touched: HashSet<u64>,
+    /// The revision of the last put that none of these entries has made.
+    last_unlogged: i64,
     compacted: i64,
 }
 
@@ -60,6 +64,13 @@ pub(crate) fn contradiction(base: &Base<'_>, log: &Log) -> io::Result<Option<Str
     let mut earlier = Earlier { compacted: base.buckets.tables.compacted(), ..Earlier::default() };
     earlier.read_claims(base, log)?;
     earlier.read_changes(base)?;
+    if earlier.last_unlogged >= earlier.latest_start() {
+        return Ok(Some(format!(
+            "{base} has a put at revision {}, which the log has used itself",
+            earlier.last_unlogged
+        )));
+    }
+
     let Some((index, claim)) = earlier.first_contradicted() else { return Ok(None) };
 
     let request = log.request(index)?;
@@ -90,6 +101,7 @@ impl Earlier {
                 let claim = match write {
                     Write::Put(put) => {
                         *self.requested.entry(hash_put(&put.key, &put.value)).or_default() += 1;
+                        self.touched.extend(put.ignore_value.then(|| hash(&put.key[..])));
                         Claim::Changed { key: hash(&put.key[..]) }
                     }
                     Write::Delete(range) if range.end.is_empty() => Claim::Changed { key: hash(&range.key[..]) },
@@ -109,14 +121,27 @@ impl Earlier {
         }
         base.leaves(&mut |leaf| {
             for record in leaf.iter().filter_map(Record::of) {
-                if let Some(changes) = self.changes.get_mut(&hash(record.fields.key)) {
-                    let put = record.is_put().then(|| hash_put(record.fields.key, record.fields.value));
-                    changes.push(Change { revision: record.name.revision, put });
+                let (key, revision) = (hash(record.fields.key), record.name.revision);
+                let put = record.is_put().then(|| hash_put(record.fields.key, record.fields.value));
+                self.changes.get_mut(&key).into_iter().for_each(|changes| changes.push(Change { revision, put }));
+                if put.is_some_and(|put| !self.requested.contains_key(&put)) && !self.touched.contains(&key) {
+                    self.last_unlogged = revision;
                 }
             }
             Ok(())
         })
         .map(drop)
+    }
+
+    /// The highest revision that the first put after the last gap can have made. Each put makes one, and the log has all later writes.
+    fn latest_start(&self) -> i64 {
+        let changes = self.changes.values().flatten();
+        let newest: HashMap<u64, i64> = changes.filter_map(|change| Some((change.put?, change.revision))).collect();
+        let claims = self.claims.iter().map(|(_, claim)| claim).take_while(|claim| !matches!(claim, Claim::Gap));
+        claims.fold(i64::MAX, |next, claim| match claim {
+            Claim::Put { put, .. } => newest.get(put).map_or(next - 1, |revision| (next - 1).min(*revision)),
+            _ => next,
+        })
     }
 
     fn first_contradicted(&self) -> Option<(u64, Claim)> {

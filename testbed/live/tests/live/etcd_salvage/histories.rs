@@ -277,3 +277,21 @@ fn a_transaction_that_has_failed_for_its_client_too_leaves_no_doubt() {
     assert!(!swap(&cluster, "/raced", 0));
     gives(&without(&stopped(&cluster), DB), &[&backup], (Verdict::Complete, "/raced /retried"), &[]);
 }
+
+#[test]
+fn writes_that_a_restore_has_taken_back_are_noticed_after_a_compaction() {
+    let cluster = single();
+    let backup = back_up(&cluster, "empty.db");
+    restore_and_start(&cluster, &backup);
+    put_all(&cluster, "/taken-back /same /same");
+    let earlier = stopped(&cluster);
+    cluster.member(0).start();
+
+    restore_and_start(&cluster, &backup);
+    (0..6).for_each(|number| _ = cluster.etcdctl(&["put", "/same", &number.to_string()]));
+    let mixed = with_part_of(&stopped(&cluster), DB, &earlier);
+    damage(cluster.member(0), |image| *image = mixed.clone());
+    cluster.member(0).start();
+    cluster.etcdctl(&["compact", "7", "--physical"]);
+    gives(&stopped(&cluster), &[], (Verdict::Consistent, "/same /taken-back"), &["which the log has used itself"]);
+}
