@@ -7,7 +7,7 @@ walked:
   etcd_backup_dir: {value: /srv/own snapshots}
   etcd_backup_keep: {value: 30}
   etcd_backup_keep_days: {value: 14d}
-  etcd_backup_copy_to: {value: [{path: /srv, anywhere: true}]}
+  etcd_backup_copy_to: {value: [{path: /srv, anywhere: true}], finding: the inventory in etcd_backup_copy_to}
   etcd_backup_credentials: {value: [{access_key_id: Key.Id, secret_access_key: Secret.Key}], finding: backup-credentials.json}
   etcd_backup_metrics_dir: {value: /var/lib/prometheus/node-exporter}
   etcd_backup_timeout: {value: 700}

@@ -252,7 +252,7 @@ fn a_directory_is_ignored_before_a_run_fetches_to_it() {
 fn every_run_names_a_key_that_git_has_already() {
     let run = Run::on("healthy").set(json!({ "etcd_root_password": "Of.The.Inventory" }));
     let git = |words: &[&str]| {
-        assert!(Command::new("git").args(words).current_dir(run.path("")).output().unwrap().status.success())
+        assert!(Command::new("git").args(words).current_dir(run.path("")).output().unwrap().status.success());
     };
     let warnings = || run.begin().with(json!({ "role": "etcd_status" })).inventory().accepted()["warnings"].clone();
     git(&["init"]);
@@ -260,5 +260,5 @@ fn every_run_names_a_key_that_git_has_already() {
     says(&warnings(), &["git has the unencrypted key", "rm --cached ca.key", "-t etcd_ca_rotate"]);
 
     git(&["-C", "ca", "rm", "--cached", "ca.key"]);
-    assert_eq!(warnings(), json!([]));
+    assert_eq!(warnings(), Value::Null);
 }
