@@ -16,7 +16,7 @@ use crate::release::Disputed;
 use crate::replay::Replay;
 use crate::report::{Doubts, Report, Verdict, counted, shown};
 use crate::tables::MEMBERS;
-use crate::unproved;
+use crate::unproved::LastTransactions;
 use ansible_protocol::Failure;
 use itertools::Itertools;
 use std::cmp::Reverse;
@@ -159,7 +159,10 @@ impl<'a> Choice<'a> {
         }
 
         let seen = self.furthest(made).map_or(made.applied, Base::applied);
-        if let Some(doubts) = self.read_result(|result| unproved::doubts_after(seen, self.log, result))? {
+        let transactions = LastTransactions::after(seen, self.log).map_err(unreadable)?;
+        if !transactions.is_empty()
+            && let Some(doubts) = self.read_result(|result| transactions.doubts(result))?
+        {
             made.doubt(doubts);
         }
         Ok(())

@@ -7,7 +7,6 @@ use crate::belonging::{self, LoggedPuts};
 use crate::check;
 use crate::comparison::{Comparison, Records};
 use crate::report::{Doubts, counted};
-use crate::unproved;
 use ansible_protocol::Failure;
 use itertools::Itertools;
 use std::io;
@@ -57,21 +56,13 @@ impl Choice<'_> {
                 "{base} has keys from before the start of the log, so an earlier log is gone, perhaps with acknowledged writes"
             ));
         } else if let Some(base) = self.furthest(made).filter(|_| !self.log.is_overruled())
-            && let Some(contradiction) = self.misfit(base).map_err(unreadable)?
+            && let Some(contradiction) = check::contradiction(base, self.log).map_err(unreadable)?
         {
             self.missing.push(format!(
                 "{contradiction}: etcd may have been started with a database that did not fit the log, and have lost writes"
             ));
         }
         Ok(None)
-    }
-
-    /// What shows that a sound base may not be the database with which the log was written.
-    fn misfit(&self, base: &Base<'_>) -> io::Result<Option<String>> {
-        match check::contradiction(base, self.log)? {
-            None => unproved::reapplied_in(base, self.log),
-            found => Ok(found),
-        }
     }
 
     /// Whether a member's database has writes that the result should have, and lacks.

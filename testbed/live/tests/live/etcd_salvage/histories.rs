@@ -235,20 +235,6 @@ fn a_transaction_that_has_met_another_database_is_named() {
     gives(&stopped(&cluster), &[], (Verdict::Consistent, ""), &["a client has read /a3 with revision 4"]);
 }
 
-#[test_case(false, Verdict::Consistent; "without a proof")]
-#[test_case(true, Verdict::Complete; "with a swap that has succeeded")]
-fn a_failed_transaction_before_a_start_may_have_been_applied_twice(has_proof: bool, verdict: Verdict) {
-    let cluster = single();
-    put(&cluster, "/exists");
-    cluster.member(0).stop();
-    cluster.member(0).start();
-    assert!(!swap(&cluster, "/exists", 0) && swap(&cluster, "/other", 0));
-    assert!(!has_proof || swap(&cluster, "/other", 3));
-    cluster.member(0).stop();
-    cluster.member(0).start();
-    gives(&stopped(&cluster), &[], (verdict, "/exists /other"), &[]);
-}
-
 #[test]
 fn a_put_that_etcd_has_skipped_is_missed_although_its_key_was_put_again() {
     let cluster = single();
