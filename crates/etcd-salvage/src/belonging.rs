@@ -15,6 +15,8 @@ use std::time::UNIX_EPOCH;
 /// The files of one cluster.
 pub(crate) struct Evidence<'a> {
     pub(crate) bases: Vec<Base<'a>>,
+    /// The members' databases that belong to another cluster than the log.
+    pub(crate) strangers: Vec<Base<'a>>,
     /// The members' databases, also those that give no base.
     pub(crate) databases: Vec<&'a Database>,
     /// A sentence for each file that is not used, and that may have acknowledged writes.
@@ -35,7 +37,7 @@ impl<'a> Evidence<'a> {
             }
         }
         databases.retain(|database| database.directory().is_some());
-        Self { bases, databases, missing: Vec::new(), doubts: Vec::new(), damage }
+        Self { bases, strangers: Vec::new(), databases, missing: Vec::new(), doubts: Vec::new(), damage }
     }
 
     /// Merges the logs. Where a member's database knows none of their members, one of the two is from another cluster.
@@ -65,7 +67,8 @@ impl<'a> Evidence<'a> {
         if is_explained { &mut self.damage } else { &mut self.missing }.extend(sentences);
 
         let paths = strangers.iter().filter_map(|base| base.database()).map(|found| &found.path).collect_vec();
-        self.bases.retain(|base| base.database().is_none_or(|database| !paths.contains(&&database.path)));
+        let is_theirs = |base: &mut Base<'_>| base.database().is_some_and(|database| paths.contains(&&database.path));
+        self.strangers = self.bases.extract_if(.., is_theirs).collect();
         self.databases.retain(|database| !paths.contains(&&database.path));
         Ok(Log::new(logs, &self.applied()))
     }

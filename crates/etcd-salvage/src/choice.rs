@@ -16,7 +16,7 @@ use crate::release::Disputed;
 use crate::replay::Replay;
 use crate::report::{Doubts, Report, Verdict, counted, shown};
 use crate::tables::MEMBERS;
-use crate::unproved::LastTransactions;
+use crate::unproved;
 use ansible_protocol::Failure;
 use itertools::Itertools;
 use std::cmp::Reverse;
@@ -55,7 +55,7 @@ pub(crate) struct Choice<'a> {
     databases: Vec<&'a Database>,
     /// The best one first.
     bases: Vec<Base<'a>>,
-    /// Backups with other members. The cluster may have been restored from one, and still have its values.
+    /// Backups and databases with other members. The cluster may have been restored from one, and still have its values.
     foreign: Vec<Base<'a>>,
     /// The ID of the member in each directory.
     owners: HashMap<usize, u64>,
@@ -72,7 +72,8 @@ impl<'a> Choice<'a> {
         evidence: Evidence<'a>,
         owners: HashMap<usize, u64>,
     ) -> Result<Self, Failure> {
-        let (log, Evidence { mut bases, mut databases, missing, doubts, mut damage }) = (replay.log, evidence);
+        let (log, Evidence { mut bases, strangers, mut databases, missing, doubts, mut damage }) =
+            (replay.log, evidence);
         let has_forked = |database: &Database| database.directory().is_some_and(|number| log.has_forked(number));
         bases.retain(|base| !base.database().is_some_and(has_forked));
         databases.retain(|database| !has_forked(database));
@@ -88,8 +89,9 @@ impl<'a> Choice<'a> {
             Some(Holder::Received(_)) => base.knows_only_others(&members),
             _ => false,
         };
-        let foreign = bases.extract_if(.., |base| is_foreign(base)).collect_vec();
+        let mut foreign = bases.extract_if(.., |base| is_foreign(base)).collect_vec();
         damage.extend(foreign.iter().map(|base| format!("{base} has other members, so the log cannot continue it")));
+        foreign.extend(strangers);
 
         bases.iter_mut().try_for_each(|base| date(base, log)).map_err(unreadable)?;
         bases.extend(log.starts_empty().then(Base::default));
@@ -159,10 +161,7 @@ impl<'a> Choice<'a> {
         }
 
         let seen = self.furthest(made).map_or(made.applied, Base::applied);
-        let transactions = LastTransactions::after(seen, self.log).map_err(unreadable)?;
-        if !transactions.is_empty()
-            && let Some(doubts) = self.read_result(|result| transactions.doubts(result))?
-        {
+        if let Some(doubts) = self.read_result(|result| unproved::doubts_after(seen, self.log, result))? {
             made.doubt(doubts);
         }
         Ok(())

@@ -1,54 +1,78 @@
 //! The transactions that fail when the log is applied again, and may have succeeded for their clients.
 //!
 //! The log has requests, and not their outcomes. etcd also starts with a database that does not fit its log, and then compares with
-//! that database. So after each start that no base has seen, only a transaction that succeeds again shows what its client was told.
+//! that one. So the same transaction can have another outcome when a salvage applies it again.
 
 use crate::base::Base;
-use crate::check::Ranges;
+use crate::check::{self, Ranges};
 use crate::log::Log;
 use crate::record::{Record, hash, hash_put};
 use crate::report::{Doubts, counted, shown};
 use crate::request::{Operation, Range, Request, Txn, Write};
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io;
 use std::ops::Bound;
 
-/// What a key has if a transaction has succeeded.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Expected {
-    /// A value by [`hash_put`], which goes with its lease.
-    Value {
-        put: u64,
-        lease: i64,
-    },
-    Deleted,
+/// A transaction's write of a key.
+#[derive(Clone, Copy, Debug)]
+struct Expected {
+    /// The value by [`hash_put`]. `None` for a deletion.
+    put: Option<u64>,
+    lease: i64,
+    /// How many starts precede it.
+    starts: u32,
 }
 
-/// The keys whose last write is a transaction after such a start.
+/// A key, and the write that it lacks.
+type Failed<'a> = (&'a [u8], Expected);
+
+/// The keys whose last write is a transaction.
 #[derive(Debug, Default)]
-pub(crate) struct LastTransactions {
+struct LastTransactions {
     expected: BTreeMap<Vec<u8>, Expected>,
+    starts: u32,
     /// The keys that exist whatever the database was, by [`hash`], because a request has put them since the last start.
     created: HashSet<u64>,
+    /// The puts that require a revision which was made since their start, each with the number of that start. If a database has one,
+    /// it has counted revisions as the database of that time did.
+    proofs: HashMap<u64, u32>,
+}
+
+/// The doubts about a result whose entries after this one follow a start. No base has seen with which database that was.
+pub(crate) fn doubts_after(applied: u64, log: &Log, result: &Base<'_>) -> io::Result<Option<Doubts>> {
+    let mut last = LastTransactions::default();
+    for index in applied + 1..=log.reach(applied) {
+        let request = log.request(index)?;
+        if last.starts > 0 || request.announces_start() {
+            last.add(&request);
+        }
+    }
+
+    let (mut failed, proved_starts) = last.failed_in(result)?;
+    // Another outcome would have shifted all later revisions.
+    if !failed.is_empty() && check::contradiction(result, log)?.is_none() {
+        failed.retain(|(_, expected)| expected.starts > proved_starts);
+    }
+
+    Ok((!failed.is_empty()).then(|| Doubts {
+        keys: failed.iter().map(|(key, _)| shown(key)).collect(),
+        deleted_keys_may_be_back: failed.iter().any(|(_, expected)| expected.put.is_none()),
+        notes: vec![format!(
+            "the last transaction of {} fails when the log is applied again, and follows a start of etcd that no \
+             database or backup has seen: the result is right unless etcd was started with a database that did not \
+             fit this log",
+            counted(failed.len() as u64, "key", "keys")
+        )],
+        ..Doubts::default()
+    }))
 }
 
 impl LastTransactions {
-    /// Reads the entries after the last one that a base has applied.
-    pub(crate) fn after(applied: u64, log: &Log) -> io::Result<Self> {
-        let (mut last, mut has_started) = (Self::default(), false);
-        for index in applied + 1..=log.reach(applied) {
-            let request = log.request(index)?;
-            if request.announces_start() {
-                has_started = true;
-                last.created.clear();
-            } else if has_started {
-                last.add(&request);
-            }
-        }
-        Ok(last)
-    }
-
     fn add(&mut self, request: &Request) {
+        if request.announces_start() {
+            self.starts += 1;
+            self.created.clear();
+        }
         let Some(txn) = &request.txn else {
             return request.operations().into_iter().for_each(|write| self.settle(write));
         };
@@ -56,17 +80,21 @@ impl LastTransactions {
             return;
         }
 
+        let is_proof = txn.compare.iter().any(|compare| {
+            compare.requires_revision().is_some_and(|revision| revision > 0)
+                && self.created.contains(&hash(&compare.key))
+        });
         for write in txn.success.iter().filter_map(Operation::write) {
             self.settle(write);
-            let expectation = match write {
-                _ if txn.compare.is_empty() => None,
-                Write::Put(put) if put.ignore_value => None,
-                Write::Put(put) => {
-                    Some((&put.key, Expected::Value { put: hash_put(&put.key, &put.value), lease: put.lease }))
-                }
-                Write::Delete(range) => Some((&range.key, Expected::Deleted)),
+            let (key, put, lease) = match write {
+                Write::Put(put) if put.ignore_value => continue,
+                Write::Put(put) => (&put.key, Some(hash_put(&put.key, &put.value)), put.lease),
+                Write::Delete(range) => (&range.key, None, 0),
             };
-            self.expected.extend(expectation.map(|(key, expected)| (key.clone(), expected)));
+            self.proofs.extend(put.filter(|_| is_proof).map(|put| (put, self.starts)));
+            if !txn.compare.is_empty() {
+                self.expected.insert(key.clone(), Expected { put, lease, starts: self.starts });
+            }
         }
     }
 
@@ -99,38 +127,28 @@ impl LastTransactions {
         }
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
-        self.expected.is_empty()
-    }
+    /// The keys that a database does not have as their transactions would have left them, and the last start from which it has a proof.
+    fn failed_in(&self, base: &Base<'_>) -> io::Result<(Vec<Failed<'_>>, u32)> {
+        if self.expected.is_empty() {
+            return Ok((Vec::new(), 0));
+        }
 
-    /// The doubts about the keys that a result does not have as their transactions would have left them.
-    pub(crate) fn doubts(&self, result: &Base<'_>) -> io::Result<Option<Doubts>> {
-        let mut found: BTreeMap<&[u8], Option<u64>> = self.expected.keys().map(|key| (&key[..], None)).collect();
-        result.leaves(&mut |leaf| {
+        let mut found: HashMap<&[u8], Option<u64>> = self.expected.keys().map(|key| (&key[..], None)).collect();
+        let mut proved = None;
+        base.leaves(&mut |leaf| {
             for record in leaf.iter().filter_map(Record::of) {
-                if let Some(found) = found.get_mut(record.fields.key) {
-                    *found = record.is_put().then(|| hash_put(record.fields.key, record.fields.value));
-                }
+                let put = record.is_put().then(|| hash_put(record.fields.key, record.fields.value));
+                proved = proved.max(put.and_then(|put| self.proofs.get(&put).copied()));
+                found.get_mut(record.fields.key).into_iter().for_each(|found| *found = put);
             }
             Ok(())
         })?;
 
-        let has_failed = |(key, expected): &(&Vec<u8>, &Expected)| match **expected {
-            Expected::Value { lease, .. } if lease != 0 && !result.buckets.tables.has_lease(lease) => false,
-            Expected::Value { put, .. } => found[&key[..]] != Some(put),
-            Expected::Deleted => found[&key[..]].is_some(),
+        let has_failed = |(key, expected): &Failed<'_>| {
+            let has_expired = expected.lease != 0 && !base.buckets.tables.has_lease(expected.lease);
+            found[key] != expected.put && !has_expired
         };
-        let failed = Vec::from_iter(self.expected.iter().filter(has_failed));
-        Ok((!failed.is_empty()).then(|| Doubts {
-            keys: failed.iter().map(|(key, _)| shown(key)).collect(),
-            deleted_keys_may_be_back: failed.iter().any(|(_, expected)| **expected == Expected::Deleted),
-            notes: vec![format!(
-                "the last transaction of {} fails when the log is applied again, and follows a start of etcd that no \
-                 database or backup has seen: the result is right unless etcd was started with a database that did not \
-                 fit this log",
-                counted(failed.len() as u64, "key", "keys")
-            )],
-            ..Doubts::default()
-        }))
+        let failed = self.expected.iter().map(|(key, expected)| (&key[..], *expected)).filter(has_failed);
+        Ok((failed.collect(), proved.unwrap_or(0)))
     }
 }

@@ -41,6 +41,8 @@ struct Later {
 struct Change {
     revision: i64,
     put: Option<u64>,
+    /// The revision at which the key was created.
+    created: i64,
 }
 
 /// The last entries that a base has applied, and its records of their keys.
@@ -54,6 +56,12 @@ struct Earlier {
     changes: HashMap<u64, Vec<Change>>,
     /// The keys that were put without a value, which keeps the one they have.
     touched: HashSet<u64>,
+    /// The keys that they may have deleted. `None` for all.
+    deleted: Option<HashSet<u64>>,
+    /// How many of them may have put each key, if they are all entries of a cluster that started empty.
+    all_puts: Option<HashMap<u64, u64>>,
+    /// A key that has had more versions than that.
+    older_key: Option<Vec<u8>>,
     /// The revision of the last put that none of these entries has made.
     last_unlogged: i64,
     compacted: i64,
@@ -61,9 +69,13 @@ struct Earlier {
 
 /// Says how the base contradicts an entry that it has applied.
 pub(crate) fn contradiction(base: &Base<'_>, log: &Log) -> io::Result<Option<String>> {
-    let mut earlier = Earlier { compacted: base.buckets.tables.compacted(), ..Earlier::default() };
+    let mut earlier =
+        Earlier { compacted: base.buckets.tables.compacted(), deleted: Some(HashSet::new()), ..Earlier::default() };
     earlier.read_claims(base, log)?;
     earlier.read_changes(base)?;
+    if let Some(key) = &earlier.older_key {
+        return Ok(Some(format!("{} has had more versions in {base} than the whole log has put", shown(key))));
+    }
     if earlier.last_unlogged >= earlier.latest_start() {
         return Ok(Some(format!(
             "{base} has a put at revision {}, which the log has used itself",
@@ -88,19 +100,25 @@ pub(crate) fn contradiction(base: &Base<'_>, log: &Log) -> io::Result<Option<Str
 impl Earlier {
     fn read_claims(&mut self, base: &Base<'_>, log: &Log) -> io::Result<()> {
         let (mut admission, mut following) = (Admission::new(&base.buckets.tables), base.applied());
+        let has_all = log.starts_empty() && log.reach(0) >= following && following <= DEPTH as u64;
+        self.all_puts = has_all.then(HashMap::new);
+
         for index in log.indexes_through(base.applied()).rev().take(DEPTH) {
             if index < following {
                 self.claims.push((index, Claim::Gap));
+                self.deleted = None;
             }
             following = index - 1;
 
             let request = log.request(index)?;
+            self.note_deletions(&request);
             let is_admitted = admission.undo(&request);
             self.claims.extend(claim_of(&request).filter(|_| is_admitted).map(|claim| (index, claim)));
             for write in request.operations() {
                 let claim = match write {
                     Write::Put(put) => {
                         *self.requested.entry(hash_put(&put.key, &put.value)).or_default() += 1;
+                        self.all_puts.iter_mut().for_each(|all| *all.entry(hash(&put.key[..])).or_default() += 1);
                         self.touched.extend(put.ignore_value.then(|| hash(&put.key[..])));
                         Claim::Changed { key: hash(&put.key[..]) }
                     }
@@ -113,6 +131,19 @@ impl Earlier {
         Ok(())
     }
 
+    fn note_deletions(&mut self, request: &Request) {
+        for write in request.operations() {
+            match (write, &mut self.deleted) {
+                (Write::Delete(range), Some(keys)) if range.end.is_empty() => _ = keys.insert(hash(&range.key[..])),
+                (Write::Delete(_), deleted) => *deleted = None,
+                (Write::Put(_), _) => {}
+            }
+        }
+        if request.lease_revoke.is_some() {
+            self.deleted = None;
+        }
+    }
+
     fn read_changes(&mut self, base: &Base<'_>) -> io::Result<()> {
         for (_, claim) in &self.claims {
             if let Claim::Put { key, .. } | Claim::Read { key, .. } = claim {
@@ -123,7 +154,13 @@ impl Earlier {
             for record in leaf.iter().filter_map(Record::of) {
                 let (key, revision) = (hash(record.fields.key), record.name.revision);
                 let put = record.is_put().then(|| hash_put(record.fields.key, record.fields.value));
-                self.changes.get_mut(&key).into_iter().for_each(|changes| changes.push(Change { revision, put }));
+                if let Some(changes) = self.changes.get_mut(&key) {
+                    changes.push(Change { revision, put, created: record.fields.create_revision });
+                }
+                if self.all_puts.as_ref().is_some_and(|all| record.fields.version > all.get(&key).copied().unwrap_or(0))
+                {
+                    self.older_key.get_or_insert_with(|| record.fields.key.to_vec());
+                }
                 if put.is_some_and(|put| !self.requested.contains_key(&put)) && !self.touched.contains(&key) {
                     self.last_unlogged = revision;
                 }
@@ -189,7 +226,9 @@ impl Earlier {
     fn never_had(&self, key: u64, revision: i64) -> bool {
         let changes = &self.changes[&key];
         let found = changes.binary_search_by_key(&revision, |change| change.revision);
-        found.is_err_and(|older| older > 0 || revision > self.compacted)
+        let was_kept = self.deleted.as_ref().is_some_and(|keys| !keys.contains(&key));
+        let precedes_key = was_kept && changes.first().is_some_and(|oldest| revision < oldest.created);
+        found.is_err_and(|older| older > 0 || revision > self.compacted || precedes_key)
     }
 }
 

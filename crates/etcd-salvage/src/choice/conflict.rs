@@ -44,6 +44,7 @@ impl Choice<'_> {
             }
         }
 
+        self.hold_against_foreign(made)?;
         if self.log.is_contradicted() && !self.was_served(made).map_err(unreadable)? {
             let note =
                 "the member may have gone on with a database that had other writes than its log, and that is lost";
@@ -154,6 +155,26 @@ impl Choice<'_> {
             self.missing.push(format!("{base} has revisions up to {revision}"));
         } else {
             self.missing.push(format!("{base} has applied entry {}, which the log lacks", base.applied()));
+        }
+        Ok(())
+    }
+
+    /// etcd also runs a log with the database of another cluster. A file with other members then ends with a write of this log.
+    fn hold_against_foreign(&mut self, made: &mut Made) -> Result<(), Failure> {
+        for base in self.foreign.iter().filter(|base| !base.is_older) {
+            let shared = LoggedPuts::through(self.log, base.applied()).and_then(|puts| puts.shared_with(base));
+            if !shared.map_err(unreadable)?.last
+                || !self.read_result(Records::of)?.compare(base).map_err(unreadable)?.is_other_history()
+            {
+                continue;
+            }
+
+            let sentence =
+                format!("{base} has other members, but has run with this log, and has writes that the result lacks");
+            match self.was_served(made).map_err(unreadable)? {
+                true => self.missing.push(sentence),
+                false => made.doubt(Doubts::noting(sentence)),
+            }
         }
         Ok(())
     }

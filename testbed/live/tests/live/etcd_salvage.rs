@@ -122,7 +122,7 @@ fn a_gap_in_the_log_is_never_skipped() {
     let mut trial = Trial::new(1, Start::Restored);
     let zero_a_length = |sample: &mut Sample, scene: &Scene| {
         let segment = log(&mut sample.members[0]);
-        let offset = offset_of_value(segment, scene, 30)[0];
+        let offset = offset_of_value(segment, scene, 12)[0];
         let frame = frames(segment).into_iter().find(|frame| frame.contains(&offset)).unwrap();
         segment.set(frame.start, &[0; 8]);
     };

@@ -281,3 +281,32 @@ fn writes_that_a_restore_has_taken_back_are_noticed_after_a_compaction() {
     cluster.etcdctl(&["compact", "7", "--physical"]);
     gives(&stopped(&cluster), &[], (Verdict::Consistent, "/same /taken-back"), &["which the log has used itself"]);
 }
+
+#[test]
+fn a_revision_from_before_its_key_is_noticed_after_a_compaction() {
+    let cluster = single();
+    put_all(&cluster, "/a /b");
+    assert!(!swap(&cluster, "/b", 2));
+    put(&cluster, "/c");
+    cluster.etcdctl(&["compact", "4", "--physical"]);
+    gives(&stopped(&cluster), &[], (Verdict::Consistent, "/a /b /c"), &["a client has read /b with revision 2"]);
+}
+
+#[test]
+fn a_backup_of_other_members_that_has_run_with_the_log_is_not_passed_over() {
+    let cluster = single();
+    put_all(&cluster, "/a1 /a2");
+    let own = stopped(&cluster);
+    std::fs::remove_dir_all(cluster.member(0).data_dir()).unwrap();
+    cluster.member(0).configure("initial-cluster-token", "other");
+    cluster.member(0).start();
+    put_all(&cluster, "/b1 /b2");
+    let other = stopped(&cluster);
+
+    damage(cluster.member(0), |image| *image = with_part_of(&other, DB, &own));
+    start_anyway(&cluster);
+    put(&cluster, "/new");
+    let backup = back_up(&cluster, "backup.db");
+    let (report, _) = salvage(&with_part_of(&stopped(&cluster), DB, &other), &[&backup], Version::Debian);
+    assert_ne!(report.verdict, Verdict::Complete, "{report}");
+}
