@@ -38,7 +38,7 @@ pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Opt
     let used = found.iter().find(|(_, facts, _)| facts.data.state != DataState::Absent);
     let put_back = used.map(|(member, facts, _)| {
         format!(
-            "; to add the keys that were written since, then run on {}: quorum-etcd put-back --all --from {}",
+            "; to add the keys that were written since, then copy the program quorum-etcd to {} if it lacks that, and run there: quorum-etcd put-back --all --from {}",
             member.host,
             aside(member, facts)
         )

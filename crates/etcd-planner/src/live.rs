@@ -1,6 +1,7 @@
 //! Queries on the view of a live cluster that several planners need.
 
 use crate::observed::Observed;
+use ansible_protocol::ErrorKind;
 use ansible_protocol::grouped;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::alarms;
@@ -26,6 +27,14 @@ pub(crate) trait Listing {
     fn has_alarm(&self, kind: AlarmKind) -> bool;
     /// Whether a `CORRUPT` alarm names this member, or no member.
     fn accuses(&self, listed: &LiveMember) -> bool;
+}
+
+/// The only member, if it reports its status as the leader, and lets other requests time out.
+pub(crate) fn stalled(live: &Live) -> Option<&LiveMember> {
+    let [only] = live.members.as_slice() else { return None };
+    let leads = only.status.as_ref().is_some_and(|status| status.leader != 0);
+    let is_late = only.error.as_ref().is_some_and(|error| error.kind == ErrorKind::Timeout);
+    (leads && is_late).then_some(only)
 }
 
 impl Listing for Live {

@@ -20,6 +20,15 @@ impl Checks<'_> {
         if self.evidence.serves == Some(true) || has_cause {
             return;
         }
+        if let Some(member) = self.evidence.live.as_ref().and_then(crate::live::stalled) {
+            let message = format!(
+                "{} completes no write: unless its disk hangs, it was started with a log that was deleted or cut; stop it, and make a \
+                 snapshot of its data with quorum-etcd salvage DATA_DIR rescued.db, which prints the steps that restore it",
+                member.label()
+            );
+            return self.add(Check::Leader, Urgency::Critical, [message]);
+        }
+
         let next = without_quorum(self.evidence.live.as_ref().and_then(survivor));
         let message = format!("no endpoint has a leader, so clients are not served: {next}");
         self.add(Check::Leader, Urgency::Critical, [message]);

@@ -139,6 +139,14 @@ impl ClusterRecovery<'_> {
                 ),
             );
         }
+        if crate::live::stalled(live).is_some() {
+            return Need::Left(
+                refusal!(MemberDoesNotStart, host, recover = Playbook::Recover.run().after(Manual::RepairHost);
+                "{label} on {host} completes no write: unless its disk hangs, it was started with a log that was deleted or cut; \
+                 stop etcd there, so that its data can be examined, and run {recover}"),
+            );
+        }
+
         let trouble = listed.error.as_ref().map_or("", |error| error.reason.as_str());
         // A member that was stopped because its data differs must not start with that data again.
         if !runs(seen) && seen.is_disabled() && live.accuses(listed) {

@@ -247,7 +247,7 @@ fn without_certificate(member: &Member, seen: &Observed) -> Option<Refusal> {
     if member.security.issues() && member.authority.is_none() {
         return Some(refusal!(CaMissing, host, recover = recover, remove = Playbook::Remove.run().limit(host),
             new_ca = Playbook::Etcd.run().force(Force::NewCa), join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing");
-            "{host} could not join again, because the CA is not in {}: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them, and run {recover} again; if its key is lost for good: run {remove}, take {host} out of the inventory, run {new_ca} twice, put {host} back, and run {join}",
+            "{host} could not join again, because the CA is not in {0}: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them, and run {recover} again; if its key is lost for good: run {remove}, take {host} out of the inventory, run {new_ca} twice, delete the lost CA's certificate, the last in {0}/ca.crt, run that once more, put {host} back, and run {join}",
             member.ca_dir));
     }
     let error = seen.certificate_request.as_ref()?.error.as_ref()?;

@@ -150,3 +150,19 @@ fn the_advice_for_the_last_member_needs_no_quorum(members: usize, root_password:
     let flag = format!("--endpoints {}", survivor.client_url());
     assert_eq!((status(&shell, &flag).0, shell.ok(&format!("quorum-etcd get /kept {flag}"))), (0, "1".into()));
 }
+
+#[test]
+fn a_member_that_was_started_without_its_log_is_critical() {
+    let (cluster, shell) = single();
+    shell.ok("for number in $(seq 30); do etcdctl put key $number; done");
+    cluster.member(0).stop();
+    fs::remove_dir_all(cluster.member(0).data_dir().join("member/wal")).unwrap();
+    cluster.member(0).spawn();
+    wait_for("a read", || cluster.try_etcdctl(&["get", "key"]).is_ok());
+
+    let out = shell.run("quorum-etcd status").out;
+    assert!(
+        out.contains("CRITICAL") && out.contains("quorum-etcd salvage DATA_DIR") && !out.contains("force-new"),
+        "{out}"
+    );
+}
