@@ -162,6 +162,8 @@ create_cluster() {
         | .[].etcd_config_extra["initial-cluster-token"] = "etcd-0123abcd"
         | {etcd: {hosts: ., vars: {ansible_user: "root", ansible_ssh_common_args: $ssh, etcd_pki_dir: $pki, etcd_root_password: "Etcd.Root"}}}' >"$work/hosts.json"
     INVENTORY=$work/hosts.json "$root/molecule/shared/play" "$bed" etcd.yml >"$work/create.log" 2>&1 || die "$(<"$work/create.log")"
+    # The recordings read the same cluster with other names for its hosts.
+    rm "$work/pki/ca/.etcd.cluster"
 }
 
 all_members_serve() {
