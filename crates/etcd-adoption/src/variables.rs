@@ -118,7 +118,7 @@ fn addresses(instance: &Instance, variables: &mut Value, extra: &mut Object) -> 
         .collect()
 }
 
-/// Those in the member's data, unless it is down, and its unit advertises and listens at others: its host has got a new address.
+/// The peer URLs of a member: those in its data, or those of its unit if it is down and its host has got a new address.
 fn peer_urls(instance: &Instance) -> Vec<&str> {
     let (listed, advertised) = (instance.peer_urls(), instance.urls("initial-advertise-peer-urls"));
     let listens = instance.urls("listen-peer-urls");

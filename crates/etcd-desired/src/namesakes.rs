@@ -16,7 +16,7 @@ pub(crate) struct Claims<'a> {
 }
 
 impl<'a> Claims<'a> {
-    /// Those of the clusters that get their peer name from a CA in `etcd_pki_dir`. `sources` are the values of `-i`.
+    /// The claims of the clusters that get their peer name from a CA in `etcd_pki_dir`. `sources` are the values of `-i`.
     pub(crate) fn of(inventory: &'a Inventory, clusters: &'a BTreeMap<String, Cluster>, sources: &[String]) -> Self {
         let claim = |cluster: &'a Cluster| {
             let member = cluster.members.first()?;
@@ -48,7 +48,7 @@ impl<'a> Claims<'a> {
         }
     }
 
-    /// Those that are noted when their CA is created.
+    /// The claims whose CA does not exist yet. The task that creates it notes them.
     pub(crate) fn of_missing_authorities(&self) -> Vec<&Claim> {
         self.all.iter().map(|(_, claim)| claim).filter(|claim| self.is_missing(claim)).collect()
     }
