@@ -3,7 +3,7 @@
 
 use crate::base::{Base, Database, Holder};
 use crate::log::{Applied, Log, MemberLog};
-use crate::record::{Record, hash_put};
+use crate::record::{Record, hash, hash_put};
 use crate::request::{Request, Write};
 use crate::tables::MEMBERS;
 use ansible_protocol::clock;
@@ -116,29 +116,40 @@ fn taken_by(backup: &Database) -> Option<u64> {
     modified.into_iter().chain(named).min()
 }
 
-/// The puts that entries of the log ask for, by [`hash_put`].
-pub(crate) struct LoggedPuts(HashSet<u64>);
+/// The puts that entries of the log ask for.
+#[derive(Default)]
+pub(crate) struct LoggedPuts {
+    /// By [`hash_put`].
+    puts: HashSet<u64>,
+    /// The keys that were put without a value, which keeps the one they have, by [`hash`].
+    touched: HashSet<u64>,
+}
 
 impl LoggedPuts {
     /// Reads the entries up to this index.
     pub(crate) fn through(log: &Log, last: u64) -> io::Result<Self> {
-        let mut puts = HashSet::new();
+        let mut logged = Self::default();
         for index in log.indexes_through(last) {
             for write in log.request(index)?.operations() {
                 if let Write::Put(put) = write {
-                    puts.insert(hash_put(&put.key, &put.value));
+                    logged.puts.insert(hash_put(&put.key, &put.value));
+                    logged.touched.extend(put.ignore_value.then(|| hash(&put.key[..])));
                 }
             }
         }
-        Ok(Self(puts))
+        Ok(logged)
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.puts.is_empty()
     }
 
     fn has(&self, put: &Record<'_>) -> bool {
-        self.0.contains(&hash_put(put.fields.key, put.fields.value))
+        self.puts.contains(&hash_put(put.fields.key, put.fields.value))
+    }
+
+    pub(crate) fn may_have_made(&self, put: &Record<'_>) -> bool {
+        self.has(put) || self.touched.contains(&hash(put.fields.key))
     }
 
     /// Which of the puts of a base are among them.
@@ -164,23 +175,8 @@ pub(crate) struct Shared {
     pub(crate) last: bool,
 }
 
-/// Whether a backup has a put up to this revision that a log with all writes of the cluster lacks. That shows another history
-/// also where a compaction has left no records to compare.
-pub(crate) fn has_unlogged_put(backup: &Base<'_>, log: &Log, revision: i64) -> io::Result<bool> {
-    if !has_all_writes(log) {
-        return Ok(false);
-    }
-
-    let (puts, mut is_found) = (LoggedPuts::through(log, log.end())?, false);
-    backup.leaves(&mut |leaf| {
-        let mut records = leaf.iter().filter_map(Record::of).filter(Record::is_put);
-        is_found |= records.any(|record| record.name.revision <= revision && !puts.has(&record));
-        Ok(())
-    })?;
-    Ok(is_found)
-}
-
-fn has_all_writes(log: &Log) -> bool {
+/// Whether the log goes back to a start without data, and has no gap.
+pub(crate) fn has_all_writes(log: &Log) -> bool {
     log.starts_empty() && log.reach(0) >= log.end()
 }
 

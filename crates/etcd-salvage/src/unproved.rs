@@ -38,29 +38,30 @@ struct LastTransactions {
     proofs: HashMap<u64, u32>,
 }
 
-/// The doubts about a result whose entries after this one follow a start. No base has seen with which database that was.
+/// The doubts about the entries after this one. No base has seen with which database etcd has applied them, if they follow a
+/// start, or if the result contradicts the log.
 pub(crate) fn doubts_after(applied: u64, log: &Log, result: &Base<'_>) -> io::Result<Option<Doubts>> {
     let mut last = LastTransactions::default();
     for index in applied + 1..=log.reach(applied) {
-        let request = log.request(index)?;
-        if last.starts > 0 || request.announces_start() {
-            last.add(&request);
-        }
+        last.add(&log.request(index)?);
     }
 
     let (mut failed, proved_starts) = last.failed_in(result)?;
-    // Another outcome would have shifted all later revisions.
-    if !failed.is_empty() && check::contradiction(result, log)?.is_none() {
+    let contradiction = if failed.is_empty() { None } else { check::contradiction(result, log)? };
+    let cause = if contradiction.is_some() {
+        "the log names puts or revisions that the result never had"
+    } else {
+        // Another outcome would have shifted all later revisions.
         failed.retain(|(_, expected)| expected.starts > proved_starts);
-    }
+        "follows a start of etcd that no database or backup has seen"
+    };
 
     Ok((!failed.is_empty()).then(|| Doubts {
         keys: failed.iter().map(|(key, _)| shown(key)).collect(),
         deleted_keys_may_be_back: failed.iter().any(|(_, expected)| expected.put.is_none()),
         notes: vec![format!(
-            "the last transaction of {} fails when the log is applied again, and follows a start of etcd that no \
-             database or backup has seen: the result is right unless etcd was started with a database that did not \
-             fit this log",
+            "the last transaction of {} fails when the log is applied again, and {cause}: the result is right \
+             unless etcd was started with a database that did not fit this log",
             counted(failed.len() as u64, "key", "keys")
         )],
         ..Doubts::default()

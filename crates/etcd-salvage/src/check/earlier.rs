@@ -227,7 +227,8 @@ impl Earlier {
         let changes = &self.changes[&key];
         let found = changes.binary_search_by_key(&revision, |change| change.revision);
         let was_kept = self.deleted.as_ref().is_some_and(|keys| !keys.contains(&key));
-        let precedes_key = was_kept && changes.first().is_some_and(|oldest| revision < oldest.created);
+        let has_whole_log = self.all_puts.is_some();
+        let precedes_key = was_kept && changes.first().map_or(has_whole_log, |oldest| revision < oldest.created);
         found.is_err_and(|older| older > 0 || revision > self.compacted || precedes_key)
     }
 }

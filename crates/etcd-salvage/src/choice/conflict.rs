@@ -23,7 +23,7 @@ pub(crate) struct Conflict {
     pub(crate) sentence: String,
 }
 
-impl Choice<'_> {
+impl<'a> Choice<'a> {
     /// Returns the database that has to replace the result. Other contradictions are noted.
     pub(super) fn hold_against_others(&mut self, made: &mut Made) -> Result<Option<Conflict>, Failure> {
         let is_evidence = |base: &Base<'_>| base.database().is_some() && !base.is_older;
@@ -33,7 +33,7 @@ impl Choice<'_> {
         members.retain(|_| !self.log.is_overruled());
 
         if !members.is_empty() || !backups.is_empty() {
-            let records = self.read_result(Records::of)?;
+            let records = self.records(made)?;
             for position in members {
                 if let Some(conflict) = self.hold_against_member(made, position, &records).map_err(unreadable)? {
                     return Ok(Some(conflict));
@@ -66,6 +66,13 @@ impl Choice<'_> {
         Ok(None)
     }
 
+    /// The records of the result.
+    pub(super) fn records(&self, made: &Made) -> Result<Records<'a>, Failure> {
+        let revisions = made.used.iter().filter_map(|position| Some(self.checked.get(position)?.0));
+        let logged_after = if belonging::has_all_writes(self.log) { 0 } else { revisions.min().unwrap_or(i64::MAX) };
+        self.read_result(|result| Records::of(result, self.log, logged_after))
+    }
+
     /// Whether a member's database has writes that the result should have, and lacks.
     pub(super) fn contradicts(&self, made: &Made, base: &Base<'_>, comparison: &Comparison) -> bool {
         let covers_it = self.log.reach(made.applied) >= base.applied();
@@ -76,7 +83,7 @@ impl Choice<'_> {
         &mut self,
         made: &mut Made,
         position: usize,
-        records: &Records,
+        records: &Records<'_>,
     ) -> io::Result<Option<Conflict>> {
         let (log, base) = (self.log, &self.bases[position]);
         let comparison = records.compare(base)?;
@@ -123,7 +130,7 @@ impl Choice<'_> {
     }
 
     /// A backup from before the start of the log may have writes that a restore has taken back on purpose.
-    fn hold_against_backup(&mut self, made: &mut Made, position: usize, records: &Records) -> io::Result<()> {
+    fn hold_against_backup(&mut self, made: &mut Made, position: usize, records: &Records<'_>) -> io::Result<()> {
         let (log, base) = (self.log, &self.bases[position]);
         if base.is_taken_before_its_entry {
             let applied = base.applied();
@@ -134,9 +141,7 @@ impl Choice<'_> {
         }
 
         let comparison = records.compare(base)?;
-        let is_other_history = comparison.is_other_history()
-            || base.is_taken_before_its_entry
-            || belonging::has_unlogged_put(base, log, records.revision)?;
+        let is_other_history = comparison.is_other_history() || base.is_taken_before_its_entry;
         let is_later = comparison.later_revision.is_some() || base.applied() > log.end();
         if !(is_other_history || is_later) || base.fault_of_backup().is_some() {
             return Ok(());
@@ -164,7 +169,7 @@ impl Choice<'_> {
         for base in self.foreign.iter().filter(|base| !base.is_older) {
             let shared = LoggedPuts::through(self.log, base.applied()).and_then(|puts| puts.shared_with(base));
             if !shared.map_err(unreadable)?.last
-                || !self.read_result(Records::of)?.compare(base).map_err(unreadable)?.is_other_history()
+                || !self.records(made)?.compare(base).map_err(unreadable)?.is_other_history()
             {
                 continue;
             }

@@ -4,7 +4,6 @@
 use super::{Choice, Made, unreadable};
 use crate::base::{Base, Holder};
 use crate::belonging::LoggedPuts;
-use crate::comparison::Records;
 use crate::remains::Remains;
 use crate::report::Doubts;
 use crate::tables::{MEMBERS, REMOVED};
@@ -90,7 +89,7 @@ impl<'a> Choice<'a> {
 
     /// Whether the members' databases have records of the result, and no others.
     fn members_agree_with(&self, made: &Made) -> Result<bool, Failure> {
-        let (records, mut equal) = (self.read_result(Records::of)?, 0);
+        let (records, mut equal) = (self.records(made)?, 0);
         for base in self.bases.iter().filter(|base| base.is_current()) {
             let comparison = records.compare(base).map_err(unreadable)?;
             if self.contradicts(made, base, &comparison) {

@@ -310,3 +310,41 @@ fn a_backup_of_other_members_that_has_run_with_the_log_is_not_passed_over() {
     let (report, _) = salvage(&with_part_of(&stopped(&cluster), DB, &other), &[&backup], Version::Debian);
     assert_ne!(report.verdict, Verdict::Complete, "{report}");
 }
+
+#[test]
+fn a_database_of_another_history_is_kept_although_the_log_has_compacted_its_revisions() {
+    let cluster = single();
+    put(&cluster, "/old");
+    let own = stopped(&cluster);
+    std::fs::remove_dir_all(cluster.member(0).data_dir()).unwrap();
+    cluster.member(0).start();
+    put_all(&cluster, "/new /new /new");
+    cluster.etcdctl(&["compact", "4", "--physical"]);
+    gives(&with_part_of(&stopped(&cluster), DB, &own), &[], (Verdict::Partial, "/old"), &["have different histories"]);
+}
+
+#[test]
+fn a_swap_of_a_revision_that_the_result_never_reaches_is_named() {
+    let cluster = single();
+    let empty = back_up(&cluster, "empty.db");
+    put_all(&cluster, "/a /a /a");
+    let backup = back_up(&cluster, "backup.db");
+    restore_and_start(&cluster, &empty);
+    put(&cluster, "/first");
+    let earlier = stopped(&cluster);
+
+    cluster.member(0).start();
+    restore_and_start(&cluster, &backup);
+    put(&cluster, "/first");
+    assert!(swap(&cluster, "/a", 4));
+    gives(&with_part_of(&stopped(&cluster), DB, &earlier), &[], (Verdict::Partial, "/first"), &["the keys /a"]);
+}
+
+#[test]
+fn a_swap_of_a_key_that_the_whole_log_never_made_is_named_after_a_compaction() {
+    let cluster = single();
+    put_all(&cluster, "/a /b");
+    assert!(!swap(&cluster, "/unknown", 2) && swap(&cluster, "/b", 3));
+    cluster.etcdctl(&["compact", "3", "--physical"]);
+    gives(&without(&stopped(&cluster), DB), &[], (Verdict::Partial, "/a /b"), &["the keys /unknown"]);
+}

@@ -28,11 +28,15 @@ pub(super) fn values_in(bytes: &[u8]) -> impl Iterator<Item = String> {
     values.map(|bytes| String::from_utf8_lossy(bytes).into_owned())
 }
 
+/// Acknowledged puts and deletes, in order.
+type Writes = Vec<(String, Option<String>)>;
+
 /// What the client knows. A restore takes it back to that of its backup.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ledger {
-    /// The acknowledged puts and deletes, in order.
-    writes: Vec<(String, Option<String>)>,
+    writes: Writes,
+    /// The writes of the histories whose files have taken the place of the member's.
+    mixed: Vec<Rc<Writes>>,
     /// Each state that a server has had with these files, or with files that have taken their place.
     served: Vec<Rc<State>>,
     /// Whether something has happened that can take writes away without a trace.
@@ -62,6 +66,7 @@ impl Ledger {
     /// Notes that files of another history have taken the place of some of the member's.
     pub(super) fn mix_with(&mut self, other: &Self) {
         self.served.splice(..0, other.served.iter().cloned());
+        self.mixed.extend(other.mixed.iter().cloned().chain([Rc::new(other.writes.clone())]));
         self.may_have_lost = true;
     }
 
@@ -101,11 +106,21 @@ impl Ledger {
             } else if let Some(value) = value.as_ref().filter(|value| traces.contains(*value))
                 && position < count
                 && !settled.contains(key)
+                && !self.was_replaced(key, value, found.get(key))
             {
                 bail!("{key} has {:?}, although {value} was acknowledged, and is in the files", found.get(key));
             }
         }
         Ok(())
+    }
+
+    /// Whether a client of another history has replaced this value with that one. A restore takes such a write back, and an
+    /// older log brings it again.
+    fn was_replaced(&self, key: &str, value: &String, later: Option<&String>) -> bool {
+        self.mixed.iter().any(|writes| {
+            let values = writes.iter().filter(|(written, _)| written == key).map(|(_, value)| value.as_ref());
+            values.skip_while(|written| *written != Some(value)).any(|written| written == later)
+        })
     }
 }
 
@@ -134,5 +149,19 @@ mod tests {
         traces.extend(values_in(format!("..{}..", value(1)).as_bytes()));
         assert!(ledger.check_complete(&found, &traces).is_err() && ledger.check_consistent(&found, &traces).is_err());
         assert!(ledger.check_consistent(&State::from([("/k/old".to_owned(), value(1))]), &traces).is_ok());
+    }
+
+    #[test]
+    fn an_older_log_may_bring_back_only_a_later_write() {
+        let mut donor = Ledger::default();
+        donor.write("/k/0", Some(&value(1)));
+        donor.write("/k/0", Some(&value(2)));
+        let mut restored = donor.restored();
+        donor.write("/k/0", Some(&value(3)));
+        restored.mix_with(&donor);
+
+        let (found, traces) = (|number| State::from([("/k/0".to_owned(), value(number))]), Traces::from([value(2)]));
+        assert!(restored.check_complete(&found(3), &traces).is_ok());
+        assert!(restored.check_complete(&found(1), &traces).is_err());
     }
 }
