@@ -1,4 +1,4 @@
-"""Prints the dashboard for Grafana: `.ci/gates dashboard` compares it with crates/etcd-monitoring/src/alerts/dashboard.json."""
+"""Prints the dashboard for Grafana: `.ci/gates dashboard` compares it with crates/node/etcd-monitoring/src/alerts/dashboard.json."""
 
 import itertools
 

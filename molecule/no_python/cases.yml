@@ -115,7 +115,7 @@ cases:
       done
 
   - name: The executable as a module in the playbook's library directory
-    in_test_all: the tests in crates/quorum-etcd/tests/calls/ansible.rs
+    in_test_all: the tests in crates/app/quorum-etcd/tests/calls/ansible.rs
     playbook: "{{ bed_dir }}/plain.yml"
     prepare: |
       cd {{ bed_dir }}

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
 
-const TABLE: &str = "crates/etcd-objects/src/kubernetes.txt";
+const TABLE: &str = "crates/etcd/etcd-objects/src/kubernetes.txt";
 /// The minor versions of Kubernetes, the newest first. Older ones add the kinds and fields that were removed since.
 const MINORS: &[u8] = &[38, 37, 36, 35, 34, 33, 32, 31, 30, 29, 26, 17];
 const META: &str = "k8s.io/apimachinery/pkg/apis/meta/v1";

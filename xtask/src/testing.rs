@@ -75,11 +75,9 @@ fn always_runs(checkout: &Path, test: &str) -> Result<Option<bool>> {
     let (directories, ending, line) = if place.starts_with("molecule/") {
         (vec![checkout.join(place)], "yml", format!("name: {name}"))
     } else {
-        (
-            ["modules", "crates", "testbed"].map(|top| checkout.join(top).join(place)).to_vec(),
-            "rs",
-            format!("fn {name}("),
-        )
+        let layers = std::fs::read_dir(checkout.join("crates"))?.flatten().map(|layer| layer.path());
+        let parents = layers.chain([checkout.join("modules"), checkout.join("testbed")]);
+        (parents.map(|parent| parent.join(place)).collect(), "rs", format!("fn {name}("))
     };
     let mut paths = Vec::from_iter(Some(live.with_extension(ending)).filter(|path| path.is_file()));
     for directory in directories.iter().chain([&live]).filter(|directory| directory.is_dir()) {

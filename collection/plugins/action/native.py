@@ -32,7 +32,7 @@ BIN_DIR = os.path.join(PLUGINS, "plugin_utils", "_bin")
 PACKED = ".xz"  # The ending of the executables in a tarball.
 ANSWER_RC = 99  # The scripts end with it when they answer themselves; the executable ends with 0 or 1.
 
-# After a removal, the executable deletes the directory that is $c here: `uninstall` in crates/quorum-etcd knows its name.
+# After a removal, the executable deletes the directory that is $c here: `uninstall` in crates/app/quorum-etcd knows its name.
 COMMON = r"""
 [ ! -t 0 ] || { echo "@quorum.etcd terminal"; exit 99; };
 say() { cat >/dev/null; printf "@quorum.etcd %s\n" "$*"; exit 99; };
@@ -96,7 +96,7 @@ def is_mitogen(connection: object) -> bool:
 
 
 def command_line() -> dict[str, object]:
-    """How the user has started the run, so that messages suggest commands that can be pasted: `Invocation` in crates/etcd-advice."""
+    """How the user has started the run, so that messages suggest commands that can be pasted: `Invocation` in crates/base/etcd-advice."""
     inventories = list(context.CLIARGS.get("inventory") or ())
     # Without -i, Ansible puts the configured inventories there, which the next run finds by itself.
     if inventories == list(constants.DEFAULT_HOST_LIST or ()):

@@ -1,7 +1,7 @@
 # Copyright: the quorum.etcd contributors
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds what the user has given and a run might ignore: `Input` in crates/etcd-desired, which decides about it."""
+"""Finds what the user has given and a run might ignore: `Input` in crates/plan/etcd-desired, which decides about it."""
 # ansible-core has no type information.
 # mypy: disable-error-code="import-not-found, import-untyped", allow-subclassing-any
 from __future__ import annotations

@@ -12,7 +12,7 @@ use quorum_etcd::MODULES;
 use serde_json::Value;
 use std::path::PathBuf;
 
-const VARIABLES_SOURCE: &str = "crates/etcd-variables";
+const VARIABLES_SOURCE: &str = "crates/plan/etcd-variables";
 const END: &str = "<!-- End of the generated part. -->\n";
 
 /// Each file, with its generated part brought up to date. The text around that part is edited in the file.
@@ -21,9 +21,9 @@ pub(super) fn files() -> Result<Vec<(PathBuf, String)>> {
         ("variables", VARIABLES_SOURCE, sections(ROLES.iter().map(|role| (role.name, variables(role))))),
         ("modules", "the option tables in modules/", modules()),
         ("tags", "xtask/src/docs/tags.rs", tags()),
-        ("refusals", "crates/etcd-advice/src/code.rs", refusals()),
-        ("overrides", "crates/etcd-facts/src/force.rs", overrides()),
-        ("thresholds", "crates/etcd-monitoring/src/alerts/alerts.yml", thresholds()),
+        ("refusals", "crates/base/etcd-advice/src/code.rs", refusals()),
+        ("overrides", "crates/base/etcd-facts/src/force.rs", overrides()),
+        ("thresholds", "crates/node/etcd-monitoring/src/alerts/alerts.yml", thresholds()),
     ];
     let pages = pages.map(|(name, source, part)| (format!("docs/reference/{name}.md"), source, part));
     let readmes = ROLES.map(|role| (format!("roles/{}/README.md", role.name), VARIABLES_SOURCE, variables(&role)));
