@@ -30,7 +30,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             Kind::Path,
             &["The configuration file of the member on this host, if there is one. It names the disk to check."],
         )
-        .default(Default::Str(etcd_host::space::CONFIG_FILE)),
+        .default(Default::Str(etcd_local::space::CONFIG_FILE)),
         Opt::new(
             "disarm",
             Kind::List(&Kind::Str),

@@ -9,8 +9,9 @@ mod reference;
 mod variables;
 
 use crate::root;
-use ansible_protocol::{Entry, Kind, Object, Opt, stub};
+use ansible_protocol::{Entry, Kind, Opt, stub};
 use anyhow::{Context, Result, bail};
+use etcd_facts::Object;
 use etcd_monitoring::alerts;
 use etcd_variables::ROLES;
 use quorum_etcd::MODULES;

@@ -3,7 +3,7 @@
 
 use crate::{files, root};
 use anyhow::{Context, Result, bail};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use std::fs::read_to_string;
 use std::path::Path;
 

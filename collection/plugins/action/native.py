@@ -96,7 +96,7 @@ def is_mitogen(connection: object) -> bool:
 
 
 def command_line() -> dict[str, object]:
-    """How the user has started the run, so that messages suggest commands that can be pasted: `Invocation` in crates/base/etcd-advice."""
+    """How the user has started the run, so that messages suggest commands that can be pasted: `Invocation` in crates/base/etcd-errors."""
     inventories = list(context.CLIARGS.get("inventory") or ())
     # Without -i, Ansible puts the configured inventories there, which the next run finds by itself.
     if inventories == list(constants.DEFAULT_HOST_LIST or ()):

@@ -1,7 +1,7 @@
 # Copyright: the quorum.etcd contributors
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a suggested command needs to see the same hosts and variables as this play: `Invocation` in crates/base/etcd-advice."""
+"""What a suggested command needs to see the same hosts and variables as this play: `Invocation` in crates/base/etcd-errors."""
 # ansible-core has no type information.
 # mypy: disable-error-code="import-not-found, import-untyped", allow-subclassing-any
 from __future__ import annotations

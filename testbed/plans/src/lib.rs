@@ -1,7 +1,6 @@
 //! Only tests: plans from inventories and facts, through the modules `etcd_inventory` and `etcd_plan`.
 
-use ansible_protocol::Failure;
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
 use serde_json::Value;
 use std::collections::BTreeSet;
 

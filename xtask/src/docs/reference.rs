@@ -4,8 +4,7 @@ use super::markup::{markdown, table, with_playbook_names};
 use crate::root;
 use ansible_protocol::{Default, Opt};
 use anyhow::{Context, Result};
-use etcd_advice::Code;
-use etcd_facts::Force;
+use etcd_errors::{Code, Force};
 use etcd_variables::tags::BY_ROLE;
 use etcd_variables::{ROLES, Role, Unit};
 use quorum_etcd::MODULES;
@@ -21,8 +20,8 @@ pub(super) fn files() -> Result<Vec<(PathBuf, String)>> {
         ("variables", VARIABLES_SOURCE, sections(ROLES.iter().map(|role| (role.name, variables(role))))),
         ("modules", "the option tables in modules/", modules()),
         ("tags", "xtask/src/docs/tags.rs", tags()),
-        ("refusals", "crates/base/etcd-advice/src/code.rs", refusals()),
-        ("overrides", "crates/base/etcd-facts/src/force.rs", overrides()),
+        ("refusals", "crates/base/etcd-errors/src/code.rs", refusals()),
+        ("overrides", "crates/base/etcd-errors/src/force.rs", overrides()),
         ("thresholds", "crates/node/etcd-monitoring/src/alerts/alerts.yml", thresholds()),
     ];
     let pages = pages.map(|(name, source, part)| (format!("docs/reference/{name}.md"), source, part));

@@ -1,7 +1,10 @@
 //! Reads, checks and converts the arguments. All problems are reported together.
 
-use crate::table::{Context, Kind, ModuleSpec, Opt, Rule};
-use crate::{Failure, Masker, Object, coerce};
+use crate::coerce;
+use crate::table::{Kind, ModuleSpec, Opt, Rule};
+use etcd_errors::nearest;
+use etcd_errors::{Failure, Masker};
+use etcd_facts::{Context, Object};
 use itertools::Itertools;
 use serde_json::Value;
 
@@ -216,30 +219,6 @@ impl Check {
             }
         }
     }
-}
-
-/// The most similar known name for a mistyped one, if there is one.
-#[must_use]
-pub fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    known
-        .map(|candidate| (strsim::damerau_levenshtein(name, candidate), candidate))
-        .filter(|(distance, candidate)| {
-            *distance <= (name.len().max(candidate.len()) / 3).max(1)
-                || (name.len() > 3 && (candidate.starts_with(name) || name.starts_with(candidate)))
-        })
-        .min_by_key(|(distance, _)| *distance)
-        .map(|(_, candidate)| candidate)
-}
-
-/// The known name that differs from this one in a letter or two. One that continues the other was probably chosen on purpose.
-#[must_use]
-pub fn misspelt<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    known
-        .filter(|candidate| !candidate.starts_with(name) && !name.starts_with(candidate))
-        .map(|candidate| (strsim::damerau_levenshtein(name, candidate), candidate))
-        .filter(|(distance, _)| *distance <= if name.len() > 5 { 2 } else { 1 })
-        .min_by_key(|(distance, _)| *distance)
-        .map(|(_, candidate)| candidate)
 }
 
 #[cfg(test)]

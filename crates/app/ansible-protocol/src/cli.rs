@@ -2,9 +2,12 @@
 //! `quorum-etcd MODULE -`, with the arguments on standard input. Users can do both.
 
 use crate::task::{self, Prepare};
-use crate::{Entry, Failure, Fault, Masker, Object, Outcome, args, doc, read_arguments};
+use crate::{Entry, doc, read_arguments};
+use crate::{failure_result, success_result};
 use clap::error::ErrorKind as Usage;
 use clap::{Arg, Command, value_parser};
+use etcd_errors::{Failure, Fault, Masker};
+use etcd_facts::{Object, Outcome};
 use serde_json::Value;
 use std::ffi::{OsStr, OsString};
 use std::io::Write;
@@ -28,7 +31,7 @@ pub struct Hooks {
 pub fn main(executable: &'static str, version: &'static str, modules: &'static [Entry], hooks: Hooks) -> ExitCode {
     std::panic::set_hook(Box::new(|info| {
         // The panic decides the exit code.
-        let _ = print(panic_failure(&info.to_string()).into_object());
+        let _ = print(failure_result(panic_failure(&info.to_string())));
     }));
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let find = |name: &OsStr| modules.iter().find(|entry| name == entry.spec.name);
@@ -74,7 +77,7 @@ fn overview(executable: &'static str, version: &'static str, modules: &[Entry], 
         (Ok(_), _) => ExitCode::SUCCESS,
         (Err(error), Some(name)) if error.kind() == Usage::InvalidSubcommand => {
             let name = name.to_string_lossy();
-            let near = args::nearest(&name, modules.iter().map(|entry| entry.spec.name));
+            let near = etcd_errors::nearest(&name, modules.iter().map(|entry| entry.spec.name));
             let hint = near.map(|near| format!(", did you mean {near}?")).unwrap_or_default();
             usage(&command.error(Usage::InvalidSubcommand, format!("there is no module {name}{hint}")))
         }
@@ -111,7 +114,7 @@ fn run_words(entry: &Entry, version: &'static str, words: Vec<OsString>, modules
         task::drop_defaults_of_others(entry.spec, modules, &mut given);
         run(entry, given)
     });
-    let object = object.unwrap_or_else(Failure::into_object);
+    let object = object.unwrap_or_else(failure_result);
     let failed = object.contains_key("failed");
     let written = print(object);
     if failed { ExitCode::FAILURE } else { written }
@@ -153,7 +156,7 @@ fn run(entry: &Entry, given: Object) -> Result<Object, Failure> {
         // Its values become variables and are not printed. One that contains the password must stay as it is.
         *MASKER.lock().unwrap_or_else(PoisonError::into_inner) = None;
     }
-    let mut object = outcome.map_or_else(Failure::into_object, |outcome| outcome.into_object(context.diff));
+    let mut object = outcome.map_or_else(failure_result, |outcome| success_result(outcome, context.diff));
     if let Some(options) = invocation {
         object.insert("invocation".into(), serde_json::json!({ "module_args": options }));
     }

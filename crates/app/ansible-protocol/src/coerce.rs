@@ -2,6 +2,7 @@
 //! up to 2.18.
 
 use crate::table::Kind;
+use etcd_facts::boolean;
 use serde_json::Value;
 
 /// Why a value cannot be converted.
@@ -96,25 +97,6 @@ fn to_bool(value: Value) -> Result<Value, WrongType> {
     boolean(&value).map(Value::Bool).ok_or_else(|| wrong_type("a bool", &value))
 }
 
-/// A boolean like `AnsibleModule` reads it: also `yes`, `"True"`, `1` and so on.
-#[must_use]
-pub fn boolean(value: &Value) -> Option<bool> {
-    match value {
-        Value::Bool(yes) => Some(*yes),
-        Value::Number(number) => match number.as_f64() {
-            Some(1.0) => Some(true),
-            Some(0.0) => Some(false),
-            _ => None,
-        },
-        Value::String(text) => match text.trim().to_ascii_lowercase().as_str() {
-            "y" | "yes" | "on" | "1" | "true" | "t" | "1.0" => Some(true),
-            "n" | "no" | "off" | "0" | "false" | "f" | "0.0" => Some(false),
-            _ => None,
-        },
-        _ => None,
-    }
-}
-
 fn to_dict(value: Value) -> Result<Value, WrongType> {
     match value {
         Value::Object(_) => Ok(value),
@@ -128,7 +110,7 @@ fn to_dict(value: Value) -> Result<Value, WrongType> {
                 let (key, entry) = pair.split_once('=').ok_or_else(|| wrong_type("a dict", &value))?;
                 Ok((key.trim().to_owned(), Value::from(entry.trim())))
             })
-            .collect::<Result<crate::Object, WrongType>>()
+            .collect::<Result<etcd_facts::Object, WrongType>>()
             .map(Value::Object),
         other => Err(wrong_type("a dict", &other)),
     }

@@ -1,7 +1,7 @@
 //! Ansible's JSON module protocol for native executables.
 //!
 //! A module is a [`ModuleSpec`] (its option table and documentation), a typed parameter struct, and a function from
-//! these parameters to an [`Outcome`] or a [`Failure`]. The table is the source of validation, conversion, `--help`,
+//! these parameters to an outcome or a failure. The table is the source of validation, conversion, `--help`,
 //! and the generated Python stubs for `ansible-doc` and the linters.
 //!
 //! The protocol: one JSON object with the arguments as input (a file named by `argv[1]`, or standard input for `-`), one JSON
@@ -11,21 +11,15 @@
 mod args;
 /// The command line.
 mod cli;
-/// The time, also in the format of file names.
-pub mod clock;
 /// Converts single values like `AnsibleModule`.
 mod coerce;
 /// Documentation for users.
 pub mod doc;
-/// Lists of names in messages.
-mod listing;
-/// Masks secrets in the output.
-mod mask;
 /// Converts checked options to typed parameters.
 mod params;
 /// What a module would change.
 mod preview;
-/// The results of modules.
+/// The JSON that a module prints.
 mod result;
 /// Documentation for Ansible's tools.
 pub mod stub;
@@ -36,16 +30,9 @@ mod task;
 /// JSON as YAML.
 mod yaml;
 
-pub use args::{Arguments, misspelt, nearest, read_arguments};
+pub use args::{Arguments, read_arguments};
 pub use cli::{Hooks, main, module_of};
-pub use coerce::boolean;
 pub use doc::paragraphs;
-pub use listing::{grouped, listed};
-pub use mask::Masker;
-pub use preview::Preview;
-pub use result::{Diff, ErrorKind, Failure, Fault, Outcome};
-pub use table::{Context, Default, Entry, Fragment, Kind, Module, ModuleSpec, Opt, Ret, Rule, Support};
+pub use result::{failure_result, success_result};
+pub use table::{Default, Entry, Fragment, Kind, Module, ModuleSpec, Opt, Ret, Rule, Support};
 pub use task::Prepare;
-
-/// The JSON object type of arguments and results.
-pub type Object = serde_json::Map<String, serde_json::Value>;

@@ -1,6 +1,8 @@
 //! Converts checked options to a module's typed parameters.
 
-use crate::{Failure, ModuleSpec, Object};
+use crate::ModuleSpec;
+use etcd_errors::Failure;
+use etcd_facts::Object;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 

@@ -1,16 +1,10 @@
 //! What a module would change, for other modules.
 
-use crate::{Failure, Masker, ModuleSpec, Object, read_arguments};
+use crate::{ModuleSpec, read_arguments};
+use etcd_errors::{Failure, Masker};
+use etcd_facts::Object;
+use etcd_facts::Preview;
 use serde::de::DeserializeOwned;
-
-/// What a module would change.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Preview {
-    /// Descriptions of the changes. Empty if there is nothing to do.
-    pub changes: Vec<String>,
-    /// The warnings of the module.
-    pub warnings: Vec<String>,
-}
 
 impl ModuleSpec {
     /// Checks options against this table, and converts them to parameters. The masker knows their secrets.

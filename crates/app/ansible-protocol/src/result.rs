@@ -1,250 +1,34 @@
-//! Outcomes and failures, and their JSON.
+//! The JSON that a module prints.
 
-use crate::Object;
-use itertools::Itertools;
-use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use etcd_errors::Failure;
+use etcd_facts::{Object, Outcome};
+use serde_json::json;
 
-/// The kind of a failure. Playbooks may test `error.kind`; the set is closed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
-#[serde(rename_all = "snake_case")]
-#[display(rename_all = "snake_case")]
-pub enum ErrorKind {
-    /// No endpoint answered.
-    Unreachable,
-    /// Wrong certificates: unknown authority, expired, wrong name, or none.
-    Tls,
-    /// Wrong user or password, or missing permissions.
-    Auth,
-    /// The cluster answers, but has no leader.
-    NoLeader,
-    /// The change could cost the cluster its quorum.
-    QuorumRisk,
-    /// The current state contradicts the request.
-    Conflict,
-    /// The version of etcd does not allow it.
-    VersionGate,
-    /// The options are wrong.
-    InvalidOption,
-    /// The host's files, processes or permissions prevent it.
-    Io,
-    /// It took too long.
-    Timeout,
-    /// A bug of the module itself.
-    Internal,
+/// The result of a module that has failed.
+#[must_use]
+pub fn failure_result(failure: Failure) -> Object {
+    let mut object = *failure.details;
+    object.insert("failed".into(), true.into());
+    object.entry("changed").or_insert(false.into());
+    object.insert("msg".into(), failure.msg.into());
+    object.insert("error".into(), json!({ "kind": failure.kind }));
+    with_warnings(object, failure.warnings)
 }
 
-/// The kinds that need only a message. The others are refusals, which the collection makes from a code.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "ErrorKind describes them")]
-pub enum Fault {
-    Unreachable,
-    Tls,
-    Auth,
-    NoLeader,
-    InvalidOption,
-    Io,
-    Timeout,
-    Internal,
+/// The result of a module that has succeeded.
+#[must_use]
+pub fn success_result(outcome: Outcome, with_diff: bool) -> Object {
+    let mut object = outcome.values;
+    object.insert("changed".into(), outcome.changed.into());
+    if with_diff && !outcome.diff.is_empty() {
+        object.insert("diff".into(), json!(outcome.diff));
+    }
+    with_warnings(object, outcome.warnings)
 }
 
-impl From<Fault> for ErrorKind {
-    fn from(fault: Fault) -> Self {
-        match fault {
-            Fault::Unreachable => Self::Unreachable,
-            Fault::Tls => Self::Tls,
-            Fault::Auth => Self::Auth,
-            Fault::NoLeader => Self::NoLeader,
-            Fault::InvalidOption => Self::InvalidOption,
-            Fault::Io => Self::Io,
-            Fault::Timeout => Self::Timeout,
-            Fault::Internal => Self::Internal,
-        }
+fn with_warnings(mut object: Object, warnings: Vec<String>) -> Object {
+    if !warnings.is_empty() {
+        object.insert("warnings".into(), warnings.into());
     }
-}
-
-/// A failure as the user sees it: one sentence that names the thing, the cause and the next step.
-#[derive(Clone, Debug, derive_more::Display)]
-#[display("{msg}")]
-pub struct Failure {
-    /// Its kind.
-    pub kind: ErrorKind,
-    /// The message.
-    pub msg: String,
-    /// The code of its first refusal.
-    pub code: Option<String>,
-    /// Its problems alone, if the message also speaks of the run.
-    pub cause: Option<String>,
-    /// Further values of the result, such as the observed members.
-    pub details: Box<Object>,
-    /// Warnings from before the failure.
-    pub warnings: Vec<String>,
-}
-
-impl Failure {
-    /// A failure of this kind with this message.
-    pub fn new(fault: Fault, msg: impl Into<String>) -> Self {
-        let (kind, msg) = (fault.into(), msg.into());
-        Self { kind, msg, code: None, cause: None, details: Box::default(), warnings: Vec::new() }
-    }
-
-    /// One failure with the messages of all. Its kind and details are those of the first that `decides`, or else of the last.
-    pub fn joined(failures: Vec<Self>, decides: impl Fn(ErrorKind) -> bool) -> Self {
-        let msg = failures.iter().map(|failure| failure.msg.as_str()).join("; ");
-        match failures.into_iter().reduce(|first, next| if decides(first.kind) { first } else { next }) {
-            Some(decisive) => Self { msg, ..decisive },
-            None => Self::new(Fault::Unreachable, msg),
-        }
-    }
-
-    /// Wrong options.
-    pub fn invalid_option(msg: impl Into<String>) -> Self {
-        Self::new(Fault::InvalidOption, msg)
-    }
-
-    /// An error of the host's files, processes or permissions: `cannot {what}: {error}`.
-    pub fn io(what: impl std::fmt::Display, error: impl std::fmt::Display) -> Self {
-        Self::new(Fault::Io, format!("cannot {what}: {error}"))
-    }
-
-    /// Adds a value to the result.
-    #[must_use]
-    pub fn with(mut self, name: &str, value: impl Serialize) -> Self {
-        let value = serde_json::to_value(value).unwrap_or_else(|error| error.to_string().into());
-        self.details.insert(name.into(), value);
-        self
-    }
-
-    /// Adds each field of a struct to the result.
-    #[must_use]
-    pub fn with_fields(mut self, fields: impl Serialize) -> Self {
-        self.details.extend(object(fields));
-        self
-    }
-
-    /// Adds the problems that the message lists.
-    #[must_use]
-    pub fn with_problems(self, problems: Vec<String>) -> Self {
-        Self { cause: Some(problems.join("; ")), ..self }.with("problems", problems)
-    }
-
-    /// Puts `context: ` before the sentence.
-    #[must_use]
-    pub fn context(mut self, context: impl std::fmt::Display) -> Self {
-        self.msg = format!("{context}: {}", self.msg);
-        self
-    }
-
-    /// Whether the cause may be temporary, as during an election.
-    #[must_use]
-    pub fn is_passing(&self) -> bool {
-        matches!(self.kind, ErrorKind::NoLeader | ErrorKind::Unreachable | ErrorKind::Timeout)
-    }
-
-    /// The JSON object to print.
-    #[must_use]
-    pub fn into_object(self) -> Object {
-        let mut object = *self.details;
-        object.insert("failed".into(), true.into());
-        object.insert("changed".into(), object.get("changed").cloned().unwrap_or_else(|| false.into()));
-        object.insert("msg".into(), self.msg.into());
-        object.insert("error".into(), json!({ "kind": self.kind }));
-        if !self.warnings.is_empty() {
-            object.insert("warnings".into(), self.warnings.into());
-        }
-        object
-    }
-}
-
-impl std::error::Error for Failure {}
-
-/// The fields of a struct.
-fn object(fields: impl Serialize) -> Object {
-    match serde_json::to_value(fields) {
-        Ok(Value::Object(object)) => object,
-        _ => Object::new(),
-    }
-}
-
-/// A difference: Ansible makes the unified diff from both texts.
-#[derive(Clone, Debug, Serialize, PartialEq, Eq)]
-pub struct Diff {
-    /// The current content.
-    pub before: String,
-    /// The new content.
-    pub after: String,
-    /// The name of the current content, usually a path.
-    pub before_header: String,
-    /// The name of the new content.
-    pub after_header: String,
-}
-
-impl Diff {
-    /// A difference without a new name.
-    pub fn of(name: impl Into<String>, before: impl Into<String>, after: impl Into<String>) -> Self {
-        let name = name.into();
-        Self { before: before.into(), after: after.into(), before_header: name.clone(), after_header: name }
-    }
-}
-
-/// What a module changed, or in check mode would change.
-#[derive(Clone, Debug, Default)]
-pub struct Outcome {
-    /// Whether anything changed.
-    pub changed: bool,
-    /// The named results.
-    pub values: Object,
-    /// The differences; omitted from the result without diff mode.
-    pub diff: Vec<Diff>,
-    /// Warnings for the user.
-    pub warnings: Vec<String>,
-}
-
-impl Outcome {
-    /// Adds the changes and warnings of a part of the work, without its values.
-    pub fn add(&mut self, part: Self) {
-        self.changed |= part.changed;
-        self.diff.extend(part.diff);
-        self.warnings.extend(part.warnings);
-    }
-
-    /// An outcome without results.
-    #[must_use]
-    pub fn new(changed: bool) -> Self {
-        Self { changed, ..Self::default() }
-    }
-
-    /// Adds a value to the result.
-    #[must_use]
-    pub fn with(mut self, name: &str, value: impl Serialize) -> Self {
-        let value = serde_json::to_value(value).unwrap_or_else(|error| error.to_string().into());
-        self.values.insert(name.into(), value);
-        self
-    }
-
-    /// Adds each field of a struct to the result.
-    #[must_use]
-    pub fn with_fields(mut self, fields: impl Serialize) -> Self {
-        self.values.extend(object(fields));
-        self
-    }
-
-    /// Adds a remark for the user.
-    pub fn warn(&mut self, warning: impl Into<String>) {
-        self.warnings.push(warning.into());
-    }
-
-    /// The JSON object to print.
-    #[must_use]
-    pub fn into_object(self, with_diff: bool) -> Object {
-        let mut object = self.values;
-        object.insert("changed".into(), self.changed.into());
-        if with_diff && !self.diff.is_empty() {
-            object.insert("diff".into(), json!(self.diff));
-        }
-        if !self.warnings.is_empty() {
-            object.insert("warnings".into(), Value::from(self.warnings));
-        }
-        object
-    }
+    object
 }

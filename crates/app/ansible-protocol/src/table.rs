@@ -1,6 +1,7 @@
 //! Option tables: the source of a module's validation, documentation and stub.
 
-use crate::{Failure, Object, Outcome};
+use etcd_errors::Failure;
+use etcd_facts::{Context, Object, Outcome};
 use serde::de::DeserializeOwned;
 
 /// The type of an option, in Ansible's terms.
@@ -314,21 +315,6 @@ impl ModuleSpec {
     }
 }
 
-/// The modes of a call.
-#[derive(Clone, Debug, std::default::Default)]
-pub struct Context {
-    /// Check mode: predict changes without writing anything.
-    pub check_mode: bool,
-    /// Diff mode: return differences.
-    pub diff: bool,
-    /// The number of `-v`.
-    pub verbosity: u8,
-    /// The strategy of the play, such as `ansible.builtin.linear`; empty if unknown.
-    pub strategy: String,
-    /// Whether a lookup calls the module. Its values are then not masked.
-    pub is_lookup: bool,
-}
-
 /// A module: typed parameters, and a function.
 pub trait Module {
     /// The parameters, which match the option table.
@@ -363,11 +349,14 @@ macro_rules! module {
             const SPEC: $crate::ModuleSpec = $spec;
 
             // The trait's default would be compiled again in each executable that calls the module.
-            fn params(options: $crate::Object) -> Result<$params, $crate::Failure> {
+            fn params(options: ::etcd_facts::Object) -> Result<$params, ::etcd_errors::Failure> {
                 Self::SPEC.convert(options)
             }
 
-            fn run(params: $params, context: &$crate::Context) -> Result<$crate::Outcome, $crate::Failure> {
+            fn run(
+                params: $params,
+                context: &::etcd_facts::Context,
+            ) -> Result<::etcd_facts::Outcome, ::etcd_errors::Failure> {
                 $run(params, context)
             }
         }

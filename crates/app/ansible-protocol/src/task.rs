@@ -1,6 +1,7 @@
 //! What depends on the task that calls a module: the defaults of its action group, which the action plugin reports.
 
-use crate::{Entry, ModuleSpec, Object};
+use crate::{Entry, ModuleSpec};
+use etcd_facts::Object;
 use serde_json::Value;
 
 /// Gets the module and its arguments, including those that start with `_ansible_`, before the module runs.

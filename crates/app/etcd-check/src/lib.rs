@@ -6,10 +6,10 @@
 //! compare, because the host is about to create or join a cluster.
 
 use clap::{Arg, Command, value_parser};
-use etcd_advice::Playbook;
 use etcd_config::file;
-use etcd_host::datadir;
+use etcd_errors::Playbook;
 use etcd_host::own::{self, Contradiction, MARK};
+use etcd_local::datadir;
 use std::ffi::OsString;
 use std::io::Write;
 use std::path::{Path, PathBuf};

@@ -2,9 +2,8 @@
 
 use crate::flags::SourceFlags;
 use crate::run::Run;
-use ansible_protocol::Failure;
-use etcd_advice::{Command, refused};
 use etcd_backup_program::Config;
+use etcd_errors::{Command, Failure, refused};
 use etcd_facts::backup::Index;
 use etcd_facts::changes::{Changes, Query};
 use etcd_lineage::recording::Target;

@@ -24,7 +24,7 @@ mod scratch;
 use ansible_protocol::Entry;
 use clap::{CommandFactory, FromArgMatches, Parser};
 use commands::Command;
-use etcd_advice::Invocation;
+use etcd_errors::Invocation;
 use flags::ClusterFlags;
 use output::{Format, Stop};
 use run::Run;

@@ -4,8 +4,7 @@ use crate::backups::Backups;
 use crate::flags::SourceFlags;
 use crate::run::Run;
 use crate::scratch::Scratch;
-use ansible_protocol::Failure;
-use etcd_advice::{quoted, refused};
+use etcd_errors::{Failure, quoted, refused};
 use etcd_facts::KeySelection;
 use etcd_facts::backup::Form;
 use etcd_facts::location::Location;
@@ -177,7 +176,7 @@ fn settings(run: &Run, flags: &SourceFlags) -> Result<Settings, Failure> {
 /// The database of a data directory, or of a directory within one.
 fn database_in(path: &Path) -> Result<Option<PathBuf>, Failure> {
     for database in ["member/snap/db", "snap/db", "db"].map(|name| path.join(name)) {
-        let found = etcd_host::files::existing(database.metadata());
+        let found = etcd_os::files::existing(database.metadata());
         let found = found.or_else(|error| {
             if path.is_dir() { Err(Failure::io(format_args!("read {}", path.display()), error)) } else { Ok(None) }
         })?;

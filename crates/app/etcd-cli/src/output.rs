@@ -4,10 +4,10 @@
 /// The line that shows long work.
 mod progress;
 
-use ansible_protocol::Failure;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use clap::ValueEnum;
+use etcd_errors::Failure;
 use etcd_report::text::with_heading;
 use progress::ProgressLine;
 use serde::Serialize;

@@ -1,7 +1,7 @@
 //! How a snapshot that a command has written becomes a cluster again.
 
-use etcd_advice::quoted;
 use etcd_database::{SavedMember, read_file, read_members};
+use etcd_errors::quoted;
 use itertools::Itertools;
 use std::path::Path;
 

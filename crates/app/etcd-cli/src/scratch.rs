@@ -1,7 +1,7 @@
 //! The directory for temporary files. They have all keys of a cluster, so only its owner can enter it, and a signal removes it too.
 
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_host::temporary::Directory;
+use etcd_errors::{ErrorKind, Failure};
+use etcd_os::temporary::Directory;
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 

@@ -3,11 +3,10 @@
 use crate::findings;
 use crate::memory::Memory;
 use crate::settings::Settings;
-use ansible_protocol::clock;
 use etcd_facts::recorder::STALE_SECONDS;
-use etcd_facts::{AlarmKind, AuthState, Backups, Facts, Job, Live};
-use etcd_host::exposition::{family, gauge};
-use etcd_host::space;
+use etcd_facts::{AlarmKind, AuthState, Backups, Facts, Job, Live, clock};
+use etcd_local::space;
+use etcd_os::exposition::{family, gauge};
 use std::fmt::Display;
 
 /// The file's content.

@@ -10,9 +10,10 @@ mod memory;
 /// The configuration file.
 mod settings;
 
-use ansible_protocol::{Failure, clock};
 use clap::{Arg, Command, value_parser};
-use etcd_host::files::write_public;
+use etcd_errors::Failure;
+use etcd_facts::clock;
+use etcd_os::files::write_public;
 use memory::Memory;
 use settings::{Extent, Settings};
 use std::ffi::OsString;

@@ -1,9 +1,9 @@
 //! What a run cannot observe by itself: since when members have been learners, and the results of the checks that run less often.
 
 use crate::settings::{Extent, Settings};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::{Fact, Facts, Hashes};
-use etcd_host::files::{recorded, write_public};
+use etcd_os::files::{recorded, write_public};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -1,10 +1,10 @@
 //! `/etc/etcd/metrics.json`. Runs of role `etcd` keep those keys up to date that follow from the inventory.
 
-use ansible_protocol::{Failure, Object};
-use etcd_facts::{Facts, Job, JobMember};
+use etcd_errors::Failure;
+use etcd_facts::{Facts, Job, JobMember, Object};
 use etcd_host::access::read_settings;
-use etcd_host::files::existing;
 use etcd_observed::info;
+use etcd_os::files::existing;
 use etcd_pki::ca::{Expiry, expiry};
 use serde::Deserialize;
 use serde_json::json;

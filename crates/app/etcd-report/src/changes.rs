@@ -1,7 +1,7 @@
 //! The history of keys and the largest deletions, as tables.
 
 use crate::text::columns;
-use etcd_advice::{Command, Setting};
+use etcd_errors::{Command, Setting};
 use etcd_facts::KeySelection;
 use etcd_facts::changes::{Basis, Changes, Deletion, Event, Interval, Query, Scope};
 use jiff::Timestamp;

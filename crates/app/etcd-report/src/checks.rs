@@ -1,6 +1,6 @@
 //! The names of the checks of health. They are the codes of findings, so a released variant keeps its name.
 
-use ansible_protocol::grouped;
+use etcd_errors::grouped;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 

@@ -23,11 +23,12 @@ mod units;
 /// Stored values and credentials in the log.
 mod values;
 
-use ansible_protocol::{Context, Failure, Object, Outcome, clock};
 use archive::Archive;
+use etcd_errors::Failure;
+use etcd_facts::{Context, Object, Outcome, clock};
 use etcd_host::facts::installer;
-use etcd_host::files::write_atomic;
-use etcd_host::systemd::{self, Unit};
+use etcd_os::files::write_atomic;
+use etcd_os::systemd::{self, Unit};
 use secrets::Secrets;
 use serde::Deserialize;
 use serde_json::Value;
@@ -85,8 +86,9 @@ pub fn shared_log(journal: &str, passwords: &[&str]) -> String {
 /// Reads the host. A part that cannot be read has the reason in its file.
 fn collect(params: &Params, passwords: &[&str]) -> Result<Outcome, Failure> {
     let failed = |error| Failure::io("compress the files", error);
-    let theirs = installer::unit_of(params.data_dir.as_ref()).filter(|_| params.unit == etcd_supervisor::USUAL_UNIT);
-    let supervisor = etcd_supervisor::select(theirs.as_ref().unwrap_or(&params.unit), None);
+    let theirs =
+        installer::unit_of(params.data_dir.as_ref()).filter(|_| params.unit == etcd_host::supervisor::USUAL_UNIT);
+    let supervisor = etcd_host::supervisor::select(theirs.as_ref().unwrap_or(&params.unit), None);
     let (name, state) = (supervisor.unit(), supervisor.state().ok());
     let unit = systemd::show(name).unwrap_or_else(|failure| Unit::unknown(name, failure));
     let secrets = Secrets::new(passwords);

@@ -3,7 +3,8 @@
 use crate::status::{HEADING, Status};
 use crate::text::{Finding, Urgency};
 use crate::usage::Usage;
-use ansible_protocol::{Failure, Fault, clock};
+use etcd_errors::{Failure, Fault};
+use etcd_facts::clock;
 use minijinja::Environment;
 use minijinja::value::Serde;
 use serde_json::{Value, json};

@@ -2,8 +2,8 @@
 
 use crate::plan::Run;
 use crate::request::Request;
-use etcd_advice::{Invocation, Playbook};
-use etcd_host::programs::quoted;
+use etcd_errors::{Invocation, Playbook};
+use etcd_os::programs::quoted;
 use std::ffi::OsStr;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};

@@ -4,7 +4,7 @@
 //! only use that.
 
 use crate::address;
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use etcd_variables::{default_of, named};
 use itertools::Itertools;
 use serde_json::Value;

@@ -5,7 +5,7 @@ use crate::interrupts::Interrupts;
 use crate::plan::{Plan, Run, plan};
 use crate::request::Request;
 use crate::{Action, INTERRUPTED, REFUSED, address, complain, inventory, report, say};
-use etcd_advice::Playbook;
+use etcd_errors::Playbook;
 use nix::errno::Errno;
 use serde_json::Value;
 use std::io::{IsTerminal, Write};

@@ -1,8 +1,9 @@
 //! The module `etcd_inventory` with the options of release 0.1, in which it also planned. They are deprecated: this file translates
 //! them to calls of `etcd_plan`, and the results back. Neither module knows about it.
 
-use ansible_protocol::{Context, Default, Entry, Failure, Kind, Module, ModuleSpec, Object, Opt, Outcome, Ret, Rule};
-use etcd_advice::refused;
+use ansible_protocol::{Default, Entry, Kind, Module, ModuleSpec, Opt, Ret, Rule};
+use etcd_errors::{Failure, refused};
+use etcd_facts::{Context, Object, Outcome};
 use etcd_modules::{EtcdInventory, EtcdPlan};
 use serde_json::{Value, json};
 

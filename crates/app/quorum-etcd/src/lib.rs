@@ -3,7 +3,10 @@
 /// The deprecated options of `etcd_inventory`.
 mod deprecated;
 
-use ansible_protocol::Entry;
+use ansible_protocol::{Entry, ModuleSpec};
+use etcd_errors::Invocation;
+use etcd_facts::Object;
+use serde::Deserialize;
 
 /// The table the executable dispatches on, in the order of the names.
 pub const MODULES: &[Entry] = &[
@@ -40,3 +43,14 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_modules::EtcdStorage>(),
     Entry::of::<etcd_modules::EtcdUsage>(),
 ];
+
+/// How the run of a task was started. The action plugin reports that; a call by hand does not.
+#[must_use]
+pub fn invocation_of_task(module: &ModuleSpec, given: &Object) -> Invocation {
+    let reported = given.get("_ansible_command_line").and_then(|value| Invocation::deserialize(value).ok());
+    let run = reported.unwrap_or_else(Invocation::unknown);
+    let options: Vec<_> = module.all_options().map(|option| option.name).collect();
+    let is_outside_of_roles = given.get("_ansible_in_role").is_some_and(|in_role| in_role == false);
+    // Clusters come from an inventory, and so from variables.
+    if is_outside_of_roles && !options.contains(&"clusters") { Invocation { options, ..run } } else { run }
+}

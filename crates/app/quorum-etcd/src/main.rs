@@ -1,9 +1,9 @@
 //! The multi-call executable: dispatches on the name of the module, script or program; all else is the command line.
 //! After the last module of a removal, it deletes itself.
 
-use etcd_advice::Invocation;
-use etcd_host::signals;
-use quorum_etcd::MODULES;
+use etcd_errors::Invocation;
+use etcd_os::signals;
+use quorum_etcd::{MODULES, invocation_of_task};
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 use std::process::ExitCode;
@@ -47,7 +47,7 @@ fn run(name: Option<&str>, words: impl Iterator<Item = OsString>) -> ExitCode {
             let hooks = ansible_protocol::Hooks {
                 // The job that defragments is a module with a file of settings.
                 read_file: etcd_host::access::read_settings,
-                prepare: |module, given| Invocation::of_task(module, given).set(),
+                prepare: |module, given| invocation_of_task(module, given).set(),
             };
             let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), MODULES, hooks);
             if std::env::var_os("QUORUM_ETCD_UNINSTALL").is_some() {

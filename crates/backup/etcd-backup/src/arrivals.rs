@@ -5,8 +5,8 @@
 
 use crate::config::Config;
 use crate::status::{Failed, seconds};
-use ansible_protocol::clock;
 use etcd_facts::backup::{Backup, Copied};
+use etcd_facts::clock;
 use etcd_stores::Destination;
 use std::sync::mpsc;
 use std::thread;

@@ -3,12 +3,12 @@
 use crate::config::Config;
 use crate::expiry::{self, Notes};
 use crate::keys;
-use ansible_protocol::{Failure, Fault, clock};
-use etcd_advice::Setting;
 use etcd_cluster::{block_on, quota, view};
-use etcd_host::space::{self, FileSystem, WAL_RESERVE};
+use etcd_errors::{Failure, Fault, Setting};
+use etcd_facts::clock;
 use etcd_lineage::Retention;
 use etcd_lineage::series::Series;
+use etcd_local::space::{self, FileSystem, WAL_RESERVE};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
@@ -118,7 +118,7 @@ struct Stock<'a> {
 
 impl<'a> Stock<'a> {
     fn read(dir: &'a Path, series: &'a Series) -> Option<Self> {
-        let names = etcd_host::disk::file_names(dir).unwrap_or_default();
+        let names = etcd_local::disk::file_names(dir).unwrap_or_default();
         let entries = series.with_markers(names.iter().map(String::as_str), Series::entry);
         let newest = entries.iter().filter(|entry| !entry.is_ahead(clock::now()) && !entry.is_marker()).max();
         let older = newest.map(|newest| newest_only(1).expired(&entries, &newest.name, clock::now()));

@@ -3,9 +3,10 @@
 use crate::destinations::retention_of;
 use crate::direct::Given;
 use crate::reports::Reports;
-use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Support, read_arguments};
-use etcd_advice::Setting;
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Rule, Support, read_arguments};
 use etcd_cluster::connection::Connection;
+use etcd_errors::{Failure, Setting};
+use etcd_facts::Object;
 use etcd_host::running;
 use etcd_lineage::Retention;
 use etcd_lineage::series::Series;

@@ -4,12 +4,12 @@
 use crate::cluster::Mine;
 use crate::config::Config;
 use crate::{record, take};
-use ansible_protocol::{Failure, clock};
-use etcd_advice::refused;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::{ClusterView, MemberView};
+use etcd_errors::{Failure, refused};
 use etcd_facts::backup::Backup;
+use etcd_facts::clock;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_recorder::Recorder;
 use etcd_stores::{Credentials, check_recipients};

@@ -3,10 +3,10 @@
 use crate::config::Config;
 use crate::status::backup_status;
 use etcd_facts::backup::Backup;
-use etcd_host::disk::file_names;
 use etcd_lineage::recording::{self, Piece, Timeline};
 use etcd_lineage::series::{Entry, Series};
 use etcd_lineage::{Saved, ended};
+use etcd_local::disk::file_names;
 
 /// For each place with such a history, its last file. Destinations are as the last backup saw them.
 pub(crate) fn ended_histories(config: &Config) -> Vec<String> {
@@ -21,7 +21,7 @@ pub(crate) fn ended_histories(config: &Config) -> Vec<String> {
 
 fn last_snapshot(config: &Config, last: &Backup) -> Option<String> {
     let entries = local_entries(config, last)?;
-    let newest = entries.iter().filter(|entry| !entry.is_ahead(ansible_protocol::clock::now())).max()?;
+    let newest = entries.iter().filter(|entry| !entry.is_ahead(etcd_facts::clock::now())).max()?;
     Some(config.dir.join(&ended::last_snapshot(&entries, &newest.name)?.name).display().to_string())
 }
 
@@ -44,6 +44,6 @@ pub(crate) fn needs_witness(config: &Config, last: &Backup) -> bool {
 
 /// The host's snapshots and markers with the cluster ID of a backup.
 fn local_entries(config: &Config, backup: &Backup) -> Option<Vec<Entry>> {
-    let series = config.series(etcd_cluster::membership::parse_id(&backup.cluster_id)?);
+    let series = config.series(etcd_facts::parse_id(&backup.cluster_id)?);
     Some(series.with_markers(file_names(&config.dir).ok()?.iter().map(String::as_str), Series::entry))
 }

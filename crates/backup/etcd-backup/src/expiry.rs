@@ -2,10 +2,10 @@
 
 use crate::stored;
 use crate::taken::Taken;
-use ansible_protocol::clock;
-use etcd_host::disk::file_names;
+use etcd_facts::clock;
 use etcd_lineage::Retention;
 use etcd_lineage::series::{Entry, Series};
+use etcd_local::disk::file_names;
 use std::path::Path;
 
 /// What a backup has to tell besides its copies.

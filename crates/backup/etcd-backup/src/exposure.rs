@@ -1,7 +1,6 @@
 //! Refuses to send unencrypted copies off the host unasked. A snapshot has every secret of its cluster.
 
-use ansible_protocol::Failure;
-use etcd_advice::refused;
+use etcd_errors::{Failure, refused};
 use etcd_stores::{Destination, Place};
 use serde_json::Value;
 

@@ -1,13 +1,13 @@
 //! The keys through which the members agree on a backup.
 
 use crate::config::Config;
-use ansible_protocol::Failure;
-use ansible_protocol::clock;
 use etcd_client::{Client, GetOptions};
 use etcd_cluster::block_on;
 use etcd_cluster::claim::{self, BACKUPS};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
+use etcd_errors::Failure;
+use etcd_facts::clock;
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use std::time::Duration;

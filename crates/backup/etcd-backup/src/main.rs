@@ -3,6 +3,6 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    etcd_host::signals::watch();
+    etcd_os::signals::watch();
     etcd_backup_program::main(std::env::args_os().skip(1))
 }

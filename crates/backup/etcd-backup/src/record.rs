@@ -9,10 +9,11 @@ use crate::config::{Config, NAME};
 use crate::destinations::is_no_copy;
 use crate::reports::Reports;
 use crate::status;
-use ansible_protocol::{Failure, clock};
 use etcd_cluster::connection::Connection;
+use etcd_errors::Failure;
+use etcd_facts::clock;
 use etcd_facts::recorder::RecorderStatus;
-use etcd_host::process::file_id;
+use etcd_os::process::file_id;
 use etcd_recorder::{Recorder, Secrets, Settings};
 use etcd_stores::{Credentials, Destination};
 use signal_hook::consts::{SIGINT, SIGTERM};
@@ -88,7 +89,7 @@ pub(crate) fn supervise(
         signal_hook::flag::register(signal, Arc::clone(&is_stopped))
             .map_err(|error| Failure::io("handle signals", error))?;
     }
-    etcd_host::signals::leave_stop_to_caller();
+    etcd_os::signals::leave_stop_to_caller();
 
     loop {
         if is_stopped.load(Ordering::Relaxed) {

@@ -1,9 +1,8 @@
 //! Where runs report their results. This is read from the configuration without checking the rest of it, so that a run can also report
 //! that its configuration is wrong.
 
-use ansible_protocol::Object;
-use etcd_facts::Job;
 use etcd_facts::recorder::RECORDER_STATUS;
+use etcd_facts::{Job, Object};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 

@@ -3,13 +3,13 @@
 use crate::config::Config;
 use crate::ended::ended_histories;
 use crate::reports::{Files, Reports};
-use ansible_protocol::Failure;
-use ansible_protocol::clock;
+use etcd_errors::Failure;
 use etcd_facts::backup::{Backup, Copied, Status, Storage};
-use etcd_host::disk::file_names;
-use etcd_host::exposition::{exposition, family};
-use etcd_host::files::{existing, recorded, write_public};
+use etcd_facts::clock;
 use etcd_lineage::Saved;
+use etcd_local::disk::file_names;
+use etcd_os::exposition::{exposition, family};
+use etcd_os::files::{existing, recorded, write_public};
 use etcd_stores::Place;
 use jiff::Timestamp;
 use serde::Serialize;

@@ -2,13 +2,13 @@
 
 use crate::config::Config;
 use crate::status;
-use ansible_protocol::{Failure, clock};
-use etcd_advice::refused;
 use etcd_database::Snapshot;
+use etcd_errors::{Failure, refused};
 use etcd_facts::backup::{self, Listing, Other};
-use etcd_host::files::existing;
-use etcd_host::{datadir, disk, space};
+use etcd_facts::clock;
 use etcd_lineage::{Histories, Lineage, Saved};
+use etcd_local::{datadir, disk, space};
+use etcd_os::files::existing;
 use etcd_snapshots::origin;
 use jiff::Timestamp;
 use serde_json::Value;
@@ -48,7 +48,7 @@ fn saved(stem: &str, path: PathBuf) -> Option<Saved<PathBuf>> {
 /// The cluster ID of the member's data, and those that the host's last restore has made it from. After a restore or a rollback, the last
 /// backup has another one.
 pub(crate) fn held(config: &Config) -> Option<Lineage> {
-    let (file, supervised) = (config.member_file.as_ref()?, etcd_supervisor::of_host().supervised());
+    let (file, supervised) = (config.member_file.as_ref()?, etcd_host::supervisor::of_host().supervised());
     let member = supervised.clone().map(|member| member.settings).or_else(|| space::configured(file));
     let member = member.filter(|member| member.name == config.member)?;
     let identity = datadir::observe(&member.data_dir, member.wal_dir.as_deref()).identity()?;

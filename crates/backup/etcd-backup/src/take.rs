@@ -6,12 +6,13 @@ use crate::config::Config;
 use crate::status::Failed;
 use crate::taken::Taken;
 use crate::{destinations, expiry, keys, stored};
-use ansible_protocol::{Context, ErrorKind, Failure, Fault, clock};
-use etcd_cluster::{block_on, hex};
+use etcd_cluster::block_on;
 use etcd_database::Snapshot;
+use etcd_errors::{ErrorKind, Failure, Fault};
 use etcd_facts::backup::Backup;
-use etcd_host::files;
+use etcd_facts::{Context, clock, hex};
 use etcd_lineage::series::Series;
+use etcd_os::files;
 use etcd_snapshots::{Save, Saved, Written, continuity, origin, server_keys};
 use jiff::Timestamp;
 use std::path::Path;
@@ -107,7 +108,7 @@ fn check(path: &Path, written: Option<&Written>) -> Result<Snapshot, Failed> {
         Ok(found) if written.is_some_and(|written| written.sha256 == found.sha256) => return Ok(found),
         Ok(found) => format!("{} differs from what was written to it: its SHA-256 is {}", path.display(), found.sha256),
         Err(_) if matches!(path.try_exists(), Ok(false)) => {
-            let removed = etcd_advice::refused!(OtherRun;
+            let removed = etcd_errors::refused!(OtherRun;
                 "{} was deleted before it could be verified, probably by a backup that copies into that directory with a shorter \
                  retention: run this one again", path.display());
             return Err(removed.into());

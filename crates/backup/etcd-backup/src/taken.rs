@@ -1,6 +1,6 @@
 //! A snapshot that was taken.
 
-use ansible_protocol::clock;
+use etcd_facts::clock;
 use etcd_lineage::series::{Entry, Series};
 use etcd_lineage::{Retention, Saved, ended};
 use etcd_snapshots::continuity;

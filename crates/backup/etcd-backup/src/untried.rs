@@ -1,7 +1,7 @@
 //! Checks destinations without copying a snapshot there, as on a member that has not taken the backup.
 
 use crate::config::Config;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::backup::Backup;
 use etcd_stores::{Access, Credentials, Destination};
 use std::time::Duration;

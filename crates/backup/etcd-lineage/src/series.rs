@@ -1,7 +1,7 @@
 //! The snapshots of one cluster in one directory: their names, and their order.
 
 use crate::ids::{FROM, is_list};
-use ansible_protocol::clock;
+use etcd_facts::clock;
 use jiff::Timestamp;
 
 /// How many seconds the times in names may be ahead, because several runs in the same second use the following ones.

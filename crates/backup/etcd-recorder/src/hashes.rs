@@ -3,9 +3,9 @@
 
 use crate::saved::{Saved, is_confirmed, save};
 use crate::state::{Current, Shared, Task};
-use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
 use etcd_database::draft::Reported;
+use etcd_errors::Failure;
 use etcd_segments::segment::Record;
 use etcd_snapshots::digest::SMALL;
 use std::time::{Duration, Instant};

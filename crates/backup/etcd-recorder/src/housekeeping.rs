@@ -2,11 +2,12 @@
 
 use crate::room::Room;
 use crate::state::{Shared, Stock, Task};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::recorder::Gap;
-use etcd_host::files::sync_dir;
-use etcd_host::{disk, part};
 use etcd_lineage::recording::{self, Piece, Span, Timeline};
+use etcd_local::disk;
+use etcd_os::files::sync_dir;
+use etcd_os::part;
 use etcd_segments::{UNFINISHED, Unfinished};
 use etcd_stores::Packing;
 use itertools::Itertools;

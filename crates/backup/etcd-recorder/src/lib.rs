@@ -36,10 +36,9 @@ mod state;
 /// Where a timeline on this host ends.
 mod tail;
 
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::Setting;
+use etcd_errors::{Failure, Fault, Setting};
 use etcd_facts::recorder::RecorderStatus;
-use etcd_wait::Wait;
+use etcd_os::wait::Wait;
 pub use settings::{Secrets, Settings};
 use state::{Shared, TICK};
 use std::fs::{File, TryLockError};

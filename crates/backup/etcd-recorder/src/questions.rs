@@ -3,10 +3,10 @@
 use crate::dating::Probe;
 use crate::hashes;
 use crate::state::{Shared, Task, patiently};
-use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{GetOptions, ResponseHeader};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::polling;
+use etcd_errors::{ErrorKind, Failure};
 use etcd_segments::segment::Record;
 use futures_util::{StreamExt, stream};
 use jiff::Timestamp;

@@ -6,11 +6,11 @@
 use crate::room::Room;
 use crate::state::{Shared, patiently};
 use crate::tail::{Tail, read_segment};
-use ansible_protocol::Failure;
 use etcd_client::GetOptions;
 use etcd_cluster::client::MemberClient;
-use etcd_host::files::write_atomic;
+use etcd_errors::Failure;
 use etcd_lineage::recording::{Target, Timeline};
+use etcd_os::files::write_atomic;
 use etcd_segments::rebuild::rebuild;
 use etcd_segments::segment::Record;
 use etcd_segments::{Recording, RecordingFiles};

@@ -1,9 +1,8 @@
 //! The space that must stay free. The recorder stops before backups fail, and those fail before etcd does.
 
 use crate::state::Shared;
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::Setting;
-use etcd_host::space::FileSystem;
+use etcd_errors::{Failure, Fault, Setting};
+use etcd_local::space::FileSystem;
 
 /// The file system of the recording.
 #[derive(Clone, Copy)]

@@ -2,10 +2,10 @@
 
 use crate::room::Room;
 use crate::state::{Current, Shared, TICK};
-use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::snapshot::{self, Patience, Sink};
-use etcd_host::part::Part;
+use etcd_errors::Failure;
+use etcd_os::part::Part;
 use etcd_segments::DIRECTORY;
 use jiff::Timestamp;
 use std::io::Write;

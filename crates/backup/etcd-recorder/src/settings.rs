@@ -1,7 +1,7 @@
 //! What a recorder is started with.
 
-use ansible_protocol::Failure;
 use etcd_cluster::connection::Connection;
+use etcd_errors::Failure;
 use etcd_stores::{Credentials, Destination};
 use std::path::PathBuf;
 use std::time::Duration;

@@ -1,13 +1,14 @@
 //! What the threads of a recorder share.
 
 use crate::settings::{Secrets, Settings};
-use ansible_protocol::{Failure, Fault, clock};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
+use etcd_errors::{Failure, Fault};
+use etcd_facts::clock;
 use etcd_facts::recorder::{Gap, RecorderStatus, Shipped};
-use etcd_host::disk;
 use etcd_lineage::Lineage;
 use etcd_lineage::recording::Point;
+use etcd_local::disk;
 use etcd_segments::segment::Record;
 use etcd_segments::{DIRECTORY, RecordingFiles};
 use itertools::Itertools;

@@ -6,7 +6,7 @@ use crate::log::{Applied, Log, MemberLog};
 use crate::record::{Record, hash, hash_put};
 use crate::request::{Request, Write};
 use crate::tables::MEMBERS;
-use ansible_protocol::clock;
+use etcd_facts::clock;
 use itertools::Itertools;
 use std::collections::{BTreeSet, HashSet};
 use std::io;

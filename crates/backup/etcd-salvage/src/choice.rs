@@ -17,7 +17,7 @@ use crate::replay::Replay;
 use crate::report::{Doubts, Report, Verdict, counted, shown};
 use crate::tables::MEMBERS;
 use crate::unproved;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use itertools::Itertools;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};

@@ -1,6 +1,6 @@
 //! Where the files of a member are: in a data directory, or in a copy of `member` under any name.
 
-use etcd_host::files;
+use etcd_os::files;
 use std::path::{Path, PathBuf};
 
 const MEMBER: &str = "member";

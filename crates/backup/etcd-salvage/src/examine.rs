@@ -8,7 +8,7 @@ use crate::inputs::Inputs;
 use crate::log::{Log, MemberLog};
 use crate::record::Record;
 use crate::report::counted;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use std::collections::BTreeSet;
 use std::time::Duration;
 

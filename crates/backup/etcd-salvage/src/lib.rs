@@ -61,14 +61,13 @@ pub use directory::Directory;
 pub use examine::LaterWrites;
 pub use report::{Doubts, Report, Revisions, Verdict};
 
-use ansible_protocol::Failure;
 use base::Holder;
 use belonging::Evidence;
 use choice::{Choice, Conflict, Outcome};
-use etcd_advice::refused;
-use etcd_host::files;
-use etcd_host::part::{self, Part};
-use etcd_host::scratch::Scratch;
+use etcd_errors::{Failure, refused};
+use etcd_local::scratch::Scratch;
+use etcd_os::files;
+use etcd_os::part::{self, Part};
 use inputs::Inputs;
 use log::Log;
 use replay::Replay;
@@ -159,7 +158,7 @@ impl Salvage {
         let target = absolute(target)?;
         part::check_unused(&target)?;
 
-        let place = etcd_host::space::nearest(&target).canonicalize().unwrap_or_default();
+        let place = etcd_local::space::nearest(&target).canonicalize().unwrap_or_default();
         let originals =
             self.directories.iter().flat_map(|found| [Some(&found.data_dir), found.wal_dir.as_ref()]).flatten();
         match originals.filter_map(|dir| dir.canonicalize().ok()).find(|dir| place.starts_with(dir)) {

@@ -15,7 +15,7 @@ pub(crate) use member::MemberLog;
 
 use crate::report::counted;
 use crate::request::Request;
-use etcd_cluster::hex;
+use etcd_facts::hex;
 use etcd_wal::{ConfChange, Entry, HardState};
 use itertools::Itertools;
 use member::Run;

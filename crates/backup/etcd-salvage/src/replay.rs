@@ -6,15 +6,16 @@
 use crate::log::Log;
 use crate::request::{Alarm, Header, Request};
 use crate::tables::{ALARMS, Buckets, CLUSTER, KEYS, MEMBERS, REMOVED, Tables};
-use ansible_protocol::{Failure, Fault};
 use etcd_config::version::Version;
 use etcd_database::Loader;
 use etcd_database::bolt::Bolt;
 use etcd_database::remains::Survey;
-use etcd_host::beside::Beside;
-use etcd_host::space::WAL_RESERVE;
-use etcd_host::{disk, files, programs};
-use etcd_wait::Wait;
+use etcd_errors::{Failure, Fault};
+use etcd_local::beside::Beside;
+use etcd_local::disk;
+use etcd_local::space::WAL_RESERVE;
+use etcd_os::files;
+use etcd_os::wait::Wait;
 use etcd_wal::{ConfState, Entry, HardState, Metadata, Record, Snapshot, Writer};
 use prost::Message;
 use serde_json::json;
@@ -130,7 +131,7 @@ impl Replay<'_> {
     /// An older etcd would ignore the parts of requests that it does not know.
     fn check_version(&self, needed: Option<Version>) -> Result<(), Failure> {
         let etcd = self.etcd.display();
-        let Some(version) = programs::etcd_version(self.etcd) else {
+        let Some(version) = etcd_host::executable::etcd_version(self.etcd) else {
             let msg = format!("{etcd} cannot be run, or is not etcd: name the executable that the member ran");
             return Err(Failure::new(Fault::Io, msg));
         };

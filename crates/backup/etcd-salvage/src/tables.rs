@@ -2,11 +2,10 @@
 
 use crate::record::hash;
 use crate::zeros::{Stored, ZeroedEnds};
-use etcd_cluster::hex;
-use etcd_cluster::membership::parse_id;
 use etcd_config::version::Version;
 use etcd_database::Loader;
 use etcd_database::remains::{Bucket, Hole, Survey};
+use etcd_facts::{hex, parse_id};
 use etcd_wal::ConfChange;
 use prost::Message;
 use std::collections::{BTreeMap, BTreeSet};

@@ -6,11 +6,10 @@ use crate::inputs::Inputs;
 use crate::log::Log;
 use crate::replay::Replay;
 use crate::{CRASHING, Directory, Report, absolute};
-use ansible_protocol::Failure;
-use etcd_advice::refused;
-use etcd_host::files;
-use etcd_host::part::Part;
-use etcd_host::scratch::Scratch;
+use etcd_errors::{Failure, refused};
+use etcd_local::scratch::Scratch;
+use etcd_os::files;
+use etcd_os::part::Part;
 use std::path::Path;
 
 impl Directory {

@@ -1,11 +1,11 @@
 //! The files of a recording in one store: its objects as bases and segments.
 
 use crate::unfinished::{UNFINISHED, Unfinished};
-use ansible_protocol::Failure;
-use etcd_host::disk;
-use etcd_host::files::existing;
+use etcd_errors::Failure;
 pub use etcd_lineage::recording::DIRECTORY;
 use etcd_lineage::recording::{Piece, Timeline};
+use etcd_local::disk;
+use etcd_os::files::existing;
 use etcd_stores::{Access, Content, Directory, Packing, Place, Store};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;

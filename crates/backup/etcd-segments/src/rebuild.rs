@@ -14,15 +14,14 @@ mod tests;
 pub use report::{Proof, Rebuilt};
 
 use crate::Recording;
-use ansible_protocol::Failure;
 use attempt::{Attempt, not_recorded};
 use collect::{Collected, collect};
-use etcd_advice::{Setting, refused};
 use etcd_database::draft::{Checked, Draft, Verdict};
-use etcd_host::disk;
-use etcd_host::files::parent;
-use etcd_host::part::Part;
+use etcd_errors::{Failure, Setting, refused};
 use etcd_lineage::recording::Target;
+use etcd_local::disk;
+use etcd_os::files::parent;
+use etcd_os::part::Part;
 use itertools::Itertools;
 use std::path::Path;
 

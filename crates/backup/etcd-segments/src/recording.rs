@@ -2,11 +2,10 @@
 
 use crate::RecordingFiles;
 use crate::segment::{Header, Link, Reader, Record};
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_database::Snapshot;
-use etcd_host::part::Part;
+use etcd_errors::{Failure, refused};
 use etcd_lineage::recording::{Piece, Timeline};
+use etcd_os::part::Part;
 use etcd_snapshots::unpack::Unpacking;
 use etcd_stores::layers;
 use itertools::Itertools;

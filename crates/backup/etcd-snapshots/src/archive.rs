@@ -6,9 +6,8 @@
 mod zip;
 
 use crate::unpack::Unpacking;
-use ansible_protocol::{Failure, listed};
-use etcd_advice::Setting;
 use etcd_database::packing::{AGE, GZIP, Packing, START, TAR, ZIP, ZSTD};
+use etcd_errors::{Failure, Setting, listed};
 use etcd_keyspace::shown;
 use etcd_stores::{damaged, layers};
 use std::io::{Cursor, Read};

@@ -1,8 +1,7 @@
 //! Chooses the member to save from.
 
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::refused;
 use etcd_cluster::view::{ClusterView, Health, MemberView, not_serving};
+use etcd_errors::{Failure, Fault, refused};
 use itertools::Itertools;
 use serde::Deserialize;
 
@@ -89,8 +88,8 @@ fn next(view: &ClusterView) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ansible_protocol::ErrorKind;
     use etcd_cluster::view::Status;
+    use etcd_errors::ErrorKind;
     use proptest::prelude::*;
 
     fn member(id: u64, is_learner: bool, healthy: bool, applied: u64) -> MemberView {

@@ -2,13 +2,12 @@
 
 use crate::choose::{From, choose};
 use crate::params::Save;
-use ansible_protocol::Failure;
-use etcd_advice::{Invocation, Playbook, refused};
 use etcd_client::{ResponseHeader, StatusResponse};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
+use etcd_errors::{Failure, Invocation, Playbook, refused};
 use etcd_facts::{V2_ADVICE, V2_KEYS};
 
 /// The chosen member, with a connection.

@@ -2,11 +2,12 @@
 //!
 //! A cluster that has lost its data keeps its ID, and may pass its old revision before the next backup. Then only the contents show it.
 
-use ansible_protocol::Failure;
 use etcd_database::{read_file, walk_changes};
-use etcd_host::{disk, files};
+use etcd_errors::Failure;
 use etcd_lineage::ended;
 use etcd_lineage::series::{Entry, Series};
+use etcd_local::disk;
+use etcd_os::files;
 use std::collections::{HashSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;

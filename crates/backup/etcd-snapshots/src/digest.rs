@@ -1,9 +1,9 @@
 //! A digest of a member's keys that holds up no write. Writes wait while a member answers `HashKV`, but not while it sends a snapshot.
 
 use crate::scratch;
-use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
 use etcd_database::{Damage, read_compacted, read_revision, walk_changes};
+use etcd_errors::Failure;
 use std::collections::HashMap;
 use std::fs::File;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};

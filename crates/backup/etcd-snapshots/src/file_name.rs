@@ -1,7 +1,6 @@
 //! Refuses a name that promises another content than its file gets. People and scripts trust that `out.db.age` is encrypted.
 
-use ansible_protocol::Failure;
-use etcd_advice::quoted;
+use etcd_errors::{Failure, quoted};
 use std::path::{Path, PathBuf};
 
 const ENCRYPTED: &[&str] = &["age", "gpg", "pgp", "asc", "enc", "encrypted", "aes", "crypt", "vault", "sops"];

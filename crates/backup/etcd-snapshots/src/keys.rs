@@ -1,7 +1,8 @@
 //! The states `listed` and `compared`: the keys of snapshot files, without a server.
 
-use ansible_protocol::{Failure, Outcome};
 use etcd_database::{Keys, Stored, read_file, read_parts};
+use etcd_errors::Failure;
+use etcd_facts::Outcome;
 use etcd_keyspace::{Difference, differences, shown};
 use serde::Deserialize;
 use serde_json::{Value, json};

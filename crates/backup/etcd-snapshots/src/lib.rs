@@ -42,8 +42,9 @@ pub use replayed::Replay;
 pub use restore::Restore;
 pub use save::{Saved, Written, delete, save};
 
-use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::block_on;
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
 use serde::Deserialize;
 use std::path::PathBuf;
 use verified::verify;

@@ -1,11 +1,11 @@
 //! The options of the state `saved`, and their checks.
 
 use crate::choose::From;
-use ansible_protocol::Failure;
 use etcd_cluster::connection::Connection;
-use etcd_host::files::read_mode;
+use etcd_errors::Failure;
 use etcd_lineage::Retention;
 use etcd_lineage::series::Series;
+use etcd_os::files::read_mode;
 use serde::Deserialize;
 use serde_json::Value;
 use std::path::{Component, PathBuf};

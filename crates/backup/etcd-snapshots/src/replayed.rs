@@ -1,11 +1,12 @@
 //! The state `replayed`: saves a stopped member, with the writes that only its log has.
 
-use ansible_protocol::{Context, Failure, Fault, Outcome, clock};
-use etcd_advice::refused;
-use etcd_host::part::Part;
-use etcd_host::scratch::Scratch;
-use etcd_host::{datadir, disk, files};
+use etcd_errors::{Failure, Fault, refused};
+use etcd_facts::{Context, Outcome, clock};
 use etcd_lineage::series::Series;
+use etcd_local::scratch::Scratch;
+use etcd_local::{datadir, disk};
+use etcd_os::files;
+use etcd_os::part::Part;
 use etcd_salvage::{Directory, Report, Verdict};
 use serde::Deserialize;
 use serde_json::json;
@@ -37,7 +38,7 @@ pub(crate) fn replay(params: &Replay, context: &Context) -> Result<Outcome, Fail
     let Some(identity) = datadir::observe(&params.data_dir, params.wal_dir.as_deref()).identity() else {
         return Err(refused!(NoData; "{data_dir} contains no data of a member"));
     };
-    let cluster_id = etcd_cluster::hex(identity.cluster_id);
+    let cluster_id = etcd_facts::hex(identity.cluster_id);
 
     // The name has the revision, which is known only afterwards.
     let scratch = Scratch::create(&params.dir, "replay", None)?;
@@ -53,7 +54,7 @@ pub(crate) fn replay(params: &Replay, context: &Context) -> Result<Outcome, Fail
 impl Replay {
     /// Fails unless the result has the whole log.
     fn write(&self, target: &Path) -> Result<Report, Failure> {
-        let etcd = etcd_supervisor::of_data(&self.data_dir).etcd(&self.binary)?.ok_or_else(|| {
+        let etcd = etcd_host::supervisor::of_data(&self.data_dir).etcd(&self.binary)?.ok_or_else(|| {
             let msg = format!("this host has no {} to apply the log with: install the member's release", self.binary);
             Failure::new(Fault::Io, msg)
         })?;
@@ -63,7 +64,7 @@ impl Replay {
         if report.verdict == Verdict::Complete {
             return Ok(report);
         }
-        Err(refused!(NoLastSnapshot, recover = etcd_advice::Playbook::Recover;
+        Err(refused!(NoLastSnapshot, recover = etcd_errors::Playbook::Recover;
             "{} gives no complete snapshot ({}), and nothing was saved: {recover} repairs the cluster",
             self.data_dir.display(), report.to_string().replace('\n', "; ")))
     }

@@ -20,15 +20,12 @@ mod v2_store;
 /// The checked options.
 mod wanted;
 
-use ansible_protocol::{Context, Diff, Failure, Outcome, clock};
-use etcd_advice::{Setting, refused};
-use etcd_cluster::hex;
-use etcd_cluster::membership::parse_id;
 use etcd_config::version::Version;
 use etcd_database::{Contents, SavedMember, Snapshot, member};
-use etcd_facts::Restored;
-use etcd_host::datadir::{self, DataDir};
-use etcd_host::storage::{self, Asked, Guard, Plan, Seen, State, Step};
+use etcd_errors::{Failure, Setting, refused};
+use etcd_facts::{Context, Diff, Outcome, Restored, clock, hex, parse_id};
+use etcd_local::datadir::{self, DataDir};
+use etcd_local::storage::{self, Asked, Guard, Plan, Seen, State, Step};
 use place::Target;
 use serde::Deserialize;
 use std::io;

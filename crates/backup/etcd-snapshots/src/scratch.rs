@@ -1,10 +1,11 @@
 //! The snapshot of a member in a file without a name, so that nothing is left if the process is killed.
 
 use crate::save::SILENCE;
-use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::snapshot::{Patience, Sink, stream};
-use etcd_host::{disk, progress};
+use etcd_errors::Failure;
+use etcd_local::disk;
+use etcd_os::progress;
 use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;

@@ -3,12 +3,12 @@
 //! Any snapshot shows the names of the keys for encryption, and the cluster's CA. A backup beside an API server first writes the
 //! fingerprints of that server's keys into the cluster, so that its snapshot has those too.
 
-use ansible_protocol::Failure;
 use etcd_client::Client;
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
 use etcd_database::Keys as Stored;
 use etcd_database::kubernetes::ENCRYPTED;
+use etcd_errors::Failure;
 use etcd_facts::kubernetes::Keys;
 use etcd_host::kubernetes::{Component, Manifests, keys};
 use std::path::Path;

@@ -1,10 +1,9 @@
 //! The path that a snapshot is written to.
 
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_database::is_other_file;
-use etcd_host::files::{is_missing, parent, unwritten};
-use etcd_host::part::Part;
+use etcd_errors::{Failure, refused};
+use etcd_os::files::{is_missing, parent, unwritten};
+use etcd_os::part::Part;
 use std::path::Path;
 
 /// Refuses to replace anything but a snapshot.

@@ -1,12 +1,12 @@
 //! Makes a plain, verified snapshot of a copy.
 
 use crate::archive;
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_database::bolt::Bolt;
-use etcd_host::part::{Part, sweep};
-use etcd_host::space::FileSystem;
-use etcd_host::{disk, files, progress};
+use etcd_errors::{Failure, refused};
+use etcd_local::disk;
+use etcd_local::space::FileSystem;
+use etcd_os::part::{Part, sweep};
+use etcd_os::{files, progress};
 use etcd_stores::{BUFFER, damaged};
 use secrecy::SecretString;
 use std::fmt::Display;

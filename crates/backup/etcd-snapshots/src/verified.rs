@@ -2,8 +2,9 @@
 
 use crate::origin;
 use crate::server_keys;
-use ansible_protocol::{Failure, Outcome};
 use etcd_database::Snapshot;
+use etcd_errors::Failure;
+use etcd_facts::Outcome;
 use serde_json::json;
 use std::path::Path;
 

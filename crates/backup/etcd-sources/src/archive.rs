@@ -1,10 +1,10 @@
 //! Carries files of a recording from a host to the controller, in one tar archive, packed as they are stored.
 
-use ansible_protocol::Failure;
-use etcd_host::disk;
-use etcd_host::files::{parent, unwritten};
-use etcd_host::part::{Part, sweep};
+use etcd_errors::Failure;
 use etcd_lineage::recording::Piece;
+use etcd_local::disk;
+use etcd_os::files::{parent, unwritten};
+use etcd_os::part::{Part, sweep};
 use etcd_segments::DIRECTORY;
 use etcd_segments::RecordingFiles;
 use std::fs::File;

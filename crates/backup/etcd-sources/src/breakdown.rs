@@ -3,8 +3,8 @@
 /// Sums by prefix, resource and namespace.
 mod groups;
 
-use ansible_protocol::Failure;
 use etcd_database::{Census, Records};
+use etcd_errors::Failure;
 use etcd_facts::usage::{Breakdown, Key, Lease, Leases};
 use etcd_keyspace::shown;
 use itertools::Itertools;

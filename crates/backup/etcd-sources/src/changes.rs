@@ -20,12 +20,11 @@ mod tests;
 mod text;
 
 use crate::selector::Selector;
-use ansible_protocol::Failure;
 use collector::{Collector, Revision};
 pub(crate) use database::of_database;
 use deletions::{Deletions, LONGEST};
-use etcd_advice::refused;
 use etcd_database::{key_value, walk_changes};
+use etcd_errors::{Failure, refused};
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_lineage::recording::{Piece, Target};
 use etcd_segments::Recording;

@@ -8,10 +8,8 @@ pub use archived::with_archived_log;
 
 use crate::snapshot::Snapshot;
 use crate::source::Saved;
-use ansible_protocol::Failure;
-use etcd_advice::{quoted, refused};
-use etcd_host::files::unwritten;
-use etcd_host::programs;
+use etcd_errors::{Failure, quoted, refused};
+use etcd_os::files::unwritten;
 use etcd_salvage::{Directory, Salvage, Verdict};
 use std::path::{Path, PathBuf};
 
@@ -54,7 +52,7 @@ impl DataDirectory {
 
     fn replay(&self, etcd: PathBuf, lag: &str, dest: &Path) -> Result<Saved, Failure> {
         let failed = |error| unwritten(dest, error);
-        let dir = tempfile::tempdir_in(etcd_host::files::parent(dest)).map_err(failed)?;
+        let dir = tempfile::tempdir_in(etcd_os::files::parent(dest)).map_err(failed)?;
         let result = dir.path().join("replayed.db");
         let salvage = Salvage { directories: vec![self.directory.clone()], backups: Vec::new(), etcd };
         let report = salvage.write(&result).map_err(|failure| self.refusal(&format!("{lag} ({failure})"), ""))?;
@@ -83,5 +81,5 @@ impl DataDirectory {
 fn find_etcd() -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let mut on_path = std::env::split_paths(&path).filter(|dir| dir.is_absolute()).map(|dir| dir.join("etcd"));
-    on_path.find(|file| file.is_file()).or_else(|| programs::etcd("etcd"))
+    on_path.find(|file| file.is_file()).or_else(|| etcd_host::executable::etcd("etcd"))
 }

@@ -4,8 +4,8 @@
 
 use crate::listing::Listing;
 use crate::selector::Selector;
-use ansible_protocol::Failure;
 use etcd_database::{Keys, read_file, walk_changes};
+use etcd_errors::Failure;
 use etcd_facts::changes::{Basis, Changes};
 use std::collections::HashMap;
 use std::num::Wrapping;

@@ -8,11 +8,12 @@ mod snapshots;
 mod timelines;
 
 use crate::settings::Settings;
-use ansible_protocol::{Failure, Outcome};
+use etcd_errors::Failure;
+use etcd_facts::Outcome;
 use etcd_facts::backup::Index;
-use etcd_host::datadir;
-use etcd_host::files::recorded;
-use etcd_host::space::FileSystem;
+use etcd_local::datadir;
+use etcd_local::space::FileSystem;
+use etcd_os::files::recorded;
 use etcd_segments::RecordingFiles;
 use etcd_snapshots::origin;
 use etcd_stores::{Access, Place, destinations};
@@ -120,7 +121,7 @@ impl Search {
     fn cluster_id(&self) -> Option<String> {
         let (data_dir, wal_dir) = (self.data_dir.as_ref()?, self.wal_dir.as_deref());
         // A member of another tool that has lost its data creates a cluster with the ID that it began with, which looks like a rollback.
-        let status = self.status_file.as_ref().filter(|_| etcd_supervisor::of_host().supervised().is_some());
+        let status = self.status_file.as_ref().filter(|_| etcd_host::supervisor::of_host().supervised().is_some());
         if status.is_some_and(|status| origin::contradiction(data_dir, wal_dir, status).is_some()) {
             return origin::last_restore().id().map(str::to_owned);
         }

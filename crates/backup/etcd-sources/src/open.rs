@@ -5,7 +5,7 @@ use crate::recorded::Recorded;
 use crate::settings::Settings;
 use crate::source::Source;
 use crate::stored::Stored;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::backup::Form;
 use etcd_facts::location::Location;
 use std::path::Path;

@@ -4,7 +4,7 @@ use crate::data_directory::DataDirectory;
 use crate::settings::Settings;
 use crate::snapshot::Snapshot;
 use crate::source::{Saved, Source};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::usage::Breakdown;
 use std::fs::File;
 use std::path::{Path, PathBuf};

@@ -9,11 +9,10 @@ mod undo;
 
 use crate::scope::Scope;
 use crate::source::Source;
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use etcd_database::Keys;
+use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Changes;
 use etcd_keyspace::{Difference, Left, Live, Unwritten, Writer, differences};
 pub use module::{Params, run};

@@ -3,14 +3,13 @@
 use crate::settings::Settings;
 use crate::source::{Rebuild, Saved, Scan, Source};
 use crate::{archive, changes};
-use ansible_protocol::Failure;
-use etcd_advice::{Code, Playbook, Setting, refused};
+use etcd_errors::{Code, Failure, Playbook, Setting, refused};
 use etcd_facts::changes::{Basis, Query};
 use etcd_facts::timelines::{Extent, Recipe, Selection};
-use etcd_host::disk;
-use etcd_host::files::parent;
 use etcd_lineage::recording::{Piece, Target, Timeline};
 use etcd_lineage::series::Series;
+use etcd_local::disk;
+use etcd_os::files::parent;
 use etcd_segments::rebuild::rebuild;
 use etcd_segments::{Recording, RecordingFiles, abridged};
 use etcd_stores::{destinations, place_of};

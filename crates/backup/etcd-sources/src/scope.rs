@@ -2,9 +2,8 @@
 
 use crate::namespace::{Namespace, directories};
 use crate::selector::Selector;
-use ansible_protocol::Failure;
-use etcd_advice::{Setting, refused};
 use etcd_database::{Keys, Stored};
+use etcd_errors::{Failure, Setting, refused};
 use etcd_facts::KeySelection;
 use etcd_facts::key_names::readings;
 use etcd_keyspace::Live;

@@ -1,7 +1,7 @@
 //! Tells the keys of a selection from the others.
 
-use ansible_protocol::Failure;
 use etcd_database::kubernetes::{Key, Roots, check_namespace};
+use etcd_errors::Failure;
 use etcd_facts::KeySelection;
 use etcd_facts::key_names::readings;
 use sha2::{Digest, Sha256};

@@ -2,8 +2,8 @@
 
 use crate::scope::Scope;
 use crate::snapshot::Snapshot;
-use ansible_protocol::Failure;
 use etcd_database::{Keys, Stored};
+use etcd_errors::Failure;
 use etcd_facts::changes::{Changes, Query};
 use etcd_facts::timelines::Recipe;
 use etcd_facts::usage::Breakdown;

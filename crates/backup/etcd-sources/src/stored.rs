@@ -2,10 +2,11 @@
 
 use crate::settings::Settings;
 use crate::source::{Saved, Source};
-use ansible_protocol::{Failure, clock};
-use etcd_host::disk;
-use etcd_host::files::parent;
-use etcd_host::part::{Part, sweep};
+use etcd_errors::Failure;
+use etcd_facts::clock;
+use etcd_local::disk;
+use etcd_os::files::parent;
+use etcd_os::part::{Part, sweep};
 use etcd_stores::{Place, Store, place_of};
 use std::io;
 use std::path::{Path, PathBuf};

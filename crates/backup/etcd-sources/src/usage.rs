@@ -4,8 +4,9 @@ use crate::cluster::Cluster;
 use crate::plain::Plain;
 use crate::settings::Settings;
 use crate::source::Source;
-use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::connection::Connection;
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
 use serde::Deserialize;
 use std::path::PathBuf;
 

@@ -1,8 +1,8 @@
 //! What is written to a store. It is packed on the way, so that a store which takes a stream needs no disk.
 
 use crate::pack::{Digest, Packing, pack, pack_stream};
-use ansible_protocol::Failure;
-use etcd_host::disk;
+use etcd_errors::Failure;
+use etcd_local::disk;
 use std::fs::File;
 use std::io::{self, Read, Seek, Write};
 use std::path::Path;

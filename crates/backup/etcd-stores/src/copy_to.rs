@@ -3,7 +3,7 @@
 use crate::destination::Destination;
 use crate::kinds::has_scheme;
 use crate::place::Place;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use itertools::Itertools;
 use serde_json::Value;
 use std::path::Path;

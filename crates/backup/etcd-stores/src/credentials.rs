@@ -1,7 +1,7 @@
 //! The keys for object stores.
 
 use crate::place::Place;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use std::path::Path;
@@ -30,7 +30,7 @@ impl Credentials {
     ///
     /// Fails if it cannot be read or parsed. The message has nothing of its content.
     pub fn read(path: &Path) -> Result<Vec<Self>, Failure> {
-        let text = etcd_host::files::existing(std::fs::read(path))
+        let text = etcd_os::files::existing(std::fs::read(path))
             .map_err(|error| Failure::io(format_args!("read {}", path.display()), error))?;
         Self::parse(text.as_deref().unwrap_or(b"[]")).map_err(|failure| failure.context(path.display()))
     }

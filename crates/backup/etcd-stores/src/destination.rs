@@ -4,7 +4,7 @@ use crate::kinds;
 use crate::options::Options;
 use crate::pack::Packing;
 use crate::place::Place;
-use ansible_protocol::nearest;
+use etcd_errors::nearest;
 use itertools::Itertools;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};

@@ -9,7 +9,7 @@ mod ssh;
 
 use crate::place::Place;
 use crate::store::{Access, Kind, Store};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 
 pub(crate) const ALL: &[Kind] = &[directory::KIND, ssh::KIND, s3::KIND];
 

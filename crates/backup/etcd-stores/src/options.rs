@@ -1,6 +1,6 @@
 //! The keys of an item of `etcd_backup_copy_to`. No problem shows a value, which may be a secret in the wrong place.
 
-use ansible_protocol::{Object, boolean};
+use etcd_facts::{Object, boolean};
 use serde_json::Value;
 
 /// Each method reads one key, and returns `None` if that is missing or empty.

@@ -1,7 +1,7 @@
 //! Where a store is, whatever its kind.
 
 use crate::options::Options;
-use etcd_host::mounts;
+use etcd_os::mounts;
 use std::path::{Component, Path};
 
 /// The types of file systems whose files are on other hosts.

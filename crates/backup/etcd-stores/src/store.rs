@@ -4,7 +4,7 @@ use crate::content::Content;
 use crate::credentials::Credentials;
 use crate::pack::Digest;
 use crate::place::Place;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use std::collections::BTreeMap;
 use std::io::Read;
 use std::path::Path;

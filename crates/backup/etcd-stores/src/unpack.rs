@@ -1,7 +1,7 @@
 //! Decrypts and decompresses a copy. Its content decides how, not its name.
 
 use age::DecryptError;
-use etcd_advice::Setting;
+use etcd_errors::Setting;
 use secrecy::{ExposeSecret, SecretString};
 use std::io::{Cursor, Read};
 

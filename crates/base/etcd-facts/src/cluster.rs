@@ -1,6 +1,6 @@
 //! A live cluster as reported by its members. `etcd_info` returns it; `etcd_member` and `etcd_service` return single members of it.
 
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

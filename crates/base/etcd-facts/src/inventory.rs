@@ -1,6 +1,7 @@
 //! Clusters and members as described by the inventory. `etcd_inventory` returns them, and `etcd_plan` reads them.
 
-use crate::{Force, Job, Rotation, Security};
+use crate::{Job, Rotation, Security};
+use etcd_errors::Force;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::IpAddr;

@@ -7,6 +7,8 @@
 pub mod backup;
 /// What has happened to keys.
 pub mod changes;
+/// The time, also in the format of file names.
+pub mod clock;
 /// A live cluster as reported by its members.
 mod cluster;
 /// The applications that use a cluster.
@@ -19,12 +21,12 @@ mod desired_jobs;
 mod fact;
 /// Desired files and directories.
 mod file;
-/// The overrides of refusals.
-mod force;
 /// What a hardened host forbids.
 mod hardening;
 /// The facts of a host.
 mod host;
+/// The IDs of members and clusters as text.
+mod id;
 /// The facts that `etcd_info` returns.
 mod info;
 /// The traces of other installers.
@@ -49,6 +51,8 @@ mod lookup;
 mod monitoring;
 /// Whom a configuration lets in.
 mod opening;
+/// What an operation has changed, or would change.
+mod outcome;
 /// The paths that runs write to.
 mod paths;
 /// How fast members and clusters are.
@@ -79,8 +83,12 @@ pub mod timelines;
 mod timer;
 /// The state of a unit.
 mod unit;
+/// The refusal of variables that Ansible has not loaded.
+mod unloaded;
 /// What fills a database.
 pub mod usage;
+/// Values as an inventory has them.
+mod value;
 
 pub use cluster::{
     Alarm, AlarmKind, AuthState, Client, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage,
@@ -89,12 +97,12 @@ pub use cluster::{
 pub use desired_jobs::{DesiredJob, Difference, JobMember, JobRun, Jobs, Presence};
 pub use fact::Fact;
 pub use file::{BACKUP_CREDENTIALS, Directory, File, PASSWORD_FILE, PROGRAM, Policy, State, UNIT_FILE};
-pub use force::Force;
 pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
 pub use host::{
     Configured, DEFAULT_PEER_URL, DisplacedData, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place,
     Settings,
 };
+pub use id::{hex, parse_id};
 pub use info::{
     AuthEffects, Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log,
     MEMBER_RECORD, MemberRecord, Mismatch, Note, UnitEtcd,
@@ -107,6 +115,7 @@ pub use logins::Logins;
 pub use lookup::Lookup;
 pub use monitoring::{Monitor, Monitored};
 pub use opening::Opening;
+pub use outcome::{Context, Diff, Outcome, Preview};
 pub use paths::{Denied, ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};
 pub use salvage::{LaterWrites, Salvaged};
@@ -118,3 +127,4 @@ pub use space::{SnapshotRoom, Space, WalSize};
 pub use supervised::{ExpiredCertificate, ForeignUnit, Supervised};
 pub use timer::{Obstacle, Timer};
 pub use unit::Unit;
+pub use value::{Object, boolean};

@@ -1,6 +1,6 @@
 //! What the recorder of a host reports about itself. Times are as in [`crate::backup`].
 
-use ansible_protocol::clock;
+use crate::clock;
 use serde::{Deserialize, Serialize};
 
 /// The file with its [`RecorderStatus`], beside the status of backups.

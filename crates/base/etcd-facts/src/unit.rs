@@ -1,6 +1,6 @@
 //! The state of a unit of systemd.
 
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 

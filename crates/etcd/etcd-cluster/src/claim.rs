@@ -1,9 +1,8 @@
 //! The keys that this collection writes to clusters. A claim is such a key with a lease, so that it expires after its writer has died.
 
 use crate::client::MemberClient;
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_client::{Compare, CompareOp, PutOptions, ResponseHeader, Txn, TxnOp, TxnResponse};
+use etcd_errors::{Failure, refused};
 use std::time::Duration;
 use tonic::Code;
 

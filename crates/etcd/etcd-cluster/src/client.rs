@@ -24,9 +24,8 @@ pub(crate) use identity::BALANCED_CONNECTIONS;
 use crate::channel::{self, Token, TokenCell};
 use crate::connection::{Login, Session, has_tls, normalise};
 use crate::errors::{etcd_failure, is_refused, is_refused_by_learner, is_wrong_login, status_of, wants_login};
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::Setting;
 use etcd_client::{Channel, Client, ConnectOptions, Error, GetOptions, MemberListResponse};
+use etcd_errors::{Failure, Fault, Setting};
 use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
 use tokio::time::Instant;
@@ -72,7 +71,7 @@ impl Session {
         let endpoint = normalise(endpoint)?;
         if self.only_endpoints && !self.endpoints().contains(&endpoint) {
             return Err(
-                etcd_advice::refused!(MemberNotReady; "{endpoint} is not among the endpoints, and was not asked"),
+                etcd_errors::refused!(MemberNotReady; "{endpoint} is not among the endpoints, and was not asked"),
             );
         }
         // A load balancer closes the connections that it passes to a member that is down. The next one may reach another.

@@ -4,8 +4,8 @@ use crate::channel::TokenCell;
 use crate::client::socket;
 use crate::membership::address::{join, parts};
 use crate::tls::Tls;
-use ansible_protocol::{Default, Failure, Fragment, Kind, Opt};
-use etcd_advice::Setting;
+use ansible_protocol::{Default, Fragment, Kind, Opt};
+use etcd_errors::{Failure, Setting};
 use etcd_facts::ClientFiles;
 use itertools::Itertools;
 use secrecy::SecretString;
@@ -274,7 +274,7 @@ pub(crate) fn normalise(url: &str) -> Result<String, Failure> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ansible_protocol::ErrorKind;
+    use etcd_errors::ErrorKind;
     use test_case::test_case;
 
     #[test_case("10.0.0.1:2379", "https://10.0.0.1:2379"; "without scheme")]

@@ -2,9 +2,9 @@
 //! accept these calls.
 
 use crate::client::MemberClient;
-use ansible_protocol::Failure;
 use etcd_client::{Client, DowngradeOptions, DowngradeResponse, Error};
 use etcd_config::version::Version;
+use etcd_errors::Failure;
 use tonic::Code;
 
 const BEGIN: &str = "begin the downgrade";

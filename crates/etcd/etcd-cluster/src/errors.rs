@@ -2,9 +2,8 @@
 
 use crate::password;
 use crate::tls::Tls;
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::{Invocation, Playbook, Setting, refused};
 use etcd_client::Error;
+use etcd_errors::{Failure, Fault, Invocation, Playbook, Setting, refused};
 use tonic::{Code, Status};
 
 /// Converts an etcd-client error to a status. Of etcd-client's own errors, only that of an expired lease gets a specific code.

@@ -1,7 +1,7 @@
 //! Rules that protect the quorum. They are pure functions of a [`ClusterView`].
 
 use crate::view::{ClusterView, MemberView};
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, refusal};
 use itertools::Itertools;
 
 /// The quorum of a cluster with this number of voters.
@@ -56,7 +56,7 @@ mod tests {
     use super::*;
     use crate::view::Health;
     use crate::view::Status;
-    use ansible_protocol::ErrorKind;
+    use etcd_errors::ErrorKind;
     use proptest::prelude::*;
 
     fn view(members: Vec<(bool, bool)>) -> ClusterView {

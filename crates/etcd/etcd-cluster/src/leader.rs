@@ -4,8 +4,8 @@ use crate::client::MemberClient;
 use crate::connection::Session;
 use crate::guard;
 use crate::view::{self, ClusterView, MemberView};
-use ansible_protocol::{ErrorKind, Failure, Fault};
-use etcd_wait::Wait;
+use etcd_errors::{ErrorKind, Failure, Fault};
+use etcd_os::wait::Wait;
 use std::time::Duration;
 use tokio::time::Instant;
 

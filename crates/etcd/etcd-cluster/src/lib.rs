@@ -37,7 +37,7 @@ mod tls;
 /// The view of a cluster, as reported by its members.
 pub mod view;
 
-use ansible_protocol::{Failure, Fault};
+use etcd_errors::{Failure, Fault};
 use std::time::Duration;
 use tokio::time::{Interval, MissedTickBehavior};
 
@@ -60,10 +60,4 @@ pub fn polling(period: Duration) -> Interval {
     let mut poll = tokio::time::interval(period);
     poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
     poll
-}
-
-/// Formats an ID in hexadecimal, as etcdctl prints it.
-#[must_use]
-pub fn hex(id: u64) -> String {
-    format!("{id:x}")
 }

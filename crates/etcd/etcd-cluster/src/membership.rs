@@ -17,12 +17,11 @@ mod tests;
 
 pub use etcd_http::address;
 
+use crate::guard;
 use crate::view::{ClusterView, MemberView};
-use crate::{guard, hex};
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_config::version::Version;
-use etcd_facts::{Live, LiveMember};
+use etcd_errors::{Failure, refused};
+use etcd_facts::{Live, LiveMember, hex};
 use itertools::Itertools;
 
 /// The state of a member.
@@ -200,16 +199,8 @@ impl Peer {
     fn is_called(&self, identity: &str) -> bool {
         let urls = || self.peer_urls.iter().chain(&self.client_urls);
         self.name == identity
-            || parse_id(identity) == Some(self.id)
+            || etcd_facts::parse_id(identity) == Some(self.id)
             || self.is_at(identity)
             || urls().filter_map(|url| address::host(url)).any(|host| address::same_host(&host, identity))
     }
-}
-
-/// Parses an ID as etcdctl prints it, with or without `0x`.
-#[must_use]
-pub fn parse_id(text: &str) -> Option<u64> {
-    let digits = text.strip_prefix("0x").unwrap_or(text);
-    let plain = !digits.is_empty() && digits.chars().all(|digit| digit.is_ascii_hexdigit());
-    if plain { u64::from_str_radix(digits, 16).ok() } else { None }
 }

@@ -1,7 +1,6 @@
 //! Validates passwords: whether etcd accepts them, and whether programs read them unchanged from files and the environment.
 
-use ansible_protocol::Failure;
-use etcd_advice::{Code, Setting, refused};
+use etcd_errors::{Code, Failure, Setting, refused};
 
 /// The maximum length for bcrypt in bytes. etcd 3.4 silently truncates longer passwords, later releases reject them.
 pub const LONGEST: usize = 72;

@@ -6,11 +6,9 @@
 use crate::client::MemberClient;
 use crate::connection::Session;
 use crate::view;
-use ansible_protocol::Failure;
-use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_client::ResponseHeader;
 use etcd_config::version::Version;
-use etcd_facts::Force;
+use etcd_errors::{Failure, Force, Playbook, Refusal, refusal};
 
 /// The first series that sends hashes of passwords to the other members.
 const HASHES: Version = Version::new(3, 5, 0);

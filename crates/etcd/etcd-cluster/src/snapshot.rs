@@ -6,9 +6,8 @@ pub use seal::{SEAL_LENGTH, Seal};
 
 use crate::client::MemberClient;
 use crate::errors::{etcd_failure, status_of};
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::refused;
 use etcd_client::Client;
+use etcd_errors::{Failure, Fault, refused};
 use std::time::Duration;
 use tokio::time::Instant;
 use tonic::Status;

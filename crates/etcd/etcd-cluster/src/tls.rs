@@ -1,8 +1,8 @@
 //! The TLS configuration of a session. It accepts the certificates and keys that etcdctl accepts.
 
 use crate::connection::Connection;
-use ansible_protocol::{Failure, Fault, clock};
-use etcd_advice::Setting;
+use etcd_errors::{Failure, Fault, Setting};
+use etcd_facts::clock;
 use etcd_http::{crypto, trust};
 use rustls::client::Resumption;
 use rustls::crypto::CryptoProvider;

@@ -9,14 +9,12 @@ use crate::alarms::{self, Alarm};
 use crate::client::{AuthState, MemberClient};
 use crate::connection::Session;
 use crate::errors::is_refused_by_learner;
-use crate::hex;
 use crate::membership::Peer;
-use ansible_protocol::{ErrorKind, Failure, Fault};
-use etcd_advice::refused;
 use etcd_client::{Member, MemberListResponse, ResponseHeader};
 use etcd_config::version::Version;
+use etcd_errors::{ErrorKind, Failure, Fault, refused};
 pub use etcd_facts::Status;
-use etcd_facts::{AlarmKind, Live, LiveMember, Trouble};
+use etcd_facts::{AlarmKind, Live, LiveMember, Trouble, hex};
 use std::collections::BTreeMap;
 
 const STALLED: &str = "answers reads, but completes no write, as when disks hang, or after a start with a log that was deleted or cut; in \

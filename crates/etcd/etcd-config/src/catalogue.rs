@@ -21,7 +21,8 @@ pub use values::{coerce, normalise, pairs, text};
 
 use crate::peers;
 use crate::version::{KNOWN, Version};
-use ansible_protocol::{Object, nearest};
+use etcd_errors::nearest;
+use etcd_facts::Object;
 use serde_json::Value;
 
 /// The type of a key's value, and how it is written in the file.

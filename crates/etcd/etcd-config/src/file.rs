@@ -5,7 +5,7 @@
 
 use crate::catalogue::{KEYS, find, normalise};
 use crate::yaml;
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use itertools::Itertools;
 use serde_json::Value;
 

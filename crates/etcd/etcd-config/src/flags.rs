@@ -2,7 +2,7 @@
 
 use crate::catalogue::{self, Kind, SECURITY, Severity, find, normalise};
 use crate::version::{KNOWN, Version};
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use itertools::Itertools;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;

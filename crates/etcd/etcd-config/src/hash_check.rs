@@ -6,7 +6,7 @@
 
 use crate::catalogue::{normalise, pairs};
 use crate::version::Version;
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use serde_json::Value;
 
 /// The key of etcd 3.5. [`crate::catalogue::translate`] converts it for later releases.

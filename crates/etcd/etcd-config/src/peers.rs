@@ -5,7 +5,7 @@
 
 use crate::catalogue::find;
 use crate::version::Version;
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use serde_json::{Value, json};
 
 /// The section with the TLS settings for peers.

@@ -3,7 +3,7 @@
 //! It supports anchors, aliases and merge keys. Unlike etcd, it rejects duplicate keys and second documents. Depth and
 //! number of values are limited, so that a small file cannot expand to a huge value.
 
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use granit_parser::{Event, Marker, Parser, ScalarStyle, StrInput, Tag, options};
 use serde_json::{Number, Value};
 use std::collections::BTreeMap;

@@ -1,8 +1,8 @@
 //! The users and roles of a running cluster, in the form in which they are read from a snapshot.
 
 use crate::{Access, Permission};
-use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
+use etcd_errors::Failure;
 
 impl Access {
     /// Asks a member for them, and not whether authentication is enabled.

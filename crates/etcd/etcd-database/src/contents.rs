@@ -6,7 +6,7 @@
 use crate::bolt::Bolt;
 use crate::damage::Damage;
 use crate::tree::{Bucket, Walk, visit_bucket};
-use etcd_cluster::membership::parse_id;
+use etcd_facts::parse_id;
 use prost::Message;
 use serde_json::Value;
 use std::collections::{BTreeSet, HashSet};

@@ -1,6 +1,6 @@
 //! The error of the reader.
 
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use std::fmt;
 use std::fs::File;
 use std::io;

@@ -4,7 +4,7 @@
 
 use crate::bolt::{Bolt, MAGIC, META_PAGE, PAGE_HEADER, VERSION, fnv};
 use crate::tree::{BRANCH, BRANCH_ELEMENT, BUCKET, Bucket, LEAF, LEAF_ELEMENT};
-use etcd_host::paced::Paced;
+use etcd_os::paced::Paced;
 use sha2::{Digest, Sha256};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, BufWriter, Seek, SeekFrom, Write};

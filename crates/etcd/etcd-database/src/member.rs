@@ -2,7 +2,8 @@
 
 use crate::{Damage, SavedMember};
 use etcd_facts::{Fact, Listed, Log, StoppedMember};
-use etcd_host::{datadir, files};
+use etcd_local::datadir;
+use etcd_os::files;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
@@ -25,7 +26,7 @@ pub fn revision(data_dir: &Path) -> Result<i64, Damage> {
 
 impl From<&SavedMember> for Listed {
     fn from(member: &SavedMember) -> Self {
-        Self { id: etcd_cluster::hex(member.id), name: member.name.clone(), peer_urls: member.peer_urls.clone() }
+        Self { id: etcd_facts::hex(member.id), name: member.name.clone(), peer_urls: member.peer_urls.clone() }
     }
 }
 

@@ -1,6 +1,6 @@
 //! Recognizes the forms in which people pack a snapshot, so that a sound one is never called damaged.
 
-use etcd_advice::quoted;
+use etcd_errors::quoted;
 use std::path::Path;
 
 /// How many bytes at the start of a file tell its form.

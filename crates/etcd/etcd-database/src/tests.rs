@@ -1,8 +1,8 @@
 //! Tests the reader with damaged copies of a real snapshot.
 
 use crate::{Snapshot, Trouble, verify};
-use ansible_protocol::Failure;
 use etcd_cluster::snapshot::Seal;
+use etcd_errors::Failure;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::fs;

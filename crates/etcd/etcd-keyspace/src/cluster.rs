@@ -2,13 +2,12 @@
 
 use crate::keys::{Keys, Stored, named};
 use crate::write::{OPERATIONS, is_too_large};
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::{Invocation, refused};
 use etcd_client::{Client, GetOptions, GetResponse, KeyValue, ResponseHeader, Txn, TxnOp, TxnOpResponse};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{self, ClusterView};
+use etcd_errors::{ErrorKind, Failure, Invocation, refused};
 use std::time::Duration;
 use tokio::time::Instant;
 

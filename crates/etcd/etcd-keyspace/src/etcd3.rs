@@ -2,9 +2,10 @@
 
 use crate::kv::{State, refuse_empty, refuse_rounded, write};
 use crate::{Keys, Live, Stored, differences};
-use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
 use secrecy::SecretString;
 use serde::Deserialize;
 use serde_json::Value;

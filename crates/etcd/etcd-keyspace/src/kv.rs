@@ -11,9 +11,9 @@ pub use request::Params;
 pub(crate) use request::{State, refuse_empty, refuse_rounded};
 
 use crate::{Difference, Keys, Live, Unwritten, Writer, keys, too_large};
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::refused;
 use etcd_cluster::block_on;
+use etcd_errors::{Failure, refused};
+use etcd_facts::{Context, Outcome};
 use request::Request;
 
 /// Does what the parameters ask for or, in check mode, predicts it.

@@ -4,11 +4,11 @@
 //! then the cluster rejects the writes of all clients.
 
 use crate::keys::Difference;
-use etcd_advice::Setting;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
-use etcd_cluster::hex;
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::ClusterView;
+use etcd_errors::Setting;
+use etcd_errors::{Command, Playbook, Refusal, refusal};
+use etcd_facts::hex;
 
 /// The size of a page of the database, and how much of it etcd fills.
 const PAGE: u64 = 4096;
@@ -38,7 +38,7 @@ fn share_of_pages(row: u64) -> u64 {
 /// Refuses to write that many bytes. `revision` is the source of the keys, if that is the cluster's own history.
 pub(crate) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision: Option<i64>) -> Option<Refusal> {
     let subject = hex(view.id);
-    let is_command_line = etcd_advice::Invocation::current().program.is_some();
+    let is_command_line = etcd_errors::Invocation::current().program.is_some();
     if let Some(corruption) = view.corruption() {
         if is_command_line {
             return Some(
@@ -66,7 +66,7 @@ pub(crate) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision
     let (apply, command) = if is_command_line {
         ("restart the members with it, one by one".into(), None)
     } else {
-        etcd_supervisor::applying_quota()
+        etcd_host::supervisor::applying_quota()
     };
     let refused = refusal!(NoRoomForKeys, subject;
         "the keys take up to {growth} bytes, and the database of {} has {size} of its quota of {quota}, beyond which the cluster rejects \

@@ -6,12 +6,11 @@
 use crate::cluster::Live;
 use crate::keys::{Difference, named, shown};
 use crate::room;
-use ansible_protocol::{Failure, listed};
-use etcd_advice::{Findings, Playbook, refused};
 use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
 use etcd_cluster::claim::PREFIX;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::view::ClusterView;
+use etcd_errors::{Failure, Findings, Playbook, listed, refused};
 use std::collections::BTreeMap;
 
 /// etcd's defaults allow 128 operations in a transaction, and 1.5 MiB in a request.
@@ -184,7 +183,7 @@ pub fn too_large(keys: &[&Difference<'_>], others: &str) -> Option<Failure> {
     let names: Vec<String> = keys.iter().map(|one| shown(one.key)).collect();
     let names = listed(&names.iter().map(String::as_str).collect::<Vec<_>>());
     let cause = format!("no member accepts a request as large as {names}; {others}");
-    if etcd_advice::Invocation::current().program.is_some() {
+    if etcd_errors::Invocation::current().program.is_some() {
         return Some(refused!(KeyTooLarge;
             "{cause}: restart the members one by one with etcd's --max-request-bytes {enough}, and run this again"));
     }

@@ -2,8 +2,9 @@
 
 use crate::format::Format;
 use crate::username::with_digest;
-use ansible_protocol::{Default, Failure, Kind, Object, Opt};
-use etcd_facts::{State, desired};
+use ansible_protocol::{Default, Kind, Opt};
+use etcd_errors::Failure;
+use etcd_facts::{Object, State, desired};
 use nix::unistd::{getegid, geteuid};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;

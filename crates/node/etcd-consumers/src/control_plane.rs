@@ -10,10 +10,11 @@ mod units;
 pub use kubelet_health::kubelet_trouble;
 pub use ready::unready_at;
 
-use ansible_protocol::{Context, Diff, Failure, Outcome};
+use etcd_errors::Failure;
 use etcd_facts::kubernetes::ControlPlane;
+use etcd_facts::{Context, Diff, Outcome};
 use etcd_host::kubernetes::{Arguments, Component, Manifest, Manifests, keys, kubelet};
-use etcd_host::systemd;
+use etcd_os::systemd;
 use serde::Deserialize;
 use std::time::Duration;
 use units::Units;

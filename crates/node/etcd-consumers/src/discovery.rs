@@ -3,10 +3,10 @@
 
 use crate::consumer::Consumer;
 use crate::username;
-use ansible_protocol::Failure;
 use etcd_cluster::block_on;
 use etcd_cluster::client::PasswordCheck;
 use etcd_cluster::connection::{Connection, Session};
+use etcd_errors::Failure;
 use secrecy::{ExposeSecret, SecretString};
 
 /// How many numbers are tried. etcd answers at once for a user that does not exist.

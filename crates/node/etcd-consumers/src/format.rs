@@ -2,7 +2,8 @@
 
 use crate::consumer::{Consumer, Endpoints};
 use crate::template;
-use ansible_protocol::{Failure, Fault, Object};
+use etcd_errors::{Failure, Fault};
+use etcd_facts::Object;
 use etcd_http::address::without_scheme;
 use minijinja::context;
 use secrecy::ExposeSecret;

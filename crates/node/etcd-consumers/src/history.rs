@@ -2,9 +2,9 @@
 
 use crate::consumer::Consumer;
 use crate::{changed_at, patroni};
-use ansible_protocol::Failure;
-use etcd_host::files::{self, create_directories, parent, write_atomic};
+use etcd_errors::Failure;
 use etcd_http::address::without_scheme;
+use etcd_os::files::{self, create_directories, parent, write_atomic};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

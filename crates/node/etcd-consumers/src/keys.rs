@@ -1,7 +1,7 @@
 //! Changes keys at the top of a YAML file, and leaves everything else as it is.
 
-use ansible_protocol::Object;
 use etcd_config::file::{parse, to_yaml};
+use etcd_facts::Object;
 use itertools::Itertools;
 use serde_json::Value;
 

@@ -35,12 +35,12 @@ mod unit;
 /// The names of its users.
 pub mod username;
 
-use ansible_protocol::clock::read_compact;
-use ansible_protocol::{Context, Failure, Fault, Object, Outcome};
 pub use consumer::{CONSUMER, Consumer, User, read};
-use etcd_advice::refused;
+use etcd_errors::{Failure, Fault, refused};
 pub use etcd_facts::State;
-use etcd_host::files;
+use etcd_facts::clock::read_compact;
+use etcd_facts::{Context, Object, Outcome};
+use etcd_os::files;
 use file::Change;
 use format::Values;
 pub use options::TABLE;

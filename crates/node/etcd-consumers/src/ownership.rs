@@ -64,7 +64,7 @@ pub(crate) fn refusal(file: &Endpoints) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ansible_protocol::Context;
+    use etcd_facts::Context;
     use serde_json::{Value, json};
     use std::path::Path;
     use test_case::test_case;

@@ -8,9 +8,9 @@ pub(crate) mod login;
 
 use crate::consumer::Consumer;
 use crate::probe;
-use ansible_protocol::Object;
 use etcd_config::file::parse;
-use etcd_wait::Wait;
+use etcd_facts::Object;
+use etcd_os::wait::Wait;
 use http::Uri;
 use serde_json::Value;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};

@@ -2,7 +2,7 @@
 //!
 //! Their names are in single braces, because Ansible would expand Jinja in the inventory. Each line is translated to Jinja.
 
-use etcd_host::programs::quoted;
+use etcd_os::programs::quoted;
 use itertools::Itertools;
 use minijinja::{Environment, Error, Value};
 use serde_json::json;

@@ -3,12 +3,11 @@
 use crate::consumer::{Consumer, Reaction};
 use crate::patroni::{self, Discovery, Reloaded, Timing};
 use crate::{changed_at, failure, history, probe};
-use ansible_protocol::Failure;
-use etcd_advice::Playbook;
-use etcd_host::files::{create_directories, parent, remove, write_atomic};
-use etcd_host::programs;
-use etcd_host::systemd::{self, Unit, systemctl};
-use etcd_wait::{Wait, nothing_pending};
+use etcd_errors::{Failure, Playbook};
+use etcd_os::files::{create_directories, parent, remove, write_atomic};
+use etcd_os::programs;
+use etcd_os::systemd::{self, Unit, systemctl};
+use etcd_os::wait::{Wait, nothing_pending};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use std::ffi::OsStr;

@@ -5,9 +5,9 @@
 
 use crate::params::Attributes;
 use crate::steps::Step;
-use ansible_protocol::Failure;
-use etcd_host::files::{self, Staged, parent};
+use etcd_errors::Failure;
 use etcd_host::mark::keep;
+use etcd_os::files::{self, Staged, parent};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{DirBuilder, File, Permissions};
 use std::io;

@@ -2,8 +2,9 @@
 
 use crate::url::Url;
 use crate::values::{text, urls};
-use ansible_protocol::{Object, nearest};
 use etcd_config::catalogue::Problem;
+use etcd_errors::nearest;
+use etcd_facts::Object;
 
 const KEY: &str = "cipher-suites";
 /// All names that etcd knows: those of Go, including weak ones, and two of its own.

@@ -1,7 +1,7 @@
 //! The content of files. The collection's executable has several megabytes, so a copy has its modification time, and is only compared
 //! piece by piece if that differs.
 
-use etcd_host::files::{self, Staged};
+use etcd_os::files::{self, Staged};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
 use std::path::Path;

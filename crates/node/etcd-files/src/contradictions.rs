@@ -4,9 +4,9 @@
 
 use crate::url::Url;
 use crate::values::{text, urls};
-use ansible_protocol::Object;
-use etcd_advice::{Playbook, Setting};
 use etcd_config::catalogue::{Kind, Problem, coerce};
+use etcd_errors::{Playbook, Setting};
+use etcd_facts::Object;
 use serde_json::Value;
 use std::path::Path;
 

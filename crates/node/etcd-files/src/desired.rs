@@ -2,10 +2,11 @@
 
 use crate::contradictions;
 use crate::params::Findings;
-use ansible_protocol::{Failure, Object};
 use etcd_config::catalogue::{Problem, Severity, check, normalise, translate};
 use etcd_config::file::to_yaml;
 use etcd_config::version::Version;
+use etcd_errors::Failure;
+use etcd_facts::Object;
 
 /// The file's first line.
 pub(crate) const HEADER: &str = "# Managed by quorum.etcd: the next run undoes what is changed here.\n";

@@ -2,8 +2,8 @@
 
 use crate::content::{Content, is_executable};
 use crate::params::{Attributes, Wanted};
-use etcd_host::mounts::is_mount_point;
-use etcd_host::{files, temporary};
+use etcd_os::mounts::is_mount_point;
+use etcd_os::{files, temporary};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::Metadata;
 use std::io::{self, Read, Seek};

@@ -3,7 +3,7 @@
 use crate::apply::Backups;
 use crate::disk::{Disk, Entry};
 use crate::params::{Attributes, Wanted, WantedFile};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::{ForeignFile, Found, PROGRAM, Part, Policy};
 use etcd_host::{access, mark};
 use std::path::Path;
@@ -116,7 +116,7 @@ pub(crate) fn refuse_exposed(desired: &Wanted) -> Result<(), Failure> {
     refused(access::exposed_refusal("this host", &Vec::from_iter(&exposed)))
 }
 
-fn refused(refusal: Option<etcd_advice::Refusal>) -> Result<(), Failure> {
+fn refused(refusal: Option<etcd_errors::Refusal>) -> Result<(), Failure> {
     let Some(refusal) = refusal else { return Ok(()) };
     Err(Failure::from(refusal).context("nothing was written"))
 }

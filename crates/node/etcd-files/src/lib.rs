@@ -61,9 +61,9 @@ use crate::disk::Disk;
 use crate::foreign::Foreign;
 use crate::params::{Findings, Wanted};
 use crate::steps::Step;
-use ansible_protocol::{Context, Failure, Fault, Object, Outcome, Preview};
-use etcd_facts::Policy;
-use etcd_host::systemd::systemctl;
+use etcd_errors::{Failure, Fault};
+use etcd_facts::{Context, Object, Outcome, Policy, Preview};
+use etcd_os::systemd::systemctl;
 pub use options::TABLE;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -147,7 +147,7 @@ impl Prepared {
         }
         let Comparison { wanted, steps, foreign, .. } = &comparison;
         let own_units: Vec<String> = params.units.iter().filter(|unit| !foreign.has_unit(unit)).cloned().collect();
-        let timers = units::plan(&own_units, &wanted.files, steps, etcd_host::systemd::show_all)?;
+        let timers = units::plan(&own_units, &wanted.files, steps, etcd_os::systemd::show_all)?;
         Ok(Self { params, comparison, timers })
     }
 

@@ -2,8 +2,8 @@
 
 use crate::url::Url;
 use crate::values::{text, urls};
-use ansible_protocol::Object;
 use etcd_config::catalogue::{Problem, pairs};
+use etcd_facts::Object;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 

@@ -2,12 +2,12 @@
 
 use crate::desired::Desired;
 use crate::params::Findings;
-use ansible_protocol::{Failure, Object};
-use etcd_advice::Playbook;
 use etcd_config::catalogue::{Kind, find, normalise};
 use etcd_config::file::parse;
 use etcd_config::version::Version;
-use etcd_host::files::open_unfollowed;
+use etcd_errors::{Failure, Playbook};
+use etcd_facts::Object;
+use etcd_os::files::open_unfollowed;
 use serde_json::Value;
 use std::io::{self, Read};
 use std::path::Path;

@@ -2,13 +2,12 @@
 
 use crate::content::Content;
 use crate::{templates, update};
-use ansible_protocol::Object;
-use etcd_advice::Playbook;
 use etcd_config::file;
+use etcd_errors::Playbook;
 use etcd_facts::desired::Certificate;
-use etcd_facts::{Directory, File, Policy, State};
-use etcd_host::files::{not_yet, read_mode, resolve_owner};
-use etcd_host::{mark, programs};
+use etcd_facts::{Directory, File, Object, Policy, State};
+use etcd_host::mark;
+use etcd_os::files::{not_yet, read_mode, resolve_owner};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use serde_json::Value;
@@ -156,7 +155,7 @@ impl Params {
 
     /// The path of the etcd executable for units. If it is not installed yet, that of Debian's package.
     fn binary(&self) -> String {
-        let found = programs::etcd(&self.etcd_binary).map(|path| path.display().to_string());
+        let found = etcd_host::executable::etcd(&self.etcd_binary).map(|path| path.display().to_string());
         found.unwrap_or_else(|| Path::new("/usr/bin").join(&self.etcd_binary).display().to_string())
     }
 

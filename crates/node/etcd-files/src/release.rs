@@ -1,9 +1,9 @@
 //! Determines the version of etcd that will read the configuration.
 
-use ansible_protocol::{Context, Failure};
-use etcd_advice::{Setting, refused};
 use etcd_config::version::{KNOWN, Version};
-use etcd_host::programs;
+use etcd_errors::{Failure, Setting, refused};
+use etcd_facts::Context;
+use etcd_os::programs;
 use std::process::Stdio;
 
 /// The version in the options, otherwise that of the executable; none if there is no executable.
@@ -47,7 +47,7 @@ pub(crate) fn determine(
 }
 
 fn ask(binary: &str) -> Result<Option<Version>, String> {
-    let path = programs::etcd(binary).map_or_else(|| binary.to_owned(), |path| path.display().to_string());
+    let path = etcd_host::executable::etcd(binary).map_or_else(|| binary.to_owned(), |path| path.display().to_string());
     let output = programs::command(&path).arg("--version").stdin(Stdio::null()).output();
     let output = output.map_err(|error| format!("{binary} --version: {error}"))?;
     let version = Version::from_output(&String::from_utf8_lossy(&output.stdout));
@@ -57,7 +57,7 @@ fn ask(binary: &str) -> Result<Option<Version>, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ansible_protocol::ErrorKind;
+    use etcd_errors::ErrorKind;
 
     fn determined(given: Option<&str>, binary: &str, verbosity: u8) -> (Result<Option<Version>, Failure>, Vec<String>) {
         let mut warnings = Vec::new();

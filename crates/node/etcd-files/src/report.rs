@@ -8,8 +8,9 @@ use crate::disk::{Disk, Entry};
 use crate::params::{Attributes, NOT_YET, WantedFile};
 use crate::removal::is_private_key;
 use crate::steps::Step;
-use ansible_protocol::{Diff, Masker, Object, Outcome};
 use etcd_config::file::{changed_keys, parse, restart_keys};
+use etcd_errors::Masker;
+use etcd_facts::{Diff, Object, Outcome};
 use serde_json::{Value, json};
 use std::path::Path;
 

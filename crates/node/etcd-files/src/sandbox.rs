@@ -7,8 +7,8 @@
 mod needs;
 
 use crate::params::WantedFile;
-use ansible_protocol::Object;
-use etcd_host::programs;
+use etcd_facts::Object;
+use etcd_os::programs;
 use itertools::Itertools;
 use needs::Needs;
 use std::path::Path;
@@ -72,7 +72,7 @@ pub(crate) fn fill(files: &mut [WantedFile], config: Option<&Object>, binary: &s
 
 /// The lines for the section `[Service]`.
 fn lines(config: &Object, binary: &str) -> String {
-    let binary = programs::etcd(binary).unwrap_or_else(|| binary.into());
+    let binary = etcd_host::executable::etcd(binary).unwrap_or_else(|| binary.into());
     // A member that runs in the sandbox has proved it, so that runs without changes start nothing.
     let proved = std::fs::read_to_string(STARTED_WITH).ok().and_then(|unit| unsupported_in(&unit));
     render(&Needs::of(config, &binary), &proved.unwrap_or_else(|| unsupported(starts_with)))

@@ -6,7 +6,7 @@ use crate::merge::merged;
 use crate::params::{Attributes, Present, Wanted, WantedDirectory, WantedFile};
 use crate::plan::plan;
 use crate::steps::Step;
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::fs::{self, Permissions};
@@ -266,7 +266,7 @@ fn a_failed_step_leaves_other_files_unchanged() {
          {here}/etc; no file is incomplete"
     );
     assert_eq!(failure.msg, wanted);
-    assert_eq!(failure.into_object()["changed"], true);
+    assert_eq!(failure.details["changed"], true);
     assert_eq!(fs::read(root.path().join("a")).unwrap(), b"old");
     assert_eq!(fs::read_dir(root.path()).unwrap().count(), 2);
 }

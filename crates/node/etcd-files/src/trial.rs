@@ -7,13 +7,12 @@
 
 use crate::url::Url;
 use crate::values::{text, urls};
-use ansible_protocol::{Failure, Fault, Object};
-use etcd_advice::{Playbook, Setting};
 use etcd_config::file;
+use etcd_errors::{Failure, Fault, Playbook, Setting};
+use etcd_facts::Object;
 use etcd_host::access::{User, closed_configuration, named};
-use etcd_host::beside::{self, Beside};
-use etcd_host::programs;
-use etcd_wait::Wait;
+use etcd_local::beside::{self, Beside};
+use etcd_os::wait::Wait;
 use nix::unistd::Uid;
 use serde_json::{Value, json};
 use std::fs::Permissions;
@@ -70,7 +69,7 @@ pub(crate) fn run(config: &Object, changed: &[String], binary: &str) -> Result<O
         check_named_files(config, owner)?;
     }
     let Some(owner) = owner else { return Ok(None) };
-    let Some(etcd) = programs::etcd(binary).filter(|_| !changed.is_empty()) else { return Ok(None) };
+    let Some(etcd) = etcd_host::executable::etcd(binary).filter(|_| !changed.is_empty()) else { return Ok(None) };
     let problem = match unusable(config) {
         Some(problem) => Some(problem),
         None => match cause(config, changed, &etcd, owner) {

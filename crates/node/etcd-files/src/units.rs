@@ -3,9 +3,9 @@
 
 use crate::params::WantedFile;
 use crate::steps::Step;
-use ansible_protocol::Failure;
-use etcd_host::files;
-use etcd_host::systemd::{self, UNITS, Unit};
+use etcd_errors::Failure;
+use etcd_os::files;
+use etcd_os::systemd::{self, UNITS, Unit};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

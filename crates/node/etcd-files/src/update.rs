@@ -1,6 +1,6 @@
 //! Sets keys in the JSON settings of scheduled jobs, and keeps all others.
 
-use ansible_protocol::Object;
+use etcd_facts::Object;
 
 /// The text with these values for the keys that it has. It stays byte for byte if they are the same already.
 ///

@@ -1,7 +1,7 @@
 //! Values in a configuration.
 
 use crate::url::Url;
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use itertools::Itertools;
 
 /// The value of a key, if it is a non-empty string.

@@ -1,13 +1,14 @@
 //! Checks the directories on the way to a path: etcd's user has to pass those to its files, and only root may change those to a program
 //! that root runs.
 
-use crate::programs::quoted;
+use crate::mark;
 use crate::release::{CURRENT, PROGRAMS, Releases};
 use crate::unit_file::USER;
-use crate::{files, mark};
-use etcd_advice::{Refusal, refusal};
 use etcd_config::version::Version;
+use etcd_errors::{Refusal, refusal};
 use etcd_facts::{Obstruction, Part, Paths};
+use etcd_os::files;
+use etcd_os::programs::quoted;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::fs::Metadata;
@@ -52,11 +53,15 @@ pub fn observe(data_dir: &Path, wal_dir: Option<&Path>, etcd: Option<&Path>) -> 
 #[must_use]
 pub fn closed_configuration() -> Vec<Obstruction> {
     let user = LazyCell::new(|| User::etcd().in_unit());
-    if crate::unit_file::is_ours() { closed(Path::new(crate::space::CONFIG_FILE), &[], || &user) } else { Vec::new() }
+    if crate::unit_file::is_ours() {
+        closed(Path::new(etcd_local::space::CONFIG_FILE), &[], || &user)
+    } else {
+        Vec::new()
+    }
 }
 
 fn in_memory(directory: &Path) -> Option<(PathBuf, String)> {
-    let kind = crate::mounts::kind(directory).ok()?;
+    let kind = etcd_os::mounts::kind(directory).ok()?;
     ["tmpfs", "ramfs", "devtmpfs", "rootfs"].contains(&kind.as_str()).then(|| (directory.to_owned(), kind))
 }
 

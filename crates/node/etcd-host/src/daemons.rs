@@ -1,8 +1,8 @@
 //! Other programs that run as services of systemd, such as Prometheus, and how they were started.
 
-use crate::facts::settings;
-use crate::process::{Process, services};
-use crate::systemd;
+use etcd_local::settings;
+use etcd_os::process::{Process, services};
+use etcd_os::systemd;
 use nix::unistd::geteuid;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -89,7 +89,7 @@ impl Daemon {
         let (uid, gid) = self.owner;
         let mut command = Command::new(program);
         if uid != geteuid().as_raw() {
-            command = Command::new(crate::programs::find("setpriv").unwrap_or_else(|| "setpriv".into()));
+            command = Command::new(etcd_os::programs::find("setpriv").unwrap_or_else(|| "setpriv".into()));
             command.args([format!("--reuid={uid}"), format!("--regid={gid}")]);
             command.arg(if self.groups.is_empty() {
                 "--clear-groups".to_owned()

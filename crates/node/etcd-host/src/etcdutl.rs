@@ -1,8 +1,8 @@
 //! Finds the etcdutl that checks a member's data before an upgrade. Some installers copy only etcd and etcdctl.
 
-use crate::files::entries;
 use crate::release::Releases;
 use etcd_config::version::Version;
+use etcd_os::files::entries;
 use std::path::{Path, PathBuf};
 
 const NAME: &str = "etcdutl";

@@ -13,17 +13,16 @@ pub mod installer;
 pub mod owners;
 /// Running etcd processes.
 mod processes;
-/// The settings of a member.
-pub mod settings;
 
 pub use processes::running;
 
-use crate::datadir::{self, DataDir};
 use crate::kubernetes::MemberPod;
 use crate::patching::unattended;
-use crate::systemd::Unit;
-use crate::{files, mounts};
 use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Installer, Machine, Paths, Supervised};
+use etcd_local::datadir::{self, DataDir};
+use etcd_local::settings;
+use etcd_os::systemd::Unit;
+use etcd_os::{files, mounts};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -46,8 +45,8 @@ fn holds(data_dir: &Path, wal_dir: Option<&Path>) -> Holds {
     match datadir::observe(data_dir, wal_dir) {
         DataDir::Absent => Holds::Absent,
         DataDir::Member(identity) => Holds::Member {
-            member_id: etcd_cluster::hex(identity.member_id),
-            cluster_id: etcd_cluster::hex(identity.cluster_id),
+            member_id: etcd_facts::hex(identity.member_id),
+            cluster_id: etcd_facts::hex(identity.cluster_id),
         },
         DataDir::Unreadable { reason } => Holds::Unreadable { reason },
     }
@@ -80,7 +79,7 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit, supervised: Option<Supervised>)
         stopped: Vec::new(),
         describable: Vec::new(),
         snapshot_room: Vec::new(),
-        large_wal: crate::space::large_wal(wanted.data_dir, wanted.wal_dir),
+        large_wal: etcd_local::space::large_wal(wanted.data_dir, wanted.wal_dir),
         displaced: Vec::new(),
         replaced_release: None,
         old_systemd: None,

@@ -1,8 +1,8 @@
 //! Finds the programs of a member that fapolicyd would not let the user `etcd` execute. It trusts those of packages.
 
 use crate::release::Releases;
-use crate::{files, systemd};
 use etcd_facts::{Part, Untrusted};
+use etcd_os::{files, systemd};
 use itertools::Itertools;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -3,9 +3,9 @@
 //! A rule that is not understood counts as opening all ports, so that no working host is refused. The rules that runs add have a mark,
 //! and no others are removed.
 
-use crate::programs::{self, quoted};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};
+use etcd_os::programs::{self, quoted};
 use firewalld::Firewalld;
 use itertools::Itertools;
 use std::collections::BTreeSet;

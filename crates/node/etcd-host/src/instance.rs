@@ -1,12 +1,12 @@
 //! What a running etcd of any installer was started with, and how its host connects to it.
 
 use crate::facts::Running;
-use ansible_protocol::{ErrorKind, Failure, Object};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_config::file;
 use etcd_config::flags::{self, SECTIONS};
-use etcd_facts::Instance;
+use etcd_errors::{ErrorKind, Failure};
+use etcd_facts::{Instance, Object};
 use std::path::{Path, PathBuf};
 
 /// The values of `log-outputs` that are no files.

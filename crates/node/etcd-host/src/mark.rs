@@ -4,12 +4,11 @@
 //! All releases have written the same marks, so no file has to change for one.
 
 use crate::patching::drop_ins;
-use crate::programs;
 use crate::release::{CURRENT, PROGRAMS, Releases};
 use crate::unit_file::HEADER;
-use ansible_protocol::{Object, clock};
-use etcd_advice::{Refusal, refusal};
-use etcd_facts::{Force, ForeignFile, Found, Job, Part};
+use etcd_errors::{Force, Refusal, refusal};
+use etcd_facts::{ForeignFile, Found, Job, Object, Part, clock};
+use etcd_os::programs;
 use itertools::Itertools;
 use sha2::{Digest, Sha256};
 use std::fs::{self, File};

@@ -3,10 +3,10 @@
 //! A mask is a link to `/dev/null`, and cannot carry the collection's mark. So a file beside it shows that a run has made it. Both are in
 //! `/run`, and end with the next boot.
 
-use crate::files;
-use crate::systemd::{self, systemctl};
 use crate::unit_file::{HEADER, NAME};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
+use etcd_os::files;
+use etcd_os::systemd::{self, systemctl};
 use std::path::Path;
 
 const MASK: &str = "/run/systemd/system/etcd.service";

@@ -5,10 +5,9 @@
 //! its data. It is written once the member serves ([`write`]), and compared before each start ([`contradiction`]),
 //! which systemd also does at boot.
 
-use crate::datadir::{self, DataDir, Identity};
-use crate::{files, mounts};
-use etcd_cluster::hex;
-use etcd_facts::MemberRecord;
+use etcd_facts::{MemberRecord, hex};
+use etcd_local::datadir::{self, DataDir, Identity};
+use etcd_os::{files, mounts};
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};

@@ -9,8 +9,7 @@ pub mod needs;
 /// Reboots that others have arranged.
 pub mod unattended;
 
-use etcd_advice::{Command, Playbook, Refusal, quoted, refusal};
-use etcd_facts::Force;
+use etcd_errors::{Command, Force, Playbook, Refusal, quoted, refusal};
 use etcd_facts::reboot::Obstacle;
 
 /// Refuses the reboot of a host.

@@ -3,11 +3,11 @@
 //!
 //! So a single rename switches the release that members start with.
 
-use crate::files::{existing, parent, remove, sync_dir, write_atomic};
-use crate::{mark, programs};
-use etcd_advice::Command;
+use crate::mark;
 use etcd_config::upgrade;
 use etcd_config::version::{KNOWN, Version};
+use etcd_errors::Command;
+use etcd_os::files::{existing, parent, remove, sync_dir, write_atomic};
 use nix::errno::Errno;
 use nix::fcntl::{Flock, FlockArg};
 use std::ffi::OsString;
@@ -126,7 +126,7 @@ impl Releases {
     /// unchanged.
     pub fn adopt(&self, etcd: &Path) -> io::Result<Version> {
         let etcd = etcd.canonicalize()?;
-        let version = programs::etcd_version(&etcd)
+        let version = crate::executable::etcd_version(&etcd)
             .ok_or_else(|| io::Error::other(format!("{} does not report its version", etcd.display())))?;
         if !self.has(version) {
             create(&self.directory.join(version.to_string()))?;
@@ -248,7 +248,7 @@ mod tests {
         }
         assert_eq!(releases.adopt(&place("bin/etcd")).unwrap(), OLD);
         releases.link_programs(NEW).unwrap();
-        let linked = || programs::etcd_version(&place("local/bin/etcd"));
+        let linked = || crate::executable::etcd_version(&place("local/bin/etcd"));
         assert_eq!((releases.current(), linked()), (Some(OLD), Some(OLD)));
         // etcdutl exists only once the new release is the current one.
         assert!(!place("local/bin/etcdutl").exists());

@@ -5,10 +5,10 @@
 //! changed back needs no restart. Leaf certificates are not compared, because etcd reads them at each handshake
 //! (`client/pkg/transport/listener.go`). It reads the CA only once.
 
-use crate::facts::settings;
-use crate::systemd::Unit;
 use ansible_protocol::{Default, Fragment, Kind, Opt};
 use etcd_config::file;
+use etcd_local::settings;
+use etcd_os::systemd::Unit;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -77,7 +77,7 @@ pub fn prefer_running(member: &str, endpoints: &mut Vec<String>) {
 }
 
 fn prefer_started(copy: &Path, member: &str, endpoints: &mut Vec<String>) {
-    let url = crate::space::configured(copy)
+    let url = etcd_local::space::configured(copy)
         .filter(|started| started.name == member)
         .and_then(|started| started.advertise_client_urls.into_iter().next());
     if let Some(url) = url.filter(|url| !endpoints.contains(url)) {
@@ -133,7 +133,7 @@ fn runs_as_another(unit: &Unit) -> bool {
     if unit.main_pid == 0 || unit.user.is_empty() || !unit.is_active() {
         return false;
     }
-    let Some((user, _)) = crate::files::resolve_user(&unit.user) else { return false };
+    let Some((user, _)) = etcd_os::files::resolve_user(&unit.user) else { return false };
     std::fs::metadata(format!("/proc/{}", unit.main_pid)).is_ok_and(|process| process.uid() != user)
 }
 

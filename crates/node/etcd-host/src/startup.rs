@@ -6,14 +6,12 @@
 
 /// Detection of damaged data.
 mod damage;
-/// The last errors in a log.
-mod words;
 
 pub use damage::{MARKS as DAMAGE, is_damaged};
-pub use words::{complaint, is_loading};
+pub use etcd_local::log::{complaint, is_loading};
 
 use crate::own;
-use etcd_advice::{Command, Playbook};
+use etcd_errors::{Command, Playbook};
 use serde_json::Value;
 
 /// The first message of each start.

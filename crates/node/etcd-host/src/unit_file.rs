@@ -1,22 +1,12 @@
 //! The file of the member's unit, and the executable that it starts.
 
-use crate::systemd::Unit;
-use std::collections::BTreeMap;
-use std::io;
+use etcd_os::systemd::Unit;
 use std::path::{Path, PathBuf};
 
 /// The name of the unit.
 pub const NAME: &str = "etcd.service";
 /// The path of the file that the collection writes.
 pub const PATH: &str = etcd_facts::UNIT_FILE;
-/// The directories of units and drop-ins, below the root. A file in one hides those with its name in the later ones.
-pub(crate) const DIRECTORIES: [&str; 5] = [
-    "etc/systemd/system",
-    "run/systemd/system",
-    "usr/local/lib/systemd/system",
-    "usr/lib/systemd/system",
-    "lib/systemd/system",
-];
 /// The user of the unit, and its group.
 pub const USER: &str = "etcd";
 /// The start of its first line.
@@ -36,38 +26,10 @@ pub fn is_taken_over() -> bool {
     is_ours() && Path::new(TAKEOVER).join("before").is_dir()
 }
 
-/// The drop-ins below `root` that `systemctl daemon-reload` finds for a unit.
-pub(crate) fn drop_ins(root: &Path, unit: &str) -> io::Result<Vec<PathBuf>> {
-    let mut found = BTreeMap::new();
-    // A drop-in of the unit hides one of the same name for all services.
-    for below in [unit, "service"] {
-        for above in DIRECTORIES {
-            let directory = root.join(above).join(format!("{below}.d"));
-            let entries = match std::fs::read_dir(&directory) {
-                Err(error) if crate::files::is_missing(&error) => continue,
-                entries => entries
-                    .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", directory.display())))?,
-            };
-            for (name, path) in entries.flatten().map(|entry| (entry.file_name(), entry.path())) {
-                if path.extension().is_some_and(|extension| extension == "conf")
-                    && !name.as_encoded_bytes().starts_with(b".")
-                {
-                    found.entry(name).or_insert(path);
-                }
-            }
-        }
-    }
-    Ok(found.into_values().collect())
-}
-
 /// The drop-ins that apply only to this unit.
 #[must_use]
 pub fn own_drop_ins(unit: &Unit) -> Vec<PathBuf> {
-    unit.drop_in_paths.iter().filter(|path| is_own_drop_in(unit, path)).cloned().collect()
-}
-
-pub(crate) fn is_own_drop_in(unit: &Unit, path: &Path) -> bool {
-    path.parent().is_some_and(|parent| parent.ends_with(format!("{}.d", unit.name)))
+    unit.drop_in_paths.iter().filter(|path| etcd_os::systemd::is_own_drop_in(unit, path)).cloned().collect()
 }
 
 /// One word of a command in a unit. systemd makes one dollar or percent sign of two.

@@ -3,8 +3,8 @@
 use crate::installed::Installed;
 use crate::settings::Settings;
 use crate::values::Values;
-use ansible_protocol::Failure;
 use etcd_backup_program::DesiredCopies;
+use etcd_errors::Failure;
 use etcd_facts::{BACKUP_CREDENTIALS, File, Job, JobRun};
 use serde_json::Value;
 use std::time::Duration;

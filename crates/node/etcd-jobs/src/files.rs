@@ -2,7 +2,7 @@
 
 use crate::installed::Installed;
 use crate::settings::Settings;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::{Directory, File, Job, Policy};
 use etcd_files::FileSet;
 use etcd_files::templates::render;

@@ -1,9 +1,8 @@
 //! The jobs that a host has: their files, and the state of their units.
 
-use ansible_protocol::Object;
-use etcd_facts::{DesiredJob, Job, Jobs, PROGRAM, Presence, Timer};
+use etcd_facts::{DesiredJob, Job, Jobs, Object, PROGRAM, Presence, Timer};
 use etcd_host::mark;
-use etcd_host::systemd::{self, Unit};
+use etcd_os::systemd::{self, Unit};
 use serde::Deserialize;
 use serde_json::json;
 use std::collections::BTreeMap;

@@ -3,11 +3,13 @@
 use crate::installed::Installed;
 use crate::plan::{Host, Plan, compare};
 use crate::{node_exporter, recorder};
-use ansible_protocol::{Context, Failure, Kind, Object, Opt, Outcome};
-use etcd_facts::{DesiredJob, Job, JobMember, JobRun, Jobs, Place, Policy, Presence};
+use ansible_protocol::{Kind, Opt};
+use etcd_errors::Failure;
+use etcd_facts::{Context, DesiredJob, Job, JobMember, JobRun, Jobs, Object, Outcome, Place, Policy, Presence};
 use etcd_files::Written;
 use etcd_host::facts::{self, Wanted};
-use etcd_host::{mark, systemd};
+use etcd_host::mark;
+use etcd_os::systemd;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
@@ -160,7 +162,7 @@ fn observe(member: &JobMember) -> Result<etcd_facts::Host, Failure> {
         config_file: Path::new("/etc/etcd/etcd.conf"),
         runtime_dir: Path::new("/run/etcd"),
     };
-    Ok(facts::observe(&paths, &systemd::show("etcd")?, etcd_supervisor::of_data(paths.data_dir).supervised()))
+    Ok(facts::observe(&paths, &systemd::show("etcd")?, etcd_host::supervisor::of_data(paths.data_dir).supervised()))
 }
 
 /// The parameters of `etcd_metrics`, which manages one of the jobs.

@@ -1,10 +1,10 @@
 //! Where the host's node_exporter reads text files, and what it serves.
 
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::{refusal, refused};
+use etcd_errors::{Failure, Fault, refusal, refused};
 use etcd_facts::{Job, Jobs};
-use etcd_host::{daemons, systemd};
+use etcd_host::daemons;
 use etcd_http::Client;
+use etcd_os::systemd;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 

@@ -4,11 +4,11 @@ use crate::installed::Installed;
 use crate::settings::Settings;
 use crate::values::Values;
 use crate::{backup, files, node_exporter};
-use ansible_protocol::{Context, Failure};
-use etcd_advice::Code;
-use etcd_facts::{DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE, Presence};
+use etcd_errors::{Code, Failure};
+use etcd_facts::{Context, DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE, Presence};
 use etcd_files::{FileSet, Prepared, Written};
-use etcd_host::{mark, systemd};
+use etcd_host::mark;
+use etcd_os::systemd;
 use serde_json::json;
 use std::path::PathBuf;
 

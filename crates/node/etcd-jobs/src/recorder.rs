@@ -1,11 +1,11 @@
 //! What the recorder needs beyond its row of the table: its status, and the proof that it records.
 
-use ansible_protocol::{Failure, Fault, clock};
+use etcd_errors::{Failure, Fault};
 use etcd_facts::recorder::{RECORDER_STATUS, RecorderStatus};
-use etcd_facts::{Job, Unit};
-use etcd_host::files::recorded;
-use etcd_host::systemd;
-use etcd_wait::Wait;
+use etcd_facts::{Job, Unit, clock};
+use etcd_os::files::recorded;
+use etcd_os::systemd;
+use etcd_os::wait::Wait;
 use std::path::Path;
 use std::time::{Duration, Instant};
 

@@ -1,8 +1,8 @@
 //! The settings and the schedule of a job, from its variables and from what is installed. Pure.
 
 use crate::installed::Installed;
-use ansible_protocol::{Kind, Object};
-use etcd_facts::{DesiredJob, Job, Jobs};
+use ansible_protocol::Kind;
+use etcd_facts::{DesiredJob, Job, Jobs, Object};
 use etcd_variables::{Unit, Values, named, value_or_default, window};
 use serde_json::Value;
 

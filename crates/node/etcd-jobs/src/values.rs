@@ -1,6 +1,7 @@
 //! The settings on which the installation of a job depends. Its program reads all of them into a type of its own.
 
-use ansible_protocol::{Failure, Object};
+use etcd_errors::Failure;
+use etcd_facts::Object;
 use serde::Deserialize;
 use serde_json::Value;
 use std::path::PathBuf;

@@ -1,7 +1,7 @@
 //! Our entries in the lists `scrape_configs` and `rule_files` of the user's configuration. Comments mark each, and all else stays.
 
-use ansible_protocol::Object;
 use etcd_config::file::{parse, to_yaml};
+use etcd_facts::Object;
 use serde_json::Value;
 
 /// An item of a list at the top of the file.

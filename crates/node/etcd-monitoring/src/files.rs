@@ -1,11 +1,11 @@
 //! The files that no server has to reload: the targets and the dashboard.
 
 use crate::Params;
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_facts::{Directory, File, Policy};
+use etcd_errors::Failure;
+use etcd_facts::{Context, Directory, File, Outcome, Policy};
 use etcd_files::FileSet;
-use etcd_host::files::entries;
 use etcd_host::mark;
+use etcd_os::files::entries;
 use nix::unistd::{getegid, geteuid};
 use serde_json::json;
 use std::path::{Path, PathBuf};

@@ -3,8 +3,7 @@
 
 use crate::api::list;
 use crate::entries::{Entry, items};
-use ansible_protocol::Object;
-use etcd_facts::Monitored;
+use etcd_facts::{Monitored, Object};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use std::path::Path;

@@ -25,10 +25,9 @@ mod server;
 /// Their validators.
 mod validate;
 
-use ansible_protocol::{Context, Failure, Fault, Outcome, listed};
-use etcd_advice::Findings;
-use etcd_facts::{File, Monitored, Policy};
-use etcd_wait::Wait;
+use etcd_errors::{Failure, Fault, Findings, listed};
+use etcd_facts::{Context, File, Monitored, Outcome, Policy};
+use etcd_os::wait::Wait;
 use plan::Plan;
 use serde::Deserialize;
 use server::Server;
@@ -174,7 +173,7 @@ fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ansible_protocol::Object;
+    use etcd_facts::Object;
     use serde_json::{Value, json};
 
     /// Writes the files of a cluster with these members to the directory, and returns its configuration.

@@ -4,8 +4,8 @@
 use crate::Params;
 use crate::api::{self, list, word};
 use crate::server::Server;
-use ansible_protocol::listed;
-use etcd_wait::Wait;
+use etcd_errors::listed;
+use etcd_os::wait::Wait;
 use jiff::Timestamp;
 use serde_json::Value;
 

@@ -1,9 +1,9 @@
 //! Lets a server's own programs check a file, as the server's user, so that they also find files that it cannot read.
 
 use crate::server::Server;
-use etcd_advice::{Refusal, refusal};
+use etcd_errors::{Refusal, refusal};
 use etcd_host::daemons::Daemon;
-use etcd_host::programs;
+use etcd_os::programs;
 use itertools::Itertools;
 use std::fs::Permissions;
 use std::io::Write;

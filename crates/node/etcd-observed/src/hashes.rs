@@ -1,15 +1,13 @@
 //! Compares the data of the members.
 
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::Setting;
 use etcd_client::{HashKvResponse, ResponseHeader};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
-use etcd_cluster::hex;
 use etcd_cluster::view::ClusterView;
-use etcd_facts::Hashes;
+use etcd_errors::{Failure, Fault, Setting};
+use etcd_facts::{Hashes, hex};
+use etcd_os::wait::Wait;
 use etcd_snapshots::digest::{SMALL, of_member};
-use etcd_wait::Wait;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;

@@ -27,17 +27,17 @@ mod supervised;
 /// The clients of a cluster.
 mod usage;
 
-use ansible_protocol::{Context, ErrorKind, Failure, Fault, Object, Outcome};
 use etcd_client::ResponseHeader;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::membership::address::parts;
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, lock};
-use etcd_facts::{AuthState, Facts, Live, Place, Trouble};
-use etcd_host::datadir::{self, DataDir};
+use etcd_errors::{ErrorKind, Failure, Fault};
+use etcd_facts::{AuthState, Context, Facts, Live, Object, Outcome, Place, Trouble};
 use etcd_host::running::Files;
-use etcd_wait::Wait;
+use etcd_local::datadir::{self, DataDir};
+use etcd_os::wait::Wait;
 use host::Host;
 use itertools::Itertools;
 pub use options::TABLE;

@@ -1,9 +1,10 @@
 //! What the inventory leaves to a host: the addresses of host names, and root's password.
 
-use ansible_protocol::{Context, Failure, Outcome};
 use etcd_config::{catalogue, file};
-use etcd_facts::{Lookup, PASSWORD_FILE};
-use etcd_host::{facts, files, programs};
+use etcd_errors::Failure;
+use etcd_facts::{Context, Lookup, Outcome, PASSWORD_FILE};
+use etcd_host::facts;
+use etcd_os::{files, programs};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, ToSocketAddrs};

@@ -10,13 +10,13 @@ mod histogram;
 /// The options.
 mod options;
 
-use ansible_protocol::{Context, Failure, Object, Outcome, clock};
 use counters::Counters;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::load::{self, Size};
-use etcd_facts::Fact;
+use etcd_errors::Failure;
 use etcd_facts::perf::Perf;
-use etcd_host::files::{create_directories, parent, unwritten, write_public};
+use etcd_facts::{Context, Fact, Object, Outcome, clock};
+use etcd_os::files::{create_directories, parent, unwritten, write_public};
 use nix::sys::statvfs::statvfs;
 pub use options::TABLE;
 use serde::Deserialize;

@@ -10,8 +10,8 @@ mod limits;
 /// Connections between the hosts.
 mod network;
 
-use ansible_protocol::{Context, Failure, Outcome, clock};
-use etcd_facts::Preflight;
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome, Preflight, clock};
 use serde::Deserialize;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};

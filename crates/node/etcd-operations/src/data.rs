@@ -1,16 +1,13 @@
 //! Removes or renames a member's data directory, after it has verified that this is
 //! safe.
 //!
-//! [`etcd_host::storage`] plans and applies the steps.
+//! [`etcd_local::storage`] plans and applies the steps.
 
-use ansible_protocol::clock;
-use ansible_protocol::{Context, Diff, Failure, Outcome};
-use etcd_advice::refused;
-use etcd_cluster::hex;
-use etcd_cluster::membership::parse_id;
-use etcd_host::datadir::DataDir;
-use etcd_host::storage::{self, Asked, Former, Guard, Plan, Seen, State};
-use etcd_host::systemd;
+use etcd_errors::{Failure, refused};
+use etcd_facts::{Context, Diff, Outcome, clock, hex, parse_id};
+use etcd_local::datadir::DataDir;
+use etcd_local::storage::{self, Asked, Former, Guard, Plan, Seen, State};
+use etcd_os::systemd;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -101,8 +98,8 @@ fn id(option: &str, text: Option<&str>) -> Result<Option<u64>, Failure> {
 fn unused(params: &Params, seen: &Seen) -> Result<Guard, Failure> {
     let data_dir = seen.data.path.display();
     // Beside the unit of another installer, the usual one may run another member.
-    let foreign = etcd_supervisor::of_data(&params.data_dir).supervised().and_then(|member| member.unit);
-    let foreign = foreign.filter(|_| params.unit == etcd_supervisor::USUAL_UNIT).map(|unit| unit.name);
+    let foreign = etcd_host::supervisor::of_data(&params.data_dir).supervised().and_then(|member| member.unit);
+    let foreign = foreign.filter(|_| params.unit == etcd_host::supervisor::USUAL_UNIT).map(|unit| unit.name);
 
     // Without systemd, no unit can run. Processes are checked in any case.
     if let Ok(unit) = systemd::show(foreign.as_ref().unwrap_or(&params.unit))

@@ -1,7 +1,7 @@
 //! Opens the ports of a member in firewalld or ufw, and removes the rules that it has added and that are no longer needed.
 
-use ansible_protocol::{Context, Diff, Failure, Outcome};
-use etcd_facts::FirewallRule;
+use etcd_errors::Failure;
+use etcd_facts::{Context, Diff, FirewallRule, Outcome};
 use etcd_host::firewall;
 use serde::Deserialize;
 use std::collections::BTreeSet;

@@ -18,10 +18,10 @@ mod recount;
 /// Which members are defragmented, and whether their disks have room for it.
 mod room;
 
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::Playbook;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_cluster::{block_on, hex, leader};
+use etcd_cluster::{block_on, leader};
+use etcd_errors::{Failure, Playbook};
+use etcd_facts::{Context, Outcome, hex};
 use itertools::Itertools;
 use metrics::Metrics;
 use plan::Wanted;
@@ -97,7 +97,7 @@ async fn find_leader(
     let led = leader::find(session).await?;
     let client = led.client.ok_or_else(|| {
         Failure::new(
-            ansible_protocol::Fault::NoLeader,
+            etcd_errors::Fault::NoLeader,
             format!(
                 "cluster {} has no leader: run {recover} to find the cause",
                 hex(led.view.id),

@@ -25,13 +25,13 @@ pub use params::Params;
 use crate::member::apply::{Work, leaderless};
 use crate::member::params::{Desired, State};
 use crate::member::plan::Step;
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
-use etcd_advice::refused;
 use etcd_cluster::connection::Session;
 use etcd_cluster::leader::Led;
 use etcd_cluster::lock::{self, Acquired, Lock, Purpose};
 use etcd_cluster::view::ClusterView;
-use etcd_cluster::{block_on, hex, leader};
+use etcd_cluster::{block_on, leader};
+use etcd_errors::{ErrorKind, Failure, refused};
+use etcd_facts::{Context, Outcome, hex};
 use tokio::time::Instant;
 
 /// Does what the parameters ask for or, in check mode, predicts it.

@@ -33,8 +33,8 @@ pub(crate) mod user;
 
 pub use params::Params;
 
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_host::programs;
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
 use home::Home;
 use std::io;
 
@@ -47,8 +47,10 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     params.check()?;
     if let Some(names) = &params.packages {
         let outcome = packages::run(names, &params, context)?;
-        let installed = programs::etcd(&params.binary).filter(|_| params.new_cluster);
-        return params.check_defect(installed.as_deref().and_then(programs::etcd_version)).map(|()| outcome);
+        let installed = etcd_host::executable::etcd(&params.binary).filter(|_| params.new_cluster);
+        return params
+            .check_defect(installed.as_deref().and_then(etcd_host::executable::etcd_version))
+            .map(|()| outcome);
     }
     let plan = plan::plan(&params, &observe::observe(&params), None)?;
     params.check_defect(plan.version)?;

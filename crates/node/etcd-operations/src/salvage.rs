@@ -5,12 +5,12 @@ mod archive;
 /// The backups on a host.
 mod backups;
 
-use ansible_protocol::{Context, Failure, Fault, Outcome, clock};
-use etcd_facts::{Listed, Salvaged};
-use etcd_host::datadir;
-use etcd_host::files::{self, unwritten};
-use etcd_host::scratch::Scratch;
+use etcd_errors::{Failure, Fault};
+use etcd_facts::{Context, Listed, Outcome, Salvaged, clock};
 use etcd_lineage::series::Series;
+use etcd_local::datadir;
+use etcd_local::scratch::Scratch;
+use etcd_os::files::{self, unwritten};
 use etcd_salvage::{Backup, Directory, Report, Salvage, Verdict};
 use itertools::Itertools;
 use serde::Deserialize;
@@ -66,7 +66,7 @@ fn export(params: &Params, own: &Directory) -> Result<Outcome, Failure> {
 }
 
 fn salvage(params: &Params, own: Directory) -> Result<Outcome, Failure> {
-    let etcd = etcd_supervisor::of_data(&params.data_dir).etcd(&params.binary)?.ok_or_else(|| {
+    let etcd = etcd_host::supervisor::of_data(&params.data_dir).etcd(&params.binary)?.ok_or_else(|| {
         let msg = format!(
             "this host has no {} to apply the log with: install the release that its member had",
             params.binary

@@ -45,13 +45,13 @@ pub mod wait;
 pub use local::LocalMember;
 pub use params::Params;
 
-use ansible_protocol::{Context, Failure, Fault, Outcome};
-use etcd_advice::Playbook;
 use etcd_cluster::block_on;
-use etcd_host::datadir::DataDir;
-use etcd_host::systemd::Unit;
+use etcd_errors::{Failure, Fault, Playbook};
+use etcd_facts::{Context, Outcome};
+use etcd_host::supervisor::{Phase, State, Supervisor};
 use etcd_host::{mask, unit_file};
-use etcd_supervisor::{Phase, State, Supervisor};
+use etcd_local::datadir::DataDir;
+use etcd_os::systemd::Unit;
 use params::Desired;
 use plan::{Plan, plan};
 use std::path::Path;
@@ -63,9 +63,9 @@ use std::path::Path;
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let supervisor = if params.keep_unit {
-        etcd_supervisor::of_data(&params.data_dir)
+        etcd_host::supervisor::of_data(&params.data_dir)
     } else {
-        etcd_supervisor::select(&params.name, Some(&params.data_dir))
+        etcd_host::supervisor::select(&params.name, Some(&params.data_dir))
     };
     // Our unit has replaced that of a package, or the member is removed.
     let is_removed = matches!(params.state, Desired::Stopped) && !params.enabled;

@@ -5,8 +5,7 @@ use crate::certificate::Certificate;
 use crate::chain::{self, anchor};
 use crate::decide::Found;
 use crate::{disk, names, peer, pem, provided, rotation};
-use ansible_protocol::clock;
-use etcd_facts::{Fact, Installed, Issuer, Rotation};
+use etcd_facts::{Fact, Installed, Issuer, Rotation, clock};
 use std::collections::BTreeSet;
 use std::path::Path;
 

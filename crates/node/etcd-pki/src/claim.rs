@@ -1,7 +1,7 @@
 //! Notes beside a CA which cluster has a name. The peer name follows from that name, so a second cluster with the same name and CA could
 //! enter the peer port of the first.
 
-use etcd_host::files;
+use etcd_os::files;
 use serde::{Deserialize, Serialize};
 use std::io;
 use std::path::PathBuf;

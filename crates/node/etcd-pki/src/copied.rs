@@ -8,11 +8,10 @@ use crate::linked::{self, Originals};
 use crate::pem;
 use crate::present::{self, Write};
 use crate::provided::Provided;
-use ansible_protocol::{Context, Failure, Fault, Outcome};
-use etcd_advice::Playbook;
 use etcd_config::{file, peers};
-use etcd_facts::Force;
-use etcd_host::files::read_parsed;
+use etcd_errors::{Failure, Fault, Force, Playbook};
+use etcd_facts::{Context, Outcome};
+use etcd_os::files::read_parsed;
 use jiff::Timestamp;
 use std::path::Path;
 

@@ -62,9 +62,9 @@ pub mod throwaway;
 pub use origin::are_own_client_files;
 pub use params::Params;
 
-use ansible_protocol::clock;
-use ansible_protocol::{Context, Failure, Object, Outcome};
+use etcd_errors::Failure;
 use etcd_facts::desired::Certificate;
+use etcd_facts::{Context, Object, Outcome, clock};
 pub use options::TABLE;
 use params::State;
 use serde::Serialize;

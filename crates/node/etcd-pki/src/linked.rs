@@ -3,7 +3,8 @@
 
 use crate::certificate::Certificate;
 use crate::disk::{self, Files};
-use ansible_protocol::{Diff, Failure};
+use etcd_errors::Failure;
+use etcd_facts::Diff;
 use etcd_host::access::User;
 use etcd_host::{release, unit_file};
 use std::path::{Path, PathBuf};

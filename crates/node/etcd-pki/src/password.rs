@@ -3,8 +3,9 @@
 //! Inventories in one directory share that place, and their clusters may have the same name. So a hidden file beside each password lists the
 //! hosts of its cluster.
 
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_host::{files, git};
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
+use etcd_os::{files, git};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use std::io;

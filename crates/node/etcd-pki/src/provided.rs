@@ -5,7 +5,7 @@ use crate::chain::anchor;
 use crate::key::Key;
 use crate::names::{self, Name};
 use crate::pem;
-use ansible_protocol::clock;
+use etcd_facts::clock;
 use itertools::Itertools;
 use jiff::Timestamp;
 use std::collections::BTreeSet;

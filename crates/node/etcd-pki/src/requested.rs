@@ -8,10 +8,9 @@ use crate::issue::{self, Subject};
 use crate::key::Key;
 use crate::params::Params;
 use crate::{names, origin, pem};
-use ansible_protocol::{Context, Diff, Failure, Fault, Outcome};
-use etcd_advice::{Playbook, refused};
-use etcd_facts::Force;
-use etcd_host::files;
+use etcd_errors::{Failure, Fault, Force, Playbook, refused};
+use etcd_facts::{Context, Diff, Outcome};
+use etcd_os::files;
 use jiff::Timestamp;
 use serde_json::json;
 

@@ -3,8 +3,8 @@
 use crate::names::Name;
 use crate::params::Params;
 use crate::{authority, chain, external, issue, pem};
-use ansible_protocol::{Context, Failure, Fault, Outcome};
-use etcd_advice::{Playbook, refused};
+use etcd_errors::{Failure, Fault, Playbook, refused};
+use etcd_facts::{Context, Outcome};
 use jiff::Timestamp;
 use std::path::Path;
 

@@ -23,7 +23,7 @@ pub fn write(directory: &Path, common_name: &str, owner: Option<(u32, u32)>) -> 
     let signed = request.self_signed(&key).map_err(io::Error::other)?;
     for (name, text) in [(CERTIFICATE, signed.pem()), (KEY, key.serialize_pem())] {
         let path = directory.join(name);
-        etcd_host::files::write_atomic(&path, text.as_bytes(), owner, 0o600)?;
+        etcd_os::files::write_atomic(&path, text.as_bytes(), owner, 0o600)?;
     }
     Ok(())
 }

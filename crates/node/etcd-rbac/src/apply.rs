@@ -3,13 +3,12 @@
 use crate::model::{Credential, Desired, LoginMethod, ROOT, Step};
 use crate::observe::{check, roles_of};
 use crate::range::{Access, Range};
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::refused;
 use etcd_client::{Client, Permission, PermissionType, RoleRevokePermissionOptions, UserAddOptions};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Login, Session};
 use etcd_cluster::series::{self, Mixed};
-use etcd_wait::Wait;
+use etcd_errors::{Failure, Fault, refused};
+use etcd_os::wait::Wait;
 use secrecy::{ExposeSecret, SecretString};
 use std::collections::BTreeSet;
 use std::time::Duration;

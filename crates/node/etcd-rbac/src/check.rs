@@ -2,7 +2,7 @@
 
 use crate::model::Current;
 use crate::plan;
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use serde_json::Value;
 
 /// The variables are `etcd_users` and `etcd_roles`.

@@ -2,10 +2,10 @@
 
 use crate::model::{Credential, Current, Desired, DesiredUser, LoginMethod, User};
 use crate::observe;
-use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
 use etcd_consumers::username::{self, Suffix};
 use etcd_consumers::{Consumer, State};
+use etcd_errors::Failure;
 use itertools::Itertools;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

@@ -34,11 +34,11 @@ pub use params::Params;
 
 use crate::model::{Credential, Current, Desired, LoginMethod, Step};
 use crate::record::AuthRevision;
-use ansible_protocol::{Context, Diff, Failure, Outcome, Preview};
 use etcd_cluster::block_on;
 use etcd_cluster::client::{AuthState, MemberClient};
 use etcd_cluster::connection::Session;
-use etcd_facts::AuthEffects;
+use etcd_errors::Failure;
+use etcd_facts::{AuthEffects, Context, Diff, Outcome, Preview};
 pub use options::TABLE;
 use std::path::Path;
 

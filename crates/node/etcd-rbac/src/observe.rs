@@ -3,14 +3,12 @@
 use crate::model::{Credential, Current, Desired, LoginMethod, ROOT, User, new_role};
 use crate::params::Params;
 use crate::range::{Access, Range};
-use ansible_protocol::{ErrorKind, Failure, Fault};
-use etcd_advice::{Playbook, Setting};
 use etcd_client::{Permission, PermissionType};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Login, Session};
 use etcd_cluster::password;
-use etcd_facts::Force;
-use etcd_wait::Wait;
+use etcd_errors::{ErrorKind, Failure, Fault, Force, Playbook, Setting};
+use etcd_os::wait::Wait;
 use secrecy::SecretString;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

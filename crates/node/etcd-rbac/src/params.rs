@@ -3,10 +3,10 @@
 use crate::consumers::Consumers;
 use crate::model::{Desired, DesiredUser, LoginMethod, Purge, ROOT};
 use crate::range::{Access, Range};
-use ansible_protocol::Failure;
 use etcd_cluster::connection::Connection;
 use etcd_cluster::password;
 use etcd_consumers::Consumer;
+use etcd_errors::Failure;
 use etcd_facts::State;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;

@@ -4,9 +4,9 @@
 //! revision and the options are those of a run that ended in the desired state, nothing has changed since.
 
 use crate::model::{Desired, LoginMethod};
-use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
-use etcd_host::files::{recorded, write_atomic};
+use etcd_errors::Failure;
+use etcd_os::files::{recorded, write_atomic};
 use hmac::{Hmac, KeyInit, Mac};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;

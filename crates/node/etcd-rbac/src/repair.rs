@@ -3,11 +3,10 @@
 use crate::model::{Desired, LoginMethod, ROOT, Step};
 use crate::params::Params;
 use crate::{apply, consumers, observe};
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::Session;
 use etcd_cluster::series::{self, Mixed};
+use etcd_errors::{Failure, refused};
 use secrecy::SecretString;
 
 /// Repairs the passwords of root and the listed users, and returns the changes. Authentication has to be enabled, and

@@ -1,11 +1,10 @@
 //! Writes the inventory for the instances that the hosts have reported, and says what it does not describe.
 
 use crate::{shared, variables};
-use ansible_protocol::{Context, Diff, Failure, Object, Outcome, listed};
-use etcd_advice::{Command, Findings, Playbook, Progress, refusal};
 use etcd_config::file::to_yaml;
-use etcd_facts::{Force, Installer, Instance, Listed};
-use etcd_host::files;
+use etcd_errors::{Command, Failure, Findings, Force, Playbook, Progress, listed, refusal};
+use etcd_facts::{Context, Diff, Installer, Instance, Listed, Object, Outcome};
+use etcd_os::files;
 use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::{Value, json};

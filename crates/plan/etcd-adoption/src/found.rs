@@ -2,10 +2,9 @@
 
 use crate::describe::{EXTRA, Inspected, Members, clusters, is_loopback, stands_for, variables_of};
 use crate::unsupervised;
-use ansible_protocol::{Failure, Object, Outcome, listed};
-use etcd_advice::{Findings, Playbook, Progress, Refusal, refusal};
 use etcd_cluster::membership::address::parts;
-use etcd_facts::{DEFAULT_PEER_URL, Instance, Listed};
+use etcd_errors::{Failure, Findings, Playbook, Progress, Refusal, listed, refusal};
+use etcd_facts::{DEFAULT_PEER_URL, Instance, Listed, Object, Outcome};
 use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::{Value, json};

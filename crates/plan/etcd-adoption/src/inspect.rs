@@ -1,22 +1,23 @@
 //! Reads the processes that run as members, and the definitions of those that are down. One reader covers all installers, because it never guesses where their files are.
 
 use crate::{access, variables};
-use ansible_protocol::{Failure, Object};
-use etcd_advice::refused;
+use etcd_cluster::block_on;
 use etcd_cluster::client::AuthState;
 use etcd_cluster::view::ClusterView;
-use etcd_cluster::{block_on, hex};
 use etcd_config::flags;
 use etcd_config::version::Version;
 use etcd_database::{Damage, member, read_authentication};
-use etcd_facts::{Fact, Holds, Installer, Instance, Listed, Settings, Supervised};
+use etcd_errors::{Failure, refused};
+use etcd_facts::{Fact, Holds, Installer, Instance, Listed, Object, Settings, Supervised, hex};
 use etcd_host::access::{User, named};
 use etcd_host::facts::{self, Running, installer};
 use etcd_host::instance::{connect, given, make_absolute};
 use etcd_host::kubernetes::MemberPod;
-use etcd_host::process::file_id;
-use etcd_host::{datadir, programs, systemd, unit_file};
-use etcd_supervisor::Supervisor;
+use etcd_host::supervisor::Supervisor;
+use etcd_host::unit_file;
+use etcd_local::datadir;
+use etcd_os::process::file_id;
+use etcd_os::systemd;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
@@ -29,7 +30,7 @@ pub(crate) fn instances(data_dirs: &[PathBuf]) -> Result<Vec<Instance>, Failure>
         return Err(refused!(NotRoot; "only root can read the settings of a process: use become"));
     }
     let running = facts::running().map_err(|error| Failure::io("list the processes", error))?;
-    let supervisor = etcd_supervisor::of_host();
+    let supervisor = etcd_host::supervisor::of_host();
     let member = supervisor.supervised();
     let pid = member.as_ref().and_then(|_| supervisor.state().ok()?.pid);
 
@@ -38,7 +39,7 @@ pub(crate) fn instances(data_dirs: &[PathBuf]) -> Result<Vec<Instance>, Failure>
     let mut all: Vec<Instance> =
         supervised.into_iter().chain(others.filter_map(|running| instance(running).transpose())).try_collect()?;
 
-    for unit in etcd_supervisor::foreign_units().iter().filter(|unit| !is_left_over(unit.as_ref(), data_dirs)) {
+    for unit in etcd_host::supervisor::foreign_units().iter().filter(|unit| !is_left_over(unit.as_ref(), data_dirs)) {
         add_unit(&mut all, unit.as_ref())?;
     }
     Ok(all)
@@ -112,7 +113,7 @@ fn of_files(supervisor: &dyn Supervisor, member: &Supervised, version: Option<Ve
 
 /// A member that only another tool configures, running or not.
 fn of_definition(supervisor: &dyn Supervisor, member: Supervised, pid: Option<u32>) -> Result<Instance, Failure> {
-    let running = pid.and_then(|pid| programs::etcd_version(Path::new(&format!("/proc/{pid}/exe"))));
+    let running = pid.and_then(|pid| etcd_host::executable::etcd_version(Path::new(&format!("/proc/{pid}/exe"))));
     let version = running.or_else(|| member.version.as_ref()?.parse().ok());
     let mut instance = of_files(supervisor, &member, version)?;
     instance.static_pod = MemberPod::find().is_some();
@@ -129,7 +130,7 @@ fn of_definition(supervisor: &dyn Supervisor, member: Supervised, pid: Option<u3
 fn instance(mut running: Running) -> Result<Option<Instance>, Failure> {
     let Holds::Member { member_id, cluster_id } = running.process.holds.clone() else { return Ok(None) };
     let executable = PathBuf::from(format!("/proc/{}/exe", running.process.pid));
-    let version = programs::etcd_version(&executable);
+    let version = etcd_host::executable::etcd_version(&executable);
     let (given, ignored) = if running.config.is_none() {
         let ignored = remove_ignored(&executable, version, &mut running.environment);
         (given(&running)?, ignored)
@@ -227,7 +228,7 @@ fn binary(executable: &Path) -> Option<PathBuf> {
 }
 
 fn unusual(path: PathBuf) -> Option<PathBuf> {
-    let usual = programs::etcd("etcd").and_then(|usual| usual.canonicalize().ok());
+    let usual = etcd_host::executable::etcd("etcd").and_then(|usual| usual.canonicalize().ok());
     (usual.as_ref() != Some(&path)).then_some(path)
 }
 

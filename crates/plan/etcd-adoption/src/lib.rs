@@ -15,7 +15,8 @@ mod unsupervised;
 /// The variables that describe a member.
 mod variables;
 
-use ansible_protocol::{Context, Failure, Outcome};
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
 use etcd_host::facts::installer;
 use serde::Deserialize;
 use std::path::PathBuf;

@@ -1,7 +1,7 @@
 //! The settings that all members have in common. They stand in the group, so that a host which is added is protected like the others.
 
-use ansible_protocol::Object;
 use etcd_cluster::membership::address;
+use etcd_facts::Object;
 use serde_json::Value;
 use std::net::IpAddr;
 

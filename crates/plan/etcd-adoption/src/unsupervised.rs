@@ -1,10 +1,9 @@
 //! Members that a container or a script runs. While they are down, only their data shows them.
 
 use crate::describe::Inspected;
-use ansible_protocol::{Failure, Outcome, listed};
-use etcd_advice::{Command, Findings, Manual, Playbook, Progress, Refusal, refusal};
 use etcd_database::member;
-use etcd_facts::{DEFAULT_PEER_URL, Fact};
+use etcd_errors::{Command, Failure, Findings, Manual, Playbook, Progress, Refusal, listed, refusal};
+use etcd_facts::{DEFAULT_PEER_URL, Fact, Outcome};
 use etcd_host::facts::installer;
 use itertools::Itertools;
 use serde_json::json;

@@ -1,9 +1,8 @@
 //! The variables with which the roles would configure a member as it runs now.
 
-use ansible_protocol::Object;
 use etcd_cluster::membership::address::{join, parts};
 use etcd_config::flags::{self, SECTIONS};
-use etcd_facts::{DEFAULT_PEER_URL, Instance, Opening};
+use etcd_facts::{DEFAULT_PEER_URL, Instance, Object, Opening};
 use itertools::Itertools;
 use serde_json::{Value, json};
 use std::net::IpAddr;

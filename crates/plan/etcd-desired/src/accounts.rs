@@ -2,9 +2,8 @@
 
 use crate::consumers;
 use crate::secrets::{Secrets, USERS};
-use ansible_protocol::{Object, listed};
-use etcd_advice::{Refusal, refusal};
-use etcd_facts::Cluster;
+use etcd_errors::{Refusal, listed, refusal};
+use etcd_facts::{Cluster, Object};
 use serde_json::Value;
 use std::collections::BTreeMap;
 

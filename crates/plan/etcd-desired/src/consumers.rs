@@ -2,9 +2,8 @@
 
 use crate::host::Host;
 use crate::secrets::Secrets;
-use ansible_protocol::listed;
-use etcd_advice::{Findings, Refusal, refusal};
 use etcd_consumers::{Consumer, State};
+use etcd_errors::{Findings, Refusal, listed, refusal};
 use etcd_facts::consumers::{Consumers, Place};
 use etcd_facts::desired::Certificate;
 use etcd_facts::{Cluster, Member};
@@ -192,7 +191,7 @@ fn hosts_of(consumer: &Consumer, groups: &BTreeMap<String, Vec<String>>) -> Vec<
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ansible_protocol::Context;
+    use etcd_facts::Context;
     use serde_json::json;
     use test_case::test_case;
 

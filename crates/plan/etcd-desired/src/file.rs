@@ -1,9 +1,8 @@
 //! The location of a snapshot, from the user's `HOST:/FILE`, path on this machine, address in a bucket, or time.
 
-use ansible_protocol::clock;
-use etcd_advice::{Command, Refusal, refusal};
-use etcd_facts::Location;
+use etcd_errors::{Command, Refusal, refusal};
 use etcd_facts::backup::Form;
+use etcd_facts::{Location, clock};
 use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;

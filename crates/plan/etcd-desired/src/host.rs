@@ -3,10 +3,9 @@
 use crate::archive::Archive;
 use crate::identity::{Inventory, desired};
 use crate::root_password::RootPasswords;
-use ansible_protocol::Object;
-use etcd_advice::Findings;
+use etcd_errors::{Findings, Force};
 use etcd_facts::desired::Desired;
-use etcd_facts::{ClientCertificate, ClientFiles, Cluster, Force, JobRun, Member, PASSWORD_FILE, Security, Steps};
+use etcd_facts::{ClientCertificate, ClientFiles, Cluster, JobRun, Member, Object, PASSWORD_FILE, Security, Steps};
 use etcd_variables::{text, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};

@@ -26,9 +26,8 @@ pub(crate) use resolution::{Resolved, Unresolved};
 
 use crate::parsing::is_set_by_play;
 use crate::variables;
-use ansible_protocol::Object;
-use etcd_advice::{Findings, Refusal};
-use etcd_facts::{Cluster, Member};
+use etcd_errors::{Findings, Refusal};
+use etcd_facts::{Cluster, Member, Object};
 use etcd_variables::{Read, default_of, named, text, text_or_default};
 use itertools::Itertools;
 use serde_json::Value;

@@ -1,9 +1,9 @@
 //! Warnings about settings that have no effect. They are not refused, because they may belong to something else.
 
 use crate::identity::security;
-use ansible_protocol::{Object, listed, misspelt};
 use etcd_config::catalogue::{self, KEYS};
-use etcd_facts::{CertMethod, Cluster};
+use etcd_errors::{listed, misspelt};
+use etcd_facts::{CertMethod, Cluster, Object};
 use etcd_variables::{ROLES, named, text, text_or_default};
 use serde_json::Value;
 use std::collections::BTreeMap;

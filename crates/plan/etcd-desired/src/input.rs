@@ -1,9 +1,8 @@
 //! Tags and variables that the user has given, and that the run would ignore.
 
 use crate::{ineffective, steps};
-use ansible_protocol::Object;
-use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::Unloaded;
+use etcd_errors::{Command, Findings, Playbook, Refusal, refusal};
+use etcd_facts::{Object, Unloaded};
 use etcd_variables::readers::{self, Reader, Runs};
 use etcd_variables::{named, tags};
 use itertools::Itertools;

@@ -1,7 +1,7 @@
 //! The nodes of Kubernetes that have no control plane.
 
 use crate::identity::Inventory;
-use etcd_advice::{Findings, refusal};
+use etcd_errors::{Findings, refusal};
 use etcd_facts::Cluster;
 use etcd_variables::plain;
 use itertools::Itertools;

@@ -56,10 +56,9 @@ mod unreadable;
 /// Checks of a host's variables.
 mod variables;
 
-use ansible_protocol::{Context, Failure, Object, Outcome};
 use archive::Archive;
-use etcd_advice::{Findings, Progress, Refusal};
-use etcd_facts::{File, Unloaded};
+use etcd_errors::{Failure, Findings, Progress, Refusal};
+use etcd_facts::{Context, File, Object, Outcome, Unloaded};
 use etcd_variables::{Read, flag, named};
 pub use file::time_in;
 pub use identity::security::try_certificates;

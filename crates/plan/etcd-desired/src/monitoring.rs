@@ -2,10 +2,9 @@
 
 use crate::host::Host;
 use crate::identity::Inventory;
-use ansible_protocol::{Object, listed};
-use etcd_advice::{Findings, refusal};
+use etcd_errors::{Findings, listed, refusal};
 use etcd_facts::desired::Certificate;
-use etcd_facts::{Cluster, Jobs, Member, Monitor, Monitored};
+use etcd_facts::{Cluster, Jobs, Member, Monitor, Monitored, Object};
 use etcd_monitoring::alerts::Settings;
 use etcd_variables::{flag, text, value_or_default};
 use serde::Serialize;

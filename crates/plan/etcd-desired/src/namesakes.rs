@@ -1,10 +1,9 @@
 //! Keeps two inventories from giving their clusters the same name and the same CA, and so the same peer name.
 
 use crate::identity::Inventory;
-use ansible_protocol::listed;
-use etcd_advice::{Findings, Playbook, Refusal, quoted, refusal};
+use etcd_errors::{Findings, Playbook, Refusal, listed, quoted, refusal};
 use etcd_facts::{CertMethod, Cluster};
-use etcd_host::files;
+use etcd_os::files;
 use etcd_pki::claim::{Claim, Holder};
 use std::collections::BTreeMap;
 use std::path::Path;

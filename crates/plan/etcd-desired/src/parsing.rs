@@ -1,8 +1,8 @@
 //! Parses every variable once, before anything else reads it.
 
 use crate::relative::Bases;
-use ansible_protocol::{Object, boolean, listed};
-use etcd_advice::{Findings, refusal};
+use etcd_errors::{Findings, listed, refusal};
+use etcd_facts::{Object, boolean};
 use etcd_variables::{ROLES, Read, Values, Variable, named};
 use serde_json::Value;
 use std::collections::BTreeMap;

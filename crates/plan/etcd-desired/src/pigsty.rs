@@ -1,6 +1,7 @@
 //! Pigsty's variables: those that mark its inventories, and `cert_validity`, which applies to hosts that do not set `etcd_cert_validity`.
 
-use ansible_protocol::{Object, listed};
+use etcd_errors::listed;
+use etcd_facts::Object;
 use etcd_variables::{named, value_or_default};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};

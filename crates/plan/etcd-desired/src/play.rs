@@ -1,6 +1,6 @@
 //! The strategy of the play, in which hosts must wait for each other.
 
-use etcd_advice::{Refusal, refusal};
+use etcd_errors::{Refusal, refusal};
 
 /// Refuses strategies that are not based on linear, because hosts do not wait for each other in them.
 pub(crate) fn strategy(name: &str) -> Option<Refusal> {

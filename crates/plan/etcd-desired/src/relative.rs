@@ -1,6 +1,6 @@
 //! Relative paths of files on the controller. Tasks get them as absolute ones, because Ansible would search the directories of the role.
 
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use etcd_variables::flag;
 use serde_json::Value;
 use std::path::{Path, PathBuf};

@@ -1,7 +1,7 @@
 //! The clusters and hosts of a run that removes members.
 
 use crate::identity::Inventory;
-use etcd_advice::{Command, Refusal, refusal};
+use etcd_errors::{Command, Refusal, refusal};
 use etcd_facts::Cluster;
 use etcd_variables::flag;
 use serde::Serialize;

@@ -5,10 +5,9 @@
 
 use crate::identity::{Inventory, security};
 use crate::secrets::Secrets;
-use ansible_protocol::{Failure, Fault, listed};
-use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_errors::{Failure, Fault, Findings, Playbook, Refusal, listed, refusal};
 use etcd_facts::{Cluster, GeneratedPassword, Steps};
-use etcd_host::files;
+use etcd_os::files;
 use itertools::Itertools;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;

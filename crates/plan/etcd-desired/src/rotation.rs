@@ -1,9 +1,8 @@
 //! What `-t etcd_ca_rotate` needs of the inventory.
 
 use crate::identity::Inventory;
-use ansible_protocol::listed;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
-use etcd_facts::{CertMethod, Cluster, Force};
+use etcd_errors::{Command, Force, Playbook, Refusal, listed, refusal};
+use etcd_facts::{CertMethod, Cluster};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Why members or applications would be left with the old CA.

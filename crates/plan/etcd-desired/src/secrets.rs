@@ -3,9 +3,8 @@
 
 use crate::parsing::is_set_by_play;
 use crate::unreadable::{self, Unreadable};
-use ansible_protocol::{Failure, Fault, listed};
-use etcd_advice::{Code, Refusal, refusal};
 use etcd_cluster::password;
+use etcd_errors::{Code, Failure, Fault, Refusal, listed, refusal};
 use etcd_variables::named;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;

@@ -1,7 +1,6 @@
 //! The parts of the role that the tags select, so that one task can do several of them in one round trip.
 
-use ansible_protocol::nearest;
-use etcd_advice::{Command, Refusal, refusal};
+use etcd_errors::{Command, Refusal, nearest, refusal};
 use etcd_facts::Steps;
 use etcd_variables::tags;
 

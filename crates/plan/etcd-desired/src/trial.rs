@@ -3,8 +3,8 @@
 use crate::identity::{self, Inventory};
 use crate::parsing::Parsed;
 use crate::relative::Bases;
-use ansible_protocol::Object;
-use etcd_advice::{Findings, Refusal};
+use etcd_errors::{Findings, Refusal};
+use etcd_facts::Object;
 use std::collections::BTreeMap;
 
 /// Why the playbooks would refuse a cluster whose hosts have these variables. Host names are not checked, because only the hosts can

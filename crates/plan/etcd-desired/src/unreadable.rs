@@ -1,7 +1,6 @@
 //! Variables that could not be rendered.
 
-use ansible_protocol::{grouped, listed};
-use etcd_advice::{Refusal, refusal};
+use etcd_errors::{Refusal, grouped, listed, refusal};
 use serde_json::{Map, Value};
 
 /// A variable that could not be rendered for a host.

@@ -1,11 +1,10 @@
 //! Checks of a host's variables that are possible before anything is changed.
 
 use crate::identity::{security, urls};
-use ansible_protocol::{Object, grouped, listed};
-use etcd_advice::{Code, Refusal, refusal};
 use etcd_config::catalogue::{self, Severity};
 use etcd_config::version::Version;
-use etcd_facts::{Force, Opening};
+use etcd_errors::{Code, Force, Refusal, grouped, listed, refusal};
+use etcd_facts::{Object, Opening};
 use etcd_variables::{Read, default_of, named, text, text_or_default, words};
 use serde_json::Value;
 use std::path::Path;
@@ -71,7 +70,7 @@ pub(crate) fn play_only(play: &Object, host: &str, variables: &Object) -> Vec<Re
 
 /// A variable's value in a normalized notation, because Ansible reads `yes` and `True` as the same.
 fn plain(variables: &Object, name: &str) -> Option<String> {
-    let yes = variables.get(name).filter(|value| !value.is_number()).and_then(ansible_protocol::boolean);
+    let yes = variables.get(name).filter(|value| !value.is_number()).and_then(etcd_facts::boolean);
     let structure = variables.get(name).filter(|value| value.is_object() || value.is_array());
     yes.map(|yes| yes.to_string()).or_else(|| text(variables, name)).or_else(|| structure.map(Value::to_string))
 }

@@ -1,9 +1,8 @@
 //! Compares the certificate authorities of a cluster's members.
 
 use crate::observed::{Observed, hosts_unseen, members_seen};
-use ansible_protocol::{grouped, listed};
-use etcd_advice::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Fact, Force, Installed, Issuer, Member};
+use etcd_errors::{Findings, Force, Playbook, Refusal, grouped, listed, refusal};
+use etcd_facts::{Cluster, Fact, Installed, Issuer, Member};
 use std::collections::BTreeMap;
 
 /// `etcd_force=renew_ca` renews a CA that expires in fewer days than this.

@@ -30,12 +30,11 @@ mod targets;
 /// The timelines of recordings.
 mod timelines;
 
-use ansible_protocol::{Failure, Outcome};
 use choosing::Chosen;
-use etcd_advice::{Command, Findings, Refusal, refusal};
-use etcd_facts::Job;
+use etcd_errors::{Command, Failure, Findings, Refusal, refusal};
 use etcd_facts::backup::Form;
 use etcd_facts::location::Location;
+use etcd_facts::{Job, Outcome};
 use etcd_lineage::Lineage;
 use listing::{Catalogue, Planned, location};
 use request::Purpose;

@@ -1,11 +1,10 @@
 //! Clusters whose data is on their hosts, but not where their members look for it.
 
 use crate::observed::{Observed, members_seen};
-use ansible_protocol::clock;
-use etcd_advice::{Manual, Playbook, Refusal, quoted, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
-use etcd_facts::{Cluster, DataState, DisplacedData, Member};
+use etcd_errors::{Manual, Playbook, Refusal, quoted, refusal};
+use etcd_facts::{Cluster, DataState, DisplacedData, Member, clock};
 use itertools::{Either, Itertools};
 use std::collections::BTreeMap;
 

@@ -2,10 +2,9 @@
 
 use crate::backups::Action;
 use crate::steps::{StepList, Tag};
-use ansible_protocol::{clock, grouped, listed};
-use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::Cluster;
+use etcd_errors::{Command, Findings, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::backup::{Backup, Listing, Snapshot};
+use etcd_facts::{Cluster, clock};
 use etcd_lineage::series::Entry;
 use etcd_lineage::{Histories, Lineage, Saved};
 use serde::{Deserialize, Serialize};

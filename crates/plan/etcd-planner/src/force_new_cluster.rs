@@ -2,7 +2,7 @@
 //! started with the others.
 
 use crate::observed::{Observed, members_seen};
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Member};
 use itertools::Itertools;
 use std::collections::BTreeMap;

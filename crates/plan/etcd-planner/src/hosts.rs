@@ -37,8 +37,7 @@ pub(crate) use stopped::stopped;
 use crate::answers::Answers;
 use crate::observed::{Observed, members_seen};
 use crate::{jobs, kubernetes};
-use ansible_protocol::listed;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, listed, refusal};
 use etcd_facts::{Cluster, Host, Machine, Member, Part, Supervised};
 use std::collections::BTreeMap;
 

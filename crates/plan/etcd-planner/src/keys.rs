@@ -1,9 +1,8 @@
 //! Plans `state=keys`: checks a request to put keys back into a running cluster.
 
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::{Command, Findings, Refusal, refusal};
+use etcd_errors::{Command, Failure, Findings, Force, Refusal, refusal};
 use etcd_facts::backup::Form;
-use etcd_facts::{Cluster, Force, KeySelection};
+use etcd_facts::{Cluster, KeySelection, Outcome};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 

@@ -1,10 +1,9 @@
 //! What the planners share about Kubernetes: which clusters are kubeadm's, and the advice for them.
 
 use crate::observed::{Observed, members_seen};
-use ansible_protocol::listed;
-use etcd_advice::{Manual, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::{self, same_url};
 use etcd_config::version::Version;
+use etcd_errors::{Manual, Playbook, Refusal, listed, refusal};
 use etcd_facts::kubernetes::{Obstacle, Pod};
 use etcd_facts::{Cluster, Member};
 use itertools::Itertools;

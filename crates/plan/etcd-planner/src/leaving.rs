@@ -1,8 +1,8 @@
 //! A member that is removed from a cluster, in a removal or a recovery.
 
-use ansible_protocol::Context;
-use etcd_advice::Refusal;
 use etcd_cluster::membership::Roster;
+use etcd_errors::Refusal;
+use etcd_facts::Context;
 use serde::{Serialize, Serializer};
 
 /// A member, and the host that removes it.

@@ -92,9 +92,9 @@ mod worker;
 /// The loss of a zone.
 mod zones;
 
-use ansible_protocol::{Context, Failure, Outcome, clock};
 pub use catalogue::places::{Answer, Places};
-use etcd_advice::{Findings, Invocation, Refusal};
+use etcd_errors::{Failure, Findings, Invocation, Refusal};
+use etcd_facts::{Context, Outcome, clock};
 use etcd_report::text as report;
 pub use params::Params;
 use params::Restored;
@@ -108,7 +108,10 @@ pub use usage::of_database as usage_of;
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::new(params.progress());
-    Invocation::concerns(params.clusters().into_iter().flat_map(|clusters| clusters.values()));
+    let clusters = params.clusters().into_iter().flat_map(|clusters| clusters.values());
+    Invocation::has_ungrouped(
+        clusters.filter(|cluster| cluster.ungrouped).map(|cluster| (&cluster.name, &cluster.hosts)),
+    );
     let outcome = match params {
         Params::Start(start) => {
             findings.warnings.extend(start.clusters.values().flat_map(|cluster| zones::risks(cluster, |_| true)));

@@ -1,11 +1,9 @@
 //! Queries on the view of a live cluster that several planners need.
 
 use crate::observed::Observed;
-use ansible_protocol::ErrorKind;
-use ansible_protocol::grouped;
-use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::alarms;
 use etcd_cluster::membership::address;
+use etcd_errors::{ErrorKind, Playbook, Refusal, grouped, refusal};
 use etcd_facts::{AlarmKind, Cluster, Live, LiveMember, Member};
 use itertools::Itertools;
 use std::cmp::Reverse;

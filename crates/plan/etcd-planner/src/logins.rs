@@ -2,9 +2,8 @@
 
 use crate::observed::Observed;
 use crate::report::{Finding, Urgency};
-use ansible_protocol::ErrorKind;
-use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Fact, Force, Logins};
+use etcd_errors::{ErrorKind, Force, Playbook, Refusal, refusal};
+use etcd_facts::{Cluster, Fact, Logins};
 use etcd_report::checks::Check;
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};

@@ -7,9 +7,8 @@ use crate::monitors::Servers;
 use crate::observed::read;
 use crate::start::Action;
 use crate::steps::{StepList, Tag};
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::{Findings, Playbook, refusal};
-use etcd_facts::{Cluster, Monitored};
+use etcd_errors::{Failure, Findings, Playbook, refusal};
+use etcd_facts::{Cluster, Context, Monitored, Outcome};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 

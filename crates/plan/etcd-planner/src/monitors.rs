@@ -2,7 +2,7 @@
 
 use crate::answers::Loops;
 use crate::report::{Finding, Row, Urgency};
-use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_errors::{Command, Playbook, Refusal, refusal};
 use etcd_facts::Monitor;
 use etcd_facts::desired::Certificate;
 use etcd_report::checks::Check;

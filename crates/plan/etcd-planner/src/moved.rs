@@ -2,10 +2,10 @@
 
 use crate::hosts::standalone;
 use crate::observed::{Observed, members_seen};
-use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address;
-use etcd_facts::{Cluster, DataState, Force, Member};
+use etcd_errors::{Force, Playbook, Refusal, refusal};
+use etcd_facts::{Cluster, DataState, Member};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 

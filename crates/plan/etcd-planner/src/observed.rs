@@ -1,13 +1,12 @@
 //! The facts of the hosts and their clusters.
 
 use crate::answers::Answers;
-use ansible_protocol::{ErrorKind, Object};
-use etcd_advice::{Code, Findings, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
+use etcd_errors::{Code, ErrorKind, Findings, Force, Refusal, refusal};
 use etcd_facts::recorder::RecorderStatus;
 use etcd_facts::{
-    Cluster, Difference, EtcdProcess, Fact, Facts, Force, Job, Listed, Member, Mismatch, Place, Settings, Usage,
+    Cluster, Difference, EtcdProcess, Fact, Facts, Job, Listed, Member, Mismatch, Object, Place, Settings, Usage,
 };
 pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log};
 use itertools::Itertools;

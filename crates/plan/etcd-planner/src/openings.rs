@@ -1,8 +1,8 @@
 //! Compares what new members would allow with what the others do. Each member serves all keys.
 
 use crate::observed::Observed;
-use etcd_advice::{Refusal, refusal};
-use etcd_facts::{Force, Member, Opening};
+use etcd_errors::{Force, Refusal, refusal};
+use etcd_facts::{Member, Opening};
 use std::collections::BTreeMap;
 
 /// Refuses `new` members of the cluster `name` that would allow what no `old` one does. `kept` has the hosts whose configuration stays.

@@ -2,7 +2,7 @@
 
 use crate::observed::Observed;
 use etcd_facts::{Cluster, DataState, Fact, Founding, Member, Mismatch, Note};
-use etcd_host::datadir;
+use etcd_local::datadir;
 use itertools::Itertools;
 
 impl Observed {
@@ -62,13 +62,13 @@ pub(crate) fn token<'a>(
 
 /// The ID of an initial member of a cluster with this token.
 pub(crate) fn founding_member_id(member: &Member, token: &str) -> String {
-    etcd_cluster::hex(founder(member, token))
+    etcd_facts::hex(founder(member, token))
 }
 
 /// The ID of a cluster that is created from the current inventory with this token.
 pub(crate) fn founding_id(cluster: &Cluster, token: &str) -> String {
     let ids: Vec<u64> = cluster.members.iter().map(|member| founder(member, token)).collect();
-    etcd_cluster::hex(datadir::founding_cluster_id(&ids))
+    etcd_facts::hex(datadir::founding_cluster_id(&ids))
 }
 
 fn founder(member: &Member, token: &str) -> u64 {

@@ -7,10 +7,9 @@ use crate::{
     backups, catalogue, consumers, fetching, jobs, keys, maintenance, monitoring, perf, preflight, recovery, removal,
     restoring, status, takeover, upgrade, usage,
 };
-use ansible_protocol::Object;
-use etcd_advice::Progress;
+use etcd_errors::Progress;
 use etcd_facts::desired::Desired;
-use etcd_facts::{Cluster, Steps};
+use etcd_facts::{Cluster, Object, Steps};
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
 

@@ -1,10 +1,9 @@
 //! How fast clusters are: a table of their members, and what is slow or has become slow, with the cause and the next step.
 
 use crate::report::{Finding, Urgency, milliseconds, with_heading};
-use ansible_protocol::{Context, Object};
-use etcd_advice::Playbook;
+use etcd_errors::Playbook;
 use etcd_facts::perf::{Load, Operation, Perf, Timing};
-use etcd_facts::{Cluster, Member};
+use etcd_facts::{Cluster, Context, Member, Object};
 use etcd_report::checks::Check;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -5,9 +5,8 @@ mod checks;
 
 use crate::answers::Answers;
 use crate::report::with_heading;
-use ansible_protocol::Failure;
 use checks::Measured;
-use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
+use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Preflight};
 use serde::Deserialize;
 use std::collections::BTreeMap;

@@ -1,8 +1,8 @@
 //! The release of etcd on hosts that join a running cluster. It has to belong to a series that the cluster has.
 
 use crate::observed::{Live, Observed};
-use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_config::version::Version;
+use etcd_errors::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, InstallMethod, Member};
 use etcd_host::release;
 use std::collections::BTreeSet;

@@ -22,10 +22,9 @@ use crate::leaving::Leaving;
 use crate::live::Listing;
 use crate::observed::{Live, Observed, read};
 use crate::steps::{Delegation, StepList, Task};
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::{Code, Command, Findings, Refusal, refusal};
 use etcd_cluster::membership::{Peer, Roster};
-use etcd_facts::{Cluster, DataState, File, Force, Member, Steps};
+use etcd_errors::{Code, Command, Failure, Findings, Force, Refusal, refusal};
+use etcd_facts::{Cluster, Context, DataState, File, Member, Outcome, Steps};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -282,7 +281,7 @@ impl<'a> ClusterRemoval<'a> {
     fn peer(&self, member: &Member) -> Option<&Peer> {
         let seen = self.seen.get(member.host.as_str()).or_else(|| self.outside.get(member.host.as_str()));
         let id = seen.and_then(|seen| seen.data.member_id.as_deref());
-        let holds = |peer: &Peer| id.is_some_and(|id| id == etcd_cluster::hex(peer.id));
+        let holds = |peer: &Peer| id.is_some_and(|id| id == etcd_facts::hex(peer.id));
         self.roster.as_ref()?.peers.iter().find(|peer| peer.is_at(&member.peer_url) || holds(peer))
     }
 

@@ -29,7 +29,7 @@ mod request;
 mod tasks;
 
 pub(crate) use checks::without;
-use etcd_advice::{Findings, Playbook, refusal};
+use etcd_errors::{Findings, Playbook, refusal};
 use itertools::Itertools;
 use note::Note;
 pub(crate) use note::{is_in_progress, is_unchecked, restored_at, salvage_under_way, under_way, unfinished};

@@ -1,8 +1,7 @@
 //! Hosts that go down by themselves, without the cluster's lock.
 
 use crate::observed::Observed;
-use ansible_protocol::listed;
-use etcd_advice::{Refusal, refusal};
+use etcd_errors::{Refusal, listed, refusal};
 use jiff::civil::Time;
 use std::collections::BTreeMap;
 

@@ -3,8 +3,8 @@
 //! Each role has its own enum of actions, `A`, in the order in which a run takes them.
 
 use crate::report::{self, Row};
-use ansible_protocol::{Context, Outcome, grouped};
-use etcd_advice::Refusal;
+use etcd_errors::{Refusal, grouped};
+use etcd_facts::{Context, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -170,7 +170,7 @@ impl<A: Copy + Ord> StepList<A> {
         let steps = self.0.iter().filter(|step| counts(&step.host));
         let kinds =
             grouped(steps.flat_map(|step| step.changes.iter().map(|row| ((step.action, &row.step), &*row.host))));
-        let line = |((_, what), hosts): (_, Vec<&str>)| format!("done - {what} ({})", ansible_protocol::listed(&hosts));
+        let line = |((_, what), hosts): (_, Vec<&str>)| format!("done - {what} ({})", etcd_errors::listed(&hosts));
         kinds.into_iter().map(line).collect()
     }
 

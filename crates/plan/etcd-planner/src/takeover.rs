@@ -10,10 +10,9 @@ use crate::room;
 use crate::status::{ClusterStatus, size};
 use crate::steps::StepList;
 use crate::waves::interruptions;
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
+use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
 use etcd_facts::desired::{Configuration, Desired};
-use etcd_facts::{Cluster, Directory, Instance, Member, UNIT_FILE};
+use etcd_facts::{Cluster, Context, Directory, Instance, Member, Outcome, UNIT_FILE};
 use etcd_host::unit_file::TAKEOVER;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -134,7 +133,7 @@ fn down(status: &ClusterStatus<'_>) -> Option<Refusal> {
     (!hosts.is_empty()).then(|| {
         refusal!(TakeoverImpossible, hosts.join(","), recover = Playbook::Recover.run().limit(name);
             "the member of cluster {name} on {} is down, and cannot be taken over: start or repair it first: {recover}",
-            ansible_protocol::listed(&hosts))
+            etcd_errors::listed(&hosts))
     })
 }
 
@@ -175,7 +174,7 @@ fn members<'a, 'b>(request: &'a Request, status: &'b ClusterStatus<'a>) -> Resul
     }
     let refusal = |(cause, hosts): (String, Vec<&str>)| {
         let refusal = refusal!(TakeoverImpossible, hosts.join(",");
-            "the member of cluster {name} on {} cannot be taken over: {cause}", ansible_protocol::listed(&hosts));
+            "the member of cluster {name} on {} cannot be taken over: {cause}", etcd_errors::listed(&hosts));
         refusal.suggesting(cause.ends_with(&Playbook::Adopt.to_string()).then_some(Playbook::Adopt))
     };
     if causes.is_empty() { Ok(members) } else { Err(causes.into_iter().map(refusal).collect()) }

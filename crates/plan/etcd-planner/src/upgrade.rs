@@ -25,10 +25,9 @@ use crate::observed::{Live, LiveMember, Observed, read, runs};
 use crate::report::{Row, table};
 use crate::restoring::under_way;
 use crate::steps::{StepList, Task};
-use ansible_protocol::{Context, Failure, Object, Outcome};
-use etcd_advice::{Findings, Manual, Playbook, Refusal, refusal};
 use etcd_config::version::Version;
-use etcd_facts::{Cluster, DataState, Force, Member};
+use etcd_errors::{Failure, Findings, Force, Manual, Playbook, Refusal, refusal};
+use etcd_facts::{Cluster, Context, DataState, Member, Object, Outcome};
 use route::Route;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -338,7 +337,7 @@ impl<'a> ClusterUpgrade<'a> {
         }
         refusal.or(
             "to upgrade a cluster that is stopped on all its hosts:",
-            etcd_advice::Command::from(Force::Outage).after(Manual::RepairHost),
+            etcd_errors::Command::from(Force::Outage).after(Manual::RepairHost),
         )
     }
 

@@ -7,10 +7,9 @@ mod growth;
 
 use crate::answers::Answers;
 use crate::status::{ClusterStatus, FULL};
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::{Command, Findings, Playbook};
-use etcd_facts::Cluster;
+use etcd_errors::{Command, Failure, Findings, Playbook};
 use etcd_facts::usage::{Breakdown, Group};
+use etcd_facts::{Cluster, Outcome};
 use etcd_report::page::page_with_usage;
 use etcd_report::status::{Role, Status};
 use etcd_report::usage::Usage;

@@ -2,7 +2,8 @@
 
 use crate::start::Action;
 use crate::steps::StepList;
-use etcd_facts::{Cluster, Force, Restart};
+use etcd_errors::Force;
+use etcd_facts::{Cluster, Restart};
 use std::collections::BTreeMap;
 
 /// The wave of each host that restarts, counted from 0.

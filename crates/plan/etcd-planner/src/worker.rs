@@ -1,9 +1,9 @@
 //! Plans `state=worker`: chooses the host for work that any member can do, such as comparing a snapshot with the cluster.
 
 use crate::answers::Answers;
-use ansible_protocol::{Failure, Fault, Outcome};
-use etcd_facts::Cluster;
+use etcd_errors::{Failure, Fault};
 use etcd_facts::backup::Index;
+use etcd_facts::{Cluster, Outcome};
 use itertools::Itertools;
 use serde::Deserialize;
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! Whether a cluster survives the loss of any one `etcd_zone`.
 
-use ansible_protocol::{grouped, listed};
 use etcd_cluster::guard::quorum;
+use etcd_errors::{grouped, listed};
 use etcd_facts::{Cluster, Member};
 
 /// Names each zone without which too few voters are left, and the voters without a zone. `counts` selects the members

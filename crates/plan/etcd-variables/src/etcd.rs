@@ -2,7 +2,7 @@
 
 use crate::{Read, Role, Unit, Values, Variable};
 use ansible_protocol::{Default, Kind};
-use etcd_facts::Force;
+use etcd_errors::Force;
 
 pub(crate) const ROLE: Role = Role {
     name: "etcd",

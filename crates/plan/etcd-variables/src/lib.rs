@@ -23,7 +23,8 @@ mod value;
 /// Windows of time.
 pub mod window;
 
-use ansible_protocol::{Default, Kind, Object, Opt};
+use ansible_protocol::{Default, Kind, Opt};
+use etcd_facts::Object;
 use serde_json::Value;
 pub use unit::Unit;
 pub use value::{flag, full_path, plain, text, words};

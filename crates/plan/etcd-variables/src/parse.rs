@@ -3,7 +3,9 @@
 use crate::unit::whole;
 use crate::value::{full_path, plain, words};
 use crate::{Values, Variable, named, window};
-use ansible_protocol::{Kind, Object, boolean, nearest};
+use ansible_protocol::Kind;
+use etcd_errors::nearest;
+use etcd_facts::{Object, boolean};
 use itertools::Itertools;
 use serde_json::Value;
 

@@ -1,6 +1,6 @@
 //! Reads single values of a host's variables.
 
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
@@ -23,7 +23,7 @@ pub fn plain(value: &Value) -> Option<String> {
 /// A variable's value as a boolean.
 #[must_use]
 pub fn flag(variables: &Object, name: &str) -> Option<bool> {
-    variables.get(name).and_then(ansible_protocol::boolean)
+    variables.get(name).and_then(etcd_facts::boolean)
 }
 
 /// The items of a list separated by commas.

@@ -1,7 +1,7 @@
 //! Interrupted and concurrent runs.
 
 use crate::scene::{Scene, call, strings};
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use serde_json::{Value, json};
 
 /// Puts the CA directory into the state of a run that was interrupted after linking these files.

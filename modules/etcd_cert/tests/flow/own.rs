@@ -1,7 +1,8 @@
 //! The user's own certificates: copied from files, or signed by a command.
 
 use crate::scene::{Scene, call, mode};
-use ansible_protocol::{Failure, Outcome};
+use etcd_errors::Failure;
+use etcd_facts::Outcome;
 use serde_json::{Value, json};
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;

@@ -1,7 +1,7 @@
 //! When certificates are renewed.
 
 use crate::scene::{Scene, mode, strings};
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use serde_json::{Value, json};
 use std::os::unix::fs::PermissionsExt;
 
@@ -40,12 +40,12 @@ fn results_contain_no_private_key() {
         scene.set("new_key", json!(true));
         let requested = scene.requested().unwrap();
         let csr = requested.values["csr"].clone();
-        seen.push_str(&serde_json::to_string(&requested.into_object(true)).unwrap());
+        seen.push_str(&serde_json::to_string(&ansible_protocol::success_result(requested, true)).unwrap());
         let signed = scene.signed(&csr).unwrap();
         let certificate = signed.values["certificate"].clone();
-        seen.push_str(&serde_json::to_string(&signed.into_object(true)).unwrap());
+        seen.push_str(&serde_json::to_string(&ansible_protocol::success_result(signed, true)).unwrap());
         if let Ok(present) = scene.present(&certificate) {
-            seen.push_str(&serde_json::to_string(&present.into_object(true)).unwrap());
+            seen.push_str(&serde_json::to_string(&ansible_protocol::success_result(present, true)).unwrap());
         }
     }
     assert!(seen.contains("a new private key") && !seen.contains("PRIVATE KEY"), "{seen}");

@@ -1,6 +1,8 @@
 //! A host and a controller for the tests.
 
-use ansible_protocol::{Context, Failure, Module, Object, Outcome, read_arguments};
+use ansible_protocol::{Module, read_arguments};
+use etcd_errors::Failure;
+use etcd_facts::{Context, Object, Outcome};
 use etcd_modules::EtcdCert;
 use serde_json::{Value, json};
 use std::os::unix::fs::MetadataExt;

@@ -1,7 +1,7 @@
 //! Merging keys into the existing configuration.
 
 use super::{options, run, run_thrice};
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! Refusals and their messages.
 
 use super::{me, run};
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use serde_json::{Value, json};
 use test_case::test_case;
 

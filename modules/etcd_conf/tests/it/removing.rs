@@ -2,7 +2,8 @@
 
 use super::writing::set_mode;
 use super::{checked, names, options, run, run_thrice};
-use ansible_protocol::{ErrorKind, Outcome};
+use etcd_errors::ErrorKind;
+use etcd_facts::Outcome;
 use serde_json::{Value, json};
 use std::fs;
 use std::os::unix::fs::symlink;

@@ -1,6 +1,8 @@
 //! Calls of the module, for the pure and the live set.
 
-use ansible_protocol::{Failure, Module, Outcome, read_arguments};
+use ansible_protocol::{Module, read_arguments};
+use etcd_errors::Failure;
+use etcd_facts::Outcome;
 use etcd_modules::EtcdConf;
 use serde_json::{Value, json};
 use std::fs;

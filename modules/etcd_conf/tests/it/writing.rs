@@ -1,8 +1,8 @@
 //! Writing files and directories.
 
 use super::{checked, me, names, options, preview, run, run_thrice};
-use ansible_protocol::ErrorKind;
-use etcd_host::programs;
+use etcd_errors::ErrorKind;
+use etcd_os::programs;
 use serde_json::{Value, json};
 use std::fs;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};

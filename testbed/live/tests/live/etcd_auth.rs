@@ -7,8 +7,10 @@ mod record;
 mod state;
 mod trouble;
 
-use ansible_protocol::{Failure, Module, Object, read_arguments};
-use etcd_host::datadir::{self, DataDir};
+use ansible_protocol::{Module, read_arguments};
+use etcd_errors::Failure;
+use etcd_facts::Object;
+use etcd_local::datadir::{self, DataDir};
 use etcd_modules::EtcdAuth;
 use etcd_rbac::changes;
 use etcd_testbed::{Cluster, Options, Version};
@@ -40,7 +42,7 @@ fn call(cluster: &Cluster, options: &Value) -> Result<Value, Failure> {
     let (_, masker) = read_arguments(&EtcdAuth::SPEC, given.clone());
     match crate::module::run::<EtcdAuth>(given) {
         Ok(outcome) => {
-            let object = outcome.into_object(true);
+            let object = ansible_protocol::success_result(outcome, true);
             let mut masked = object.clone();
             masker.mask_object(&mut masked);
             assert_eq!(object, masked, "a secret is in the result");

@@ -9,8 +9,8 @@ mod lock;
 mod snapshot;
 mod view;
 
-use ansible_protocol::Failure;
 use etcd_cluster::connection::{Connection, Login, Policy, Session};
+use etcd_errors::Failure;
 use etcd_testbed::Cluster;
 
 /// The connection options for all members of the cluster, without login.

@@ -1,6 +1,7 @@
 //! Tests of the module with real etcd servers.
 
-use ansible_protocol::{ErrorKind, Failure, Outcome};
+use etcd_errors::{ErrorKind, Failure};
+use etcd_facts::Outcome;
 use etcd_modules::EtcdMaintenance;
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};

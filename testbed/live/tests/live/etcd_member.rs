@@ -4,11 +4,12 @@ mod joining;
 mod leaving;
 mod refusals;
 
-use ansible_protocol::{ErrorKind, Failure, Module, read_arguments};
+use ansible_protocol::{Module, read_arguments};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::leader::{self, Led};
 use etcd_cluster::view::ClusterView;
+use etcd_errors::{ErrorKind, Failure};
 use etcd_modules::EtcdMember;
 use etcd_testbed::{Cluster, Member, Options, Version, wait_for};
 use serde_json::{Map, Value, json};
@@ -32,7 +33,7 @@ fn options(cluster: &Cluster, options: &Value) -> Map<String, Value> {
 fn call(cluster: &Cluster, wanted: &Value) -> Result<Value, Failure> {
     let mut given = options(cluster, wanted);
     given.insert("_ansible_diff".into(), true.into());
-    crate::module::run::<EtcdMember>(given).map(|outcome| outcome.into_object(true).into())
+    crate::module::run::<EtcdMember>(given).map(|outcome| ansible_protocol::success_result(outcome, true).into())
 }
 
 /// The module's result; panics if it fails.

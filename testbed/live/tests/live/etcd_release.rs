@@ -3,8 +3,10 @@
 /// Archives.
 mod archives;
 
-use ansible_protocol::{Failure, Module, Outcome, read_arguments};
+use ansible_protocol::{Module, read_arguments};
 use archives::{Content, pack, release, script};
+use etcd_errors::Failure;
+use etcd_facts::Outcome;
 use etcd_modules::EtcdRelease;
 use etcd_testbed::Version;
 use serde_json::{Value, json};

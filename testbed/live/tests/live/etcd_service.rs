@@ -7,13 +7,15 @@ mod restarting;
 mod upgrading;
 mod waiting;
 
-use ansible_protocol::{Context, ErrorKind, Failure, Module, Outcome, read_arguments};
+use ansible_protocol::{Module, read_arguments};
 use etcd_cluster::block_on;
-use etcd_host::systemd::Unit;
+use etcd_errors::{ErrorKind, Failure};
+use etcd_facts::{Context, Outcome};
+use etcd_host::supervisor::{Exit, Log, State, Supervisor, Systemd};
 use etcd_modules::EtcdService;
 use etcd_operations::service::guard;
 use etcd_operations::service::{Params, converge};
-use etcd_supervisor::{Exit, Log, State, Supervisor, Systemd};
+use etcd_os::systemd::Unit;
 use etcd_testbed::{Cluster, Member};
 use serde_json::{Value, json};
 

@@ -17,7 +17,7 @@ mod trouble;
 /// Restoring a cluster without keys.
 mod without_keys;
 
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_modules::EtcdSnapshot;
 use etcd_testbed::Cluster;
 use serde_json::{Value, json};
@@ -25,7 +25,8 @@ use std::path::Path;
 
 /// Calls the module like Ansible.
 fn run(options: &Value) -> Result<Value, Failure> {
-    crate::module::run::<EtcdSnapshot>(options.clone()).map(|outcome| outcome.into_object(true).into())
+    crate::module::run::<EtcdSnapshot>(options.clone())
+        .map(|outcome| ansible_protocol::success_result(outcome, true).into())
 }
 
 /// Calls the module with all members of the cluster as endpoints.

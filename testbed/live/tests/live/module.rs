@@ -1,6 +1,8 @@
 //! Calls a module through its option table: in this process, or in the executable that `ETCD_EXECUTABLE` names.
 
-use ansible_protocol::{Diff, Entry, Failure, Module, Object, Outcome};
+use ansible_protocol::{Entry, Module};
+use etcd_errors::Failure;
+use etcd_facts::{Diff, Object, Outcome};
 use etcd_trial::executable;
 use serde_json::{Value, from_value, json};
 

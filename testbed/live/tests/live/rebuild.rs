@@ -2,8 +2,8 @@
 
 use etcd_client::{Client, CompactionOptions, DeleteOptions, GetOptions, PutOptions, Txn, TxnOp};
 use etcd_database::Fingerprint;
-use etcd_host::disk;
 use etcd_lineage::recording::Target;
+use etcd_local::disk;
 use etcd_segments::rebuild::{Rebuilt, rebuild};
 use etcd_segments::segment::Record;
 use etcd_testbed::{Cluster, Options, Tmpfs, Version};

@@ -1,9 +1,9 @@
 //! `state=fetch`: the newest snapshot of each cluster, and the problems with it.
 
 use crate::{run, run_in};
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
 use etcd_facts::backup::{Backup, Listing, Other, Snapshot};
+use etcd_facts::{Context, Outcome};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 

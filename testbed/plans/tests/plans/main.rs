@@ -31,8 +31,9 @@ mod status_recording;
 /// `state=upgrade`.
 mod upgrade;
 
-use ansible_protocol::{Context, Failure, Module, Outcome, read_arguments};
-use etcd_advice::Code;
+use ansible_protocol::{Module, read_arguments};
+use etcd_errors::{Code, Failure};
+use etcd_facts::{Context, Outcome};
 use etcd_modules::{EtcdInventory, EtcdPlan};
 use serde_json::{Map, Value, json};
 use std::cell::RefCell;

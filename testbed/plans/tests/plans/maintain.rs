@@ -4,7 +4,7 @@
 mod reboot;
 
 use crate::upgrade::scene::{Scene, down};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::{acts, hosts_of};
 use serde_json::{Value, json};
 use test_case::test_case;
@@ -58,7 +58,7 @@ fn what_is_not_safe_is_refused(scene: Scene, codes: &[Code], parts: &[&str]) {
 }
 
 /// The member that gets the leadership, or why there is none.
-fn next_leader(scene: &Scene, prefers: &str) -> Result<Option<String>, ansible_protocol::Failure> {
+fn next_leader(scene: &Scene, prefers: &str) -> Result<Option<String>, etcd_errors::Failure> {
     let mut arguments = scene.arguments(&[]);
     for member in arguments["clusters"]["etcd"]["members"].as_array_mut().unwrap() {
         member["prefers"] = json!(prefers);

@@ -1,9 +1,8 @@
 //! Whether hosts are ready for etcd.
 
 use crate::run;
-use ansible_protocol::Failure;
-use ansible_protocol::clock;
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
+use etcd_facts::clock;
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 use test_case::test_case;
@@ -53,7 +52,7 @@ impl Scene {
         let inventory = run(json!({ "groups": { "etcd": hosts }, "hosts": variables, "play_hosts": hosts }))?;
         let asked = json!({ "state": "preflight", "clusters": inventory.values["clusters"], "observed": self.hosts,
                             "preflight": self.reaction });
-        run(asked).map(|outcome| outcome.into_object(false).into())
+        run(asked).map(|outcome| ansible_protocol::success_result(outcome, false).into())
     }
 }
 

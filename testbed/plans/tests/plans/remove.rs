@@ -6,8 +6,8 @@ mod properties;
 mod scene;
 
 use crate::run;
-use ansible_protocol::{ErrorKind, Module, read_arguments};
-use etcd_advice::Code;
+use ansible_protocol::{Module, read_arguments};
+use etcd_errors::{Code, ErrorKind};
 use etcd_plans::{has_step, hosts_of};
 use scene::{MEMBER, Member, Scene, host, leaving};
 use serde_json::{Value, json};
@@ -66,7 +66,7 @@ fn the_last_one_that_leaves_restarts_first() {
 #[test]
 fn nothing_restarts_if_an_initial_member_stays() {
     let scene = Scene::new(3, &[0]).set("etcd_config_extra", json!({ "initial-cluster-token": "t" }));
-    let founder = etcd_host::datadir::founding_member_id(&["https://10.0.0.2:2380".to_owned()], "t");
+    let founder = etcd_local::datadir::founding_member_id(&["https://10.0.0.2:2380".to_owned()], "t");
     let arguments = scene.arguments().unwrap().to_string();
     let arguments = arguments.replace("\"id\":\"2\"", &format!("\"id\":\"{founder:x}\""));
     let removal: Value = run(serde_json::from_str(&arguments).unwrap()).unwrap().values.into();

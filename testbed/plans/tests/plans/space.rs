@@ -1,7 +1,7 @@
 //! Free space: what the status reports, and the steps that are refused without it.
 
 use crate::upgrade::scene::Scene;
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 

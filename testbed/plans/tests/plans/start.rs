@@ -24,8 +24,9 @@ mod peers;
 mod releases;
 
 use crate::{refused, run, run_in, steps};
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_host::datadir::{founding_cluster_id, founding_member_id};
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
+use etcd_local::datadir::{founding_cluster_id, founding_member_id};
 use serde_json::{Value, json};
 
 /// The same, in check mode.

@@ -8,8 +8,8 @@ mod refusals;
 pub(crate) mod scene;
 
 use crate::run_in;
-use ansible_protocol::Context;
-use etcd_advice::Code;
+use etcd_errors::Code;
+use etcd_facts::Context;
 use etcd_plans::{acts, has_step, hosts_of, upgrade_waves, wave_count};
 use scene::{Scene, down};
 use serde_json::{Value, json};

@@ -3,8 +3,8 @@
 
 use crate::run::{Run, call, merged};
 use crate::{FIRST, HOSTS};
-use ansible_protocol::{Failure, Object, Outcome};
-use etcd_advice::{Manual, Playbook, refused};
+use etcd_errors::{Failure, Manual, Playbook, refused};
+use etcd_facts::{Object, Outcome};
 use etcd_modules::EtcdAdopt;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -226,7 +226,7 @@ fn advice_ends_in_a_plan_or_in_a_step_for_a_person(directory: &str, part: usize)
 #[test]
 fn a_planted_circle_is_found() {
     let run = situation("data_lost");
-    let faults = |converge: etcd_advice::Command| {
+    let faults = |converge: etcd_errors::Command| {
         Follower::faults(&|command| match command.playbook {
             Some(Playbook::Recover) => Err(refused!(DataLost, converge = converge.clone(); "planted: {converge}")),
             _ => plan(&run, command),

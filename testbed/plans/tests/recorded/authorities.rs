@@ -3,7 +3,7 @@
 use crate::run::{Run, write_authority};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, THIRD};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use rcgen::{CidrSubnet, ExtendedKeyUsagePurpose, GeneralSubtree, NameConstraints};
 use std::fs;
 use test_case::test_case;

@@ -3,8 +3,8 @@
 use crate::run::{Run, call, merged};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, SECOND};
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
+use etcd_facts::Outcome;
 use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 

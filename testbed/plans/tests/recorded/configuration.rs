@@ -3,8 +3,8 @@
 use crate::FIRST;
 use crate::run::{Run, call};
 use crate::verdict::Verdict;
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
+use etcd_facts::Outcome;
 use etcd_modules::EtcdConf;
 use serde_json::{Value, json};
 use test_case::test_case;

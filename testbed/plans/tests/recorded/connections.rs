@@ -4,7 +4,7 @@ use crate::FIRST;
 use crate::adoption::{described, instances};
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 

@@ -4,8 +4,8 @@ use crate::run::{Run, call, merged};
 use crate::steps::in_role;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND, THIRD};
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
+use etcd_facts::Outcome;
 use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 

@@ -4,7 +4,7 @@ use crate::advice::situation;
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 
 /// These hosts have a database of a member with their own address and this port in `/data/before`.

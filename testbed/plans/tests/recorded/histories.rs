@@ -3,8 +3,8 @@
 use crate::run::{Run, call, merged};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, SECOND, THIRD};
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
+use etcd_facts::Outcome;
 use etcd_modules::{EtcdPlan, EtcdStorage};
 use serde_json::{Value, json};
 use std::fs;

@@ -3,7 +3,7 @@
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 

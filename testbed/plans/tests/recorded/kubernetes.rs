@@ -3,8 +3,8 @@
 use crate::run::{Run, merged};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND, THIRD};
-use ansible_protocol::{Failure, Object, Outcome};
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
+use etcd_facts::{Object, Outcome};
 use serde_json::{Value, json};
 use test_case::test_case;
 

@@ -3,7 +3,7 @@
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, THIRD};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::json;
 
 #[test]

@@ -3,7 +3,7 @@
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND, THIRD};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::{has_step, hosts_of};
 use serde_json::json;
 

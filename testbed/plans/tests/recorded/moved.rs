@@ -3,7 +3,7 @@
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 
 fn new_address(host: &str) -> String {

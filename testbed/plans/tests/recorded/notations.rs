@@ -3,7 +3,7 @@
 use crate::FIRST;
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_variables::{Read, read_as};
 use serde_json::{Value, json};
 use test_case::test_case;

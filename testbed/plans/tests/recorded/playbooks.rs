@@ -3,7 +3,8 @@
 
 use crate::run::{Run, call, merged};
 use crate::{FIRST, HOSTS};
-use ansible_protocol::{Failure, Object, Outcome};
+use etcd_errors::Failure;
+use etcd_facts::{Object, Outcome};
 use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 
@@ -195,7 +196,7 @@ fn nothing_remains(outcome: Outcome) -> Result<Outcome, Failure> {
     if outcome.values["steps"][0]["name"] != "give_up" {
         return Ok(outcome);
     }
-    Err(etcd_advice::refused!(RepairIncomplete; "{remains}").with("refusals", &outcome.values["refusals"]))
+    Err(etcd_errors::refused!(RepairIncomplete; "{remains}").with("refusals", &outcome.values["refusals"]))
 }
 
 fn names(list: &Value) -> Vec<String> {

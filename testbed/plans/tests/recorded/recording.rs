@@ -1,6 +1,6 @@
 //! Reads the files in `recordings` and `kubeadm`. `molecule/recordings/format.jq` describes their format.
 
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;

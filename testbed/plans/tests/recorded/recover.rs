@@ -4,7 +4,7 @@
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, SECOND, THIRD};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::{acts, hosts_of};
 use serde_json::json;
 

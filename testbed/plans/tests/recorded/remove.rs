@@ -3,7 +3,7 @@
 use crate::run::{Run, merged};
 use crate::verdict::Verdict;
 use crate::{FIRST, HOSTS, SECOND, THIRD};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::has_step;
 use serde_json::{Value, json};
 use test_case::test_case;

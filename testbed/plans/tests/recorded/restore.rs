@@ -3,7 +3,7 @@
 use crate::run::{Run, call};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, THIRD};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_modules::EtcdPlan;
 use serde_json::json;
 use test_case::test_case;

@@ -3,7 +3,7 @@
 use crate::run::{Run, call};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_modules::EtcdPassword;
 use serde_json::{Value, json};
 use std::fs;

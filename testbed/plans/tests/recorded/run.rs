@@ -2,7 +2,9 @@
 
 use crate::HOSTS;
 use crate::recording::Recording;
-use ansible_protocol::{Entry, Failure, Module, Object, Outcome};
+use ansible_protocol::{Entry, Module};
+use etcd_errors::Failure;
+use etcd_facts::{Object, Outcome};
 use etcd_modules::EtcdInventory;
 use etcd_pki::ca::{self, CaDirectory};
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, KeyPair, KeyUsagePurpose};

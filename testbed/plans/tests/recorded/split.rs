@@ -4,7 +4,7 @@ use crate::advice::situation;
 use crate::run::Run;
 use crate::verdict::Verdict;
 use crate::{FIRST, SECOND, THIRD};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::hosts_of;
 use serde_json::json;
 use test_case::test_case;

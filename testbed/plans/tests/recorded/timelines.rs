@@ -3,10 +3,9 @@
 use crate::run::{Run, call, merged};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, SECOND, THIRD};
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::Code;
-use etcd_facts::Backups;
+use etcd_errors::{Code, Failure};
 use etcd_facts::recorder::RecorderStatus;
+use etcd_facts::{Backups, Outcome};
 use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 use test_case::test_case;

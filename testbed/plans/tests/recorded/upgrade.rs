@@ -3,7 +3,7 @@
 use crate::run::Run;
 use crate::verdict::Verdict;
 use crate::{FIRST, THIRD};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::{acts, wave_count};
 use serde_json::json;
 use std::fs;

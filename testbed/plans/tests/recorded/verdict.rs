@@ -1,7 +1,7 @@
 //! Assertions on the result of a run.
 
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
+use etcd_facts::Outcome;
 use serde_json::Value;
 
 pub(crate) trait Verdict {
@@ -21,7 +21,7 @@ impl Verdict for Result<Outcome, Failure> {
 
     #[track_caller]
     fn accepted(self) -> Value {
-        self.unwrap().into_object(false).into()
+        ansible_protocol::success_result(self.unwrap(), false).into()
     }
 }
 

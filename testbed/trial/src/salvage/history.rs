@@ -13,7 +13,7 @@ mod stage;
 use super::Outcomes;
 use super::image::Image;
 use anyhow::{Context as _, Result, ensure};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_salvage::{Backup, Directory, Report, Salvage, Verdict};
 use etcd_testbed::Version;
 use fastrand::Rng;

@@ -65,7 +65,7 @@ pub fn restore(snapshot: &Path, member: &Member, cluster: &Cluster) -> Result<()
 ///
 /// With the message of the tool.
 pub fn restore_with(snapshot: &Path, member: &Member, cluster: &Cluster, flags: &[&str]) -> Result<()> {
-    etcd_host::files::existing(std::fs::remove_dir_all(member.data_dir()))?;
+    etcd_os::files::existing(std::fs::remove_dir_all(member.data_dir()))?;
     let tool = member.version().executable(if member.version() == Version::V3_4 { "etcdctl" } else { "etcdutl" });
     let members: Vec<String> = cluster.members().iter().map(Member::initial_cluster).collect();
 

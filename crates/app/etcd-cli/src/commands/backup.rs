@@ -3,9 +3,9 @@
 use crate::flags::TargetFlags;
 use crate::output::Stop;
 use crate::run::Run;
-use ansible_protocol::Failure;
 use clap::{Args, value_parser};
 use etcd_backup_program::direct::Given;
+use etcd_errors::Failure;
 use etcd_report::text::size;
 use serde_json::json;
 

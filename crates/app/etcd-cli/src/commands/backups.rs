@@ -4,8 +4,8 @@ use crate::flags::SourceFlags;
 use crate::origin::Origin;
 use crate::output::Stop;
 use crate::run::Run;
-use ansible_protocol::Failure;
 use clap::Args;
+use etcd_errors::Failure;
 use serde_json::json;
 
 const EXAMPLES: &str = "\

@@ -3,9 +3,9 @@
 use crate::flags::{TargetFlags, duration};
 use crate::output::Stop;
 use crate::run::Run;
-use ansible_protocol::Failure;
 use clap::Args;
 use etcd_backup_program::direct::Given;
+use etcd_errors::Failure;
 use etcd_facts::recorder::RecorderStatus;
 use std::collections::BTreeSet;
 use std::path::PathBuf;

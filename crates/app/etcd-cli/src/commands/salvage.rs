@@ -5,8 +5,8 @@ use crate::origin::{self, Origin};
 use crate::output::Stop;
 use crate::restoring;
 use crate::run::Run;
-use ansible_protocol::{Failure, Fault};
 use clap::Args;
+use etcd_errors::{Failure, Fault};
 use etcd_lineage::recording::Target;
 use etcd_salvage::{Backup, Directory, Verdict};
 use etcd_snapshots::file_name::Content;
@@ -76,7 +76,7 @@ impl Salvage {
 
     fn executable(&self) -> Result<PathBuf, Failure> {
         let path = std::env::var_os("PATH").unwrap_or_default();
-        let directories = std::env::split_paths(&path).chain(etcd_host::programs::directories());
+        let directories = std::env::split_paths(&path).chain(etcd_os::programs::directories());
         let named = self.etcd.parent().is_some_and(|parent| !parent.as_os_str().is_empty());
         let candidates = if named {
             vec![self.etcd.clone()]

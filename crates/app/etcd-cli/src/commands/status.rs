@@ -7,10 +7,10 @@ mod machine;
 
 use crate::output::Stop;
 use crate::run::Run;
-use ansible_protocol::{ErrorKind, Failure};
 use clap::Args;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
+use etcd_errors::{ErrorKind, Failure};
 use etcd_planner::health::Evidence;
 use etcd_report::text::Urgency;
 use serde_json::{Value, json};

@@ -1,8 +1,8 @@
 //! How to reach a bucket. Its keys come from the environment, because other users see a command line.
 
-use ansible_protocol::Failure;
 use clap::Args;
 use etcd_backup_program::Config;
+use etcd_errors::Failure;
 use etcd_stores::Credentials;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};

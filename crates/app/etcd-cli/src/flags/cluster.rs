@@ -5,10 +5,10 @@ mod unsupported;
 
 use super::duration;
 use crate::host::is_denied;
-use ansible_protocol::Failure;
 use clap::Args;
 use clap::builder::BoolishValueParser;
 use etcd_cluster::connection::{Connection, Policy};
+use etcd_errors::Failure;
 use secrecy::{ExposeSecret, SecretString};
 use std::path::PathBuf;
 use std::time::Duration;

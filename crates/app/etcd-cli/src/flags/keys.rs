@@ -1,8 +1,8 @@
 //! Which keys are meant: the same selection as in the playbooks.
 
-use ansible_protocol::Failure;
 use clap::Args;
 use clap::builder::{OsStringValueParser, TypedValueParser};
+use etcd_errors::Failure;
 use etcd_facts::{KeySelection, key_names};
 
 /// Reads a key or a prefix, which may have any bytes.

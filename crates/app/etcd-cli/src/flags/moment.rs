@@ -1,6 +1,6 @@
 //! Times, ages and revisions, as people write them.
 
-use ansible_protocol::clock;
+use etcd_facts::clock;
 use etcd_lineage::recording::Target;
 use jiff::{SignedDuration, Span, SpanRelativeTo};
 use std::str::FromStr;

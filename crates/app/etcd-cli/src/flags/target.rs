@@ -2,11 +2,12 @@
 
 use super::BucketFlags;
 use crate::run::Run;
-use ansible_protocol::Failure;
 use clap::Args;
 use etcd_backup_program::direct::Given;
 use etcd_backup_program::exposure::refuse_exposed_flag;
-use etcd_host::{disk, git};
+use etcd_errors::Failure;
+use etcd_local::disk;
+use etcd_os::git;
 use serde_json::{Value, json};
 use std::path::{Component, Path, PathBuf};
 

@@ -1,6 +1,6 @@
 //! One line on a terminal that names the current work, and how far it has come. Work that ends within a second shows nothing.
 
-use etcd_host::progress::{self, Progress};
+use etcd_os::progress::{self, Progress};
 use std::io::{self, IsTerminal, Write};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::thread;

@@ -3,8 +3,8 @@
 
 use crate::diagnose::readme::Host;
 use crate::diagnose::secrets::Secrets;
-use ansible_protocol::clock;
 use base64::prelude::{BASE64_STANDARD, Engine};
+use etcd_facts::clock;
 use flate2::{Compression, write::GzEncoder};
 use std::io::{self, Write};
 use tar::{EntryType, Header};

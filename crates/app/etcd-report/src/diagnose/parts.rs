@@ -2,8 +2,8 @@
 
 use crate::diagnose::Params;
 use etcd_config::file::to_yaml;
-use etcd_host::programs;
-use etcd_supervisor::{State, Supervisor};
+use etcd_host::supervisor::{State, Supervisor};
+use etcd_os::programs;
 
 /// The file names with their contents, and with their sources. A source is a path, or a command. `{pid}` is the
 /// main process, and other words in braces are options.
@@ -59,7 +59,7 @@ pub(crate) fn read(
 ) -> impl Iterator<Item = (&'static str, String)> {
     let pid = state.and_then(|state| state.pid).unwrap_or_default();
     let config = supervisor.settings(params.data_dir.as_ref()).ok().flatten();
-    let etcd = programs::etcd(&params.binary).map(|etcd| etcd.display().to_string());
+    let etcd = etcd_host::executable::etcd(&params.binary).map(|etcd| etcd.display().to_string());
     let etcd = (config.is_some() && pid != 0).then(|| format!("/proc/{pid}/exe")).or(etcd);
     let mut words = vec![
         ("{binary}", etcd.unwrap_or_else(|| params.binary.clone())),

@@ -1,8 +1,7 @@
 //! Known problems in the log of etcd 3.4 to 3.7. Up to 3.4, the log may be plain text, with other words.
 
 use crate::text::Urgency::{self, Critical, Note, Warning};
-use ansible_protocol::grouped;
-use etcd_advice::Playbook;
+use etcd_errors::{Playbook, grouped};
 use etcd_host::startup;
 use serde::Serialize;
 

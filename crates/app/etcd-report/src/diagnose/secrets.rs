@@ -1,7 +1,7 @@
 //! Removes stored values, passwords, tokens and private keys from what leaves the host.
 
 use crate::diagnose::{units, values};
-use ansible_protocol::Masker;
+use etcd_errors::Masker;
 
 const STARS: &str = "********";
 /// Words in the names of secrets.

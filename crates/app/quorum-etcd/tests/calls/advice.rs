@@ -1,8 +1,7 @@
 //! Suggested commands can be pasted, wherever the user runs the playbooks.
 
 use crate::support::{call, quorum_etcd};
-use etcd_advice::{Command, Invocation, Playbook, Setting};
-use etcd_facts::Force;
+use etcd_errors::{Command, Force, Invocation, Playbook, Setting};
 use quorum_etcd::MODULES;
 use serde_json::{Value, json};
 use std::fs;
@@ -42,7 +41,7 @@ fn a_program_on_a_host_names_the_playbook_of_the_collection() {
 
 fn own_task(module: &str) -> Invocation {
     let entry = MODULES.iter().find(|entry| entry.spec.name == module).unwrap();
-    Invocation::of_task(entry.spec, json!({ "_ansible_in_role": false }).as_object().unwrap())
+    quorum_etcd::invocation_of_task(entry.spec, json!({ "_ansible_in_role": false }).as_object().unwrap())
 }
 
 #[test_case("etcd_member", Setting::Login, "login_user and login_password")]
@@ -93,8 +92,13 @@ fn a_module_refuses_with_a_code_and_keeps_the_users_text(in_role: bool, setting:
 }
 
 /// Where commands are written, and documentation.
-const EXEMPT: &[&str] =
-    &["crates/base/etcd-advice/", "crates/plan/etcd-variables/", "crates/app/etcd-scripts/src/request.rs", "/options.rs", "modules/"];
+const EXEMPT: &[&str] = &[
+    "crates/base/etcd-errors/",
+    "crates/plan/etcd-variables/",
+    "crates/app/etcd-scripts/src/request.rs",
+    "/options.rs",
+    "modules/",
+];
 
 /// A comment in a file on hosts, which must not change with the way a run was started.
 const DROP_IN: &str = "# Managed by quorum.etcd: a restore is in progress.";
@@ -102,7 +106,10 @@ const DROP_IN: &str = "# Managed by quorum.etcd: a restore is in progress.";
 #[test]
 fn no_message_has_a_literal_command() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
-    let crates = entries(&root.join("crates")).into_iter().flat_map(|layer| entries(&layer)).map(|directory| directory.join("src"));
+    let crates = entries(&root.join("crates"))
+        .into_iter()
+        .flat_map(|layer| entries(&layer))
+        .map(|directory| directory.join("src"));
     let mut found = Vec::new();
     for path in crates.chain([root.join("modules")]).flat_map(|directory| files(&directory)) {
         let name = path.strip_prefix(&root).unwrap().to_str().unwrap();
@@ -115,7 +122,7 @@ fn no_message_has_a_literal_command() {
         let literal = |(_, line): &(usize, &str)| has_command(line) && !line.contains(DROP_IN);
         found.extend(product.lines().enumerate().filter(literal).map(|(index, _)| format!("{name}:{}", index + 1)));
     }
-    assert!(found.is_empty(), "use etcd_advice::Command in:\n{}", found.join("\n"));
+    assert!(found.is_empty(), "use etcd_errors::Command in:\n{}", found.join("\n"));
 }
 
 fn has_command(line: &str) -> bool {

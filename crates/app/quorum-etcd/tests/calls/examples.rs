@@ -1,6 +1,7 @@
 //! The examples in the documentation of the modules. The scenario `examples` runs them on hosts.
 
-use ansible_protocol::{Kind, Object, read_arguments};
+use ansible_protocol::{Kind, read_arguments};
+use etcd_facts::Object;
 use quorum_etcd::MODULES;
 use serde_json::{Value, json};
 

@@ -21,7 +21,8 @@ fn inventory(pki: &TempDir, password: &str) -> Value {
 
 /// Plans with these options for a healthy cluster.
 fn plan(mut options: Value) -> Value {
-    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../testbed/plans/tests/recorded/recordings/baseline.json");
+    let recording =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../../../testbed/plans/tests/recorded/recordings/baseline.json");
     let recorded: Value = serde_json::from_slice(&fs::read(recording).unwrap()).unwrap();
     options["clusters"] = inventory(&tempfile::tempdir().unwrap(), "Long.Enough")["clusters"].clone();
     if options.get("restarts").is_none() {

@@ -3,10 +3,10 @@
 use crate::config::Config;
 use crate::reports::{Files, Reports};
 use crate::status::{self, flag, json, labels, put, seconds};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
-use etcd_host::exposition::exposition;
-use etcd_host::files;
+use etcd_os::exposition::exposition;
+use etcd_os::files;
 use std::collections::BTreeMap;
 
 impl status::Record for Drill {

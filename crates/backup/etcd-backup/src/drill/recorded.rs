@@ -3,12 +3,12 @@
 use super::restoring::{owner, restore_in, summary};
 use crate::config::Config;
 use crate::stored;
-use ansible_protocol::{Failure, clock};
-use etcd_advice::{Code, refused};
+use etcd_errors::{Code, Failure, refused};
 use etcd_facts::backup::Drill;
-use etcd_host::programs::quoted;
-use etcd_host::scratch::Scratch;
+use etcd_facts::clock;
 use etcd_lineage::recording::{Piece, Target, Timeline};
+use etcd_local::scratch::Scratch;
+use etcd_os::programs::quoted;
 use etcd_segments::rebuild::rebuild;
 use etcd_segments::{DIRECTORY, Recording, RecordingFiles, abridged};
 use itertools::Itertools;
@@ -47,7 +47,7 @@ fn timelines(config: &Config) -> Result<Vec<Timeline>, Failure> {
 fn attempt(config: &Config, timelines: &[Timeline]) -> Result<Option<(String, Drill)>, Failure> {
     let Some(newest) = timelines.last() else { return Ok(None) };
     for piece in timelines.iter().flat_map(Timeline::pieces) {
-        etcd_host::disk::evict(&config.dir.join(DIRECTORY).join(&piece.name));
+        etcd_local::disk::evict(&config.dir.join(DIRECTORY).join(&piece.name));
     }
     // The recorder writes the segments of a new timeline while it still takes the base.
     let Some(chosen) = timelines.iter().rfind(|timeline| timeline.has_base()) else {

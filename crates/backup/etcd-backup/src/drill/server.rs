@@ -4,15 +4,15 @@
 //! server ends with this process, even if that is killed.
 
 use crate::config::Config;
-use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_cluster::block_on;
 use etcd_cluster::client::{AuthState, MemberClient};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_database::{Access, Fingerprint};
-use etcd_host::beside::{self, Beside};
-use etcd_host::scratch::Scratch;
+use etcd_errors::{ErrorKind, Failure, Fault};
+use etcd_local::beside::{self, Beside};
+use etcd_local::scratch::Scratch;
+use etcd_os::wait::Wait;
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
-use etcd_wait::Wait;
 use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -66,7 +66,7 @@ struct Server {
 impl Server {
     fn start(config: &Config, scratch: &Scratch) -> Result<Self, Failure> {
         let program = &config.etcd;
-        let program = etcd_supervisor::of_host().etcd(program)?.ok_or_else(|| {
+        let program = etcd_host::supervisor::of_host().etcd(program)?.ok_or_else(|| {
             let msg =
                 format!("this host has no {program} to serve the restored data: install it, or set its path with etcd");
             Failure::new(Fault::Io, msg)

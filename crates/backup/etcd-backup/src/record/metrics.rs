@@ -2,7 +2,7 @@
 
 use crate::status::{flag, seconds};
 use etcd_facts::recorder::RecorderStatus;
-use etcd_host::exposition::{exposition, family};
+use etcd_os::exposition::{exposition, family};
 
 pub(super) fn metrics(status: &RecorderStatus) -> String {
     let labels = [("cluster", status.cluster.as_str()), ("member", &status.member)];

@@ -2,7 +2,7 @@
 
 use super::Site;
 use etcd_backup_program::storage;
-use etcd_host::space::FileSystem;
+use etcd_local::space::FileSystem;
 use etcd_testbed::{Options, Tmpfs, Version};
 use serde_json::json;
 use std::process::Command;

@@ -76,8 +76,8 @@ fn copies_go_to_another_host() {
     // Three names from a clock that was ahead displace no newer copy.
     let start = before[0].file_name().unwrap().to_str().unwrap().rsplitn(3, '-').last().unwrap().to_owned();
     for hours in 7..10 {
-        let time = ansible_protocol::clock::now() + jiff::SignedDuration::from_hours(hours);
-        fs::copy(&before[0], there.join(format!("{start}-{}-1.db", ansible_protocol::clock::compact(time)))).unwrap();
+        let time = etcd_facts::clock::now() + jiff::SignedDuration::from_hours(hours);
+        fs::copy(&before[0], there.join(format!("{start}-{}-1.db", etcd_facts::clock::compact(time)))).unwrap();
     }
     run(&site, &other_host(&site, "")).ok();
     assert_eq!((snapshots(&there).len(), &snapshots(&there)[0]), (2, &before[1]));
@@ -138,8 +138,8 @@ fn snapshots_are_kept_for_the_given_days() {
     let first = site.snapshots(0).remove(0);
     let start = first.file_name().unwrap().to_str().unwrap().rsplitn(3, '-').last().unwrap().to_owned();
     let [young, old] = [6, 8].map(|days| {
-        let taken = ansible_protocol::clock::now() - jiff::SignedDuration::from_hours(days * 24);
-        format!("{start}-{}-1.db", ansible_protocol::clock::compact(taken))
+        let taken = etcd_facts::clock::now() - jiff::SignedDuration::from_hours(days * 24);
+        format!("{start}-{}-1.db", etcd_facts::clock::compact(taken))
     });
     for place in [&site.dir(0), &there, &daily] {
         for name in [&young, &old] {

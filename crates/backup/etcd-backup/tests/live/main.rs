@@ -130,7 +130,7 @@ impl Site {
             let last = self.cluster.etcdctl(&["get", "--print-value-only", "/quorum.etcd/backup/last"]);
             let last: Value = serde_json::from_str(&last).unwrap_or_default();
             let finished = last["finished_at"].as_str().map(|at| at.parse::<jiff::Timestamp>().unwrap());
-            finished.is_none_or(|at| ansible_protocol::clock::now().as_second() >= at.as_second() + window)
+            finished.is_none_or(|at| etcd_facts::clock::now().as_second() >= at.as_second() + window)
         });
     }
 

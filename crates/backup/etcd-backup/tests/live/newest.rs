@@ -131,7 +131,7 @@ fn names_say_which_clusters_the_data_came_from() {
 fn the_record_of_another_cluster_is_no_backup_of_this_one() {
     let site = Site::start(Version::Debian, 1, Options::tls());
     site.configure(0, &json!({}));
-    let now = ansible_protocol::clock::now().to_string();
+    let now = etcd_facts::clock::now().to_string();
     let last = json!({ "member": "etcd-1", "cluster_id": "7", "finished_at": now, "taken_at": now });
     site.cluster.etcdctl(&["put", "/quorum.etcd/backup/last", &last.to_string()]);
     assert!(site.run(0, &[]).ok().starts_with("etcd-1 took "));

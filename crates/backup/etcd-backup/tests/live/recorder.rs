@@ -48,7 +48,7 @@ fn record(site: &Site, member: usize) -> Running {
 }
 
 fn status(site: &Site, member: usize) -> RecorderStatus {
-    etcd_host::files::recorded(&site.disk(member).join(RECORDER_STATUS)).unwrap_or_default()
+    etcd_os::files::recorded(&site.disk(member).join(RECORDER_STATUS)).unwrap_or_default()
 }
 
 /// The revision after this command of etcdctl.
@@ -174,7 +174,7 @@ fn it_stops_before_the_disk_is_full_and_goes_on_later() {
     fs::write(dir.join("other"), vec![0; 90 << 20]).unwrap();
     etcd_trial::filled::bulk(&site.cluster, 12_000_000, &mut Chance::new(1)).unwrap();
     wait_for("the error", || status(site, 0).error.is_some_and(|error| error.contains("not enough space")));
-    assert!(etcd_host::space::FileSystem::of(dir).unwrap().unwrap().free > 4 << 20);
+    assert!(etcd_local::space::FileSystem::of(dir).unwrap().unwrap().free > 4 << 20);
     fs::remove_file(dir.join("other")).unwrap();
     reaches(dir, put(site, "/a"));
     assert!(gaps(timelines(dir).iter().flat_map(Timeline::spans)).is_empty());

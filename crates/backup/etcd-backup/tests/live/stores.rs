@@ -1,7 +1,8 @@
 //! Copies in real object stores, and packed ones, as rclone, age and zstd see them.
 
 use super::{Site, wait};
-use ansible_protocol::{Context, Failure, Outcome};
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
 use etcd_testbed::{Options, Store, Version, free_port, wait_for};
 use etcd_trial::chance::Chance;
 use serde_json::{Value, json};

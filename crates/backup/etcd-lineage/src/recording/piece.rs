@@ -3,7 +3,7 @@
 use super::Point;
 use crate::Lineage;
 use crate::ids::is_list;
-use ansible_protocol::clock;
+use etcd_facts::clock;
 use itertools::Itertools;
 use jiff::Timestamp;
 

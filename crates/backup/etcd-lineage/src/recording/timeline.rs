@@ -2,7 +2,7 @@
 
 use super::{Piece, Point, Span, Target};
 use crate::Lineage;
-use ansible_protocol::grouped;
+use etcd_errors::grouped;
 use itertools::Itertools;
 use std::ops::RangeInclusive;
 

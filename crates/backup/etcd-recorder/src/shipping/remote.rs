@@ -4,7 +4,7 @@ use super::slice::slice;
 use super::view::{self, View};
 use crate::state::Shared;
 use crate::tail::unpacked;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_lineage::Lineage;
 use etcd_lineage::recording::{self, Piece, Timeline};
 use etcd_segments::RecordingFiles;

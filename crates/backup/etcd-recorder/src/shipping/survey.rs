@@ -3,7 +3,7 @@
 use super::remote::Remote;
 use super::view::View;
 use crate::state::Shared;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_lineage::Lineage;
 use etcd_stores::Destination;
 use std::panic::resume_unwind;

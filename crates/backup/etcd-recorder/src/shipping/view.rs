@@ -2,7 +2,8 @@
 //!
 //! A piece without a name stands for several files, which were folded or skipped.
 
-use ansible_protocol::{Failure, clock};
+use etcd_errors::Failure;
+use etcd_facts::clock;
 use etcd_lineage::recording::{Kind, Piece};
 use etcd_segments::Page;
 use itertools::Itertools;

@@ -7,7 +7,7 @@ use crate::belonging::{self, LoggedPuts};
 use crate::check;
 use crate::comparison::{Comparison, Records};
 use crate::report::{Doubts, counted};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use itertools::Itertools;
 use std::io;
 

@@ -7,8 +7,7 @@ use crate::belonging::LoggedPuts;
 use crate::remains::Remains;
 use crate::report::Doubts;
 use crate::tables::{MEMBERS, REMOVED};
-use ansible_protocol::Failure;
-use etcd_advice::refused;
+use etcd_errors::{Failure, refused};
 use itertools::Itertools;
 use std::io;
 

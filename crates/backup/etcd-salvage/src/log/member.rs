@@ -2,7 +2,7 @@
 
 use super::segments::{Repair, Segments};
 use crate::Directory;
-use etcd_cluster::hex;
+use etcd_facts::hex;
 use etcd_wal::{ConfChange, Entry, Found, Metadata, Reader, Record, Rest, Snapshot};
 use prost::Message;
 use std::collections::{BTreeMap, BTreeSet};

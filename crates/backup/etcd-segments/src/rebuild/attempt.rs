@@ -2,9 +2,8 @@
 
 use crate::Recording;
 use crate::recording::unusable;
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_database::Damage;
+use etcd_errors::{Failure, refused};
 use etcd_lineage::recording::{Piece, Target};
 use itertools::Itertools;
 use std::path::Path;

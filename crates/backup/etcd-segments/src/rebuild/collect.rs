@@ -5,12 +5,12 @@ use super::search::Search;
 use crate::Recording;
 use crate::recording::unusable;
 use crate::segment::Record;
-use ansible_protocol::Failure;
 use etcd_database::Damage;
 use etcd_database::draft::{Draft, Reported};
-use etcd_host::disk;
-use etcd_host::files::parent;
+use etcd_errors::Failure;
 use etcd_lineage::recording::{Point, Target};
+use etcd_local::disk;
+use etcd_os::files::parent;
 use std::ops::ControlFlow;
 
 /// The size of the revisions is unknown in advance, so room is checked for so many bytes at a time.

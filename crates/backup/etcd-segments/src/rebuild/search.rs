@@ -4,7 +4,7 @@
 //! members. A restore is meant to leave a mistake out, so it never includes a revision that is dated after the target.
 
 use crate::segment::PROMPT;
-use etcd_advice::Setting;
+use etcd_errors::Setting;
 use etcd_lineage::recording::{Point, Target};
 use jiff::Timestamp;
 

@@ -3,13 +3,13 @@
 use super::stage::{Stage, finalize, former_owner, sweep};
 use super::tool::Tool;
 use super::wanted::Wanted;
-use ansible_protocol::Failure;
 use etcd_database::read_revision;
-use etcd_host::datadir::{self, DataDir};
-use etcd_host::disk;
-use etcd_host::files::{parent, repair, sync_dir};
-use etcd_host::space::{self, FileSystem};
-use etcd_host::storage::{Place, Seen};
+use etcd_errors::Failure;
+use etcd_local::datadir::{self, DataDir};
+use etcd_local::disk;
+use etcd_local::space::{self, FileSystem};
+use etcd_local::storage::{Place, Seen};
+use etcd_os::files::{parent, repair, sync_dir};
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -142,7 +142,7 @@ impl<'a> Target<'a> {
             failed(io::Error::other(format!("the database that {tool} created is damaged: {damage}")))
         })?;
         finalize(&new, owner, mode(self.data)).map_err(failed)?;
-        etcd_host::attributes::carry_over(&self.data.path, &new).map_err(failed)?;
+        etcd_os::attributes::carry_over(&self.data.path, &new).map_err(failed)?;
         if let (Log::Apart(place), Some(wal)) = (&self.log, &wal) {
             finalize(wal, owner, mode(place)).map_err(failed)?;
             if place.path.exists() {

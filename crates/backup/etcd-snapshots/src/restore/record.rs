@@ -1,8 +1,7 @@
 //! The record on the host of the restore that this run belongs to.
 
 use super::wanted::Wanted;
-use ansible_protocol::Failure;
-use etcd_advice::{Playbook, refused};
+use etcd_errors::{Failure, Playbook, refused};
 use etcd_facts::Phase;
 use serde::Deserialize;
 use serde_json::json;

@@ -4,8 +4,8 @@
 //! The module locks the directory, and the tool locks a file in it, because the tool may still run after the module was
 //! killed. A directory without locks is from an interrupted run, and the next run deletes it.
 
-use etcd_host::files::open_unfollowed;
-use etcd_host::storage::{RESTORE_MARK, restores_beside};
+use etcd_local::storage::{RESTORE_MARK, restores_beside};
+use etcd_os::files::open_unfollowed;
 use std::fs::{DirBuilder, File, OpenOptions, Permissions, TryLockError};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, fchown};

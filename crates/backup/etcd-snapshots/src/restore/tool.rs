@@ -1,11 +1,11 @@
 //! The host's etcdutl, or an older etcdctl that can restore.
 
 use super::wanted::{Restore, Wanted};
-use ansible_protocol::{Failure, Fault};
 use etcd_config::version::Version;
+use etcd_errors::{Failure, Fault};
 use etcd_host::kubernetes::{MemberPod, image};
-use etcd_host::paced::syncing;
-use etcd_host::programs;
+use etcd_os::paced::syncing;
+use etcd_os::programs;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -31,7 +31,7 @@ impl Tool {
                 .and_then(|path| Self::ask(&path))
                 .map_err(|cause| failure(format!("{} cannot restore: {cause}; {next}", path.display())));
         }
-        let etcd = etcd_supervisor::of_data(&params.data_dir).etcd(&params.binary)?;
+        let etcd = etcd_host::supervisor::of_data(&params.data_dir).etcd(&params.binary)?;
         let directories = programs::directories();
         let others = directories.iter().map(|directory| directory.join("etcd")).filter(|etcd| etcd.is_file());
         // The directory of the executable, and that of a link to it.

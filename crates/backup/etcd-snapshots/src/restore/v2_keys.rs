@@ -2,9 +2,9 @@
 
 use super::v2_store::{Key, Store};
 use super::wanted::Wanted;
-use ansible_protocol::Failure;
-use etcd_host::datadir;
-use etcd_host::files::{entries, unwritten, write_atomic};
+use etcd_errors::Failure;
+use etcd_local::datadir;
+use etcd_os::files::{entries, unwritten, write_atomic};
 use etcd_wal::{Entry, Found, Reader, Record, segments};
 use itertools::Itertools;
 use prost::Message;

@@ -1,11 +1,10 @@
 //! The checked options of a restore, and the IDs that result from them.
 
-use ansible_protocol::Failure;
-use etcd_cluster::hex;
 use etcd_database::Contents;
-use etcd_facts::MAX_BUMP;
-use etcd_host::datadir::{Identity, founding_cluster_id, founding_member_id};
-use etcd_host::files::resolve_owner;
+use etcd_errors::Failure;
+use etcd_facts::{MAX_BUMP, hex};
+use etcd_local::datadir::{Identity, founding_cluster_id, founding_member_id};
+use etcd_os::files::resolve_owner;
 use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::Value;
@@ -114,7 +113,7 @@ impl Wanted {
             peer_urls,
             member_ids,
             bump,
-            owner: owner.or_else(|| etcd_supervisor::of_data(&params.data_dir).owner()),
+            owner: owner.or_else(|| etcd_host::supervisor::of_data(&params.data_dir).owner()),
         })
     }
 

@@ -1,15 +1,16 @@
 //! Mistakes as people make them, among routine changes.
 
 use super::*;
-use etcd_advice::{Invocation, Playbook};
 use etcd_database::KeyValue;
+use etcd_errors::{Invocation, Playbook};
 use etcd_facts::KeySelection;
 use etcd_facts::changes::{Basis, Namespace, Scope};
 use etcd_report::changes::{lines, undo};
 use std::collections::HashMap;
 use test_case::test_case;
 
-const TERMINATING: &[u8] = include_bytes!("../../../../etcd/etcd-database/testdata/kubernetes-1.34/terminating-namespace");
+const TERMINATING: &[u8] =
+    include_bytes!("../../../../etcd/etcd-database/testdata/kubernetes-1.34/terminating-namespace");
 const OWNED: &[u8] = include_bytes!("../../../../etcd/etcd-database/testdata/kubernetes-1.34/replicaset");
 const ENCRYPTED: &[u8] = b"k8s:enc:aescbc:v1:key:...";
 /// 2027-01-15T08:00:00Z

@@ -4,9 +4,8 @@ use super::DataDirectory;
 use crate::settings::Settings;
 use crate::snapshot::Snapshot;
 use crate::stored::Stored;
-use ansible_protocol::Failure;
-use etcd_advice::{Setting, quoted, refused};
-use etcd_host::disk;
+use etcd_errors::{Failure, Setting, quoted, refused};
+use etcd_local::disk;
 use etcd_salvage::Directory;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -55,7 +54,7 @@ pub fn with_archived_log(
     let is_its_own = |dir: &PathBuf| dir.join("member/wal").is_dir() && digest(&dir.join("member/snap/db")) == unpacked;
     let Some((member, data_dir)) = members.into_iter().find(|(_, dir)| is_its_own(dir)) else { return Ok(snapshot) };
 
-    let within = if member.ends_with("member") { etcd_host::files::parent(&member) } else { &member };
+    let within = if member.ends_with("member") { etcd_os::files::parent(&member) } else { &member };
     let within = Path::new("unpacked").join(within.strip_prefix("/").unwrap_or(within));
     let salvage = format!(
         "mkdir unpacked && tar -xf {} -C unpacked && quorum-etcd salvage {} rescued.db",
@@ -103,7 +102,7 @@ fn extract(
 
         let next = place.join(members.len().to_string());
         let dest = members.entry(member.to_owned()).or_insert(next).join("member").join(file);
-        fs::create_dir_all(etcd_host::files::parent(&dest)).map_err(failed)?;
+        fs::create_dir_all(etcd_os::files::parent(&dest)).map_err(failed)?;
         File::create(&dest).and_then(|mut file| io::copy(&mut entry, &mut file)).map_err(failed)?;
     }
     Ok(members)

@@ -3,8 +3,8 @@
 use crate::settings::Settings;
 use etcd_database::read_members;
 use etcd_facts::backup::{Form, Indexed};
-use etcd_host::disk;
 use etcd_lineage::recording::{Piece, Timeline};
+use etcd_local::disk;
 use etcd_segments::RecordingFiles;
 use etcd_stores::{Place, layers};
 use itertools::Itertools;

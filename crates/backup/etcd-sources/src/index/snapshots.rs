@@ -1,6 +1,6 @@
 //! Finds the snapshots of a cluster by their names, also those of earlier clusters with its name. Reads none of them.
 
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::backup::{Index, Indexed};
 use etcd_lineage::Lineage;
 use etcd_stores::Store;

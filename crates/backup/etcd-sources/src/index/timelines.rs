@@ -1,6 +1,6 @@
 //! Summarizes the timelines in the places of snapshots.
 
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::backup::Index;
 use etcd_facts::timelines::Summary;
 use etcd_lineage::recording::{Piece, Point, Span, Timeline};

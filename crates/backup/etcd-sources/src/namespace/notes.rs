@@ -1,10 +1,9 @@
 //! What the keys of a namespace do not bring back, and what cannot be known from them.
 
 use super::{Namespace, is_terminating};
-use ansible_protocol::{Failure, listed};
-use etcd_advice::Setting;
 use etcd_database::kubernetes::{Key, Metadata, Root, Roots, claimed_volume, is_encrypted};
 use etcd_database::{Keys, Stored};
+use etcd_errors::{Failure, Setting, listed};
 use etcd_keyspace::{Difference, Live};
 use std::collections::BTreeSet;
 

@@ -5,10 +5,10 @@ use crate::cluster::Cluster;
 use crate::plain::Plain;
 use crate::settings::Settings;
 use crate::source::Source;
-use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::connection::Connection;
-use etcd_facts::KeySelection;
+use etcd_errors::Failure;
 use etcd_facts::changes::Changes;
+use etcd_facts::{Context, KeySelection, Outcome};
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 

@@ -1,8 +1,7 @@
 //! What becomes of each key, and the lines that say so.
 
-use ansible_protocol::{Failure, grouped};
-use etcd_advice::{Setting, refused};
 use etcd_database::Stored;
+use etcd_errors::{Failure, Setting, grouped, refused};
 use etcd_keyspace::{Difference, shown, too_large};
 use etcd_objects::Content;
 use serde::{Deserialize, Serialize};

@@ -6,8 +6,8 @@
 use super::Until;
 use super::report::Fate;
 use crate::selector::digest;
-use ansible_protocol::{ErrorKind, Failure};
 use etcd_database::{Damage, Keys, read_compacted, walk_changes};
+use etcd_errors::{ErrorKind, Failure};
 use etcd_facts::changes::Changes;
 use etcd_keyspace::{Difference, Live};
 use etcd_snapshots::scratch;

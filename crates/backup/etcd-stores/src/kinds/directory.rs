@@ -3,12 +3,12 @@
 use crate::content::Content;
 use crate::pack::{BUFFER, Digest, digest};
 use crate::store::{Kind, Page, Store};
-use ansible_protocol::{Failure, Fault};
-use etcd_host::disk;
-use etcd_host::files::{existing, sync_dir};
-use etcd_host::mounts::is_mount_point;
-use etcd_host::part::{Part, sweep};
-use etcd_host::space::nearest;
+use etcd_errors::{Failure, Fault};
+use etcd_local::disk;
+use etcd_local::space::nearest;
+use etcd_os::files::{existing, sync_dir};
+use etcd_os::mounts::is_mount_point;
+use etcd_os::part::{Part, sweep};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use std::fs::{self, DirEntry, File};

@@ -5,8 +5,8 @@ use crate::channel::{self, TokenCell};
 use crate::connection::{Session, has_tls};
 use crate::errors::{etcd_failure, hung_up, status_of, transport_failure};
 use crate::membership::address::same_url;
-use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_client::{Client, ResponseHeader};
+use etcd_errors::{ErrorKind, Failure, Fault};
 use std::net::SocketAddr;
 use tokio::time::timeout;
 

@@ -3,9 +3,9 @@
 
 use super::{MemberClient, transport};
 use crate::connection::{Session, has_tls};
-use crate::{hex, view};
-use ansible_protocol::Failure;
-use etcd_advice::refused;
+use crate::view;
+use etcd_errors::{Failure, refused};
+use etcd_facts::hex;
 
 /// How many connections may be needed until a balancer that chooses at random has led to a certain member.
 pub(crate) const BALANCED_CONNECTIONS: usize = 48;

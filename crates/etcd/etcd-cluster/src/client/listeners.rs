@@ -6,10 +6,11 @@
 use super::{MemberClient, socket, transport};
 use crate::connection::Session;
 use crate::membership::address::{join, parts, same_url};
-use ansible_protocol::{Failure, Object};
 use etcd_client::Channel;
 use etcd_config::file;
 use etcd_config::version::Version;
+use etcd_errors::Failure;
+use etcd_facts::Object;
 use http::{Method, Request, Response};
 use http_body_util::{BodyExt, Full};
 use itertools::Itertools;

@@ -1,10 +1,9 @@
 //! The HTTP endpoints of etcd, which need no login: version, health and metrics.
 
 use super::{MemberClient, transport};
-use crate::membership::parse_id;
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::refused;
 use etcd_config::version::Version;
+use etcd_errors::{Failure, Fault, refused};
+use etcd_facts::parse_id;
 use http_body_util::BodyExt;
 use prost::bytes::Bytes;
 use tonic::body::Body;

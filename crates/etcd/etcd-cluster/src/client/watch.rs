@@ -4,7 +4,7 @@
 //! needs quadratic time for each (`sendFragments` in `v3rpc/watch.go`), and does not always do so.
 
 use super::MemberClient;
-use ansible_protocol::{Failure, Fault};
+use etcd_errors::{Failure, Fault};
 use http::Request;
 use http_body_util::{BodyExt, Full};
 use prost::Message;

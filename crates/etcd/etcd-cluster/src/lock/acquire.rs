@@ -4,8 +4,8 @@ use super::holder::{Holder, KEY, LASTS, Purpose};
 use crate::claim;
 use crate::client::MemberClient;
 use crate::connection::Session;
-use ansible_protocol::Failure;
-use etcd_wait::Wait;
+use etcd_errors::Failure;
+use etcd_os::wait::Wait;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -119,7 +119,7 @@ async fn request_from(
     let mut own = Holder::new(purpose);
     if let Some(Reservation { lasts, member_id }) = reservation {
         own.lasts = lasts.as_secs();
-        own.member_id = member_id.map(crate::hex);
+        own.member_id = member_id.map(etcd_facts::hex);
     }
 
     let (requested, lasts) = (Instant::now(), Duration::from_secs(own.lasts));

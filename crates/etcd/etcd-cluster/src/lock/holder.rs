@@ -1,9 +1,8 @@
 //! The key of the lock, and its value. Runs of all releases share both.
 
 use crate::client::MemberClient;
-use crate::hex;
-use ansible_protocol::{Failure, clock};
-use etcd_advice::refused;
+use etcd_errors::{Failure, refused};
+use etcd_facts::{clock, hex};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 

@@ -5,7 +5,7 @@ use super::holder::{LASTS, Purpose};
 use crate::client::MemberClient;
 use crate::connection::Session;
 use crate::{block_on, claim};
-use ansible_protocol::{ErrorKind, Failure, Fault};
+use etcd_errors::{ErrorKind, Failure, Fault};
 use futures_util::FutureExt;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;

@@ -5,9 +5,10 @@ pub use super::acquire::Reservation;
 use super::acquire::{self, Acquired};
 use super::holder::{Holder, LASTS, Purpose};
 use super::renewed::anywhere;
+use crate::claim;
 use crate::connection::Session;
-use crate::{claim, hex};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
+use etcd_facts::hex;
 
 /// Reserves the lock. Waits for it until the session's deadline.
 ///

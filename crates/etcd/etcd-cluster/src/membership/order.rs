@@ -1,7 +1,7 @@
 //! The order in which several members are removed.
 
 use super::{Peer, Roster, Standing};
-use etcd_advice::Refusal;
+use etcd_errors::Refusal;
 use itertools::Itertools;
 
 impl Roster {

@@ -1,11 +1,10 @@
 //! Rules for adding, promoting, updating and removing a member.
 
 use super::{Peer, Roster, Standing};
-use crate::{guard, hex};
-use ansible_protocol::Failure;
-use etcd_advice::{Command, Playbook, Refusal, refusal, refused};
+use crate::guard;
 use etcd_config::version::Version;
-use etcd_facts::Force;
+use etcd_errors::{Command, Failure, Force, Playbook, Refusal, refusal, refused};
+use etcd_facts::hex;
 use itertools::Itertools;
 
 impl Roster {

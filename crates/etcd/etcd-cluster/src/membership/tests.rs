@@ -3,7 +3,7 @@
 use super::model::Etcd;
 use super::*;
 use crate::view::Health;
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use proptest::prelude::*;
 use serde_json::json;
 use test_case::test_case;

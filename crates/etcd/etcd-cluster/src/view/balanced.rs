@@ -4,10 +4,10 @@ use super::unadvertised::is_missing;
 use super::{ClusterView, Health, MemberView, check_with, status};
 use crate::client::{BALANCED_CONNECTIONS, MemberClient};
 use crate::connection::Session;
-use crate::hex;
 use crate::membership::address::same_url;
-use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::ResponseHeader;
+use etcd_errors::{ErrorKind, Failure};
+use etcd_facts::hex;
 use futures_util::future::join_all;
 use std::collections::BTreeSet;
 

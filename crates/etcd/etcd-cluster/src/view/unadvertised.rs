@@ -5,7 +5,7 @@
 use super::{Health, MemberView, observe_member, status};
 use crate::connection::Session;
 use crate::membership::address::same_url;
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use tokio::task::JoinSet;
 
 /// Observes the members that were not reached again, at the endpoints that no member advertises.

@@ -2,7 +2,7 @@
 
 use super::{KEYS, Key, Kind, Now, coerce, find, pairs};
 use crate::version::Version;
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use serde_json::{Value, json};
 
 const GATES_KEY: &str = "feature-gates";

@@ -2,7 +2,8 @@
 //! does not keep their types.
 
 use super::{KEYS, Key, Kind};
-use ansible_protocol::{Object, nearest};
+use etcd_errors::nearest;
+use etcd_facts::Object;
 use itertools::Itertools;
 use serde_json::Value;
 

@@ -13,7 +13,7 @@ use crate::damage::Damage;
 use crate::load::Loader;
 use crate::tree::{Bucket, Walk};
 use crate::verify::{Snapshot, open, verify_with};
-use ansible_protocol::{Failure, Fault};
+use etcd_errors::{Failure, Fault};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::mem::take;

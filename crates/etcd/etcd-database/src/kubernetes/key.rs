@@ -3,7 +3,7 @@
 //! A built-in resource is one segment without a dot, except for `services/specs` and `services/endpoints`. A custom one
 //! is `GROUP/PLURAL`, and its group always has a dot. OpenShift has two roots: one for Kubernetes, and one for its own API servers.
 
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 
 /// The root of the API server of Kubernetes in OpenShift.
 const OPENSHIFT_KUBERNETES: &str = "/kubernetes.io/";

@@ -3,9 +3,8 @@
 use super::request::{Params, Request, State};
 use crate::keys::named;
 use crate::{Difference, Keys};
-use ansible_protocol::Failure;
-use etcd_advice::{Command, refused};
 use etcd_cluster::claim::PREFIX;
+use etcd_errors::{Command, Failure, refused};
 
 /// The end of a key that each Kubernetes cluster has, whatever its `--etcd-prefix` is.
 const KUBE_SYSTEM: &[u8] = b"/namespaces/kube-system";

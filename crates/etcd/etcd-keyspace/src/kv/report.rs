@@ -3,8 +3,9 @@
 use super::request::{Encoding, Params};
 use crate::keys::named;
 use crate::{Difference, Keys, Stored, shown};
-use ansible_protocol::{Diff, Failure, Outcome};
 use base64::prelude::{BASE64_STANDARD, Engine};
+use etcd_errors::Failure;
+use etcd_facts::{Diff, Outcome};
 use itertools::Itertools;
 use secrecy::ExposeSecret;
 use std::collections::BTreeMap;

@@ -1,10 +1,10 @@
 //! The options, and the keys that they name. No message has a value, because it may be a secret. Pure.
 
 use crate::{Keys, Stored};
-use ansible_protocol::Failure;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use etcd_cluster::claim::PREFIX;
 use etcd_cluster::connection::Connection;
+use etcd_errors::Failure;
 use serde::Deserialize;
 use serde_json::Value;
 

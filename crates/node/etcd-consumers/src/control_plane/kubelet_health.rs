@@ -3,9 +3,9 @@
 use crate::probe;
 use etcd_config::{catalogue, file};
 use etcd_host::kubernetes::{Arguments, kubelet};
-use etcd_host::systemd;
 use etcd_http::address;
-use etcd_wait::{Wait, nothing_pending};
+use etcd_os::systemd;
+use etcd_os::wait::{Wait, nothing_pending};
 use std::time::Duration;
 
 /// How long one that was just restarted may take to answer.

@@ -2,10 +2,10 @@
 
 use super::Node;
 use crate::probe;
-use ansible_protocol::{Failure, Fault};
+use etcd_errors::{Failure, Fault};
 use etcd_host::kubernetes::{Arguments, Component, Manifests, logs};
 use etcd_http::address;
-use etcd_wait::{Wait, nothing_pending};
+use etcd_os::wait::{Wait, nothing_pending};
 use itertools::Itertools;
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::PathBuf;

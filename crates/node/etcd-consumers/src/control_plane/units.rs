@@ -1,10 +1,10 @@
 //! A control plane of systemd units. While one is stopped, a drop-in keeps it from starting, also at boot.
 
-use ansible_protocol::Failure;
-use etcd_host::files::{self, parent};
+use etcd_errors::Failure;
 use etcd_host::kubernetes::{Arguments, Component};
-use etcd_host::systemd::{self, ALONE, UNITS, Unit, systemctl};
 use etcd_host::unit_file::HEADER;
+use etcd_os::files::{self, parent};
+use etcd_os::systemd::{self, ALONE, UNITS, Unit, systemctl};
 use std::path::{Path, PathBuf};
 
 /// The units that are meant to run, in the order in which they stop.

@@ -4,7 +4,7 @@ use super::{file, query};
 use crate::consumer::Consumer;
 use etcd_config::upgrade::{newer_patroni, wants_logins};
 use etcd_config::version::Version;
-use etcd_host::programs;
+use etcd_os::programs;
 use serde_json::Value;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! The paths and ports that etcd needs with a configuration.
 
 use crate::values::urls;
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use etcd_http::address::without_scheme;
 use serde_json::Value;
 use std::path::{Component, Path, PathBuf};

@@ -2,10 +2,9 @@
 
 use super::user::{User, group_id};
 use super::{closed, words};
-use crate::programs::quoted;
 use crate::unit_file::USER;
-use ansible_protocol::Object;
-use etcd_facts::Denied;
+use etcd_facts::{Denied, Object};
+use etcd_os::programs::quoted;
 use itertools::Itertools;
 use serde_json::Value;
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! Reads the settings of root's jobs. They name programs and paths, and a package may give their directory to the user `etcd`.
 
 use super::{exposed, is_exposed};
-use crate::files::{open_unfollowed, parent};
+use etcd_os::files::{open_unfollowed, parent};
 use std::io;
 use std::path::Path;
 

@@ -1,6 +1,7 @@
 //! Asks the kernel what a user may do with a file, because an ACL may allow more than the mode shows.
 
-use crate::{files, programs, systemd, unit_file};
+use crate::unit_file;
+use etcd_os::{files, programs, systemd};
 use std::fs::File;
 use std::os::unix::process::CommandExt;
 use std::path::Path;

@@ -1,7 +1,6 @@
 //! Finds drop-ins of a unit, and their directives that change the command, the user or the environment. Only the
 //! effective value of a directive counts, after all drop-ins.
 
-use crate::unit_file;
 use etcd_facts::{DropIn, Fact};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -47,7 +46,7 @@ type Reader<'a> = &'a dyn Fn(&str) -> io::Result<String>;
 ///
 /// Fails if a directory of drop-ins cannot be read.
 pub(super) fn observe(unit: &str, loaded: &[PathBuf]) -> io::Result<Vec<DropIn>> {
-    let mut paths = unit_file::drop_ins(Path::new("/"), unit)?;
+    let mut paths = etcd_os::systemd::drop_ins(Path::new("/"), unit)?;
     // Add loaded drop-ins from other directories, such as that of `systemctl set-property`. Those that no longer exist
     // are unloaded with the next daemon-reload.
     let is_new = |path: &&PathBuf| path.exists() && paths.iter().all(|other| other.file_name() != path.file_name());

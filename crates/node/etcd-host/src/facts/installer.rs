@@ -1,9 +1,10 @@
 //! Finds what another installer would start a member with: a manifest, or a unit. These are there while the member is down too.
 
-use crate::files;
 use crate::kubernetes::{Component, Manifests};
-use crate::unit_file::{self, DIRECTORIES};
+use crate::unit_file;
 use etcd_facts::Installer;
+use etcd_os::files;
+use etcd_os::systemd::DIRECTORIES;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::ffi::OsString;

@@ -1,8 +1,8 @@
 //! Finds files of a member that do not belong to etcd's user, which may be unable to read or replace them.
 
-use crate::files;
 use crate::unit_file::USER;
 use etcd_facts::Owners;
+use etcd_os::files;
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};

@@ -1,10 +1,10 @@
 //! Finds all processes that run as etcd members, however they were started.
 
-use super::{Running, Wanted, holds, settings};
-use crate::beside;
-use crate::process::{Process, file_id, services};
-use crate::systemd::{self, Unit};
+use super::{Running, Wanted, holds};
 use etcd_facts::{EtcdProcess, Fact, Place, Settings};
+use etcd_local::{beside, settings};
+use etcd_os::process::{Process, file_id, services};
+use etcd_os::systemd::{self, Unit};
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -21,7 +21,8 @@ const DATABASE: &str = "member/snap/db";
 /// Fails if `/proc` cannot be read.
 pub(super) fn observe(wanted: &Wanted<'_>, unit: &Unit) -> io::Result<Vec<EtcdProcess>> {
     // Skips processes that have exited meanwhile.
-    let mut found: Vec<EtcdProcess> = Process::all()?.filter_map(|process| process.read(wanted, unit)).collect();
+    let mut found: Vec<EtcdProcess> =
+        Process::all()?.map(Candidate).filter_map(|process| process.read(wanted, unit)).collect();
     found.sort_by_key(|process| process.pid);
     Ok(found)
 }
@@ -35,7 +36,7 @@ pub fn running() -> io::Result<Vec<Running>> {
     let nowhere = Path::new("");
     let none = Wanted { data_dir: nowhere, wal_dir: None, config_file: nowhere, runtime_dir: nowhere };
     let describe = |found: EtcdProcess| {
-        let process = Process { pid: found.pid };
+        let process = Candidate(Process { pid: found.pid });
         let read = |file: &PathBuf| {
             std::fs::read_to_string(process.inside(file)).map_err(|error| format!("{}: {error}", file.display()))
         };
@@ -53,7 +54,11 @@ pub fn running() -> io::Result<Vec<Running>> {
     Ok(observe(&none, &Unit::default())?.into_iter().map(describe).collect())
 }
 
-impl Process {
+/// A process that may be an etcd.
+#[derive(Clone, Copy, derive_more::Deref)]
+struct Candidate(Process);
+
+impl Candidate {
     fn read(self, wanted: &Wanted<'_>, unit: &Unit) -> Option<EtcdProcess> {
         let main = unit.main_pid == self.pid;
         if !main && !self.may_be_etcd() {

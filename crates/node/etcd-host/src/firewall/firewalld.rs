@@ -4,9 +4,9 @@
 
 use super::{ALL, Active, Call, Range, Rules, range};
 use crate::facts::addresses;
-use crate::{files, programs, systemd};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};
+use etcd_os::{files, programs, systemd};
 use std::fs;
 use std::net::IpAddr;
 use std::path::Path;

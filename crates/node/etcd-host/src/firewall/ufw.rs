@@ -1,9 +1,9 @@
 //! Reads the status of ufw, and words its rules. Each of them applies at once and permanently.
 
 use super::{ALL, Active, Call, Range, Rules, range};
-use crate::programs;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};
+use etcd_os::programs;
 use std::fs;
 use std::net::IpAddr;
 

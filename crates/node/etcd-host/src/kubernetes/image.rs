@@ -1,14 +1,13 @@
 //! The programs of a member that is a static pod. Its host has none, so they are copied from its image. They are static.
 
 use super::MemberPod;
-use crate::files::{self, entries};
-use crate::process::Process;
-use crate::programs::{command, run};
 use crate::release::{self, MODE, PROGRAMS, Releases};
-use crate::space::FileSystem;
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::Command;
 use etcd_config::version::Version;
+use etcd_errors::{Command, Failure, Fault};
+use etcd_local::space::FileSystem;
+use etcd_os::files::{self, entries};
+use etcd_os::process::Process;
+use etcd_os::programs::{command, run};
 use nix::fcntl::{Flock, FlockArg};
 use std::fs::{self, File, Permissions};
 use std::io;
@@ -73,7 +72,7 @@ fn cache(pod: &MemberPod) -> io::Result<()> {
 }
 
 fn check_series(pod: &MemberPod) -> io::Result<()> {
-    let copied = crate::programs::etcd_version(&Path::new(CACHE).join("etcd"));
+    let copied = crate::executable::etcd_version(&Path::new(CACHE).join("etcd"));
     let copied = copied.ok_or_else(|| io::Error::other(format!("its etcd does not run from {CACHE}")))?;
     let fits = pod.version().is_none_or(|version| version.series() == copied.series());
     if fits { Ok(()) } else { Err(io::Error::other(format!("the pod still runs etcd {copied}"))) }

@@ -5,12 +5,12 @@
 //! the pod, and the process is ended with a signal. A restart of the kubelet stops no container.
 
 use super::Manifest;
-use crate::files::{parent, sync_dir};
-use crate::process::Process;
-use crate::systemd::{self, systemctl};
-use ansible_protocol::{Failure, Fault};
+use etcd_errors::{Failure, Fault};
 use etcd_facts::kubernetes::Obstacle;
-use etcd_wait::Wait;
+use etcd_os::files::{parent, sync_dir};
+use etcd_os::process::Process;
+use etcd_os::systemd::{self, systemctl};
+use etcd_os::wait::Wait;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::io;
@@ -106,7 +106,7 @@ fn end(pid: u32, signal: Signal, patience: Duration) -> bool {
     // It may have ended by itself.
     let _ = kill(Pid::from_raw(pid.cast_signed()), signal);
     let process = Process { pid };
-    let has_ended = || process.command().is_empty() && crate::files::entries(process.path("task")).count() <= 1;
+    let has_ended = || process.command().is_empty() && etcd_os::files::entries(process.path("task")).count() <= 1;
     Wait::timeout(patience).every(POLL).block_until(has_ended, |has_ended| *has_ended)
 }
 
@@ -125,6 +125,6 @@ pub fn start(pods: &[&Manifest]) -> Result<(), Failure> {
 }
 
 fn rename(from: &Path, to: &Path) -> Result<(), Failure> {
-    let renamed: io::Result<()> = crate::storage::rename(from, to).and_then(|()| sync_dir(parent(to)));
+    let renamed: io::Result<()> = etcd_local::storage::rename(from, to).and_then(|()| sync_dir(parent(to)));
     renamed.map_err(|error| Failure::io(format_args!("rename {}", from.display()), error))
 }

@@ -1,7 +1,7 @@
 //! The logs of a static pod, which the kubelet keeps in a file for each run of a container.
 
 use super::Component;
-use crate::files::entries;
+use etcd_os::files::entries;
 use itertools::Itertools;
 use serde_json::Value;
 use std::fs::File;

@@ -1,10 +1,10 @@
 //! Reads the manifests of static pods, as the kubelet would.
 
-use crate::facts::settings;
-use crate::files;
-use crate::process::Process;
 use etcd_config::{catalogue, file};
 use etcd_facts::kubernetes::Obstacle;
+use etcd_local::settings;
+use etcd_os::files;
+use etcd_os::process::Process;
 use itertools::Itertools;
 use serde_json::Value;
 use std::collections::BTreeMap;

@@ -1,12 +1,12 @@
 //! The static pod of etcd: its settings with the paths of the host, and its facts.
 
 use super::{Component, Manifest, Manifests};
-use crate::facts::{installer, settings};
-use ansible_protocol::Object;
+use crate::facts::installer;
 use etcd_config::flags;
 use etcd_config::version::Version;
-use etcd_facts::Settings;
 use etcd_facts::kubernetes::Pod;
+use etcd_facts::{Object, Settings};
+use etcd_local::settings;
 use std::path::Path;
 
 /// The manifest of a host's member.

@@ -3,12 +3,12 @@
 //! Debian's package of etcd restarts `etcd.service`, whoever has written that unit. A pin stops that as `apt-mark hold` would. But a
 //! file has our mark, needs no lock of dpkg, and lets a task install a version that it names.
 
-use crate::files::{entries, existing, parent, remove, unwritten, write_public};
 use crate::mark;
-use crate::programs::{command, run};
 use crate::unit_file::HEADER;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::File;
+use etcd_os::files::{entries, existing, parent, remove, unwritten, write_public};
+use etcd_os::programs::{command, run};
 use std::path::Path;
 use tempfile::TempDir;
 

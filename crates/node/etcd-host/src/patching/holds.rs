@@ -1,8 +1,8 @@
 //! Keeps dnf and zypper from upgrading etcd, and finds package managers at work. Unlike apt, these two read no drop-in for that.
 
-use crate::process::{file_id, with_open};
-use crate::programs::{command, find, run};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
+use etcd_os::process::{file_id, with_open};
+use etcd_os::programs::{command, find, run};
 use itertools::Itertools;
 use std::ffi::OsStr;
 use std::path::Path;

@@ -1,6 +1,6 @@
 //! Reboots that others have arranged, and that take no turn.
 
-use crate::programs::{command, find, run};
+use etcd_os::programs::{command, find, run};
 use jiff::Timestamp;
 
 /// Where systemd-logind notes `shutdown TIME`.

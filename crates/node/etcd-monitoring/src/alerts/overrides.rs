@@ -1,7 +1,8 @@
 //! Reads `etcd_monitor_alerts`.
 
 use super::table::{Alert, alerts};
-use ansible_protocol::{Object, boolean, nearest};
+use etcd_errors::nearest;
+use etcd_facts::{Object, boolean};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;

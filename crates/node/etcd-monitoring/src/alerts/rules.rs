@@ -2,7 +2,7 @@
 
 use super::overrides::Override;
 use super::table::{Alert, alerts};
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use etcd_variables::text_or_default;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -1,9 +1,9 @@
 //! Queries the contents of a cluster: the number of keys at a revision, the users and the roles.
 
-use ansible_protocol::Failure;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
+use etcd_errors::Failure;
 use etcd_facts::Contents;
 
 /// Queries the leader. `None` if there is no leader. If the revision has been compacted, the number of keys is unknown,

@@ -1,10 +1,9 @@
 //! Finds a member's data after its directory was renamed, or its unit has got another path. etcd then starts an empty cluster.
 
-use ansible_protocol::clock;
 use etcd_database::member;
-use etcd_facts::{DisplacedData, Listed};
+use etcd_facts::{DisplacedData, Listed, clock};
 use etcd_host::facts::installer::USUAL_DATA;
-use etcd_host::files;
+use etcd_os::files;
 use itertools::Itertools;
 use std::fs::File;
 use std::os::unix::ffi::OsStrExt;

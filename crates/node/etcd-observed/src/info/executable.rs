@@ -3,8 +3,8 @@
 use crate::info::Params;
 use etcd_config::version::{KNOWN, Version};
 use etcd_facts::UnitEtcd;
-use etcd_host::systemd::Unit;
-use etcd_host::{programs, unit_file};
+use etcd_host::unit_file;
+use etcd_os::systemd::Unit;
 use std::fs::File;
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::MetadataExt;
@@ -22,7 +22,7 @@ pub(crate) fn of_unit(params: &Params, unit: &Unit, binary: Option<&Path>, runni
         return None;
     }
     Some(UnitEtcd {
-        version: programs::etcd_version(&started).map(|version| version.to_string()),
+        version: etcd_host::executable::etcd_version(&started).map(|version| version.to_string()),
         running: running.map(ToOwned::to_owned),
         cluster: cluster_version(params),
         binary: started,
@@ -40,7 +40,7 @@ pub(crate) fn of_deleted(pid: u32, binary: &Path) -> Option<String> {
     if !was_there || file.metadata().ok()?.uid() != is.metadata().ok()?.uid() {
         return None;
     }
-    programs::etcd_version(&link).map(|version| version.to_string())
+    etcd_host::executable::etcd_version(&link).map(|version| version.to_string())
 }
 
 /// The release of the member, if `installed` is of another series. During an upgrade, data is one series behind the release.

@@ -1,8 +1,8 @@
 //! Counts the keys of other etcd processes on the host, if they answer without TLS.
 
-use ansible_protocol::{Failure, Fault};
 use etcd_client::{Client, GetOptions};
 use etcd_cluster::connection::{Connection, Session};
+use etcd_errors::{Failure, Fault};
 use etcd_facts::{EtcdProcess, Fact, Host, Place};
 use std::time::Duration;
 

@@ -2,25 +2,24 @@
 
 use crate::info::own::Own;
 use crate::info::{Params, Said, executable, supervised};
-use ansible_protocol::clock;
-use etcd_cluster::hex;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_database::member;
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
-use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log, StoppedMember};
-use etcd_host::datadir::{self, DataDir};
+use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log, StoppedMember, clock, hex};
 use etcd_host::facts::{Wanted, installer};
-use etcd_host::files::{read_parsed, recorded};
 use etcd_host::patching::unattended;
-use etcd_host::process::file_id;
 use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Started};
-use etcd_host::systemd::{self, Unit};
-use etcd_host::{access, fapolicyd, firewall, instance, mark, mounts, programs};
+use etcd_host::supervisor::Supervisor;
+use etcd_host::{access, fapolicyd, firewall, instance, mark};
 use etcd_lineage::Lineage;
+use etcd_local::datadir::{self, DataDir};
+use etcd_os::files::{read_parsed, recorded};
+use etcd_os::mounts;
+use etcd_os::process::file_id;
+use etcd_os::systemd::{self, Unit};
 use etcd_snapshots::origin;
-use etcd_supervisor::Supervisor;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -44,9 +43,9 @@ pub(crate) struct Host {
 
 /// Observes the host. Missing files are no errors, and neither is a missing systemd.
 pub(crate) fn observe(params: &Params) -> Host {
-    let binary = programs::etcd(&params.binary);
+    let binary = etcd_host::executable::etcd(&params.binary);
     let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
-    let supervisor = etcd_supervisor::of_data(&params.data_dir);
+    let supervisor = etcd_host::supervisor::of_data(&params.data_dir);
     let supervised = supervised::observe(supervisor.as_ref());
     let pending = if supervised.is_some() { Vec::new() } else { running::pending(&params.files, &unit) };
     let restore = noted(&params.restore_file);
@@ -72,7 +71,7 @@ pub(crate) fn observe(params: &Params) -> Host {
         snapshot_room: params
             .snapshot_dirs
             .iter()
-            .filter_map(|dir| etcd_host::space::for_snapshot(dir, &params.data_dir))
+            .filter_map(|dir| etcd_local::space::for_snapshot(dir, &params.data_dir))
             .collect(),
         automatic_reboot: params.timers.then(unattended::automatic_reboot).flatten(),
         ..etcd_host::facts::observe(&wanted, &unit, supervised)
@@ -87,7 +86,8 @@ pub(crate) fn observe(params: &Params) -> Host {
     if matches!(data, DataDir::Absent) {
         facts.stopped = stopped_members(params, &facts);
         let directories = facts.stopped.iter().map(|stopped| stopped.data_dir.clone());
-        facts.describable = directories.filter(|path| etcd_supervisor::of_data(path).supervised().is_some()).collect();
+        facts.describable =
+            directories.filter(|path| etcd_host::supervisor::of_data(path).supervised().is_some()).collect();
     }
     // Our unit does not start without its data, but that of another installer creates a cluster.
     let is_created = facts.has_other_installer() && data.identity().is_some_and(|identity| identity.by_etcd);
@@ -184,7 +184,7 @@ impl Host {
             cluster: said.cluster,
             cluster_error: said.cluster_error,
             answering: said.answering,
-            space: etcd_host::space::observe(&params.data_dir, params.wal_dir.as_deref()),
+            space: etcd_local::space::observe(&params.data_dir, params.wal_dir.as_deref()),
             timers: params.timers.then(etcd_scheduled::timers),
             schedules: (params.cluster || params.jobs.is_some())
                 .then(etcd_scheduled::Installed::read)
@@ -232,7 +232,10 @@ impl Host {
         }
         let binary = self.binary.as_deref()?;
         let same = runs(self.unit.main_pid, binary);
-        running.filter(|_| same).and_then(|version| version.parse().ok()).or_else(|| programs::etcd_version(binary))
+        running
+            .filter(|_| same)
+            .and_then(|version| version.parse().ok())
+            .or_else(|| etcd_host::executable::etcd_version(binary))
     }
 }
 

@@ -1,10 +1,9 @@
 //! Checks whom the host's own member lets in.
 
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::Setting;
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Login, Session};
 use etcd_cluster::view::ClusterView;
+use etcd_errors::{Failure, Fault, Setting};
 use etcd_facts::Logins;
 use secrecy::{ExposeSecret, SecretString};
 use std::path::Path;

@@ -3,9 +3,9 @@
 use crate::info::Params;
 use etcd_config::file;
 use etcd_facts::{Fact, Founding, MemberRecord, Mismatch, Note};
-use etcd_host::datadir::DataDir;
-use etcd_host::files::read_parsed;
 use etcd_host::own::{self, Contradiction};
+use etcd_local::datadir::DataDir;
+use etcd_os::files::read_parsed;
 use serde_json::Value;
 use std::path::PathBuf;
 

@@ -1,10 +1,8 @@
 //! What other modules would change on the host, or report about it, so that a run only calls those with something to do.
 
 use crate::info::Params;
-use ansible_protocol::Preview;
 use etcd_cluster::connection::Connection;
-use etcd_cluster::membership::parse_id;
-use etcd_facts::{CertificateRequest, Fact, Facts};
+use etcd_facts::{CertificateRequest, Fact, Facts, Preview, parse_id};
 use secrecy::ExposeSecret;
 use serde_json::Value;
 

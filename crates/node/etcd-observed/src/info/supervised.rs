@@ -1,10 +1,9 @@
 //! Observes a member that another tool configures: what its supervisor reports, why it is down, and which certificates have expired.
 
-use ansible_protocol::{Object, clock};
 use etcd_config::flags::SECTIONS;
-use etcd_facts::{ExpiredCertificate, Supervised};
+use etcd_facts::{ExpiredCertificate, Object, Supervised, clock};
+use etcd_host::supervisor::Supervisor;
 use etcd_pki::ca;
-use etcd_supervisor::Supervisor;
 use itertools::Itertools;
 use std::path::Path;
 

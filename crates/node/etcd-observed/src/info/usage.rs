@@ -3,12 +3,12 @@
 /// The keys of well-known clients.
 mod keys;
 
-use ansible_protocol::Failure;
 use etcd_client::{Client, GetOptions, GetResponse, KeyValue, ResponseHeader};
 use etcd_cluster::claim::PREFIX;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::ClusterView;
+use etcd_errors::Failure;
 use etcd_facts::{Lease, Leases, Usage};
 use keys::Page;
 use std::collections::BTreeSet;

@@ -1,7 +1,7 @@
 //! The counters of a member, and what they tell in comparison with earlier ones.
 
 use crate::perf::histogram::{Histogram, read};
-use ansible_protocol::{Failure, Fault};
+use etcd_errors::{Failure, Fault};
 use etcd_facts::perf::{Operation, Perf, Timing};
 
 /// The metrics, and the label that tells their histograms apart.

@@ -3,7 +3,7 @@
 //! etcd confirms a write only after its log is synced, so the time that this takes decides how fast a cluster is.
 
 use etcd_facts::{Disk, Fact};
-use etcd_host::{mounts, temporary};
+use etcd_os::{mounts, temporary};
 use itertools::Itertools;
 use nix::fcntl::posix_fallocate;
 use nix::sys::statvfs::statvfs;

@@ -1,6 +1,6 @@
 //! The memory and the open files that etcd can use.
 
-use etcd_host::systemd::systemctl;
+use etcd_os::systemd::systemctl;
 use std::io;
 
 /// `LimitNOFILE` in the unit that the collection writes. Until then, the host has no unit, or another one.

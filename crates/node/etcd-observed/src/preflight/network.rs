@@ -3,7 +3,7 @@
 use etcd_cluster::membership::address;
 use etcd_facts::Connection;
 use etcd_host::facts::addresses;
-use etcd_wait::Wait;
+use etcd_os::wait::Wait;
 use jiff::Timestamp;
 use std::io::{ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, ToSocketAddrs};

@@ -2,13 +2,13 @@
 
 use crate::maintenance::find_leader;
 use crate::maintenance::plan::{self, Wanted};
-use ansible_protocol::Failure;
 use etcd_client::Client;
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::ClusterView;
-use etcd_wait::Wait;
+use etcd_errors::Failure;
+use etcd_os::wait::Wait;
 use serde_json::Value;
 use std::time::Duration;
 use tokio::time::Instant;

@@ -3,10 +3,9 @@
 //! A transaction can delete a key and put it again. A compaction at exactly that revision drops the new value, but leaves it in the
 //! index: the next read ends etcd, which then restarts without the key (etcd#22376). All other revisions are safe, also later ones.
 
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_client::{Client, Error, Event, EventType, GetOptions, WatchOptions};
 use etcd_cluster::client::MemberClient;
+use etcd_errors::{Failure, refused};
 use std::collections::BTreeSet;
 
 /// How many of the newest revisions are read, in turn, until one is safe. Nearly always, the newest one is.

@@ -1,9 +1,10 @@
 //! The result of the last run as metrics, so that scheduled runs that fail cause an alert.
 
 use super::apply::Sizes;
-use ansible_protocol::{Failure, clock};
-use etcd_host::exposition::exposition;
-use etcd_host::files::write_public;
+use etcd_errors::Failure;
+use etcd_facts::clock;
+use etcd_os::exposition::exposition;
+use etcd_os::files::write_public;
 use serde::Deserialize;
 use std::path::PathBuf;
 
@@ -45,7 +46,7 @@ impl Metrics {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ansible_protocol::Fault;
+    use etcd_errors::Fault;
 
     fn lines(result: Result<&[Sizes], &Failure>) -> Vec<String> {
         let metrics = Metrics { metrics_dir: None, cluster: "main".into(), member: "etcd-1".into() };

@@ -1,12 +1,11 @@
 //! Decides what is allowed, and in which order. Pure.
 
-use ansible_protocol::Failure;
-use etcd_advice::{Playbook, refusal, refused};
 use etcd_client::AlarmType;
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{ClusterView, MemberView};
+use etcd_errors::{Failure, Playbook, refusal, refused};
 use etcd_facts::Space;
-use etcd_supervisor::applying_quota;
+use etcd_host::supervisor::applying_quota;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -152,9 +151,9 @@ pub(crate) fn nearly_full(view: &ClusterView, quotas: &Quotas) -> Option<String>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ansible_protocol::ErrorKind;
     use etcd_cluster::view::Health;
     use etcd_cluster::view::Status;
+    use etcd_errors::ErrorKind;
     use proptest::prelude::*;
 
     fn view(members: &[(bool, i64, i64)], leader: u64) -> ClusterView {

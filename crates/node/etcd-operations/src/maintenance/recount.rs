@@ -5,9 +5,9 @@
 
 use crate::maintenance::find_leader;
 use crate::member::calls;
-use ansible_protocol::Failure;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, MemberView};
+use etcd_errors::Failure;
 use etcd_facts::Status;
 
 const WHAT: &str = "commit the database";

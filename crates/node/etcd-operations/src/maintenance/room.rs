@@ -1,13 +1,10 @@
 //! Which members are defragmented, and whether their disks have room for it. etcd does not report its free space.
 
 use crate::maintenance::plan::Wanted;
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::refused;
-use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
-use etcd_facts::{Settings, Space};
-use etcd_host::datadir;
-use etcd_host::space;
+use etcd_errors::{Failure, Fault, refused};
+use etcd_facts::{Settings, Space, hex};
+use etcd_local::{datadir, space};
 
 /// What is known of the members' disks.
 pub(crate) struct Disks<'a> {

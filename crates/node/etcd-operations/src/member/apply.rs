@@ -5,13 +5,12 @@ use crate::member::calls::{self, Answer};
 use crate::member::params::Desired;
 use crate::member::plan::{self, Step};
 use crate::member::rejection::Rejection;
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::Setting;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::downgrade;
 use etcd_cluster::leader::{self, Led};
 use etcd_cluster::view::{self, ClusterView, Health, MemberView};
+use etcd_errors::{Failure, Fault, Setting};
 use itertools::Itertools;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -242,7 +241,7 @@ pub(crate) fn leaderless(view: &ClusterView) -> Failure {
     let down = roster.voters().filter(|peer| !peer.serves()).map(etcd_cluster::membership::Peer::trouble).join("; ");
     let msg = format!(
         "cluster {} has no leader, so its member list may be out of date: {down}; bring its members back, then run it again",
-        etcd_cluster::hex(view.id)
+        etcd_facts::hex(view.id)
     );
     Failure::new(Fault::NoLeader, msg)
 }

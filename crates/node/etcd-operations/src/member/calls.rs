@@ -1,9 +1,9 @@
 //! The calls that change the member list. Refusals of etcd are distinguished from failures.
 
 use crate::member::rejection::Rejection;
-use ansible_protocol::Failure;
 use etcd_client::{Client, Error, MemberAddOptions};
 use etcd_cluster::client::MemberClient;
+use etcd_errors::Failure;
 
 /// Success, or a rejection of etcd.
 pub type Answer = Result<Result<(), Rejection>, Failure>;

@@ -1,8 +1,9 @@
 //! The module's options, and their conversion to the desired state.
 
-use ansible_protocol::Failure;
 use etcd_cluster::connection::Connection;
-use etcd_cluster::membership::{address, parse_id};
+use etcd_cluster::membership::address;
+use etcd_errors::Failure;
+use etcd_facts::parse_id;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -54,7 +55,7 @@ pub(crate) struct Desired {
 impl Desired {
     /// The member's label in messages, before it is found in the member list.
     pub(crate) fn label(&self) -> String {
-        let id = || self.id.map(etcd_cluster::hex);
+        let id = || self.id.map(etcd_facts::hex);
         self.name.clone().or_else(id).unwrap_or_else(|| self.peer_urls.join(","))
     }
 }

@@ -1,11 +1,11 @@
 //! The steps from the current state to the desired one.
 
 use crate::member::params::{Desired, State};
-use ansible_protocol::Failure;
-use etcd_advice::{Command, Playbook, refused};
+use etcd_cluster::guard;
 use etcd_cluster::membership::{Roster, address};
 use etcd_cluster::view::{ClusterView, Health, MemberView};
-use etcd_cluster::{guard, hex};
+use etcd_errors::{Command, Failure, Playbook, refused};
+use etcd_facts::hex;
 use itertools::Itertools;
 
 /// The next step.

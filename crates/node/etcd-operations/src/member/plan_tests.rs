@@ -3,9 +3,9 @@
 use crate::member::params::{Desired, State};
 use crate::member::plan::{Step, after, next, predict};
 use crate::member::report::{initial_cluster, outcome};
-use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::view::{ClusterView, Health, MemberView, Status};
+use etcd_errors::{ErrorKind, Failure};
 use proptest::prelude::*;
 use test_case::test_case;
 

@@ -1,7 +1,6 @@
 //! etcd's refusals to change the member list.
 
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::{Code, Refusal, Setting};
+use etcd_errors::{Code, Failure, Fault, Refusal, Setting};
 use strum::{EnumIter, IntoEnumIterator};
 
 /// Why etcd does not change the member list. For a removed member and one that never existed, clients get the same
@@ -82,7 +81,7 @@ impl Rejection {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ansible_protocol::ErrorKind;
+    use etcd_errors::ErrorKind;
 
     #[test]
     fn each_refusal_has_its_own_message() {

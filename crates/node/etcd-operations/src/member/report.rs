@@ -2,10 +2,9 @@
 
 use crate::member::params::{Desired, State};
 use crate::member::plan::target;
-use ansible_protocol::{Diff, Outcome};
-use etcd_cluster::hex;
 use etcd_cluster::membership::address;
 use etcd_cluster::view::{ClusterView, MemberView};
+use etcd_facts::{Diff, Outcome, hex};
 use serde_json::{Value, json};
 use std::cmp::Ordering;
 

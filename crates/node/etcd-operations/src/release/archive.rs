@@ -3,13 +3,11 @@
 use crate::release::elf;
 use crate::release::observe::Executables;
 use crate::release::params::Asked;
-use ansible_protocol::Failure;
-use etcd_advice::{Code, Refusal, Setting};
 use etcd_config::version::Version;
-use etcd_host::files::sync_dir;
-use etcd_host::programs;
+use etcd_errors::{Code, Failure, Refusal, Setting};
 use etcd_host::release::{MODE, PROGRAMS};
-use etcd_host::space::FileSystem;
+use etcd_local::space::FileSystem;
+use etcd_os::files::sync_dir;
 use etcd_stores::Digest;
 use flate2::read::GzDecoder;
 use std::ffi::OsStr;
@@ -76,7 +74,7 @@ pub(crate) fn unpack(path: &Path, sha256: Option<&str>, into: &Path) -> Result<R
         )));
     }
     let etcd = into.join("etcd");
-    let version = programs::etcd_version(&etcd).ok_or_else(|| {
+    let version = etcd_host::executable::etcd_version(&etcd).ok_or_else(|| {
         let ended = Command::new(&etcd).arg("--version").env_clear().output();
         let cause = ended.map_or_else(|error| error.to_string(), |output| output.status.to_string());
         refusal(format!(

@@ -1,7 +1,6 @@
 //! Why a package manager has failed, from its output, and what to do then.
 
-use ansible_protocol::Failure;
-use etcd_advice::Setting;
+use etcd_errors::{Failure, Setting};
 use etcd_host::release;
 
 /// The cause of a failure.

@@ -1,8 +1,7 @@
 //! What differs between distributions: the names of etcd's packages, and the release that they have.
 
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_config::version::{KNOWN, Version};
+use etcd_errors::{Failure, refused};
 use etcd_host::release;
 
 /// The packages of Debian and Ubuntu, which are the default of `etcd_packages`.

@@ -2,8 +2,8 @@
 //!
 //! One run at a time changes it. Whatever a killed run has left there is removed by the next one that changes anything.
 
-use etcd_host::files::{END, entries, sync_dir};
 use etcd_host::release::create;
+use etcd_os::files::{END, entries, sync_dir};
 use std::fs::File;
 use std::io;
 use std::path::{Path, PathBuf};

@@ -4,8 +4,9 @@ use crate::release::params::{Asked, Params, State};
 use crate::release::{archive, user};
 use etcd_config::version::Version;
 use etcd_facts::Obstruction;
+use etcd_host::access;
 use etcd_host::release::{CURRENT, PROGRAMS};
-use etcd_host::{access, files, process, programs};
+use etcd_os::{files, process};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -73,7 +74,7 @@ pub(crate) fn observe(params: &Params) -> Observed {
         at_current,
         current,
         links: PROGRAMS.into_iter().map(|name| (name, Entry::at(&params.bin_dir.join(name)))).collect(),
-        used: programs::used(&params.binary, &params.bin_dir),
+        used: etcd_host::executable::used(&params.binary, &params.bin_dir),
         exposed: access::exposed_releases(&params.releases()),
         has_user: user::exists(&params.user),
         named: params.archive.as_deref().filter(|_| params.version.is_none()).and_then(archive::named_version),

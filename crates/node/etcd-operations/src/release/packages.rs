@@ -5,13 +5,14 @@ use crate::release::params::{Asked, Params};
 use crate::release::report::{Installed, outcome};
 use crate::release::steps::Step;
 use crate::release::{distribution, user};
-use ansible_protocol::{Context, Failure, Fault, Outcome};
-use etcd_advice::{Setting, refused};
 use etcd_config::version::Version;
+use etcd_errors::{Failure, Fault, Setting, refused};
+use etcd_facts::{Context, Outcome};
+use etcd_host::mask;
 use etcd_host::patching::drop_ins;
 use etcd_host::release::PROGRAMS;
-use etcd_host::{files, mask, programs};
-use etcd_wait::Wait;
+use etcd_os::wait::Wait;
+use etcd_os::{files, programs};
 use std::ffi::OsStr;
 use std::path::Path;
 use std::time::Duration;
@@ -68,8 +69,8 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
                 .map_err(|error| Failure::io(&create_user, error).with("changed", !missing.is_empty()))?;
         }
     }
-    let etcd = programs::etcd(&params.binary);
-    let version = etcd.as_deref().and_then(programs::etcd_version);
+    let etcd = etcd_host::executable::etcd(&params.binary);
+    let version = etcd.as_deref().and_then(etcd_host::executable::etcd_version);
     if missing.is_empty() || !context.check_mode {
         check(etcd.as_deref(), version, params).map_err(|failure| failure.with("changed", !missing.is_empty()))?;
     }

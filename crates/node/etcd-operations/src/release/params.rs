@@ -1,9 +1,8 @@
 //! The module's options.
 
-use ansible_protocol::Failure;
-use etcd_advice::refused;
 use etcd_config::upgrade::{defect, without_defect};
 use etcd_config::version::{NotAVersion, Version};
+use etcd_errors::{Failure, refused};
 use etcd_host::release::Releases;
 use serde::Deserialize;
 use std::path::PathBuf;

@@ -4,9 +4,8 @@ use crate::release::archive::Release;
 use crate::release::observe::{Entry, Executables, Observed};
 use crate::release::params::{Asked, Params, State};
 use crate::release::steps::Step;
-use ansible_protocol::Failure;
-use etcd_advice::{Setting, refused};
 use etcd_config::version::Version;
+use etcd_errors::{Failure, Setting, refused};
 use etcd_host::access;
 use etcd_host::release::{CURRENT, PROGRAMS};
 

@@ -1,7 +1,7 @@
 //! Tests of the plan, which also simulate its steps.
 
 use super::*;
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use proptest::prelude::*;
 use serde_json::json;
 

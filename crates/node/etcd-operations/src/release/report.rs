@@ -3,7 +3,7 @@
 use crate::release::params::{Params, State};
 use crate::release::plan::Plan;
 use crate::release::steps::Step;
-use ansible_protocol::{Diff, Outcome};
+use etcd_facts::{Diff, Outcome};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -1,6 +1,6 @@
 //! The system user that etcd runs as.
 
-use etcd_host::{files, programs};
+use etcd_os::{files, programs};
 use std::io::{self, Write};
 use std::path::Path;
 use std::process::Stdio;

@@ -1,9 +1,9 @@
 //! Carries the data of a member and its newest backup to another host, as a compressed tar archive.
 
-use ansible_protocol::Failure;
-use etcd_host::files::{self, parent, unwritten};
-use etcd_host::part::{Part, sweep};
-use etcd_host::{datadir, disk};
+use etcd_errors::Failure;
+use etcd_local::{datadir, disk};
+use etcd_os::files::{self, parent, unwritten};
+use etcd_os::part::{Part, sweep};
 use etcd_salvage::{Backup, Directory};
 use std::fs::{self, File};
 use std::io::{self, Read};

@@ -1,9 +1,10 @@
 //! The snapshots on a host that a salvage can start from: scheduled backups, and the bases of its recording.
 
-use ansible_protocol::Failure;
-use etcd_host::{disk, files};
+use etcd_errors::Failure;
 use etcd_lineage::Lineage;
 use etcd_lineage::recording::{DIRECTORY, Piece};
+use etcd_local::disk;
+use etcd_os::files;
 use etcd_salvage::Backup;
 use itertools::Itertools;
 use std::fs::File;

@@ -5,14 +5,13 @@ use super::plan::{Plan, plan};
 use super::step::Step;
 use super::wait::{self, Run, Trouble};
 use super::{guard, record, upgrade};
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
-use etcd_advice::Command;
 use etcd_cluster::connection::Session;
 use etcd_cluster::lock::{Acquired, Lock, reserved};
 use etcd_cluster::view::ClusterView;
-use etcd_facts::Force;
-use etcd_host::datadir;
-use etcd_supervisor::{Exit, Phase, Supervisor};
+use etcd_errors::{Command, ErrorKind, Failure, Force};
+use etcd_facts::{Context, Outcome};
+use etcd_host::supervisor::{Exit, Phase, Supervisor};
+use etcd_local::datadir;
 
 /// With `force`, the cluster is not asked, because it may not exist any more, or need a certificate that is gone.
 pub(super) async fn stop(
@@ -132,7 +131,7 @@ async fn finish(
     Ok(Outcome { warnings: record_and_resume(params, supervisor, plan), ..plan.outcome() }
         .with("member", view.member_facts(id))
         .with_fields(plan.restart(view.leader == Some(id)))
-        .with("cluster_id", etcd_cluster::hex(view.id)))
+        .with("cluster_id", etcd_facts::hex(view.id)))
 }
 
 /// Records the member that serves, and starts the services that were stopped with it. Returns warnings.

@@ -12,13 +12,13 @@ use crate::service::params::Params;
 use crate::service::plan::outcome_of;
 use crate::service::predicted;
 use crate::service::transient::{self, Transient};
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Fault, Object, Outcome};
-use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmType, Client, Member};
 use etcd_cluster::connection::Session;
-use etcd_cluster::{block_on, hex, view};
-use etcd_host::datadir::{self, DataDir, Identity};
-use etcd_supervisor::{State, Supervisor};
+use etcd_cluster::{block_on, view};
+use etcd_errors::{ErrorKind, Failure, Fault, Playbook, refused};
+use etcd_facts::{Context, Diff, Object, Outcome, hex};
+use etcd_host::supervisor::{State, Supervisor};
+use etcd_local::datadir::{self, DataDir, Identity};
 use serde_json::json;
 
 /// Makes the stopped member the only one of its cluster. It is stopped again afterwards.

@@ -2,14 +2,13 @@
 //! its leadership.
 
 use super::local::LocalMember;
-use ansible_protocol::Failure;
-use etcd_advice::{refusal, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::lock::{self, Acquired, Lock, Purpose};
 use etcd_cluster::view::ClusterView;
-use etcd_cluster::{guard, hex, leader};
-use etcd_facts::Force;
-use etcd_supervisor::Exit;
+use etcd_cluster::{guard, leader};
+use etcd_errors::{Failure, Force, refusal, refused};
+use etcd_facts::hex;
+use etcd_host::supervisor::Exit;
 use std::time::Duration;
 use tokio::time::Instant;
 

@@ -3,12 +3,12 @@
 
 use super::params::Params;
 use super::transient::Transient;
-use ansible_protocol::Failure;
-use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view;
-use etcd_host::{disk, files};
-use etcd_supervisor::{State, Supervisor};
+use etcd_errors::{Command, Failure, Playbook, refused};
+use etcd_host::supervisor::{State, Supervisor};
+use etcd_local::disk;
+use etcd_os::files;
 use std::os::unix::fs::chown;
 
 /// Gives the member its data, in one run with the present members.

@@ -1,14 +1,14 @@
 //! The host's own member: the options that find it, in all tasks that stop or start it.
 
-use ansible_protocol::{Failure, Fault};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view;
+use etcd_errors::{Failure, Fault};
 use etcd_facts::Host;
-use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::{self, Wanted};
 use etcd_host::running::{Files, Started};
-use etcd_host::systemd::Unit;
-use etcd_supervisor::Supervisor;
+use etcd_host::supervisor::Supervisor;
+use etcd_local::datadir::{self, DataDir};
+use etcd_os::systemd::Unit;
 use serde::Deserialize;
 use std::path::PathBuf;
 
@@ -67,7 +67,7 @@ impl LocalMember {
     pub(super) fn observe_host(&self, unit: &Unit) -> Host {
         let Self { data_dir, wal_dir, files: Files { config_file, runtime_dir, .. }, .. } = self;
         let wanted = Wanted { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir };
-        facts::observe(&wanted, unit, etcd_supervisor::of_host().supervised())
+        facts::observe(&wanted, unit, etcd_host::supervisor::of_host().supervised())
     }
 
     /// The executable for a run outside of its supervisor.

@@ -2,7 +2,7 @@
 
 use super::local::LocalMember;
 use super::predicted;
-use ansible_protocol::Object;
+use etcd_facts::Object;
 use serde::Deserialize;
 use std::path::PathBuf;
 

@@ -7,14 +7,14 @@
 use crate::service::params::Params;
 use crate::service::plan::outcome_of;
 use crate::service::transient::{self, Transient};
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::refused;
 use etcd_client::Client;
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, password, series};
-use etcd_host::datadir::DataDir;
-use etcd_supervisor::{State, Supervisor};
+use etcd_errors::{Failure, refused};
+use etcd_facts::{Context, Outcome};
+use etcd_host::supervisor::{State, Supervisor};
+use etcd_local::datadir::DataDir;
 use secrecy::{ExposeSecret, SecretString};
 
 const ROOT: &str = "root";

@@ -4,10 +4,11 @@ use super::params::{Desired, Params, RestartWhen};
 use super::quorum::{self, QuorumRole};
 use super::record;
 use super::step::{self, Request, Step};
-use ansible_protocol::{Context, Diff, Failure, Outcome};
-use etcd_facts::Restart;
-use etcd_host::{datadir, running};
-use etcd_supervisor::State;
+use etcd_errors::Failure;
+use etcd_facts::{Context, Diff, Outcome, Restart};
+use etcd_host::running;
+use etcd_host::supervisor::State;
+use etcd_local::datadir;
 use itertools::Itertools;
 
 /// The current state of the member, and the steps to apply.

@@ -1,6 +1,6 @@
 //! Predicted results of earlier tasks, in check mode, where the files have not changed yet.
 
-use etcd_host::systemd::Unit;
+use etcd_os::systemd::Unit;
 use serde::Deserialize;
 
 /// The parts of results that matter for a restart.

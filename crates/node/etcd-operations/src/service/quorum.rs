@@ -6,13 +6,12 @@
 //! has a leader, all restart together.
 
 use super::local::LocalMember;
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::Playbook;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::view::ClusterView;
-use etcd_supervisor::{Phase, State};
-use etcd_wait::Wait;
+use etcd_errors::{Failure, Fault, Playbook};
+use etcd_host::supervisor::{Phase, State};
+use etcd_os::wait::Wait;
 use std::path::Path;
 use std::time::Duration;
 

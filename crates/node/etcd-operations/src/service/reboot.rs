@@ -22,9 +22,9 @@ mod transitions;
 
 pub use params::Params;
 
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::refused;
 use etcd_cluster::block_on;
+use etcd_errors::{Failure, refused};
+use etcd_facts::{Context, Outcome};
 use params::State;
 use record::{Phase, Record, Stage};
 

@@ -1,9 +1,9 @@
 //! The record of the host's member, which is compared with the data before the next start.
 
 use crate::service::params::Params;
-use etcd_advice::Playbook;
+use etcd_errors::Playbook;
 use etcd_host::own;
-use etcd_supervisor::{Phase, State};
+use etcd_host::supervisor::{Phase, State};
 
 /// Whether the record of a running member is missing or outdated. Other members get their record once they serve.
 pub(crate) fn is_due(params: &Params, state: &State) -> bool {

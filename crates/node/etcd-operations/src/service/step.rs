@@ -1,7 +1,7 @@
 //! The steps that bring a member to the desired state. Pure.
 
 use super::quorum::QuorumRole;
-use etcd_supervisor::{Phase, State};
+use etcd_host::supervisor::{Phase, State};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "snake_case")]

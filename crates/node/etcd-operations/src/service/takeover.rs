@@ -13,14 +13,13 @@ use super::plan::outcome_of;
 use super::{guard, record};
 use crate::release::user;
 use crate::service::wait::{self, Run};
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::{Playbook, refused};
 use etcd_cluster::block_on;
-use etcd_facts::Place;
-use etcd_host::programs;
-use etcd_host::systemd::{self, systemctl};
+use etcd_errors::{Failure, Playbook, refused};
+use etcd_facts::{Context, Outcome, Place};
+use etcd_host::supervisor::{Exit, Supervisor, Systemd};
 use etcd_host::unit_file::{self, USER};
-use etcd_supervisor::{Exit, Supervisor, Systemd};
+use etcd_os::programs;
+use etcd_os::systemd::{self, systemctl};
 use saved::Saved;
 
 pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure> {

@@ -1,15 +1,15 @@
 //! A run of etcd with the member's data and a temporary copy of its configuration, while the member is stopped.
 
 use crate::service::params::Params;
-use ansible_protocol::{Failure, Fault, Object};
-use etcd_advice::refused;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_config::{file, flags};
-use etcd_host::beside::{self, Beside};
-use etcd_host::{files, programs};
+use etcd_errors::{Failure, Fault, refused};
+use etcd_facts::Object;
+use etcd_host::supervisor::{State, Supervisor};
+use etcd_local::beside::{self, Beside};
+use etcd_os::wait::Wait;
+use etcd_os::{files, programs};
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
-use etcd_supervisor::{State, Supervisor};
-use etcd_wait::Wait;
 use serde_json::json;
 use std::ffi::OsStr;
 use std::fs::DirBuilder;
@@ -107,7 +107,7 @@ pub(super) fn refuse_running(state: &State) -> Result<(), Failure> {
 /// The member's settings, as keys of a configuration file for this etcd.
 fn configuration(params: &Params, supervisor: &dyn Supervisor, etcd: &Path) -> Result<Object, Failure> {
     if let Some(settings) = supervisor.settings(&params.data_dir)? {
-        let mut config = flags::split(programs::etcd_version(etcd), &settings).0;
+        let mut config = flags::split(etcd_host::executable::etcd_version(etcd), &settings).0;
         // A failure quotes what it has written to stderr.
         config.remove("log-outputs");
         return Ok(config);

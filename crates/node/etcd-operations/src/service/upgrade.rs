@@ -20,16 +20,15 @@ use super::guard::{self, Clearance};
 use super::params::Params;
 use super::plan::outcome_of;
 use crate::service::wait::{self, Run, Trouble};
-use ansible_protocol::{Context, Diff, Failure, Outcome};
-use etcd_advice::{Command, Playbook, Setting, refused};
 use etcd_cluster::connection::Session;
-use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
+use etcd_errors::{Command, Failure, Playbook, Setting, refused};
+use etcd_facts::{Context, Diff, Outcome, hex};
+use etcd_host::etcdutl;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
-use etcd_host::{etcdutl, programs};
-use etcd_supervisor::{Exit, State, Supervisor};
-use etcd_wait::Wait;
+use etcd_host::supervisor::{Exit, State, Supervisor};
+use etcd_os::wait::Wait;
 use files::{Configuration, UnitFile};
 use nix::fcntl::Flock;
 use std::fs::File;
@@ -49,7 +48,7 @@ impl Found {
     async fn observe(supervisor: &dyn Supervisor, session: &Session) -> Result<Self, Failure> {
         let state = supervisor.state()?;
         let file = UnitFile::read(state.configurable()?)?;
-        let installed = programs::etcd_version(&file.etcd);
+        let installed = etcd_host::executable::etcd_version(&file.etcd);
         Ok(Self { state, file, installed, serves: own_version(session).await })
     }
 
@@ -356,7 +355,7 @@ impl Params {
 
     /// The path of etcd in the unit, which follows the link to the current release.
     fn followed(&self) -> Result<PathBuf, Failure> {
-        let (own, used) = (self.bin_dir.join("etcd"), programs::used(&self.binary, &self.bin_dir));
+        let (own, used) = (self.bin_dir.join("etcd"), etcd_host::executable::used(&self.binary, &self.bin_dir));
         if used == own || used.starts_with(self.release_dir.join(CURRENT)) {
             return Ok(used);
         }

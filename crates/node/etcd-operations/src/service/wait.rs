@@ -3,14 +3,14 @@
 use super::local::LocalMember;
 use super::params::{Desired, Params};
 use super::quorum;
-use ansible_protocol::{ErrorKind, Failure, Fault};
-use etcd_advice::{Command, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, ClusterView, Health};
+use etcd_errors::{Command, ErrorKind, Failure, Fault, refused};
 use etcd_facts::Tried;
-use etcd_host::{space, startup};
-use etcd_supervisor::{Exit, Log, Phase, State, Supervisor};
-use etcd_wait::Wait;
+use etcd_host::startup;
+use etcd_host::supervisor::{Exit, Log, Phase, State, Supervisor};
+use etcd_local::space;
+use etcd_os::wait::Wait;
 use std::time::Duration;
 use tokio::time::Instant;
 

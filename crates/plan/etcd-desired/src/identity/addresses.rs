@@ -1,9 +1,9 @@
 //! The addresses of a member: those in its URLs, and those that it listens on.
 
 use super::resolution::{Question, Resolved};
-use ansible_protocol::Object;
-use etcd_advice::{Refusal, refusal};
 use etcd_cluster::membership::address::join;
+use etcd_errors::{Refusal, refusal};
+use etcd_facts::Object;
 use etcd_pki::ca;
 use etcd_variables::text;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};

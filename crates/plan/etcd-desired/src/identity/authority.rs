@@ -2,10 +2,9 @@
 
 use super::addresses::Addresses;
 use super::security;
-use ansible_protocol::Object;
-use etcd_advice::{Refusal, refusal};
 use etcd_config::peers;
-use etcd_facts::{CertMethod, Force};
+use etcd_errors::{Force, Refusal, refusal};
+use etcd_facts::{CertMethod, Object};
 use etcd_pki::ca::{self, Authority, CaDirectory};
 use etcd_pki::peer;
 use etcd_variables::{full_path, text};
@@ -200,7 +199,7 @@ mod tests {
     #[test]
     fn a_member_cannot_get_the_peer_name_of_another_cluster() {
         let variables = serde_json::json!({ "etcd_cert_names": ["quorum-peer-b"] });
-        assert!(name_problems("x", variables.as_object().unwrap())[0].code == etcd_advice::Code::ReservedCertName);
+        assert!(name_problems("x", variables.as_object().unwrap())[0].code == etcd_errors::Code::ReservedCertName);
         let none = Object::new();
         let addresses = crate::identity::addresses::Locator {
             host: "192.0.2.1",

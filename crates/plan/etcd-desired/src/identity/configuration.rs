@@ -1,10 +1,10 @@
 //! The options of `etcd_conf` and `etcd_cert` for a member that serves.
 
 use super::security::PEER_FILES;
-use ansible_protocol::Object;
 use etcd_config::catalogue::normalise;
+use etcd_errors::Force;
 use etcd_facts::desired::{Certificate, Configuration, Usage};
-use etcd_facts::{CertMethod, Cluster, Directory, File, Force, Member, Opening, PASSWORD_FILE, Steps};
+use etcd_facts::{CertMethod, Cluster, Directory, File, Member, Object, Opening, PASSWORD_FILE, Steps};
 use etcd_host::patching::drop_ins;
 use etcd_pki::ca::Authority;
 use etcd_variables::{flag, text, text_or_default, value_or_default};

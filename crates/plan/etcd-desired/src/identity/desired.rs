@@ -1,11 +1,10 @@
 //! Builds the desired state of each host.
 
 use super::{Inventory, configuration, jobs, security};
-use ansible_protocol::Object;
-use etcd_advice::Findings;
 use etcd_cluster::membership::address;
+use etcd_errors::Findings;
 use etcd_facts::desired::{Desired, Target};
-use etcd_facts::{Cluster, Member, Steps};
+use etcd_facts::{Cluster, Member, Object, Steps};
 use std::path::Path;
 
 /// The parts of it that these steps manage.

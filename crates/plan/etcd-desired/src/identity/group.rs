@@ -3,9 +3,8 @@
 use super::member::{is_local, token};
 use super::security;
 use super::{Inventory, cluster_of};
-use ansible_protocol::{Object, listed};
-use etcd_advice::{Refusal, refusal};
-use etcd_facts::Cluster;
+use etcd_errors::{Refusal, listed, refusal};
+use etcd_facts::{Cluster, Object};
 use etcd_variables::{flag, text_or_default};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,8 +1,8 @@
 //! The jobs that belong on a host.
 
-use ansible_protocol::Object;
+use etcd_errors::Force;
 use etcd_facts::{
-    Cluster, DesiredJob, File, Force, Job, JobMember, JobRole, JobRun, Jobs, Member, Policy, Presence, Steps,
+    Cluster, DesiredJob, File, Job, JobMember, JobRole, JobRun, Jobs, Member, Object, Policy, Presence, Steps,
 };
 use etcd_variables::{named, text, text_or_default};
 use serde_json::Value;

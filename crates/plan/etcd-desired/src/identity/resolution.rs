@@ -2,8 +2,8 @@
 //!
 //! The controller's answer is not used: it may be in another network, or know the name only from its SSH configuration.
 
-use ansible_protocol::listed;
 use etcd_cluster::membership::address::{self, is_link_local};
+use etcd_errors::listed;
 use etcd_facts::Lookup;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -1,10 +1,9 @@
 //! TLS and authentication of a member, and the user's files that are copied to its host.
 
-use ansible_protocol::Object;
-use etcd_advice::{Refusal, refusal};
 use etcd_cluster::membership::address;
+use etcd_errors::{Force, Refusal, refusal};
 use etcd_facts::desired::{ProvidedCertificate, Source};
-use etcd_facts::{CertMethod, ClientCertificate, ClientFiles, Cluster, Force, Member, Opening, Security};
+use etcd_facts::{CertMethod, ClientCertificate, ClientFiles, Cluster, Member, Object, Opening, Security};
 use etcd_pki::provided::{self, Sources};
 use etcd_variables::{flag, full_path, text, value_or_default};
 use std::path::PathBuf;

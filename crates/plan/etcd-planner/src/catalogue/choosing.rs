@@ -2,9 +2,9 @@
 
 use super::listing::{Catalogue, Found, address, is_remote};
 use super::request::Purpose;
-use ansible_protocol::clock;
-use etcd_advice::{Code, Command, Playbook, Refusal, Setting, refusal};
+use etcd_errors::{Code, Command, Playbook, Refusal, Setting, refusal};
 use etcd_facts::backup::Indexed;
+use etcd_facts::clock;
 use etcd_lineage::series::Entry;
 use etcd_lineage::{Lineage, Query, Saved, Undecided};
 

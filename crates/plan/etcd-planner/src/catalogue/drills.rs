@@ -4,7 +4,7 @@ use super::choosing::Chosen;
 use super::listing::{Catalogue, Found, address};
 use super::targets::Reach;
 use super::timelines::{Recorded, best};
-use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_errors::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::location::Location;
 use etcd_lineage::Lineage;
 use etcd_lineage::recording::Target;

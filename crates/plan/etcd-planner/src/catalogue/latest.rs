@@ -4,8 +4,8 @@ use super::listing::{Catalogue, address};
 use super::request::Purpose;
 use super::targets::{Reach, TIMELINE, instead};
 use super::timelines::{Recorded, best};
-use ansible_protocol::clock;
-use etcd_advice::{Command, Refusal, refusal};
+use etcd_errors::{Command, Refusal, refusal};
+use etcd_facts::clock;
 use etcd_lineage::recording::{Point, Target};
 use etcd_lineage::series::Entry;
 

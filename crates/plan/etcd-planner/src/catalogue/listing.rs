@@ -3,10 +3,9 @@
 use super::request::Request;
 use super::timelines::Recorded;
 use crate::status::size;
-use ansible_protocol::{Outcome, clock};
-use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Index, Indexed, is_in_bucket};
 use etcd_facts::location::Location;
+use etcd_facts::{Cluster, Outcome, clock};
 use etcd_lineage::series::Entry;
 use etcd_lineage::{Histories, Lineage, Saved};
 use std::collections::BTreeSet;

@@ -1,8 +1,8 @@
 //! The clusters that a restore has made of the one on the hosts, and the one that it is about to be made from.
 
 use super::listing::{Catalogue, Found};
-use ansible_protocol::clock;
-use etcd_advice::{Refusal, refusal};
+use etcd_errors::{Refusal, refusal};
+use etcd_facts::clock;
 use etcd_lineage::Query;
 use jiff::{SignedDuration, Timestamp};
 

@@ -1,7 +1,7 @@
 //! The backups and recordings that a cluster may have under an earlier name. They are named, and never chosen: two clusters can have one ID.
 
 use super::listing::{Catalogue, address, found};
-use etcd_advice::{Code, Command, Refusal, Setting};
+use etcd_errors::{Code, Command, Refusal, Setting};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 

@@ -1,12 +1,11 @@
 //! What the user asks for, and what was listed.
 
 use crate::answers::Answers;
-use ansible_protocol::clock;
-use etcd_advice::{Refusal, refusal};
+use etcd_errors::{Refusal, refusal};
 use etcd_facts::backup::{Form, Index};
 use etcd_facts::changes::Query;
 use etcd_facts::location::Location;
-use etcd_facts::{Cluster, KeySelection};
+use etcd_facts::{Cluster, KeySelection, clock};
 use jiff::Timestamp;
 use serde::Deserialize;
 use std::collections::BTreeMap;

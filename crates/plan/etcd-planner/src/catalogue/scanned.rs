@@ -1,6 +1,6 @@
 //! Plans `state=scanned`: puts the parts of a period in order, or has other timelines chosen in place of damaged files.
 
-use ansible_protocol::Outcome;
+use etcd_facts::Outcome;
 use etcd_facts::changes::Changes;
 use serde::Deserialize;
 use serde_json::json;

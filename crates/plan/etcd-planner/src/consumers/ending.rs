@@ -2,9 +2,8 @@
 
 use super::{Inspected, Place, Plan, Request};
 use crate::observed::Observed;
-use ansible_protocol::ErrorKind;
-use etcd_advice::{Code, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Force, Member};
+use etcd_errors::{Code, ErrorKind, Force, Playbook, Refusal, refusal};
+use etcd_facts::{Cluster, Member};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 

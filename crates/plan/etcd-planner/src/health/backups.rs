@@ -1,8 +1,8 @@
 //! Backups that fail or are old, and jobs that will not run.
 
 use super::{Checks, HostFacts, Remedy, SECONDS_PER_DAY};
-use ansible_protocol::{clock, grouped, listed};
-use etcd_facts::{Backups, Job, Obstacle, Timer};
+use etcd_errors::{grouped, listed};
+use etcd_facts::{Backups, Job, Obstacle, Timer, clock};
 use etcd_report::checks::Check;
 use etcd_report::text::Urgency;
 use itertools::Itertools;

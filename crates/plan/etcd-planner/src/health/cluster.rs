@@ -2,10 +2,10 @@
 
 use super::remedy::{etcdctl, usage, without_quorum};
 use super::{Checks, NOT_SERVING, Remedy};
-use ansible_protocol::ErrorKind;
 use etcd_cluster::guard::quorum;
 use etcd_config::upgrade::advisories;
 use etcd_config::version::Version;
+use etcd_errors::ErrorKind;
 use etcd_facts::{AlarmKind, Live, LiveMember};
 use etcd_report::checks::Check;
 use etcd_report::text::Urgency;

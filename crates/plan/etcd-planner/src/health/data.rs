@@ -2,7 +2,7 @@
 
 use super::{Checks, FULL, Remedy};
 use crate::live::Listing;
-use ansible_protocol::grouped;
+use etcd_errors::grouped;
 use etcd_facts::{AlarmKind, Fact, Hashes, LiveMember};
 use etcd_report::checks::Check;
 use etcd_report::text::Urgency;

@@ -2,7 +2,7 @@
 
 use super::{Checks, Disk, Expiry, Remedy};
 use crate::room::{at_least, free};
-use etcd_host::space::{WAL_FILE, WAL_RESERVE};
+use etcd_local::space::{WAL_FILE, WAL_RESERVE};
 use etcd_report::checks::Check;
 use etcd_report::text::Urgency;
 use itertools::Itertools;

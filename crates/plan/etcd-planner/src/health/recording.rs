@@ -3,10 +3,9 @@
 use super::backups::NO_JOBS_READ;
 use super::{Checks, HostFacts, Remedy};
 use crate::report::{Finding, Urgency};
-use ansible_protocol::clock;
-use etcd_advice::Playbook;
-use etcd_facts::Job;
+use etcd_errors::Playbook;
 use etcd_facts::recorder::{RecorderStatus, STALE_SECONDS, Shipped, shared_with};
+use etcd_facts::{Job, clock};
 use etcd_report::checks::Check;
 use jiff::Timestamp;
 use std::collections::BTreeSet;

@@ -1,6 +1,6 @@
 //! The next steps of findings, and their words for a user who has no inventory and no Ansible.
 
-use etcd_advice::{Command, Invocation, Playbook};
+use etcd_errors::{Command, Invocation, Playbook};
 use etcd_facts::{Job, LiveMember, Timer};
 use itertools::Itertools;
 

@@ -3,8 +3,7 @@
 
 use super::HostCheck;
 use crate::observed::{Observed, members_seen};
-use ansible_protocol::{grouped, listed};
-use etcd_advice::{Manual, Playbook, Refusal, quoted, refusal};
+use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, quoted, refusal};
 use etcd_facts::{AlarmKind, Cluster, DataState, Member};
 use std::collections::BTreeMap;
 
@@ -116,7 +115,7 @@ fn alarm(running: &Running<'_>) -> Option<(String, String)> {
 fn no_quorum(running: &Running<'_>) -> Option<(String, String)> {
     let is_leaderless = |seen: &Observed| match (&seen.cluster, &seen.cluster_error) {
         (Some(live), _) => live.leader.is_none(),
-        (None, error) => error.as_ref().is_some_and(|error| error.kind == ansible_protocol::ErrorKind::NoLeader),
+        (None, error) => error.as_ref().is_some_and(|error| error.kind == etcd_errors::ErrorKind::NoLeader),
     };
     let steps = format!(
         "start the members that are down; if most are lost for good, make sure that they stay down, stop all others, \

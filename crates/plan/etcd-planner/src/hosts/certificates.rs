@@ -1,8 +1,7 @@
 //! Expired certificates of members with another installer's unit. No run writes their files, so the message has all that new ones need.
 
 use crate::observed::Observed;
-use ansible_protocol::{grouped, listed};
-use etcd_advice::{Manual, Playbook, Refusal, refusal};
+use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::{ExpiredCertificate, ForeignUnit};
 use itertools::Itertools;
 use std::collections::BTreeMap;

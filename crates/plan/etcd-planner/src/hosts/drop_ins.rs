@@ -1,7 +1,7 @@
 //! Checks drop-ins of the unit. Those that change the command, the user or the environment are refused. Others are kept and reported.
 
 use super::{HostCheck, UNIT};
-use etcd_advice::{Refusal, refusal};
+use etcd_errors::{Refusal, refusal};
 use etcd_facts::{DropIn, Fact};
 use std::path::Path;
 

@@ -1,8 +1,8 @@
 //! Checks that a member keeps its release. Only an upgrade may change that, because it checks the way and can go back.
 
 use crate::observed::Observed;
-use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_config::version::Version;
+use etcd_errors::{Playbook, Refusal, refusal};
 
 /// Refuses an `etcd_binary` with another release than that of the member.
 pub(crate) fn other_release(host: &str, seen: &Observed) -> Option<Refusal> {

@@ -3,10 +3,9 @@
 use super::by_hand;
 use super::{HostCheck, Purpose, UNIT, WITHOUT_TAKEOVER};
 use crate::observed::Observed;
-use ansible_protocol::listed;
-use etcd_advice::{Command, Manual, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{Configured, DataState, EtcdProcess, Fact, Force, Holds, Installer, Member, Place, Settings};
+use etcd_errors::{Command, Force, Manual, Playbook, Refusal, listed, refusal};
+use etcd_facts::{Configured, DataState, EtcdProcess, Fact, Holds, Installer, Member, Place, Settings};
 use std::path::Path;
 
 /// The maximum length of a command line in messages.
@@ -43,7 +42,7 @@ pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
             refusal!(NotTakenOver, subject, recover = Playbook::Recover.run().limit(name), takeover = takeover;
                 "another installer has set up {installer} on {hosts}, which is down: {recover} starts or repairs it as it is; \
                  changes of its members then need a takeover: {takeover}; if it has no data, and is not needed: systemctl \
-                 disable {}", etcd_advice::quoted(unit))
+                 disable {}", etcd_errors::quoted(unit))
         }
         Installer::Unit { name: unit } => {
             let takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover").after(Manual::RepairHost);

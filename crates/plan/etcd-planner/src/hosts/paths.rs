@@ -1,11 +1,11 @@
 //! Checks the paths of the parts that a run writes or starts: files of others, closed directories, and who can change root's programs.
 
 use crate::observed::{Observed, members_seen};
-use etcd_advice::{Refusal, refusal};
-use etcd_facts::{Cluster, Force, ForeignFile, Found, Member, Obstruction, Part};
-use etcd_host::programs::quoted;
+use etcd_errors::{Force, Refusal, refusal};
+use etcd_facts::{Cluster, ForeignFile, Found, Member, Obstruction, Part};
 use etcd_host::release::Releases;
 use etcd_host::{access, mark};
+use etcd_os::programs::quoted;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

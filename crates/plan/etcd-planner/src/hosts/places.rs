@@ -1,8 +1,8 @@
 //! Checks the addresses and the directories of a member.
 
 use super::{HostCheck, Purpose};
-use etcd_advice::{Refusal, refusal};
 use etcd_cluster::membership::address::{self, is_link_local};
+use etcd_errors::{Refusal, refusal};
 use etcd_facts::{DataState, Fact};
 use itertools::Itertools;
 use std::net::IpAddr;

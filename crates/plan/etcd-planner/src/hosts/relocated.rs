@@ -2,10 +2,10 @@
 
 use super::HostCheck;
 use super::foreign::is_in_unit;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Holds, Place, Settings};
-use etcd_host::datadir::wal;
-use etcd_host::programs::quoted;
+use etcd_local::datadir::wal;
+use etcd_os::programs::quoted;
 use std::path::Path;
 
 impl HostCheck<'_> {

@@ -2,9 +2,8 @@
 
 use super::HostCheck;
 use super::foreign::shown;
-use ansible_protocol::listed;
-use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, DataState, EtcdProcess, Force, Opening, Place};
+use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
+use etcd_facts::{Cluster, DataState, EtcdProcess, Opening, Place};
 use itertools::Itertools;
 
 /// Refuses clusters without TLS, whose clients would be locked out.

@@ -2,7 +2,7 @@
 //! host, so it can look like a member of an adopted cluster.
 
 use crate::observed::Observed;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, DEFAULT_PEER_URL as PEER_URL, Member};
 
 /// Refuses its data where one of several members should have its own.

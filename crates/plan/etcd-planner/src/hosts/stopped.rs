@@ -2,8 +2,8 @@
 
 use super::by_hand::RESTORE;
 use crate::observed::Observed;
-use etcd_advice::{Playbook, Refusal, quoted, refusal};
-use etcd_facts::{DEFAULT_PEER_URL, Fact, Force, Member, StoppedMember};
+use etcd_errors::{Force, Playbook, Refusal, quoted, refusal};
+use etcd_facts::{DEFAULT_PEER_URL, Fact, Member, StoppedMember};
 use std::path::Path;
 
 /// Refuses those on a host that have been in use.

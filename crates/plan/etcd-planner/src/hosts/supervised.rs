@@ -2,8 +2,8 @@
 
 use super::HostCheck;
 use crate::kubernetes;
-use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::same_url;
+use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{ClientFiles, DataState, Supervised};
 use std::path::Path;
 
@@ -45,7 +45,7 @@ impl HostCheck<'_> {
         let (has, variable) = if settings.data_dir != Path::new(&member.data_dir) {
             (format!("its data in {}, not {}", settings.data_dir.display(), member.data_dir), "etcd_data")
         } else if settings.wal_dir.as_deref() != member.wal_dir.as_deref().map(Path::new) {
-            let wal = etcd_host::datadir::wal(&settings.data_dir, settings.wal_dir.as_deref());
+            let wal = etcd_local::datadir::wal(&settings.data_dir, settings.wal_dir.as_deref());
             (format!("its log in {}", wal.display()), "wal-dir in etcd_config_extra")
         } else if settings.name != member.name {
             (format!("the name {}, not {}", settings.name, member.name), "etcd_name")

@@ -6,8 +6,8 @@ use crate::observed::{hosts_unseen, in_use, runs};
 use crate::restoring::under_way;
 use crate::room;
 use crate::status::ClusterStatus;
-use etcd_advice::{Code, Command, Findings, Playbook, refusal};
-use etcd_facts::{DataState, Force};
+use etcd_errors::{Code, Command, Findings, Force, Playbook, refusal};
+use etcd_facts::DataState;
 
 impl ClusterStatus<'_> {
     /// Plans to stop all members together, after a snapshot.

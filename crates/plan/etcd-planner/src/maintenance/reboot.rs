@@ -6,10 +6,9 @@ use crate::observed::{Observed, read};
 use crate::status::ClusterStatus;
 use crate::steps::StepList;
 use crate::{hosts, kubernetes, shutdowns, waves};
-use ansible_protocol::{grouped, listed};
-use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
+use etcd_errors::{Command, Findings, Force, Playbook, Refusal, grouped, listed, refusal};
+use etcd_facts::Member;
 use etcd_facts::reboot::{Inspection, Progress, When};
-use etcd_facts::{Force, Member};
 use etcd_host::patching;
 
 pub(super) fn steps(request: &Request, findings: &mut Findings) -> StepList<Action> {

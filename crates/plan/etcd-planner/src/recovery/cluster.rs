@@ -5,7 +5,7 @@ use super::tasks::DataOwner;
 use crate::displaced;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, hosts_unseen, read};
-use etcd_advice::{Command, Findings, Playbook, Refusal};
+use etcd_errors::{Command, Findings, Playbook, Refusal};
 use etcd_facts::{Cluster, DataState, Member, Tried};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

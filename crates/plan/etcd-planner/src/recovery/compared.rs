@@ -5,7 +5,7 @@ use super::tasks::{Action, Recovery};
 use crate::live::{Listing, tells_of};
 use crate::observed::{Live, LiveMember};
 use crate::steps::Delegation;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Hashes, Member};
 use itertools::Itertools;
 use std::collections::BTreeMap;

@@ -4,8 +4,8 @@ use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains, with_logs};
 use super::tasks::{Action, Recovery};
 use crate::observed::Observed;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
-use etcd_facts::{Force, Member};
+use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
+use etcd_facts::Member;
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {

@@ -3,8 +3,7 @@
 use super::cluster::ClusterRecovery;
 use crate::live::Listing;
 use crate::observed::{Live, Observed};
-use ansible_protocol::listed;
-use etcd_advice::{Manual, Playbook, Refusal, refusal};
+use etcd_errors::{Manual, Playbook, Refusal, listed, refusal};
 use etcd_facts::Member;
 
 impl ClusterRecovery<'_> {

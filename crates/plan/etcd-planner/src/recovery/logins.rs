@@ -5,8 +5,8 @@ use super::tasks::{Action, Recovery};
 use crate::logins::{Problem, problems, unknown_password};
 use crate::observed::{Observed, runs};
 use crate::supervision::are_supervised;
-use etcd_advice::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Fact, Force, Member};
+use etcd_errors::{Findings, Force, Playbook, Refusal, refusal};
+use etcd_facts::{DataState, Fact, Member};
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {

@@ -8,9 +8,9 @@ use crate::moved::Moved;
 use crate::observed::{Observed, hosts_unseen};
 use crate::supervision::are_supervised;
 use crate::{force_new_cluster, restoring};
-use etcd_advice::{Command, Manual, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
-use etcd_facts::{Force, Member};
+use etcd_errors::{Command, Force, Manual, Playbook, Refusal, refusal};
+use etcd_facts::Member;
 use etcd_host::startup;
 use itertools::Itertools;
 

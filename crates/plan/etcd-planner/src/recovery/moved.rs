@@ -7,10 +7,10 @@ use super::tasks::{Action, Recovery};
 use crate::live::Listing;
 use crate::moved::Moved;
 use crate::observed::Live;
-use etcd_advice::{Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
-use etcd_facts::{DEFAULT_PEER_URL, Force};
+use etcd_errors::{Force, Refusal, refusal};
+use etcd_facts::DEFAULT_PEER_URL;
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {

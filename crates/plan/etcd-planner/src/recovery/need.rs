@@ -4,8 +4,8 @@ use super::cluster::ClusterRecovery;
 use crate::kubernetes;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed, runs};
-use etcd_advice::{Manual, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Force, Member};
+use etcd_errors::{Force, Manual, Playbook, Refusal, refusal};
+use etcd_facts::{DataState, Member};
 
 /// The repair of a host.
 pub(super) enum Need<'a> {

@@ -10,7 +10,7 @@ use crate::kubernetes::{self, Release};
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed, read};
 use crate::restoring::{is_unchecked, under_way};
-use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_errors::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Cluster, DataState, Member};
 
 /// Deals with what would falsify the views of the cluster. Returns the problems, or `None` if this pass can plan other repairs.

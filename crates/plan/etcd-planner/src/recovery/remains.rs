@@ -3,9 +3,8 @@
 use super::cluster::ClusterRecovery;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Log, Observed, members_seen};
-use ansible_protocol::grouped;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::same_url;
+use etcd_errors::{Command, Playbook, Refusal, grouped, refusal};
 use etcd_facts::{DataState, Listed, Member};
 use itertools::Itertools;
 use std::collections::BTreeMap;

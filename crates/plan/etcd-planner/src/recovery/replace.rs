@@ -5,9 +5,9 @@ use super::tasks::{Action, Recovery};
 use crate::leaving::Leaving;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember};
-use etcd_advice::{Code, Refusal, refusal};
 use etcd_cluster::membership::{Roster, Standing};
-use etcd_facts::{Force, Member};
+use etcd_errors::{Code, Force, Refusal, refusal};
+use etcd_facts::Member;
 
 impl ClusterRecovery<'_> {
     /// Plans to recreate these members. Fails if that is not safe.
@@ -24,15 +24,14 @@ impl ClusterRecovery<'_> {
         let goes = |id: &str| replaced.iter().any(|(_, listed)| listed.id == id);
         // The replaced members are stopped by then. Others are healthy if any host can reach them.
         for peer in &mut roster.peers {
-            let Some(listed) = live.by_id(Some(&etcd_cluster::hex(peer.id))) else { continue };
+            let Some(listed) = live.by_id(Some(&etcd_facts::hex(peer.id))) else { continue };
             match (goes(&listed.id), listed.healthy) {
                 (true, _) => peer.standing = Standing::Down("it is replaced".into()),
                 (false, true) => peer.standing = Standing::Serving,
                 (false, false) => {}
             }
         }
-        let ids: Vec<u64> =
-            roster.peers.iter().map(|peer| peer.id).filter(|id| goes(&etcd_cluster::hex(*id))).collect();
+        let ids: Vec<u64> = roster.peers.iter().map(|peer| peer.id).filter(|id| goes(&etcd_facts::hex(*id))).collect();
         let forced = self.cluster.is_forced(Force::Remove);
         let order = crate::leaving::order(name, &roster, &ids, forced)?;
         let Some(delegate) = self.delegate(live, &|listed| !goes(&listed.id)) else {
@@ -40,7 +39,7 @@ impl ClusterRecovery<'_> {
                 "no host with a serving member of cluster {name} can be reached over SSH: bring one of these hosts back first"));
         };
         for (turn, id) in order.iter().enumerate() {
-            let Some((member, listed)) = replaced.iter().find(|(_, listed)| listed.id == etcd_cluster::hex(*id)) else {
+            let Some((member, listed)) = replaced.iter().find(|(_, listed)| listed.id == etcd_facts::hex(*id)) else {
                 continue;
             };
             let host = &member.host;

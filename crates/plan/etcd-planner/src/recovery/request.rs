@@ -2,8 +2,8 @@
 
 use crate::answers::{Answers, Loops};
 use crate::steps::Delegation;
-use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Force, Hashes, Salvaged, Tried};
+use etcd_errors::{Force, Playbook, Refusal, refusal};
+use etcd_facts::{Cluster, Hashes, Salvaged, Tried};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,10 +4,9 @@
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, with_logs};
 use crate::observed::Live;
-use ansible_protocol::{grouped, listed};
-use etcd_advice::{Manual, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
+use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, refusal};
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {

@@ -9,8 +9,8 @@ use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
 use crate::steps::Delegation;
 use crate::{openings, releases, room};
-use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, Force, Member, Part};
+use etcd_errors::{Force, Playbook, Refusal, refusal};
+use etcd_facts::{AlarmKind, Member, Part};
 
 /// Below so many free bytes, a disk is a fault, and not only a risk for the status to report.
 const FULL: u64 = 16 << 20;

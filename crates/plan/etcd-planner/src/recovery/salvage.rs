@@ -6,9 +6,9 @@ use super::remains::{Found, Remains};
 use super::tasks::{Action, Recovery};
 use crate::observed::hosts_unseen;
 use crate::restoring;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
-use etcd_facts::{Force, Listed};
+use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
+use etcd_facts::Listed;
 use itertools::Itertools;
 
 /// A result that is complete, or that the user wants anyway.

@@ -8,7 +8,7 @@ use super::tasks::Recovery;
 use crate::hosts::{self, Purpose};
 use crate::observed::read;
 use crate::restoring::under_way;
-use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_errors::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
 use itertools::Itertools;
 

@@ -6,7 +6,7 @@ use crate::kubernetes::Release;
 use crate::leaving::Leaving;
 use crate::room::Spaces;
 use crate::steps::{Delegation, StepList, Task};
-use etcd_advice::Refusal;
+use etcd_errors::Refusal;
 use etcd_facts::Tried;
 use itertools::Itertools;
 use serde::Serialize;

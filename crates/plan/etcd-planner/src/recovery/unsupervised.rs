@@ -6,10 +6,9 @@ use super::remains::{Found, Remains};
 use super::salvage::Accepted;
 use super::tasks::Recovery;
 use crate::hosts::{JOIN, RESTORE};
-use ansible_protocol::{grouped, listed};
-use etcd_advice::{Command, Manual, Refusal, quoted, refusal};
 use etcd_cluster::guard::quorum;
-use etcd_facts::{Force, Listed, Member};
+use etcd_errors::{Command, Force, Manual, Refusal, grouped, listed, quoted, refusal};
+use etcd_facts::{Listed, Member};
 use itertools::Itertools;
 use serde::Serialize;
 

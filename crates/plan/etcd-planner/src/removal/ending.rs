@@ -4,10 +4,10 @@ use super::{ClusterRemoval, Removal, labels};
 use crate::observed::{Observed, in_use, most_common};
 use crate::own;
 use crate::steps::Delegation;
-use etcd_advice::{Code, Command, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::Peer;
-use etcd_facts::{DataState, Force, Member};
+use etcd_errors::{Code, Command, Findings, Force, Playbook, Refusal, refusal};
+use etcd_facts::{DataState, Member};
 
 impl ClusterRemoval<'_> {
     /// Plans to remove all members.
@@ -34,7 +34,7 @@ impl ClusterRemoval<'_> {
                  created it", self.cluster.name, labels(peers.iter().copied())));
         }
 
-        let ids: Vec<String> = peers.iter().map(|peer| etcd_cluster::hex(peer.id)).collect();
+        let ids: Vec<String> = peers.iter().map(|peer| etcd_facts::hex(peer.id)).collect();
         (!peers.is_empty()).then(|| {
             refusal!(MembersLeftBehind, self.cluster.name, remove = Playbook::Remove.run().set("etcd_rm_members", ids);
                 "cluster {} has members that are not in the inventory, {}: add them to the inventory, or remove them first: {remove}",

@@ -6,9 +6,8 @@
 use crate::answers::{Answers, Loops};
 use crate::observed::{Observed, members_seen, read};
 use crate::steps::StepList;
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::{Command, Findings, Refusal, refusal};
-use etcd_facts::{Cluster, File, Log};
+use etcd_errors::{Command, Failure, Findings, Refusal, refusal};
+use etcd_facts::{Cluster, Context, File, Log, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;

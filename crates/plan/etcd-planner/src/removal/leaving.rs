@@ -2,10 +2,10 @@
 
 use super::{ClusterRemoval, Leaving, Removal, labels};
 use crate::own;
-use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::membership::{Peer, Roster};
-use etcd_facts::{Force, Member};
-use etcd_host::datadir;
+use etcd_errors::{Code, Findings, Force, Playbook, Refusal, refusal};
+use etcd_facts::Member;
+use etcd_local::datadir;
 use itertools::Itertools;
 
 impl<'a> ClusterRemoval<'a> {
@@ -79,12 +79,12 @@ impl<'a> ClusterRemoval<'a> {
     pub(super) fn last_known(&self, removal: &Removal) -> Option<&'a Member> {
         let roster = self.roster.as_ref()?;
         let last = removal.leaving.last().filter(|leaving| leaving.cluster == self.cluster.name)?;
-        let peer = roster.peers.iter().find(|peer| etcd_cluster::hex(peer.id) == last.id)?;
+        let peer = roster.peers.iter().find(|peer| etcd_facts::hex(peer.id) == last.id)?;
         let token = own::token(self.cluster, self.seen.values().chain(self.outside.values()), false);
         let founded = |peer: &Peer| {
             token.as_ref().is_some_and(|token| datadir::founding_member_id(&peer.peer_urls, token) == peer.id)
         };
-        let stays = |peer: &&Peer| !removal.leaving.iter().any(|leaving| etcd_cluster::hex(peer.id) == leaving.id);
+        let stays = |peer: &&Peer| !removal.leaving.iter().any(|leaving| etcd_facts::hex(peer.id) == leaving.id);
         // All clients know the members that were there from the beginning.
         if roster.peers.iter().filter(stays).any(founded) {
             return None;
@@ -99,7 +99,7 @@ impl<'a> ClusterRemoval<'a> {
     fn elsewhere(&self, member: &Member, roster: &Roster) -> Option<Refusal> {
         let other =
             roster.peers.iter().find(|peer| peer.name == member.name).filter(|_| self.peer(member).is_none())?;
-        let id = etcd_cluster::hex(other.id);
+        let id = etcd_facts::hex(other.id);
         Some(refusal!(AddressChanged, member.host, remove = Playbook::Remove.run().set("etcd_rm_members", [id]);
             "{} has the address {} in the inventory, but member {} of cluster {} has the address {}: correct etcd_address or etcd_peer_port; to remove that member: {remove}",
             member.host, member.peer_url, other.label, self.cluster.name, other.peer_urls.join(",")))
@@ -109,7 +109,7 @@ impl<'a> ClusterRemoval<'a> {
     fn contradicted(&self, member: &Member, roster: &Roster) -> Option<Refusal> {
         let seen = self.seen.get(member.host.as_str())?;
         let id = seen.data.member_id.as_deref()?;
-        let of_data = roster.peers.iter().find(|peer| etcd_cluster::hex(peer.id) == id)?;
+        let of_data = roster.peers.iter().find(|peer| etcd_facts::hex(peer.id) == id)?;
         let contradicts = |other: &Member| {
             let peer = roster.peers.iter().find(|peer| peer.is_at(&other.peer_url));
             peer.is_some_and(|peer| (peer.id == of_data.id) != (other.host == member.host))
@@ -146,7 +146,7 @@ impl<'a> ClusterRemoval<'a> {
             cluster: self.cluster.name.clone(),
             cluster_id: cluster_id.clone(),
             delegate: delegate.to_owned(),
-            id: etcd_cluster::hex(peer.id),
+            id: etcd_facts::hex(peer.id),
             label: peer.label.clone(),
             forced: forced || order[turn + 1..].iter().any(down),
         }));

@@ -2,7 +2,7 @@
 
 use super::{Action, ClusterRemoval, HostRemoval, Removal};
 use crate::steps::StepList;
-use etcd_advice::Playbook;
+use etcd_errors::Playbook;
 use etcd_facts::{ClientFiles, File, Member};
 use itertools::Itertools;
 

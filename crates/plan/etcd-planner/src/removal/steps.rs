@@ -5,7 +5,7 @@ use crate::observed::{Observed, runs};
 use crate::report::Row;
 use crate::room;
 use crate::steps::StepList;
-use etcd_advice::Playbook;
+use etcd_errors::Playbook;
 use etcd_facts::Job;
 use itertools::Itertools;
 use serde::Serialize;

@@ -1,8 +1,8 @@
 //! Plans to put the previous data back.
 
 use super::{ClusterRestore, Note, Plan};
-use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Force, Phase};
+use etcd_errors::{Command, Findings, Force, Playbook, Refusal, refusal};
+use etcd_facts::{DataState, Phase};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 

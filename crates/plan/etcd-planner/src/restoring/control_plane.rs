@@ -3,9 +3,7 @@
 use super::{ClusterRestore, Snapshot};
 use crate::kubernetes::{self, Release};
 use crate::observed::members_seen;
-use ansible_protocol::{grouped, listed};
-use etcd_advice::{Command, Findings, Refusal, refusal};
-use etcd_facts::Force;
+use etcd_errors::{Command, Findings, Force, Refusal, grouped, listed, refusal};
 use etcd_facts::kubernetes::{ControlPlane, Keys};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};

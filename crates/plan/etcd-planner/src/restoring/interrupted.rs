@@ -2,8 +2,8 @@
 
 use super::note::or_put_back;
 use super::{ClusterRestore, Note, Snapshot};
-use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Force, Phase};
+use etcd_errors::{Command, Findings, Force, Playbook, Refusal, refusal};
+use etcd_facts::Phase;
 
 /// How a restore deals with earlier ones.
 #[derive(Debug)]

@@ -2,8 +2,7 @@
 
 use super::{ClusterRestore, Snapshot};
 use crate::observed::Observed;
-use etcd_advice::Playbook;
-use etcd_facts::Force;
+use etcd_errors::{Force, Playbook};
 use etcd_lineage::recording::Piece;
 
 impl ClusterRestore<'_> {

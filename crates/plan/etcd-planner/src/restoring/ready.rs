@@ -2,7 +2,7 @@
 //! have the snapshot.
 
 use super::Plan;
-use etcd_advice::{Refusal, refusal};
+use etcd_errors::{Refusal, refusal};
 use etcd_facts::Restored;
 use itertools::Itertools;
 use serde::Deserialize;

@@ -2,11 +2,10 @@
 
 use super::Snapshot;
 use crate::answers::Answers;
-use ansible_protocol::ErrorKind;
-use etcd_advice::{Refusal, refusal};
+use etcd_errors::{ErrorKind, Force, Refusal, refusal};
 use etcd_facts::kubernetes::ControlPlane;
 use etcd_facts::timelines::Recipe;
-use etcd_facts::{Cluster, Force, KeySelection, Location};
+use etcd_facts::{Cluster, KeySelection, Location};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;

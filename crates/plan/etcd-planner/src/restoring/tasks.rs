@@ -5,9 +5,8 @@ use super::note::Note;
 use super::{Plan, released};
 use crate::kubernetes::Release;
 use crate::steps::{StepList, Task};
-use ansible_protocol::{Context, Outcome};
 use etcd_facts::timelines::ROLLBACK_RECORD;
-use etcd_facts::{Directory, File, MEMBER_RECORD, Phase};
+use etcd_facts::{Context, Directory, File, MEMBER_RECORD, Outcome, Phase};
 use serde::Serialize;
 use std::collections::BTreeMap;
 

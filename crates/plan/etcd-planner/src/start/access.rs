@@ -4,9 +4,8 @@
 use super::cluster::ClusterStart;
 use crate::observed::client_watchers;
 use crate::openings;
-use ansible_protocol::listed;
-use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Client, DataState, Force, Member};
+use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
+use etcd_facts::{Client, DataState, Member};
 
 impl ClusterStart<'_> {
     /// Whether the run enables authentication on a cluster that serves.

@@ -3,7 +3,7 @@
 use super::cluster::ClusterStart;
 use crate::live::Listing;
 use crate::status::FULL;
-use etcd_advice::Playbook;
+use etcd_errors::Playbook;
 use etcd_facts::{AlarmKind, Member};
 
 impl ClusterStart<'_> {

@@ -4,9 +4,8 @@
 use super::cluster::ClusterStart;
 use crate::authorities::{ForeignCertificates, issuers};
 use crate::observed::Observed;
-use ansible_protocol::listed;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Force, Member};
+use etcd_errors::{Command, Force, Playbook, Refusal, listed, refusal};
+use etcd_facts::{DataState, Member};
 
 impl ClusterStart<'_> {
     /// Problems with issuing certificates.

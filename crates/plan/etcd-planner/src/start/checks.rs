@@ -5,8 +5,8 @@ use crate::hosts::{self, Purpose};
 use crate::observed::Observed;
 use crate::restoring::under_way;
 use crate::{authorities, force_new_cluster, jobs, room};
-use etcd_advice::Work::{self, Certify, Configure, Install, Start};
-use etcd_advice::{Code, Findings, Refusal, refusal};
+use etcd_errors::Work::{self, Certify, Configure, Install, Start};
+use etcd_errors::{Code, Findings, Refusal, refusal};
 use etcd_facts::Member;
 
 /// How far the facts allow a cluster to be planned.

@@ -2,7 +2,7 @@
 
 use super::cluster::ClusterStart;
 use crate::observed::Observed;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_errors::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member};
 
 impl ClusterStart<'_> {

@@ -5,8 +5,8 @@ use crate::joining::Joining;
 use crate::monitors::Servers;
 use crate::observed::{Live, Observed, hosts_unseen, members_seen, read};
 use crate::own;
-use etcd_advice::{Findings, Work};
-use etcd_facts::{Cluster, DataState, Force, Member, Steps};
+use etcd_errors::{Findings, Force, Work};
+use etcd_facts::{Cluster, DataState, Member, Steps};
 use std::collections::BTreeMap;
 
 /// The scope of the run.

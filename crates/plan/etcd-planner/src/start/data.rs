@@ -3,7 +3,7 @@
 use super::cluster::ClusterStart;
 use crate::live::Listing;
 use crate::observed::{Observed, most_common};
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member, Mismatch};
 
 impl ClusterStart<'_> {

@@ -3,9 +3,8 @@
 use super::action::Action;
 use super::settings::{Settings, Writes};
 use crate::steps::StepList;
-use ansible_protocol::Object;
-use etcd_facts::Policy;
 use etcd_facts::desired::{Configuration, Desired};
+use etcd_facts::{Object, Policy};
 use std::path::Path;
 
 const STATE: &str = "initial-cluster-state";

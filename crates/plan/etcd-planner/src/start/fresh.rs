@@ -4,9 +4,9 @@ use super::cluster::ClusterStart;
 use crate::live::Listing;
 use crate::observed::{Live, Observed};
 use crate::own;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::guard;
-use etcd_facts::{DataState, Force, Member};
+use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
+use etcd_facts::{DataState, Member};
 use itertools::Itertools;
 use std::path::Path;
 

@@ -13,8 +13,7 @@ use crate::hosts::is_http;
 use crate::live::Listing;
 use crate::observed::Observed;
 use crate::steps::StepList;
-use ansible_protocol::listed;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, listed, refusal};
 use etcd_facts::{DataState, Member};
 use std::collections::BTreeSet;
 

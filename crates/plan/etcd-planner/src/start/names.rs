@@ -4,9 +4,9 @@ use super::cluster::ClusterStart;
 use crate::live::{Listing, is_at};
 use crate::moved::Moved;
 use crate::observed::{Live, LiveMember, Observed};
-use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{Force, Member};
+use etcd_errors::{Force, Playbook, Refusal, refusal};
+use etcd_facts::Member;
 use itertools::Itertools;
 
 impl ClusterStart<'_> {

@@ -3,8 +3,8 @@
 
 use super::cluster::{ClusterStart, Scope};
 use crate::observed::Observed;
-use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::series;
+use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::Fact;
 
 /// Whether the host keeps its password file, without which its timers could not log in.

@@ -3,8 +3,8 @@
 use super::cluster::ClusterStart;
 use crate::hosts::paths;
 use crate::observed::Observed;
-use etcd_advice::Refusal;
-use etcd_facts::{Force, InstallMethod, Member, Part, Policy};
+use etcd_errors::{Force, Refusal};
+use etcd_facts::{InstallMethod, Member, Part, Policy};
 
 impl ClusterStart<'_> {
     /// Refuses the hosts on which a step would replace something of others.

@@ -8,11 +8,10 @@ use super::cluster::{ClusterStart, Scope};
 use crate::live::{Listing, is_at};
 use crate::observed::Observed;
 use crate::releases;
-use ansible_protocol::{Object, listed};
-use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_config::peers::UNSUPPORTED;
 use etcd_config::upgrade::without_defect;
-use etcd_facts::{InstallMethod, Member};
+use etcd_errors::{Command, Playbook, Refusal, listed, refusal};
+use etcd_facts::{InstallMethod, Member, Object};
 use serde::Serialize;
 
 /// What a host's member requires of its peers after this run.

@@ -8,7 +8,7 @@ use super::{cleaning, firewall, migration};
 use crate::answers::Answers;
 use crate::hosts;
 use crate::steps::{Delegation, StepList};
-use etcd_advice::Findings;
+use etcd_errors::Findings;
 use etcd_facts::{Cluster, Rotation};
 use serde::Serialize;
 use std::collections::BTreeMap;

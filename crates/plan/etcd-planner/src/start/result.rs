@@ -7,9 +7,8 @@ use super::settings::Writes;
 use super::{files, released, root_password};
 use crate::params::Start;
 use crate::steps::{Name, Task};
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::{Findings, Refusal};
-use etcd_facts::Job;
+use etcd_errors::{Failure, Findings, Refusal};
+use etcd_facts::{Context, Job, Outcome};
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher, RandomState};
 

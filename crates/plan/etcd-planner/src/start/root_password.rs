@@ -5,7 +5,7 @@ use super::cluster::ClusterStart;
 use crate::answers::Answers;
 use crate::observed::Observed;
 use crate::steps::StepList;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Fact};
 
 impl ClusterStart<'_> {

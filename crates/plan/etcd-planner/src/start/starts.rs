@@ -6,9 +6,9 @@ use super::cluster::ClusterStart;
 use crate::hosts;
 use crate::observed::Observed;
 use crate::steps::StepList;
-use etcd_advice::{Findings, Refusal, Work, refusal};
+use etcd_errors::{Findings, Refusal, Work, refusal};
 use etcd_facts::DataState;
-use etcd_host::systemd::OLDEST;
+use etcd_os::systemd::OLDEST;
 
 impl ClusterStart<'_> {
     pub(super) fn check_starts(&self, steps: &StepList<Action>, findings: &mut Findings) {

@@ -3,9 +3,9 @@
 use super::cluster::ClusterStart;
 use crate::observed::{Live, Observed, is_wanted_version};
 use crate::{hosts, releases};
-use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_config::upgrade::{defect, without_defect};
 use etcd_config::version::{KNOWN, Version};
+use etcd_errors::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, InstallMethod, Member, UnitEtcd};
 use etcd_host::release;
 use std::collections::BTreeSet;

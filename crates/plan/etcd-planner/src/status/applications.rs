@@ -3,7 +3,7 @@
 use crate::consumers::{Inspected, Inspections};
 use crate::health::CERTIFICATE_WARNING_DAYS;
 use crate::report::{Finding, Urgency};
-use etcd_advice::Playbook;
+use etcd_errors::Playbook;
 use etcd_facts::Cluster;
 use etcd_report::checks::Check;
 

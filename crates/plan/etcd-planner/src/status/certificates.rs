@@ -4,8 +4,8 @@ use super::ClusterStatus;
 use crate::authorities::ForeignCertificates;
 use crate::kubernetes::RENEW;
 use crate::observed::Observed;
-use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Force, Member, Trust};
+use etcd_errors::{Force, Playbook, Refusal, refusal};
+use etcd_facts::{DataState, Member, Trust};
 
 impl ClusterStatus<'_> {
     /// A rotation of the CA that was interrupted.

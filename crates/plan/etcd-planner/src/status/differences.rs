@@ -4,8 +4,7 @@ use super::ClusterStatus;
 use crate::answers::Answers;
 use crate::report::{Finding, Urgency};
 use crate::start::{self, Action, Scope};
-use ansible_protocol::{grouped, listed};
-use etcd_advice::{Code, Findings, Playbook};
+use etcd_errors::{Code, Findings, Playbook, grouped, listed};
 use etcd_facts::Member;
 use etcd_report::checks::Check;
 use std::collections::BTreeMap;
@@ -41,7 +40,7 @@ impl ClusterStatus<'_> {
                 .problems
                 .into_iter()
                 .filter(|problem| {
-                    problem.code != Code::CleanForbidden && problem.blocks != [etcd_advice::Work::Certify]
+                    problem.code != Code::CleanForbidden && problem.blocks != [etcd_errors::Work::Certify]
                 })
                 .map(String::from);
             let new = causes.filter(|cause| known.iter().all(|finding| finding.message != *cause));

@@ -3,9 +3,9 @@
 use super::ClusterStatus;
 use crate::observed::members_seen;
 use crate::room::{self, at_least};
-use etcd_advice::{Playbook, Refusal};
+use etcd_errors::{Playbook, Refusal};
 use etcd_facts::{DataState, Member};
-use etcd_host::space;
+use etcd_local::space;
 
 impl ClusterStatus<'_> {
     /// Leaves out the disks that are nearly full, which have a finding of their own.

@@ -5,7 +5,7 @@ use crate::health::{CERTIFICATE_WARNING_DAYS, Evidence, Expiry, HostFacts, Inven
 use crate::observed::{Observed, members_seen};
 use crate::report::Finding;
 use crate::{jobs, room};
-use etcd_advice::Playbook;
+use etcd_errors::Playbook;
 use etcd_facts::{DataState, Difference, Fact, Hashes, Job, Timer};
 
 /// No run renews another tool's certificates, so the user needs time to plan that.

@@ -2,10 +2,10 @@
 
 use super::{ClusterStatus, FULL, MemberStatus, size};
 use crate::observed::Observed;
-use etcd_advice::Playbook;
+use etcd_errors::Playbook;
 
 impl ClusterStatus<'_> {
-    pub(super) fn usage_command(&self) -> etcd_advice::Command {
+    pub(super) fn usage_command(&self) -> etcd_errors::Command {
         Playbook::Status.run().limit(&self.cluster.name).tag("etcd_usage")
     }
 

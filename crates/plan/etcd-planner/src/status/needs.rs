@@ -14,9 +14,8 @@ use crate::releases;
 use crate::report::{Finding, Urgency};
 use crate::restoring::under_way;
 use crate::supervision::are_supervised;
-use ansible_protocol::grouped;
-use etcd_advice::{Code, Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, DataState, Force, Job, Member};
+use etcd_errors::{Code, Force, Playbook, Refusal, grouped, refusal};
+use etcd_facts::{AlarmKind, DataState, Job, Member};
 use etcd_report::checks::Check;
 use itertools::Itertools;
 
@@ -267,7 +266,7 @@ impl ClusterStatus<'_> {
                 } else if let Some(installer) = seen.host.dormant() {
                     installer.starting()
                 } else if let Some(unit) = seen.unmanaged().and_then(|process| process.unit.as_ref()) {
-                    format!("journalctl -u {} says why", etcd_advice::quoted(unit))
+                    format!("journalctl -u {} says why", etcd_errors::quoted(unit))
                 } else if let Some(closed) = crate::hosts::paths::closed_configuration(member, seen) {
                     closed.message
                 } else if starts && !seen.is_supervised() {

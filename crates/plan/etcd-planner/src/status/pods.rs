@@ -4,7 +4,7 @@ use super::ClusterStatus;
 use crate::kubernetes;
 use crate::observed::Observed;
 use crate::restoring::{under_way, unfinished};
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::DataState;
 
 impl ClusterStatus<'_> {

@@ -3,7 +3,7 @@
 use super::ClusterStatus;
 use crate::jobs;
 use crate::observed::Observed;
-use etcd_advice::Playbook;
+use etcd_errors::Playbook;
 use etcd_facts::{DataState, Difference, Job};
 use itertools::Itertools;
 

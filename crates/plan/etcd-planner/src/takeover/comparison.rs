@@ -1,13 +1,12 @@
 //! Checks that a takeover changes only how a member is started.
 
 use super::Running;
-use ansible_protocol::listed;
-use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::same_url;
 use etcd_config::version::{KNOWN, Version};
 use etcd_config::{catalogue, file, flags};
+use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
 use etcd_facts::desired::{Desired, ProvidedCertificate, Source};
-use etcd_facts::{CertMethod, Cluster, Force, Instance};
+use etcd_facts::{CertMethod, Cluster, Instance};
 use etcd_host::access::named;
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -3,8 +3,8 @@
 
 use super::{Candidate, ClusterUpgrade};
 use crate::observed::{Live, LiveMember};
-use etcd_advice::{Command, Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, Force};
+use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
+use etcd_facts::AlarmKind;
 use itertools::Itertools;
 use std::collections::BTreeSet;
 

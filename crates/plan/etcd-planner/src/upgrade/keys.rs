@@ -1,9 +1,9 @@
 //! Keys of etcd's configuration that another version has under another name, or does not have.
 
 use super::ClusterUpgrade;
-use etcd_advice::{Refusal, refusal};
 use etcd_config::catalogue::{Severity, check, translate};
 use etcd_config::version::Version;
+use etcd_errors::{Refusal, refusal};
 use std::collections::BTreeSet;
 
 /// What another version changes in a host's configuration.

@@ -6,9 +6,8 @@ use crate::observed::Live;
 use crate::report::Row;
 use crate::room;
 use crate::waves::awaits_consumers;
-use ansible_protocol::grouped;
-use etcd_advice::Findings;
 use etcd_config::upgrade::{Gate, Step};
+use etcd_errors::{Findings, grouped};
 use std::collections::BTreeMap;
 
 /// The turn of a member. One that is down comes first, because the others have the quorum without it, and the leader

@@ -4,12 +4,12 @@ use super::{Candidate, ClusterUpgrade};
 use crate::consumers::Program;
 use crate::observed::Live;
 use crate::releases::archive;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_config::upgrade::{
     Defect, Gate, NoPath, Releases, Step, advisories, defect, is_newer, path, security_floor, without_defect,
 };
 use etcd_config::version::{KNOWN, Version};
-use etcd_facts::{AuthState, Force, InstallMethod};
+use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
+use etcd_facts::{AuthState, InstallMethod};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 

@@ -3,8 +3,8 @@
 
 use super::{Candidate, ClusterUpgrade};
 use crate::releases::archive;
-use etcd_advice::{Command, Refusal, refusal};
 use etcd_config::version::Version;
+use etcd_errors::{Command, Refusal, refusal};
 
 impl ClusterUpgrade<'_> {
     /// The release to unpack for it: the member's own, or else a newer one of its series. `None` if the host has the program.

@@ -2,8 +2,7 @@
 
 use crate::report::{Finding, Urgency};
 use crate::status::{FULL, WORTH};
-use etcd_advice::{Invocation, Playbook};
-use etcd_facts::Force;
+use etcd_errors::{Force, Invocation, Playbook};
 use etcd_facts::usage::Breakdown;
 use etcd_report::checks::Check;
 use etcd_report::usage::{bytes, label};

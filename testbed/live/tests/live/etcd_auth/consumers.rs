@@ -1,7 +1,7 @@
 //! The users of applications, when their passwords change.
 
 use super::{actions, can_log_in, converge, ok, single};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_modules::EtcdConsumer;
 use etcd_testbed::{Cluster, Version};
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! Enabling authentication while the cluster has no leader.
 
-use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::connection::{Connection, Policy, Session};
+use etcd_errors::{ErrorKind, Failure};
 use etcd_rbac::apply::enable;
 use etcd_testbed::{Cluster, Options, Version};
 

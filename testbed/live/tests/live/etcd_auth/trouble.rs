@@ -1,7 +1,7 @@
 //! Wrong passwords, missing permissions, and clusters that are not healthy.
 
 use super::{actions, call, can_log_in, converge, ok, revisions};
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::json;
 

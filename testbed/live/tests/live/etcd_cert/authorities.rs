@@ -2,7 +2,7 @@
 
 use crate::etcd_cert::openssl::openssl;
 use crate::etcd_cert::scene::{Scene, mode, strings};
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use serde_json::{Value, json};
 
 #[test]

@@ -1,9 +1,9 @@
 //! Members whose client URLs do not lead to where they listen.
 
 use super::{connection, run, session};
-use ansible_protocol::ErrorKind;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::ClusterView;
+use etcd_errors::ErrorKind;
 use etcd_testbed::{Cluster, Options, Version};
 use test_case::test_case;
 

@@ -1,10 +1,10 @@
 //! Logging in.
 
 use super::{connection, login, plain, run, session};
-use ansible_protocol::ErrorKind;
 use etcd_client::Client;
 use etcd_cluster::client::AuthState;
 use etcd_cluster::view::{self, ClusterView, Health};
+use etcd_errors::ErrorKind;
 use etcd_testbed::{Cluster, Options, Version};
 
 #[test]

@@ -1,9 +1,9 @@
 //! Certificates as users make them with openssl. What etcdctl accepts has to work.
 
 use super::run;
-use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::ClusterView;
+use etcd_errors::{ErrorKind, Failure};
 use etcd_testbed::{Cluster, Options, Version, program};
 use std::path::Path;
 use test_case::test_case;

@@ -1,8 +1,8 @@
 //! Connecting, and what is reported when that fails.
 
 use super::{connection, plain, run, session};
-use ansible_protocol::Failure;
 use etcd_cluster::connection::{Connection, Session};
+use etcd_errors::Failure;
 use etcd_testbed::{CertFiles, Cluster, Leaf, Options, Pki, Version};
 use test_case::test_case;
 

@@ -1,11 +1,11 @@
 //! The turn that lets one run at a time take a member down.
 
 use super::{connection, run, session};
-use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{AlarmAction, AlarmType, Client};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::lock::reserved::{self, Reservation};
 use etcd_cluster::lock::{self, Acquired, Lock, Purpose};
+use etcd_errors::{ErrorKind, Failure};
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;

@@ -1,10 +1,10 @@
 //! Streaming a snapshot from a member that serves, hangs or is killed.
 
-use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{Certificate, Client, ConnectOptions, Identity, TlsOptions};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::snapshot::{Patience, SEAL_LENGTH, Seal, Sink, Streamed, stream};
+use etcd_errors::{ErrorKind, Failure};
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::json;
 use sha2::{Digest, Sha256};

@@ -1,11 +1,11 @@
 //! What is reported about a cluster and its members.
 
 use super::{login, plain, run, session};
-use ansible_protocol::ErrorKind;
 use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client};
 use etcd_cluster::client::AuthState;
 use etcd_cluster::guard;
 use etcd_cluster::view::{ClusterView, Health};
+use etcd_errors::ErrorKind;
 use etcd_facts::{Alarm, AlarmKind};
 use etcd_testbed::{Cluster, Options, Version};
 
@@ -132,7 +132,7 @@ fn with_the_alarm_corrupt_each_member_is_checked_by_itself_by_version() {
             assert_eq!(view.is_corrupt(member.id), index == 2, "{version:?}");
             assert_eq!(facts.members[index].corrupt, index == 2, "{version:?}");
         }
-        let wanted = Alarm { kind: AlarmKind::Corrupt, member_id: Some(etcd_cluster::hex(odd)) };
+        let wanted = Alarm { kind: AlarmKind::Corrupt, member_id: Some(etcd_facts::hex(odd)) };
         assert_eq!(facts.alarms, [wanted], "{version:?}");
         assert_ne!(guard::successor(&view, view.members[0].id), Some(odd), "{version:?}");
         assert!(guard::may_restart(&view, odd).is_err());

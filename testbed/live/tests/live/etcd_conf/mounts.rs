@@ -1,7 +1,7 @@
 //! File systems that are full, read-only or mounted at a managed path.
 
 use super::{me, names, options, run, run_thrice};
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use serde_json::json;
 use std::fs;
 use std::os::unix::fs::symlink;

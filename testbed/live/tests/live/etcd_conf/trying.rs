@@ -2,7 +2,7 @@
 
 use super::servers::{Server, options, role_config};
 use super::{checked, run};
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use etcd_testbed::{Pki, Version};
 use serde_json::{Value, json};
 use std::fs;

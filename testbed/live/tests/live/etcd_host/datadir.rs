@@ -4,7 +4,7 @@ use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::ClusterView;
 use etcd_database::member;
-use etcd_host::datadir::{self, DataDir, Identity};
+use etcd_local::datadir::{self, DataDir, Identity};
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::json;
 

@@ -54,7 +54,7 @@ fn three_members_serve_and_hold_the_same() {
         let later = observe(&cluster, 1, &json!({ "hash": true }));
         assert_ne!(later["cluster"]["hashes"]["members"], live["hashes"]["members"], "it hashes no keys");
         assert_eq!(later["cluster"]["hashes"]["revisions"][ids[0]], 3);
-        etcd_host::datadir::mark_force_new_cluster(&cluster.member(1).data_dir()).unwrap();
+        etcd_local::datadir::mark_force_new_cluster(&cluster.member(1).data_dir()).unwrap();
         assert_eq!(observe(&cluster, 1, &json!({}))["data"]["alone"], true);
     }
 }

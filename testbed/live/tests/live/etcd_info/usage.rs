@@ -1,10 +1,11 @@
 //! Facts about the clients of a cluster.
 
 use super::{observe, options, revisions};
-use ansible_protocol::{ErrorKind, Module, read_arguments};
+use ansible_protocol::{Module, read_arguments};
 use etcd_client::{Client, Txn, TxnOp};
 use etcd_cluster::claim::{claim, give_back};
 use etcd_cluster::connection::Session;
+use etcd_errors::ErrorKind;
 use etcd_modules::EtcdInfo;
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use serde_json::{Value, json};

@@ -173,7 +173,7 @@ fn a_dead_member_is_replaced_at_the_same_address_by_version() {
         member.wait_healthy();
         let view = view(&cluster);
         let new = view.members.iter().find(|found| found.name == member.name()).unwrap();
-        assert!(new.is_voter() && json!(etcd_cluster::hex(new.id)) != old, "{view:?}");
+        assert!(new.is_voter() && json!(etcd_facts::hex(new.id)) != old, "{view:?}");
         assert_eq!(view.members.len(), 3);
     }
 }
@@ -249,7 +249,7 @@ fn peer_urls_are_updated() {
         refused(&cluster, &elsewhere, ErrorKind::Conflict, &[", not at https://127.0.0.1:19", "set id"]);
         let id = view(&cluster).members.into_iter().find(|found| found.name == member.name()).unwrap().id;
         let mut certain = elsewhere.clone();
-        certain["id"] = etcd_cluster::hex(id).into();
+        certain["id"] = etcd_facts::hex(id).into();
         assert_eq!(converge(&cluster, &certain)["actions"], json!(["updated"]));
     }
 }

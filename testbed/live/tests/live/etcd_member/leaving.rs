@@ -23,7 +23,7 @@ fn the_leader_is_removed_while_clients_write_by_version() {
             assert_eq!(gone["actions"], json!(["leadership_moved", "removed"]));
             assert_eq!(
                 (&gone["member"]["name"], &gone["member"]["id"]),
-                (&json!(member.name()), &json!(etcd_cluster::hex(id)))
+                (&json!(member.name()), &json!(etcd_facts::hex(id)))
             );
             assert_eq!(gone["members"].as_array().unwrap().len(), 2);
         });
@@ -172,7 +172,7 @@ fn with_two_of_five_members_down_one_is_removed_only_with_force() {
 #[test]
 fn members_of_another_cluster_are_not_changed() {
     let cluster = start(Version::Debian, 1);
-    let id = etcd_cluster::hex(view(&cluster).id);
+    let id = etcd_facts::hex(view(&cluster).id);
     let member = cluster.spare("etcd-2");
     for state in ["announced", "present", "absent"] {
         let mut other = member_options(state, &member);

@@ -2,7 +2,7 @@
 
 use super::run;
 use etcd_database::member;
-use etcd_host::datadir;
+use etcd_local::datadir;
 use etcd_testbed::{Cluster, Member, Options, Version, wait_for};
 use serde_json::json;
 
@@ -22,7 +22,7 @@ fn a_surviving_member_becomes_the_only_one_by_version() {
         // Refused while it runs.
         let failure = run(&cluster, 0, &forced, false).unwrap_err();
         assert!(failure.msg.contains("stop it first"), "{failure}");
-        let before = etcd_host::datadir::observe(&survivor.data_dir(), None);
+        let before = etcd_local::datadir::observe(&survivor.data_dir(), None);
         let marked = || datadir::is_marked_force_new_cluster(&survivor.data_dir());
         assert!(!marked());
         // Stopped regularly, while the others still run.
@@ -49,7 +49,7 @@ fn a_surviving_member_becomes_the_only_one_by_version() {
         assert!(!runtime.path().join("etcd.alone").exists());
         assert!(!std::fs::read_to_string(survivor.config_file()).unwrap().contains("force-new-cluster"));
         survivor.start();
-        assert_eq!(etcd_host::datadir::observe(&survivor.data_dir(), None), before);
+        assert_eq!(etcd_local::datadir::observe(&survivor.data_dir(), None), before);
         let only = |arguments: &[&str]| {
             let endpoint = survivor.client_url();
             let arguments: Vec<&str> = arguments.iter().copied().chain(["--endpoints", &endpoint]).collect();

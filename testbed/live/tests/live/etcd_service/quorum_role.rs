@@ -1,10 +1,10 @@
 //! Whether the quorum depends on a member.
 
 use super::{params, unit};
-use ansible_protocol::ErrorKind;
 use etcd_cluster::block_on;
-use etcd_host::systemd::Unit;
+use etcd_errors::ErrorKind;
 use etcd_operations::service::quorum;
+use etcd_os::systemd::Unit;
 use etcd_testbed::{Cluster, Options, Pki, Version, wait_for};
 use serde_json::{Value, json};
 

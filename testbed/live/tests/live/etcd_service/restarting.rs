@@ -1,9 +1,9 @@
 //! Which members may restart, and which one is the leader afterwards.
 
 use super::{FORCE, guarded, hand_over_from, params, refused, run};
-use ansible_protocol::ErrorKind;
 use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client};
 use etcd_cluster::block_on;
+use etcd_errors::ErrorKind;
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use serde_json::json;
 

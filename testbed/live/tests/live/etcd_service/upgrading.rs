@@ -1,14 +1,15 @@
 //! Upgrades of real members, and releases that do not start.
 
 use super::{params, unit};
-use ansible_protocol::{Context, Failure, Outcome};
 use etcd_config::version::Version as Release;
-use etcd_host::files::write_atomic;
-use etcd_host::programs;
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
 use etcd_host::release::{MODE, PROGRAMS, Releases};
-use etcd_host::systemd::Unit;
+use etcd_host::supervisor::{Exit, Log, State, Supervisor};
 use etcd_operations::service::converge;
-use etcd_supervisor::{Exit, Log, State, Supervisor};
+use etcd_os::files::write_atomic;
+use etcd_os::programs;
+use etcd_os::systemd::Unit;
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
 use std::cell::Cell;
@@ -120,7 +121,7 @@ impl Supervisor for Host<'_> {
 
 /// The exact version of a series.
 fn release(version: Version) -> Release {
-    programs::etcd_version(&version.executable("etcd")).unwrap()
+    etcd_host::executable::etcd_version(&version.executable("etcd")).unwrap()
 }
 
 #[test]

@@ -1,10 +1,10 @@
 //! Waiting until a member serves.
 
 use super::{Watched, params, run, unit};
-use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::block_on;
-use etcd_host::systemd::Unit;
+use etcd_errors::{ErrorKind, Failure};
 use etcd_operations::service::wait::{self, Run, Trouble};
+use etcd_os::systemd::Unit;
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
 use std::cell::Cell;

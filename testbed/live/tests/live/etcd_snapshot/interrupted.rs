@@ -1,8 +1,8 @@
 //! Interrupted runs of the state `saved`.
 
 use super::{call, names, ok, run, verify};
-use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::Client;
+use etcd_errors::{ErrorKind, Failure};
 use etcd_testbed::{Cluster, Options, Tmpfs, Version, wait_for};
 use serde_json::{Value, json};
 use std::fs::{self, File};

@@ -81,8 +81,8 @@ fn the_age_of_snapshots_is_limited() {
     let cluster = written_cluster();
     let dir = tempfile::tempdir().unwrap();
     let [young, old] = [6, 8].map(|days| {
-        let taken = ansible_protocol::clock::now() - jiff::SignedDuration::from_hours(days * 24);
-        format!("etcd-main-{}-5.db", ansible_protocol::clock::compact(taken))
+        let taken = etcd_facts::clock::now() - jiff::SignedDuration::from_hours(days * 24);
+        format!("etcd-main-{}-5.db", etcd_facts::clock::compact(taken))
     });
     for name in [&young, &old] {
         std::fs::write(dir.path().join(name), "x").unwrap();

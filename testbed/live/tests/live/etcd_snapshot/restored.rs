@@ -12,7 +12,7 @@ mod trouble;
 mod v2_keys;
 
 use super::{ok, run};
-use etcd_host::datadir::{self, DataDir, Identity};
+use etcd_local::datadir::{self, DataDir, Identity};
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
 use std::os::unix::fs::MetadataExt;

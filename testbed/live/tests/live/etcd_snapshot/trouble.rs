@@ -1,7 +1,7 @@
 //! Refusals when saving and verifying.
 
 use super::{call, names, ok, run};
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
 use std::path::Path;

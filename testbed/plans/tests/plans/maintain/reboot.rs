@@ -1,7 +1,7 @@
 //! The tag `etcd_reboot`: the order of the hosts, and when it is refused.
 
 use crate::upgrade::scene::{Scene, down};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 

@@ -1,7 +1,7 @@
 //! Clusters that continue with the data of one member.
 
 use super::scene::{DOWN, LOST, MEMBER, Member, Scene, TRIED, says, texts};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::hosts_of;
 use serde_json::json;
 

@@ -1,7 +1,7 @@
 //! Logins that do not work, or let anybody in.
 
 use super::scene::{DOWN, MEMBER, Member, Scene, leaves, says, texts};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::{acts, hosts_of};
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! Clusters that have lost their quorum.
 
 use super::scene::{DOWN, Data, LOST, MEMBER, Member, Scene, TRIED, leaves, says, texts};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_facts::Backups;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_plans::{acts, hosts_of};

@@ -1,7 +1,7 @@
 //! Clusters that have a quorum.
 
 use super::scene::{DOWN, Data, LOST, MEMBER, Member, Scene, TRIED, leaves, says, texts};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::{acts, hosts_of};
 use serde_json::json;
 use test_case::test_case;

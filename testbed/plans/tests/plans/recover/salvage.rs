@@ -1,7 +1,7 @@
 //! Clusters whose members have damaged data.
 
 use super::scene::{DOWN, LOST, MEMBER, Member, Scene, TRIED, leaves, says};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_facts::Backups;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_plans::{acts, hosts_of};

@@ -1,8 +1,7 @@
 //! A cluster, and the facts that its hosts return, from a few properties of each.
 
 use crate::{facts, run};
-use ansible_protocol::Failure;
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
 use serde_json::{Map, Value, json};
 
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -1,7 +1,7 @@
 //! Runs with several clusters, and their parameters.
 
 use super::scene::{DOWN, LOST, MEMBER, Member, Scene, TRIED, leaves};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::{acts, hosts_of};
 use serde_json::json;
 

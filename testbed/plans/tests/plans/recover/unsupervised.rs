@@ -2,7 +2,7 @@
 
 use super::salvage::{DAMAGED, NEWEST, after, salvaged};
 use super::scene::{DOWN, LOST, Member, Scene, leaves};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::hosts_of;
 use serde_json::json;
 

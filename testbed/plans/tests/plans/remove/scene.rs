@@ -1,8 +1,8 @@
 //! A cluster of hosts, and the facts that they would report.
 
 use crate::{run, run_in};
-use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
+use etcd_facts::{Context, Outcome};
 use serde_json::{Map, Value, json};
 
 pub(super) fn host(index: usize) -> String {

@@ -1,7 +1,7 @@
 //! Which restores are accepted.
 
 use super::scene::{HOSTS, NOW, Scene, agreed, cluster_id, member_id, run};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 
 #[test]

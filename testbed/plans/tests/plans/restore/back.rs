@@ -1,7 +1,7 @@
 //! Which rollbacks are accepted.
 
 use super::scene::{Scene, agreed, run, snapshot};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 
 #[test]

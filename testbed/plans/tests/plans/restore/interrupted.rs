@@ -1,7 +1,7 @@
 //! What happens after an interrupted run, and what has to wait.
 
 use super::scene::{HOSTS, NOW, Scene, agreed, cluster_id, member_id, run, snapshot};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 

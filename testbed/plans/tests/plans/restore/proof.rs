@@ -1,7 +1,8 @@
 //! How a restored cluster is checked.
 
 use super::scene::{Scene, cluster_id, run};
-use ansible_protocol::{Failure, Outcome};
+use etcd_errors::Failure;
+use etcd_facts::Outcome;
 use serde_json::{Value, json};
 
 /// The result for a restored cluster after this `change`.

@@ -1,8 +1,8 @@
 //! A cluster of three hosts, the facts of each, and the request.
 
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::Code;
-use etcd_host::datadir::{founding_cluster_id, founding_member_id};
+use etcd_errors::{Code, Failure};
+use etcd_facts::Outcome;
+use etcd_local::datadir::{founding_cluster_id, founding_member_id};
 use serde_json::{Map, Value, json};
 
 pub(crate) const HOSTS: [&str; 3] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];

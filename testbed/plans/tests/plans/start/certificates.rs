@@ -2,8 +2,9 @@
 
 use super::{HOSTS, fresh, holder, live, refused, run, settle, steps, three};
 use crate::call;
-use ansible_protocol::{Context, Failure, Module, Outcome, read_arguments};
-use etcd_advice::Code;
+use ansible_protocol::{Module, read_arguments};
+use etcd_errors::{Code, Failure};
+use etcd_facts::{Context, Outcome};
 use etcd_modules::{EtcdCert, EtcdInventory};
 use serde_json::{Value, json};
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! `etcd_clean`, and the tags that remove an instance.
 
 use super::{HOSTS, at_first, fresh, holder, named, planned, refused, run, settle, steps, three};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 
 #[test]

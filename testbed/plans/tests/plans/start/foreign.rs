@@ -4,7 +4,7 @@
 mod package;
 
 use super::{HOSTS, at_first, fresh, holder, inventory, live, named, planned, refused, run, settle, steps, three};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -103,7 +103,7 @@ fn hosts(
 }
 
 /// The refusal of a run that starts nothing.
-fn refused_without_starting(observed: &[(&str, Value)]) -> ansible_protocol::Failure {
+fn refused_without_starting(observed: &[(&str, Value)]) -> etcd_errors::Failure {
     let clusters = named(three()).unwrap();
     let observed: serde_json::Map<String, Value> =
         observed.iter().map(|(host, value)| ((*host).to_owned(), at_first(value.clone()))).collect();
@@ -335,7 +335,7 @@ fn listing(harm: impl Fn(&mut Value)) -> Vec<(&'static str, Value)> {
 }
 
 /// The refusal of a run that writes files and starts nothing.
-fn refused_to_write(inventory: Value, observed: &[(&str, Value)]) -> ansible_protocol::Failure {
+fn refused_to_write(inventory: Value, observed: &[(&str, Value)]) -> etcd_errors::Failure {
     let clusters = named(inventory).unwrap();
     let observed: serde_json::Map<String, Value> =
         observed.iter().map(|(host, value)| ((*host).to_owned(), at_first(value.clone()))).collect();

@@ -1,7 +1,7 @@
 //! Hosts without data, with and without a running cluster.
 
 use super::{HOSTS, fresh, holder, live, named, planned, refused, run, settle, steps, three, warned};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 
 #[test]

@@ -1,8 +1,8 @@
 //! Hosts that join a running cluster.
 
 use super::{HOSTS, at_first, fresh, holder, live, named, planned, refused, run, settle, steps, three};
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::Code;
+use etcd_errors::{Code, Failure};
+use etcd_facts::Outcome;
 use serde_json::{Value, json};
 
 /// Three members of a running cluster, and two hosts that are not.

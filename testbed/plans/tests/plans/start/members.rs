@@ -2,8 +2,8 @@
 
 use super::{HOSTS, at_first, fresh, holder, live, named, planned, refused, run, settle, steps, three, warned};
 use crate::{call, facts};
-use ansible_protocol::Context;
-use etcd_advice::Code;
+use etcd_errors::Code;
+use etcd_facts::Context;
 use etcd_modules::EtcdPlan;
 use proptest::prelude::*;
 use serde_json::{Value, json};

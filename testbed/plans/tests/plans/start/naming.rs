@@ -1,7 +1,7 @@
 //! Clusters and members as `etcd_inventory` names them, and what is wrong with an inventory.
 
 use super::{HOSTS, inventory, refused, run, three};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 
 #[test]

@@ -3,7 +3,7 @@
 use super::{
     HOSTS, at_first, cluster_id, fresh, holder, live, member_id, planned, refused, run, settle, steps, three, warned,
 };
-use etcd_advice::Code;
+use etcd_errors::Code;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use super::{HOSTS, at_first, fresh, holder, named, planned, refused, run, settle, steps, three};
 use crate::upgrade::scene::Scene;
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Map, Value, json};
 use test_case::test_case;
 

@@ -3,7 +3,7 @@
 use super::{HOSTS, fresh, holder, live, named, settle, three};
 use crate::facts::clean;
 use crate::{run, steps};
-use ansible_protocol::Outcome;
+use etcd_facts::Outcome;
 use serde_json::{Value, json};
 
 const NAME: &str = "quorum-peer-etcd";

@@ -1,7 +1,7 @@
 //! Which release of etcd hosts have and get.
 
 use super::{HOSTS, fresh, holder, planned, refused, settle, three};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 

@@ -1,7 +1,7 @@
 //! What prevents an upgrade. Each message names the cause and the next step, and some have an override.
 
 use super::scene::{Scene, down};
-use etcd_advice::Code;
+use etcd_errors::Code;
 use etcd_plans::{upgrade_waves, wave_count};
 use serde_json::{Value, json};
 use test_case::test_case;

@@ -1,9 +1,9 @@
 //! A cluster, and the facts that its hosts return, from a few properties of each.
 
 use crate::{facts, run};
-use ansible_protocol::{Failure, Outcome};
-use etcd_advice::Code;
 use etcd_config::version::Version;
+use etcd_errors::{Code, Failure};
+use etcd_facts::Outcome;
 use serde_json::{Map, Value, json};
 
 /// One host and its member.

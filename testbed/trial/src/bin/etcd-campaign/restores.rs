@@ -3,7 +3,7 @@
 use crate::kill::Kill;
 use crate::snapshots::PASSWORD;
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use etcd_host::datadir::{DataDir, Identity, observe};
+use etcd_local::datadir::{DataDir, Identity, observe};
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use etcd_trial::chance::Chance;
 use etcd_trial::executable::{arguments, succeed};

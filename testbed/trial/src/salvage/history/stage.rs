@@ -69,7 +69,7 @@ impl Stage {
     pub(super) fn start(&mut self, history: &mut History, rng: &mut Rng) -> Result<()> {
         self.count += 1;
         let (member, data_dir) = (self.member(), self.member().data_dir());
-        etcd_host::files::existing(std::fs::remove_dir_all(&data_dir))?;
+        etcd_os::files::existing(std::fs::remove_dir_all(&data_dir))?;
         history.image.write(&data_dir)?;
         if history.image.paths("wal").is_empty() {
             std::fs::remove_dir_all(data_dir.join("member/wal"))?;

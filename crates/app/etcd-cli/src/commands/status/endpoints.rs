@@ -1,14 +1,12 @@
 //! The facts that the endpoints give the checks of health.
 
 use crate::scratch::Scratch;
-use ansible_protocol::{ErrorKind, Failure, clock};
-use etcd_advice::refused;
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Session, has_tls};
-use etcd_cluster::hex;
 use etcd_cluster::view::{self, ClusterView, Health, MemberView};
-use etcd_facts::Backups;
+use etcd_errors::{ErrorKind, Failure, refused};
+use etcd_facts::{Backups, clock, hex};
 use etcd_planner::health::{Evidence, Expiry, HostFacts, Witness};
 use etcd_report::status::Role;
 use serde_json::Value;

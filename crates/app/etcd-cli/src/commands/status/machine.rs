@@ -1,11 +1,10 @@
 //! The facts that this machine gives the checks of health: the disks of the members on it, its jobs, and the client certificate.
 
-use ansible_protocol::clock;
 use etcd_cluster::connection::{Connection, has_tls};
 use etcd_cluster::membership::address::share_url;
-use etcd_facts::{Facts, Holds, Live};
+use etcd_facts::{Facts, Holds, Live, clock};
 use etcd_host::facts::{Running, running};
-use etcd_host::space;
+use etcd_local::space;
 use etcd_observed::info;
 use etcd_planner::health::{Disk, Evidence, Expiry, HostFacts};
 use serde_json::json;

@@ -1,7 +1,7 @@
 //! The flags and variables with which etcdctl would choose another cluster or login, and which are refused instead of ignored.
 
-use ansible_protocol::Failure;
 use clap::Args;
+use etcd_errors::Failure;
 use secrecy::{ExposeSecret, SecretString};
 
 /// What etcdctl 3.4 and 3.5 read only with `ETCDCTL_API=2`, and the variables that take their place.

@@ -3,7 +3,8 @@
 use super::workload::{Log, Workload};
 use crate::Site;
 use crate::stores::{Offsite, keys, shell};
-use ansible_protocol::{Failure, clock};
+use etcd_errors::Failure;
+use etcd_facts::clock;
 use etcd_facts::recorder::{RECORDER_STATUS, RecorderStatus};
 use etcd_lineage::recording::{Target, Timeline};
 use etcd_segments::Recording;

@@ -268,8 +268,7 @@ fn keys_that_list_only_snapshots_get_a_warning_and_another_name_is_noticed_with_
             "state": "buckets_listed", "cluster": "renamed", "dirs": [], "damaged": [], "copy_to": destination,
             "credentials": keys, "timeout": 60, "max_size": 1 << 30, "without_hash": false,
         });
-        etcd_sources::storage::run(serde_json::from_value(options).unwrap(), &ansible_protocol::Context::default())
-            .unwrap()
+        etcd_sources::storage::run(serde_json::from_value(options).unwrap(), &etcd_facts::Context::default()).unwrap()
     };
     let id = timelines(&offsite.site.dir(0))[0].lineage.label();
     assert_eq!(list(all).values["etcd"]["other_recordings"], json!({ "main": [id] }));

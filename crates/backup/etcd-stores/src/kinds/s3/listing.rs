@@ -4,7 +4,7 @@
 
 use super::client::Client;
 use crate::store::{self, Objects, Version};
-use ansible_protocol::{Failure, Fault};
+use etcd_errors::{Failure, Fault};
 use object_store::aws::AwsAuthorizer;
 use object_store::client::{HttpRequest, HttpRequestBody, HttpService};
 use serde::Deserialize;

@@ -3,7 +3,7 @@
 use super::client::Client;
 use crate::content::Content;
 use crate::pack::Digest;
-use ansible_protocol::{Failure, Fault};
+use etcd_errors::{Failure, Fault};
 use futures_util::{StreamExt, TryStreamExt, stream};
 use object_store::{ObjectStoreExt, PutResult};
 use std::io::{self, Write};

@@ -2,7 +2,7 @@
 //!
 //! etcd visits all keys of a range, whatever its limit is. So only a small cluster is read completely.
 
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::Client;
 use std::collections::BTreeSet;
 

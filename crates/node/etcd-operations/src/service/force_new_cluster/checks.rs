@@ -1,13 +1,11 @@
 //! Checks whether `force-new-cluster` would lose data, which etcd does not report.
 
 use crate::service::params::Params;
-use ansible_protocol::Failure;
-use etcd_advice::{Playbook, refused};
 use etcd_config::version::Version;
 use etcd_database::member;
-use etcd_facts::{Force, Log};
-use etcd_host::programs;
-use etcd_host::systemd::UNITS;
+use etcd_errors::{Failure, Force, Playbook, refused};
+use etcd_facts::Log;
+use etcd_os::systemd::UNITS;
 use std::path::{Path, PathBuf};
 
 /// Refuses during a restore. Its drop-in keeps the unit from starting, but would not affect a start outside of systemd.
@@ -38,7 +36,7 @@ fn fenced_in(units: &Path, unit: &str) -> Option<PathBuf> {
 /// Kind `conflict`, with another way that loses nothing.
 pub(super) fn no_loss(params: &Params, etcd: &Path) -> Result<(), Failure> {
     let end = member::log_end(&params.data_dir, params.wal_dir.as_deref());
-    let version = programs::etcd_version(etcd);
+    let version = etcd_host::executable::etcd_version(etcd);
     let Some(loss) = end.and_then(|end| loss(end, version)) else { return Ok(()) };
     let (host, data_dir) = (&params.host, params.data_dir.display());
     let restore = Playbook::Recover.run().set("etcd_snapshot", format!("{host}:{data_dir}/member/snap/db"));

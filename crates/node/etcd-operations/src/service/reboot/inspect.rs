@@ -4,7 +4,7 @@ use super::launcher::Launcher;
 use super::params::Params;
 use super::record::{Record, boot_id};
 use super::{kubeadm, second};
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::reboot::{Inspection, Obstacle, When};
 use etcd_host::patching::{holds, needs};
 

@@ -1,15 +1,14 @@
 //! How the member is started, whoever has installed it, and whether a boot would start the same again.
 
 use super::params::Params;
-use ansible_protocol::Failure;
-use etcd_advice::{Playbook, refused};
+use etcd_errors::{Failure, Playbook, refused};
 use etcd_facts::reboot::Obstacle;
 use etcd_facts::{Place, Supervised};
+use etcd_host::executable::etcd_version;
 use etcd_host::kubernetes::kubelet;
-use etcd_host::process::file_id;
-use etcd_host::programs::{self, etcd_version};
-use etcd_host::systemd;
-use etcd_supervisor::{Supervisor, USUAL_UNIT};
+use etcd_host::supervisor::{Supervisor, USUAL_UNIT};
+use etcd_os::process::file_id;
+use etcd_os::{programs, systemd};
 use serde::{Deserialize, Serialize};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -40,7 +39,7 @@ impl Launcher {
         let pid = process.pid;
 
         if let Some(Supervised { version: release, .. }) = host.supervised {
-            let (unit, executable) = (Some(etcd_supervisor::of_host().unit().to_owned()), PathBuf::new());
+            let (unit, executable) = (Some(etcd_host::supervisor::of_host().unit().to_owned()), PathBuf::new());
             return Ok(Self { unit, executable, pid, release, is_foreign: false, config_file: None });
         }
 
@@ -59,7 +58,7 @@ impl Launcher {
     }
 
     pub(super) fn supervisor(&self) -> Box<dyn Supervisor> {
-        etcd_supervisor::select(self.unit.as_deref().unwrap_or(USUAL_UNIT), None)
+        etcd_host::supervisor::select(self.unit.as_deref().unwrap_or(USUAL_UNIT), None)
     }
 
     pub(super) fn has_kubelet(&self) -> bool {

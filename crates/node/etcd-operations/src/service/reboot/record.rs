@@ -4,9 +4,10 @@ use super::controller::Run;
 use super::launcher::Launcher;
 use super::params::Params;
 use super::second;
-use ansible_protocol::{Failure, clock};
+use etcd_errors::Failure;
+use etcd_facts::clock;
 use etcd_facts::reboot::{Obstacle, Progress, Work};
-use etcd_host::files::{read_parsed, remove, unwritten, write_public};
+use etcd_os::files::{read_parsed, remove, unwritten, write_public};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 

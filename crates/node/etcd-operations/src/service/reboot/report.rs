@@ -2,7 +2,8 @@
 
 use super::params::Params;
 use super::record::Record;
-use ansible_protocol::{Failure, Outcome};
+use etcd_errors::Failure;
+use etcd_facts::Outcome;
 use etcd_facts::reboot::Progress;
 use etcd_host::kubernetes::Manifests;
 use etcd_host::patching::needs;

@@ -1,16 +1,17 @@
 //! Second instances: members of other clusters on the host, such as Kubespray's `etcd-events`. A reboot takes them down too.
 
 use super::params::Params;
-use ansible_protocol::Failure;
-use etcd_advice::quoted;
 use etcd_cluster::guard;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::flags;
 use etcd_database::member;
+use etcd_errors::{Failure, quoted};
 use etcd_facts::Instance;
 use etcd_facts::reboot::Obstacle;
 use etcd_host::facts::{self, Running};
-use etcd_host::{datadir, instance, systemd};
+use etcd_host::instance;
+use etcd_local::datadir;
+use etcd_os::systemd;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 

@@ -6,14 +6,13 @@ use super::params::Params;
 use super::record::{Phase, RESUMABLE, Record, boot_id};
 use super::{kubeadm, report, second};
 use crate::service::{guard, wait};
-use ansible_protocol::{Failure, Outcome, clock};
-use etcd_advice::{Playbook, refused};
 use etcd_cluster::lock::reserved::{self, Reservation};
-use etcd_facts::Force;
+use etcd_errors::{Failure, Force, Playbook, refused};
 use etcd_facts::reboot::{Obstacle, Progress};
+use etcd_facts::{Outcome, clock};
 use etcd_host::patching::{drop_ins, holds, refusal};
-use etcd_host::systemd::systemctl;
-use etcd_wait::{Wait, nothing_pending};
+use etcd_os::systemd::systemctl;
+use etcd_os::wait::{Wait, nothing_pending};
 use std::time::Duration;
 
 /// How long the lock lasts during the user's tasks. If they take longer, the member still serves, and waits for it again.
@@ -213,7 +212,7 @@ async fn await_members(params: &Params, record: &Record) -> Result<(), Failure> 
 /// What the run fails with if the host stays as it is now. None if all its members serve.
 async fn not_serving(params: &Params, record: &Record) -> Result<Option<Failure>, Failure> {
     let (host, timeout) = (&params.host, params.reboot_timeout);
-    let unit = record.launcher.unit.as_deref().unwrap_or(etcd_supervisor::USUAL_UNIT);
+    let unit = record.launcher.unit.as_deref().unwrap_or(etcd_host::supervisor::USUAL_UNIT);
     if let Err(cause) = Box::pin(async { wait::serving(params, &params.session()?).await }).await {
         return Ok(Some(refused!(MemberNotReady as Timeout, status = Playbook::Status;
             "{host} is up, but its member does not serve within {timeout} s ({cause}): see journalctl -u {unit} there; once it \

@@ -1,9 +1,10 @@
 //! Old units with another name than the new one. Whatever depends on that name would start a second etcd with the member's data.
 
 use super::saved::INTERIM;
-use ansible_protocol::Failure;
-use etcd_host::systemd::{self, UNITS, systemctl};
-use etcd_host::{files, unit_file};
+use etcd_errors::Failure;
+use etcd_host::unit_file;
+use etcd_os::files;
+use etcd_os::systemd::{self, UNITS, systemctl};
 use std::path::PathBuf;
 
 /// Takes the place of such a unit. Unlike an alias, it can have the name of a template's instance, and stays when etcd is disabled.

@@ -1,10 +1,11 @@
 //! Copies of the files that a takeover replaces, and the record of an unfinished one.
 
 use crate::service::params::Params;
-use ansible_protocol::Failure;
+use etcd_errors::Failure;
 use etcd_facts::Job;
-use etcd_host::systemd::{UNITS, Unit, systemctl};
-use etcd_host::{files, mark, patching, unit_file};
+use etcd_host::{mark, patching, unit_file};
+use etcd_os::files;
+use etcd_os::systemd::{UNITS, Unit, systemctl};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File, Permissions};

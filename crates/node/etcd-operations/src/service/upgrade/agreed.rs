@@ -1,13 +1,12 @@
 //! Waits until a cluster uses the version that all of its members have. Before that, etcd supports no further step.
 
 use super::older;
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::Command;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{ClusterView, status};
 use etcd_cluster::{downgrade, leader};
 use etcd_config::version::Version;
-use etcd_wait::Wait;
+use etcd_errors::{Command, Failure, Fault};
+use etcd_os::wait::Wait;
 
 /// Waits until all members report that the cluster has agreed on the version, which takes a few seconds, and that no
 /// downgrade is under way. One to an older version is cancelled. Does nothing while a member has another version.

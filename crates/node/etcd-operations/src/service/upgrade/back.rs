@@ -2,11 +2,10 @@
 
 use super::Upgrade;
 use crate::service::wait::{Run, Trouble};
-use ansible_protocol::Failure;
-use etcd_advice::Playbook;
 use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
-use etcd_supervisor::Exit;
+use etcd_errors::{Failure, Playbook};
+use etcd_host::supervisor::Exit;
 use itertools::Itertools;
 use std::fs::File;
 

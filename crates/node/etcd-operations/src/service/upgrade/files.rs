@@ -1,12 +1,12 @@
 //! The files that change with the release: the member's configuration, and the command in its unit.
 
-use ansible_protocol::{Failure, Object};
-use etcd_advice::{Playbook, refused};
 use etcd_config::catalogue::{Severity, check, normalise, translate};
 use etcd_config::file;
 use etcd_config::version::Version;
-use etcd_host::files::{unwritten, write_atomic};
-use etcd_host::systemd::Unit;
+use etcd_errors::{Failure, Playbook, refused};
+use etcd_facts::Object;
+use etcd_os::files::{unwritten, write_atomic};
+use etcd_os::systemd::Unit;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 

@@ -1,14 +1,13 @@
 //! Prepares a cluster for an older version. Before an older release starts anywhere, all members have to convert their data. etcd
 //! ends the downgrade by itself once all members have the older release.
 
-use ansible_protocol::{Failure, Fault};
-use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::downgrade;
 use etcd_cluster::view::{ClusterView, status};
 use etcd_config::version::Version;
-use etcd_wait::{Wait, nothing_pending};
+use etcd_errors::{Command, Failure, Fault, Playbook, refused};
+use etcd_os::wait::{Wait, nothing_pending};
 
 /// Waits until all members have converted their data for an older version. After an unfinished upgrade, it still has the
 /// old format.

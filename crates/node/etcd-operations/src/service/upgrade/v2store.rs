@@ -3,15 +3,15 @@
 
 use crate::service::params::Params;
 use crate::service::transient::Transient;
-use ansible_protocol::{Failure, Fault, clock};
-use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmType, Client};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::{ClusterView, status};
 use etcd_config::version::Version;
-use etcd_facts::Force;
-use etcd_host::{datadir, files, programs, space};
-use etcd_supervisor::Supervisor;
+use etcd_errors::{Failure, Fault, Force, Playbook, refused};
+use etcd_facts::clock;
+use etcd_host::supervisor::Supervisor;
+use etcd_local::{datadir, space};
+use etcd_os::{files, programs};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -174,7 +174,7 @@ async fn rewrite(
         Ok(())
     });
     saved.await.map_err(|failure| {
-        refused!(V2Store, longer = etcd_advice::Command::wait_longer();
+        refused!(V2Store, longer = etcd_errors::Command::wait_longer();
             "its data has content of the v2 store, which could not be removed: {}; if the data takes long to load: \
              {longer}", failure.msg)
     })

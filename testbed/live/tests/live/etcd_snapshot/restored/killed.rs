@@ -3,8 +3,8 @@
 use super::{identity, options, single, with};
 use crate::etcd_snapshot::interrupted::{command, large, spawn};
 use crate::etcd_snapshot::{ok, run};
-use ansible_protocol::ErrorKind;
-use etcd_host::datadir::{DataDir, observe};
+use etcd_errors::ErrorKind;
+use etcd_local::datadir::{DataDir, observe};
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use serde_json::{Value, json};
 use std::fs::{self, File};

@@ -3,7 +3,7 @@
 use super::{identity, options, restore, single, tree, with};
 use crate::etcd_snapshot::interrupted::command;
 use crate::etcd_snapshot::run;
-use etcd_host::datadir::{DataDir, observe};
+use etcd_local::datadir::{DataDir, observe};
 use etcd_testbed::{Cluster, Tmpfs, Version};
 use serde_json::{Value, json};
 use std::fs;

@@ -3,7 +3,7 @@
 use super::{TOKEN, checked, fresh, options, restore, save, single, tree, with};
 use crate::etcd_snapshot::interrupted::large;
 use crate::etcd_snapshot::run;
-use ansible_protocol::ErrorKind;
+use etcd_errors::ErrorKind;
 use etcd_testbed::{Cluster, Options, Tmpfs, Version};
 use serde_json::{Value, json};
 use std::fs;

@@ -1,0 +1,106 @@
+//! What an operation has changed, or would change.
+
+use crate::Object;
+use serde::Serialize;
+use serde_json::Value;
+
+/// The modes of a call.
+#[derive(Clone, Debug, Default)]
+pub struct Context {
+    /// Check mode: predict changes without writing anything.
+    pub check_mode: bool,
+    /// Diff mode: return differences.
+    pub diff: bool,
+    /// The number of `-v`.
+    pub verbosity: u8,
+    /// The strategy of the play, such as `ansible.builtin.linear`; empty if unknown.
+    pub strategy: String,
+    /// Whether a lookup calls the module. Its values are then not masked.
+    pub is_lookup: bool,
+}
+
+/// What a module would change.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Preview {
+    /// Descriptions of the changes. Empty if there is nothing to do.
+    pub changes: Vec<String>,
+    /// The warnings of the module.
+    pub warnings: Vec<String>,
+}
+
+/// A text before and after a change.
+#[derive(Clone, Debug, Serialize, PartialEq, Eq)]
+pub struct Diff {
+    /// The current content.
+    pub before: String,
+    /// The new content.
+    pub after: String,
+    /// The name of the current content, usually a path.
+    pub before_header: String,
+    /// The name of the new content.
+    pub after_header: String,
+}
+
+impl Diff {
+    /// A difference without a new name.
+    pub fn of(name: impl Into<String>, before: impl Into<String>, after: impl Into<String>) -> Self {
+        let name = name.into();
+        Self { before: before.into(), after: after.into(), before_header: name.clone(), after_header: name }
+    }
+}
+
+/// What an operation changed, or in check mode would change.
+#[derive(Clone, Debug, Default)]
+pub struct Outcome {
+    /// Whether anything changed.
+    pub changed: bool,
+    /// The named results.
+    pub values: Object,
+    /// The differences; omitted from the result without diff mode.
+    pub diff: Vec<Diff>,
+    /// Warnings for the user.
+    pub warnings: Vec<String>,
+}
+
+impl Outcome {
+    /// Adds the changes and warnings of a part of the work, without its values.
+    pub fn add(&mut self, part: Self) {
+        self.changed |= part.changed;
+        self.diff.extend(part.diff);
+        self.warnings.extend(part.warnings);
+    }
+
+    /// An outcome without results.
+    #[must_use]
+    pub fn new(changed: bool) -> Self {
+        Self { changed, ..Self::default() }
+    }
+
+    /// Adds a value to the result.
+    #[must_use]
+    pub fn with(mut self, name: &str, value: impl Serialize) -> Self {
+        let value = serde_json::to_value(value).unwrap_or_else(|error| error.to_string().into());
+        self.values.insert(name.into(), value);
+        self
+    }
+
+    /// Adds each field of a struct to the result.
+    #[must_use]
+    pub fn with_fields(mut self, fields: impl Serialize) -> Self {
+        self.values.extend(object(fields));
+        self
+    }
+
+    /// Adds a remark for the user.
+    pub fn warn(&mut self, warning: impl Into<String>) {
+        self.warnings.push(warning.into());
+    }
+}
+
+/// The fields of a struct.
+fn object(fields: impl Serialize) -> Object {
+    match serde_json::to_value(fields) {
+        Ok(Value::Object(object)) => object,
+        _ => Object::new(),
+    }
+}

@@ -1,0 +1,26 @@
+//! Removes or renames a member's data. The data is observed ([`Seen`]), a pure function plans the steps ([`plan`]),
+//! running processes are checked ([`Guard`]), and the steps are applied one by one ([`apply`]). An interrupted run can
+//! be repeated.
+
+/// Applying a plan.
+mod apply;
+/// The current data on the disk.
+mod observe;
+/// Planning the steps.
+mod plan;
+/// Giving renamed data its name again.
+mod restore;
+#[cfg(test)]
+mod tests;
+/// Processes that use the data.
+mod users;
+/// Running restores that are going to replace the data.
+mod work;
+
+pub use apply::rename;
+pub use apply::{apply, in_order};
+pub use observe::{Place, Seen};
+pub use plan::{Asked, Plan, State, Step, plan};
+pub use restore::{Former, restore};
+pub use users::Guard;
+pub use work::{RESTORE_MARK, refuse_restore_at_work, restores_beside};

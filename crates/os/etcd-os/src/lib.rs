@@ -1,0 +1,32 @@
+//! Files, processes, mounts, systemd and waiting. Nothing here knows etcd.
+
+/// Labels and ACLs.
+pub mod attributes;
+/// Orders runs that add snapshots to one directory.
+pub mod directory_lock;
+/// Metrics in the format of Prometheus.
+pub mod exposition;
+/// Atomic writes, owners and modes.
+pub mod files;
+/// The rules that keep secrets out of git.
+pub mod git;
+/// Mount points.
+pub mod mounts;
+/// Syncs a large file while it is written.
+pub mod paced;
+/// A large file under a temporary name.
+pub mod part;
+/// Running processes.
+pub mod process;
+/// Executables on the host.
+pub mod programs;
+/// How far long work has come.
+pub mod progress;
+/// Removes temporary files when a signal ends the process.
+pub mod signals;
+/// systemd, through systemctl.
+pub mod systemd;
+/// Temporary files, and those left by killed runs.
+pub mod temporary;
+/// Repeats a question until its answer is final, or the time is over.
+pub mod wait;
