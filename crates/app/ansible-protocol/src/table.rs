@@ -330,10 +330,6 @@ pub trait Module {
         Self::SPEC.convert(options)
     }
     /// Runs the module.
-    ///
-    /// # Errors
-    ///
-    /// The failure to report if the work is not possible or not allowed.
     fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure>;
 }
 

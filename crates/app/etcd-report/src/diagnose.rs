@@ -64,10 +64,6 @@ enum State {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let passwords: Vec<&str> = params.passwords.iter().chain(&params.login_password).map(String::as_str).collect();
     match params.state {

@@ -19,10 +19,6 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 /// Returns the places of the copies.
-///
-/// # Errors
-///
-/// Those of all destinations. One that fails does not keep the snapshot from the others.
 pub(crate) fn copy_to_all(
     config: &Config,
     taken: &Taken<'_>,

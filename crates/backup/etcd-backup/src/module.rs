@@ -52,10 +52,6 @@ enum State {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     run_with(&params, context.check_mode, systemd::systemctl)
 }

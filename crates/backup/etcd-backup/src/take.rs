@@ -19,10 +19,6 @@ use std::path::Path;
 use std::time::Instant;
 
 /// Saves the snapshot, verifies it on the disk, and copies it, all before `until`. Returns its record.
-///
-/// # Errors
-///
-/// Those of saving it, and of the copies. Saved files are kept.
 pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instant) -> Result<Backup, Failed> {
     let connection = config.connection()?;
     let series = config.series(mine.cluster_id);

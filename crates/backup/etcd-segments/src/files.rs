@@ -110,10 +110,6 @@ impl RecordingFiles {
     }
 
     /// The files whose names begin with `start` and follow `after`, without deleted and empty ones. A directory has one page.
-    ///
-    /// # Errors
-    ///
-    /// Like [`Self::list`].
     pub fn page(&mut self, start: &str, after: &str) -> Result<Page, Failure> {
         self.store.allow(self.timeout);
         let page = self.store.page(start, after)?;
@@ -124,10 +120,6 @@ impl RecordingFiles {
     }
 
     /// What [`Self::list`] finds, by timeline.
-    ///
-    /// # Errors
-    ///
-    /// Like [`Self::list`].
     pub fn timelines(&mut self) -> Result<Vec<Timeline>, Failure> {
         self.list().map(Timeline::group)
     }

@@ -85,10 +85,6 @@ impl Recording {
 
     /// Passes on the records that follow the revision `after`, until `visit` breaks or the timeline ends. A hash or a lease may come
     /// twice, or be about a revision up to `after`.
-    ///
-    /// # Errors
-    ///
-    /// Those of `visit` and of the place. Refuses a segment that is missing, damaged or foreign, possibly within a revision.
     pub fn read(
         &mut self,
         after: i64,

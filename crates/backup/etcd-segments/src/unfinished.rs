@@ -17,10 +17,6 @@ pub struct Unfinished {
 
 impl Unfinished {
     /// Finds the end. None if not even the header has reached the disk.
-    ///
-    /// # Errors
-    ///
-    /// Those of reading the file.
     pub fn read(file: File) -> io::Result<Option<Self>> {
         match Reader::new(&file).and_then(Reader::salvage) {
             Err(error) if matches!(error.kind(), ErrorKind::UnexpectedEof | ErrorKind::InvalidData) => Ok(None),
@@ -29,10 +25,6 @@ impl Unfinished {
     }
 
     /// The bytes of a finished segment with these revisions.
-    ///
-    /// # Errors
-    ///
-    /// Those of reading the file.
     pub fn finished(&self) -> io::Result<impl Read + '_> {
         (&self.file).rewind()?;
         Ok((&self.file).take(self.end.length).chain(Cursor::new(self.end.ending())))

@@ -59,10 +59,6 @@ pub struct Written {
 }
 
 /// Saves a snapshot and deletes the expired ones or, in check mode, predicts that.
-///
-/// # Errors
-///
-/// The failure to report. Nothing was deleted then.
 pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), Failure> {
     let wanted = params.wanted()?;
     match params.path {

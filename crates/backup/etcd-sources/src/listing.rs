@@ -70,10 +70,6 @@ impl Entry {
 
 impl Listing {
     /// Reads a source once.
-    ///
-    /// # Errors
-    ///
-    /// Those of the source.
     pub fn read(source: &mut dyn Source, scope: &Scope<'_>, scratch: &Path) -> Result<Self, Failure> {
         let (mut versions, mut limit) = (Vec::new(), BATCH);
         let revision = source.walk(scope, scratch, &mut |key, stored| {
@@ -93,10 +89,6 @@ impl Listing {
     }
 
     /// Reads its source again, and passes on the value of each of its keys, in no order.
-    ///
-    /// # Errors
-    ///
-    /// Those of the source.
     pub fn values(
         &self,
         source: &mut dyn Source,

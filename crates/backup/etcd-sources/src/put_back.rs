@@ -72,10 +72,6 @@ pub struct Until {
 
 impl Past {
     /// Reads the keys to put back.
-    ///
-    /// # Errors
-    ///
-    /// Those of the source.
     pub fn read(
         source: &mut dyn Source,
         origin: Option<String>,

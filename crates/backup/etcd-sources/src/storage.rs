@@ -36,10 +36,6 @@ pub enum Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     if let Params::Saved(request) = &params {
         Content::Snapshot.check_name(&request.dest)?;

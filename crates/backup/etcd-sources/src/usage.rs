@@ -23,10 +23,6 @@ pub struct Params {
 }
 
 /// Reads the database, also in check mode.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
     let Ok(top @ 1..) = usize::try_from(params.top) else {
         return Err(Failure::invalid_option(format!("top must be 1 or more, got {}", params.top)));

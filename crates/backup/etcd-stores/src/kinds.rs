@@ -34,10 +34,6 @@ pub fn open(place: &Place, access: Access<'_>) -> Result<Box<dyn Store>, Failure
 }
 
 /// The same for a subdirectory of the place.
-///
-/// # Errors
-///
-/// Like [`open`].
 pub fn open_below(place: &Place, below: Option<&str>, access: Access<'_>) -> Result<Box<dyn Store>, Failure> {
     (of(&place.address).open)(place, below, access)
 }

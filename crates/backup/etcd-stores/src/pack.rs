@@ -88,10 +88,6 @@ impl<T: Write> Write for Hashing<T> {
 }
 
 /// The digest of a file.
-///
-/// # Errors
-///
-/// Those of reading it.
 pub fn digest(path: &Path) -> io::Result<Digest> {
     Digest::of(&File::open(path)?)
 }
@@ -132,10 +128,6 @@ pub(crate) fn pack(file: &File, sha256: &str, packing: &Packing, output: &mut dy
 }
 
 /// The same for any input.
-///
-/// # Errors
-///
-/// Those of reading and writing.
 pub(crate) fn pack_stream(mut input: impl Read, packing: &Packing, output: &mut dyn Write) -> io::Result<Digest> {
     let mut output = BufWriter::with_capacity(BUFFER, Hashing::new(output));
     let mut compress = |output: &mut dyn Write| {

@@ -107,10 +107,6 @@ impl Refusal {
     }
 
     /// For `serialize_with`, where a result has a list of strings.
-    ///
-    /// # Errors
-    ///
-    /// Those of the serializer.
     pub fn serialize_messages<S: Serializer>(refusals: &[Self], serializer: S) -> Result<S::Ok, S::Error> {
         Self::messages(refusals).serialize(serializer)
     }
@@ -158,10 +154,6 @@ impl Findings {
     }
 
     /// Fails with all problems if one of them blocks work that the run `does`. Otherwise they become warnings.
-    ///
-    /// # Errors
-    ///
-    /// Like [`Self::report`].
     pub fn report_for(&mut self, does: impl Fn(Work) -> bool) -> Result<(), Failure> {
         if !self.problems.iter().flat_map(|problem| problem.blocks).any(|work| *work == Work::Any || does(*work)) {
             self.only_warn();

@@ -88,10 +88,6 @@ impl Session {
     }
 
     /// Connects to a member whose calls have to end [soon](Self::soon), so that one that hangs leaves time for others.
-    ///
-    /// # Errors
-    ///
-    /// Those of [`Self::connect`].
     pub async fn connect_briefly(&self, endpoint: &str) -> Result<MemberClient, Failure> {
         Ok(self.connect(endpoint).await?.with_deadline(self.soon()))
     }
@@ -452,10 +448,6 @@ impl MemberClient {
     }
 
     /// The number of keys at a revision.
-    ///
-    /// # Errors
-    ///
-    /// Like [`Self::call`], also if the revision has been compacted.
     pub async fn count_keys(&self, revision: i64) -> Result<u64, Failure> {
         let all = GetOptions::new().with_all_keys().with_revision(revision).with_count_only();
         let answer = self.call("count the keys", async |mut etcd| etcd.get("", Some(all.clone())).await).await?;

@@ -42,10 +42,6 @@ use std::time::Duration;
 use tokio::time::{Interval, MissedTickBehavior};
 
 /// Runs a future on the current thread.
-///
-/// # Errors
-///
-/// Fails with the error of the future, or with kind `io` if the runtime cannot be created.
 pub fn block_on<T>(future: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
     tokio::runtime::Builder::new_current_thread()
         .enable_all()

@@ -156,10 +156,6 @@ impl ClusterView {
     }
 
     /// The same without querying one member, which would not answer before the timeout. It counts as unstarted.
-    ///
-    /// # Errors
-    ///
-    /// Those of [`Self::observe`].
     pub async fn observe_others(session: &Session, silent: Option<u64>) -> Result<Self, Failure> {
         let (client, list) = list_from_any(session).await?;
         let mut auth = client.with_deadline(session.soon()).auth_state().await;

@@ -10,10 +10,6 @@ use std::io;
 
 /// Visits each change from a revision on with its revision, whether it deletes, and its `mvccpb.KeyValue`. Visits none if a compaction
 /// may have removed some.
-///
-/// # Errors
-///
-/// Those of `visit`; also if the file is not a valid etcd database.
 pub fn since(file: &File, first: i64, mut visit: impl FnMut(i64, bool, &[u8]) -> io::Result<()>) -> Result<(), Damage> {
     let bolt = open(file)?;
     if Compaction::read(&bolt)?.revision() >= first {
@@ -26,10 +22,6 @@ pub fn since(file: &File, first: i64, mut visit: impl FnMut(i64, bool, &[u8]) ->
 }
 
 /// Visits the changes of one revision like [`since`], as far as compactions have left them.
-///
-/// # Errors
-///
-/// Like [`since`].
 pub fn left_of(file: &File, one: i64, mut visit: impl FnMut(bool, &[u8]) -> io::Result<()>) -> Result<(), Damage> {
     records(&open(file)?, &mut |Record { revision, deletes }, _, message| {
         if revision != one || message.is_empty() { Ok(()) } else { Ok(visit(deletes, message)?) }
@@ -37,10 +29,6 @@ pub fn left_of(file: &File, one: i64, mut visit: impl FnMut(bool, &[u8]) -> io::
 }
 
 /// Visits the ID and the granted TTL of each lease.
-///
-/// # Errors
-///
-/// Like [`since`].
 pub fn leases(file: &File, mut visit: impl FnMut(i64, i64) -> io::Result<()>) -> Result<(), Damage> {
     let mut visit = |lease: Granted| Ok(visit(lease.id, lease.ttl)?);
     visit_bucket(&open(file)?, b"lease", &mut |_, message| visit(Granted::read(message)?)).map(drop)

@@ -66,10 +66,6 @@ fn text(value: Value) -> Result<String, Failure> {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let (connection, Params { key, value, state, .. }) = (params.connection()?, params);
     refuse_empty(&key)?;

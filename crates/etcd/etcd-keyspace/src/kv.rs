@@ -17,10 +17,6 @@ use etcd_facts::{Context, Outcome};
 use request::Request;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report. Keys that were written before it stay, and the same call writes the rest.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let request = Request::new(&params)?;
     block_on(Box::pin(async {

@@ -47,10 +47,6 @@ struct Node {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let node = Node { manifests: Manifests::read(), units: Units::observe(&params.unit)? };
     let acts = !context.check_mode;

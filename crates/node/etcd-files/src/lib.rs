@@ -69,10 +69,6 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let certificate = params.certificate.take();
     let mut outcome = Prepared::of(params, context)?.apply(context)?;
@@ -161,10 +157,6 @@ impl Prepared {
     }
 
     /// Makes them, except in check mode.
-    ///
-    /// # Errors
-    ///
-    /// The failure to report.
     pub fn apply(self, context: &Context) -> Result<Outcome, Failure> {
         let written = self.write(context)?;
         Written::reload([&written])?;
@@ -172,10 +164,6 @@ impl Prepared {
     }
 
     /// Changes the files, except in check mode. A reload of systemd takes longer than that, so several sets can share one.
-    ///
-    /// # Errors
-    ///
-    /// The failure to report.
     pub fn write(self, context: &Context) -> Result<Written, Failure> {
         let Self { params, comparison, timers } = self;
         let backups = if context.check_mode {

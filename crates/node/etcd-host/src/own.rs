@@ -62,10 +62,6 @@ pub fn of(data: &DataDir, data_dir: &Path, wal_dir: Option<&Path>) -> Option<Mem
 
 /// Writes the record for the current data, with the owner and mode of the configuration file. Returns whether it
 /// differed. Nothing is written if there is no configuration file.
-///
-/// # Errors
-///
-/// Fails with the error of the first failing step. The record is then unchanged.
 pub fn write(config_file: &Path, data_dir: &Path, wal_dir: Option<&Path>) -> io::Result<bool> {
     let path = path(config_file);
     let Some(note) = of(&datadir::observe(data_dir, wal_dir), data_dir, wal_dir) else { return Ok(false) };

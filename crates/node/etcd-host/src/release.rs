@@ -204,10 +204,6 @@ pub fn create(path: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 /// Creates a symbolic link, or replaces a file or link by it in one step.
-///
-/// # Errors
-///
-/// Fails with the error of the first failing step. The path is then unchanged.
 pub fn link(target: &Path, path: &Path) -> io::Result<()> {
     let mut name = OsString::from(".");
     name.push(path.file_name().unwrap_or_default());

@@ -33,10 +33,6 @@ pub enum Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let Params::Present { jobs, inherited, credentials, root_password } = params else {
         return remove(&Job::ALL, context);
@@ -190,10 +186,6 @@ struct Exported {
 }
 
 /// Like [`run`].
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run_metrics(params: MetricsParams, context: &Context) -> Result<Outcome, Failure> {
     let MetricsParams::Present { member, metrics_dir, node_exporter, root_password, foreign_files } = params else {
         return remove(&[Job::Metrics], context);

@@ -83,10 +83,6 @@ impl Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     params.dir.take_if(|dir| dir.as_os_str().is_empty());
     let (servers, mut missing) = match &params.dir {

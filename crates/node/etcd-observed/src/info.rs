@@ -89,10 +89,6 @@ pub struct Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut facts = observe(&mut params)?;
     block_on(async {

@@ -44,10 +44,6 @@ enum Mode {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let session = Session::new(&params.connection)?;
     let mut warnings = Vec::new();

@@ -29,10 +29,6 @@ pub struct Params {
 const REMAIN: Duration = Duration::from_millis(500);
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, _context: &Context) -> Result<Outcome, Failure> {
     network::listen(&params.listen);
     let connections = network::connect(&params.peers, Duration::from_secs(params.timeout));

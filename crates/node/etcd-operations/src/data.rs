@@ -39,10 +39,6 @@ enum Become {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let member_id = id("member_id", params.member_id.as_deref())?;
     let cluster_id = id("cluster_id", params.cluster_id.as_deref())?;

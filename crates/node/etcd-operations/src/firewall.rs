@@ -27,10 +27,6 @@ enum State {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let Params { state, address, client_port, peer_port, peers } = params;
     let rules = FirewallRule::of_member(client_port, peer_port, &peers);

@@ -40,10 +40,6 @@ pub struct Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     if params.wanted.only_local {
         etcd_host::running::prefer_running(&params.metrics.member, &mut params.connection.endpoints);

@@ -35,10 +35,6 @@ use etcd_facts::{Context, Outcome, hex};
 use tokio::time::Instant;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let desired = params.desired()?;
     block_on(async { connect_and_converge(&Session::new(&params.connection)?, &desired, context).await })

@@ -39,10 +39,6 @@ use home::Home;
 use std::io;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     params.check()?;
     if let Some(names) = &params.packages {

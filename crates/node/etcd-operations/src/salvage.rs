@@ -43,10 +43,6 @@ enum State {
 }
 
 /// Does what the parameters ask for. Check mode reads nothing.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let own =
         Directory { data_dir: params.data_dir.clone(), wal_dir: params.wal_dir.clone(), host: params.host.clone() };

@@ -57,10 +57,6 @@ use plan::{Plan, plan};
 use std::path::Path;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let supervisor = if params.keep_unit {
         etcd_host::supervisor::of_data(&params.data_dir)
@@ -79,10 +75,6 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 }
 
 /// Brings the member of this supervisor to the desired state.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn converge(params: &Params, supervisor: &dyn Supervisor, context: &Context) -> Result<Outcome, Failure> {
     let observe = || observe(params, supervisor, context);
     match params.state {

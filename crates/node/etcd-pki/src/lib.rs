@@ -100,10 +100,6 @@ pub fn preview_copy(mut options: Object) -> Result<Comparison, Failure> {
 }
 
 /// Does the work of `state=requested`.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn request(certificate: &Certificate, context: &Context) -> Result<Outcome, Failure> {
     run(params("requested", certificate)?, context)
 }
@@ -121,10 +117,6 @@ fn compare(params: &Params) -> Result<Comparison, Failure> {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let now = clock::now();
     params.check(context)?;

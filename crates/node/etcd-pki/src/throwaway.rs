@@ -12,10 +12,6 @@ pub const CERTIFICATE: &str = "client.crt";
 pub const KEY: &str = "client.key";
 
 /// Writes both files into a directory that only this owner can enter.
-///
-/// # Errors
-///
-/// Those of creating and writing them.
 pub fn write(directory: &Path, common_name: &str, owner: Option<(u32, u32)>) -> io::Result<()> {
     let key = KeyPair::generate().map_err(io::Error::other)?;
     let mut request = CertificateParams::new(["127.0.0.1".to_owned()]).map_err(io::Error::other)?;

@@ -43,10 +43,6 @@ pub use options::TABLE;
 use std::path::Path;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let desired = params.desired("").map_err(|problems| params::invalid(&problems))?;
     if context.check_mode && params.predicted_new {

@@ -24,10 +24,6 @@ pub const END: &str = ".tmp";
 /// Replaces the file: writes a temporary file, syncs it, renames it, and syncs the directory.
 ///
 /// Without `owner`, the file belongs to the current user. The mode does not depend on the umask.
-///
-/// # Errors
-///
-/// Fails with the error of the first failing step. The file is then unchanged.
 pub fn write_atomic(path: &Path, content: &[u8], owner: Option<(u32, u32)>, mode: u32) -> io::Result<()> {
     stage(path, content, owner, mode)?.replace()?;
     sync_dir(parent(path))
@@ -58,10 +54,6 @@ pub fn create_atomic(path: &Path, content: &[u8], owner: Option<(u32, u32)>, mod
 }
 
 /// Writes and syncs a temporary file in the directory of `path`.
-///
-/// # Errors
-///
-/// Fails with the error of the first failing step. The temporary file is then removed.
 pub fn stage(path: &Path, mut content: impl Read, owner: Option<(u32, u32)>, mode: u32) -> io::Result<Staged> {
     let name = path.file_name().ok_or_else(|| io::Error::new(io::ErrorKind::InvalidInput, "not a file name"))?;
     let name = name.to_string_lossy();

@@ -32,10 +32,6 @@ impl Write for Paced<'_> {
 }
 
 /// Syncs a file again and again while `work` has another program write it.
-///
-/// # Errors
-///
-/// That of `work`, or of a sync, which the kernel does not report to those who open the file later.
 pub fn syncing<T>(path: &Path, work: impl FnOnce() -> io::Result<T>) -> io::Result<T> {
     thread::scope(|scope| {
         let (working, ended) = channel::<()>();

@@ -55,10 +55,6 @@ pub fn property(unit: &str, name: &str) -> Result<String, Failure> {
 }
 
 /// The files from which a unit gets variables.
-///
-/// # Errors
-///
-/// Those of systemctl.
 pub fn environment_files(unit: &str) -> Result<Vec<PathBuf>, Failure> {
     let listed = property(unit, "EnvironmentFiles")?;
     Ok(listed.lines().filter_map(|line| Some(line.rsplit_once(" (")?.0.into())).collect())

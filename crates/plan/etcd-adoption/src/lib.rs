@@ -37,10 +37,6 @@ pub enum Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     match params {
         Params::Inspected { data_dir } => {

@@ -169,10 +169,6 @@ impl Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::new(if params.round > 0 { Progress::LaterRound } else { Progress::Unchanged });
     findings.problems.extend(play::strategy(&context.strategy));

@@ -102,10 +102,6 @@ use restoring::Progress;
 pub use usage::of_database as usage_of;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::new(params.progress());
     let clusters = params.clusters().into_iter().flat_map(|clusters| clusters.values());

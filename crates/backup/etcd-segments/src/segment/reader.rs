@@ -24,10 +24,6 @@ enum State {
 
 impl<R: Read> Reader<R> {
     /// Reads the header.
-    ///
-    /// # Errors
-    ///
-    /// Those of the input, and those of a bad segment. Kind `Unsupported` for a later format.
     pub fn new(input: R) -> io::Result<Self> {
         let mut input = BufReader::with_capacity(64 << 10, input);
         let [magic @ .., version] = exactly::<{ MAGIC.len() + 1 }>(&mut input)?;
@@ -56,10 +52,6 @@ impl<R: Read> Reader<R> {
     }
 
     /// The next record; none after the last one.
-    ///
-    /// # Errors
-    ///
-    /// Those of the input, and those of a bad segment.
     pub fn record(&mut self) -> io::Result<Option<Record<'_>>> {
         if self.state == State::Ended {
             return Ok(None);
@@ -89,10 +81,6 @@ impl<R: Read> Reader<R> {
     }
 
     /// The end of the complete revisions in a segment that is being written, or whose writer was killed.
-    ///
-    /// # Errors
-    ///
-    /// Those of the input.
     pub fn salvage(mut self) -> io::Result<Position> {
         loop {
             match self.record() {

@@ -14,10 +14,6 @@ pub struct Writer<W: Write> {
 
 impl<W: Write> Writer<W> {
     /// Begins a segment.
-    ///
-    /// # Errors
-    ///
-    /// Those of the output.
     pub fn new(output: W, header: &Header) -> io::Result<Self> {
         let mut output = BufWriter::with_capacity(64 << 10, output);
         output.write_all(&[MAGIC, &[VERSION]].concat())?;
@@ -28,10 +24,6 @@ impl<W: Write> Writer<W> {
     }
 
     /// Appends a record.
-    ///
-    /// # Errors
-    ///
-    /// Those of the output.
     pub fn write(&mut self, record: Record<'_>) -> io::Result<()> {
         frame(&mut self.output, &mut self.reached, record.encode(&mut self.buffer))?;
         self.reached.note(record);
@@ -47,19 +39,11 @@ impl<W: Write> Writer<W> {
     }
 
     /// Passes all on to the output.
-    ///
-    /// # Errors
-    ///
-    /// Those of the output.
     pub fn flush(&mut self) -> io::Result<()> {
         self.output.flush()
     }
 
     /// Ends the segment, and returns the output.
-    ///
-    /// # Errors
-    ///
-    /// Those of the output.
     pub fn finish(mut self) -> io::Result<W> {
         self.output.write_all(&self.reached.ending())?;
         self.output.into_inner().map_err(io::IntoInnerError::into_error)

@@ -33,10 +33,6 @@ pub struct Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report. Keys that were written before it stay, and the same call writes the rest.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let Params { connection, selection, recorded, revision, allowed, show_values, quota, .. } = &params;
     let scope = crate::Scope::new(selection)?;

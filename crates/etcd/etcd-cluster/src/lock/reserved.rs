@@ -11,10 +11,6 @@ use etcd_errors::Failure;
 use etcd_facts::hex;
 
 /// Reserves the lock. Waits for it until the session's deadline.
-///
-/// # Errors
-///
-/// Like [`super::acquire()`], and also if the cluster accepts no claims.
 pub async fn reserve(session: &Session, purpose: Purpose<'_>, reservation: Reservation) -> Result<(), Failure> {
     match acquire::lease(&session.avoiding(purpose.avoid), purpose, Some(reservation)).await? {
         Acquired::Held(_) => Ok(()),

@@ -69,10 +69,6 @@ impl History {
     }
 
     /// The same with a revision that may be higher, as after etcdutl's `--bump-revision` and `--mark-compacted`.
-    ///
-    /// # Errors
-    ///
-    /// Like [`Self::write`].
     pub fn write_as(&mut self, checked: &Checked, revision: i64, file: &File) -> Result<Written, Damage> {
         let base = self.base.try_clone()?;
         let bolt = open(&base)?;

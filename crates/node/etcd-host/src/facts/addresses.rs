@@ -7,10 +7,6 @@ use std::io;
 use std::net::IpAddr;
 
 /// The addresses of all interfaces, including loopback, sorted and without duplicates.
-///
-/// # Errors
-///
-/// Fails with the error of the kernel.
 pub fn observe() -> io::Result<Vec<IpAddr>> {
     Ok(getifaddrs()?.filter_map(|interface| interface.address.and_then(ip)).sorted().dedup().collect())
 }

@@ -33,10 +33,6 @@ pub fn obstacle() -> Option<Obstacle> {
 }
 
 /// The unit of a container runtime that runs now, and that nothing would start at boot. The kubelet's unit usually does not.
-///
-/// # Errors
-///
-/// Those of systemctl.
 pub fn disabled_runtime() -> Result<Option<String>, Failure> {
     for name in RUNTIMES {
         let unit = systemd::show(name)?;
@@ -51,10 +47,6 @@ pub fn disabled_runtime() -> Result<Option<String>, Failure> {
 }
 
 /// Restarts the kubelet if it runs.
-///
-/// # Errors
-///
-/// Those of systemctl.
 pub fn restart() -> Result<(), Failure> {
     control("try-restart")
 }

@@ -29,10 +29,6 @@ use params::State;
 use record::{Phase, Record, Stage};
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-///
-/// # Errors
-///
-/// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     block_on(Box::pin(advance(&params, context.check_mode)))
 }

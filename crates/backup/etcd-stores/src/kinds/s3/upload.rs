@@ -46,10 +46,6 @@ impl Parts {
 
 impl Client {
     /// Stores the content, unless packing it fails. The store checks each part against the SHA-256 in its signed request.
-    ///
-    /// # Errors
-    ///
-    /// Those of the store, and of packing.
     pub(super) fn upload(&self, name: &str, content: Content<'_>) -> Result<Digest, Failure> {
         let (sender, mut receiver) = mpsc::channel(1);
         std::thread::scope(|scope| {
@@ -86,10 +82,6 @@ impl Client {
     }
 
     /// Begins an upload and aborts it, which leaves no object.
-    ///
-    /// # Errors
-    ///
-    /// Those of the store, as for keys that may only read.
     pub(super) fn try_upload(&self) -> Result<(), Failure> {
         let mut upload = self.call("upload to", self.store.put_multipart(&self.key("quorum.etcd.trial")))?;
         // Keys that may not abort can still upload, and there are no parts that would stay.
