@@ -353,7 +353,7 @@ macro_rules! module {
                 params: $params,
                 context: &::etcd_facts::Context,
             ) -> Result<::etcd_facts::Outcome, ::etcd_errors::Failure> {
-                $run(params, context)
+                $run(params, context).map(::etcd_facts::Outcome::untyped)
             }
         }
     };

@@ -51,25 +51,51 @@ impl Diff {
 
 /// What an operation changed, or in check mode would change.
 #[derive(Clone, Debug, Default)]
-pub struct Outcome {
+pub struct Outcome<T = Object> {
     /// Whether anything changed.
     pub changed: bool,
-    /// The named results.
-    pub values: Object,
+    /// What the operation reports. Its fields are those of a module's result.
+    pub values: T,
     /// The differences; omitted from the result without diff mode.
     pub diff: Vec<Diff>,
     /// Warnings for the user.
     pub warnings: Vec<String>,
 }
 
-impl Outcome {
-    /// Adds the changes and warnings of a part of the work, without its values.
-    pub fn add(&mut self, part: Self) {
+impl<T> Outcome<T> {
+    /// An outcome without differences and warnings.
+    pub fn of(changed: bool, values: T) -> Self {
+        Self { changed, values, diff: Vec::new(), warnings: Vec::new() }
+    }
+
+    /// Replaces its values.
+    pub fn map<U>(self, convert: impl FnOnce(T) -> U) -> Outcome<U> {
+        Outcome { changed: self.changed, values: convert(self.values), diff: self.diff, warnings: self.warnings }
+    }
+
+    /// Turns the fields of its values into names.
+    pub fn untyped(self) -> Outcome
+    where
+        T: Serialize,
+    {
+        self.map(object)
+    }
+
+    /// Adds the changes and warnings of a part of the work, and returns its values.
+    pub fn add<U>(&mut self, part: Outcome<U>) -> U {
         self.changed |= part.changed;
         self.diff.extend(part.diff);
         self.warnings.extend(part.warnings);
+        part.values
     }
 
+    /// Adds a remark for the user.
+    pub fn warn(&mut self, warning: impl Into<String>) {
+        self.warnings.push(warning.into());
+    }
+}
+
+impl Outcome {
     /// An outcome without results.
     #[must_use]
     pub fn new(changed: bool) -> Self {
@@ -89,11 +115,6 @@ impl Outcome {
     pub fn with_fields(mut self, fields: impl Serialize) -> Self {
         self.values.extend(object(fields));
         self
-    }
-
-    /// Adds a remark for the user.
-    pub fn warn(&mut self, warning: impl Into<String>) {
-        self.warnings.push(warning.into());
     }
 }
 
