@@ -67,17 +67,17 @@ mod etcd_storage;
 mod etcd_usage;
 
 use ansible_protocol::module;
+use etcd_access::consumers::control_plane;
 use etcd_backup_program::module as backup;
-use etcd_consumers::control_plane;
 use etcd_operations::{data, firewall, maintenance, member, release, salvage, service};
 
 module!(Etcd3, etcd3::SPEC, etcd_keyspace::etcd3::Params, etcd_keyspace::etcd3::run);
 module!(EtcdAdopt, etcd_adopt::SPEC, etcd_adoption::Params, etcd_adoption::run);
-module!(EtcdAuth, etcd_auth::SPEC, etcd_rbac::Params, etcd_rbac::run);
+module!(EtcdAuth, etcd_auth::SPEC, etcd_access::auth::Params, etcd_access::auth::run);
 module!(EtcdBackup, etcd_backup::SPEC, backup::Params, backup::run);
 module!(EtcdCert, etcd_cert::SPEC, etcd_pki::Params, etcd_pki::run);
 module!(EtcdConf, etcd_conf::SPEC, etcd_files::Params, etcd_files::run);
-module!(EtcdConsumer, etcd_consumer::SPEC, etcd_consumers::Params, etcd_consumers::run);
+module!(EtcdConsumer, etcd_consumer::SPEC, etcd_access::consumers::Params, etcd_access::consumers::run);
 module!(EtcdData, etcd_data::SPEC, data::Params, data::run);
 module!(EtcdDiagnose, etcd_diagnose::SPEC, etcd_report::diagnose::Params, etcd_report::diagnose::run);
 module!(EtcdFirewall, etcd_firewall::SPEC, firewall::Params, firewall::run);

@@ -29,5 +29,5 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         ]),
         Ret::new("actions", "list", "The changes, in order; in check mode, the predicted ones."),
     ],
-    ..etcd_rbac::TABLE
+    ..etcd_access::auth::TABLE
 };

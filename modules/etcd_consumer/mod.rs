@@ -31,5 +31,5 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         ),
         Ret::new("certify", "bool", "Whether the application needs another certificate."),
     ],
-    ..etcd_consumers::TABLE
+    ..etcd_access::consumers::TABLE
 };

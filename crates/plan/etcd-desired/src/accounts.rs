@@ -24,7 +24,7 @@ pub(crate) fn check(
             if users.is_empty() && roles.is_empty() {
                 continue;
             }
-            let problems = etcd_rbac::check(users.into(), roles.into(), consumers);
+            let problems = etcd_access::auth::check(users.into(), roles.into(), consumers);
             problems.always.into_iter().for_each(|problem| found.entry(problem).or_default().push(host));
             for problem in problems.when_new {
                 if !cluster.bootstrap_problems.contains(&problem) {

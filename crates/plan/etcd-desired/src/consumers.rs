@@ -2,7 +2,7 @@
 
 use crate::host::Host;
 use crate::secrets::Secrets;
-use etcd_consumers::{Consumer, State};
+use etcd_access::consumers::{Consumer, State};
 use etcd_errors::{Findings, Refusal, listed, refusal};
 use etcd_facts::consumers::{Consumers, Place};
 use etcd_facts::desired::Certificate;
@@ -29,7 +29,7 @@ struct Known<'a> {
 pub(crate) fn summarize(cluster: &mut Cluster, secrets: &Secrets, groups: &BTreeMap<String, Vec<String>>) {
     let items = list(cluster, secrets).unwrap_or_default();
     cluster.has_consumers = !items.is_empty();
-    let consumers = items.iter().filter_map(|item| etcd_consumers::read(item).ok());
+    let consumers = items.iter().filter_map(|item| etcd_access::consumers::read(item).ok());
     for consumer in consumers.filter(|consumer| consumer.state == State::Present) {
         cluster.has_local_certificates |= consumer.hosts.is_empty() && consumer.certificate_directory().is_some();
         if let Some(unit) = consumer.api_server_unit().filter(|_| !consumer.hosts.is_empty()) {
@@ -68,7 +68,7 @@ pub(crate) fn of(
         let member = members.first().and_then(|member| hosts.get(member.host.as_str()));
         let (mut places, mut controller, mut certificates) = (Vec::new(), Vec::new(), Vec::new());
         for (index, item) in items.iter().enumerate() {
-            let consumer = match etcd_consumers::read(item) {
+            let consumer = match etcd_access::consumers::read(item) {
                 Ok(consumer) => consumer,
                 Err(failure) => {
                     findings.problems.push(refusal!(InvalidConsumer, name;

@@ -4,7 +4,7 @@ use crate::identity::Inventory;
 use crate::places::Files;
 use crate::root_password;
 use crate::secrets::Secrets;
-use etcd_consumers::State;
+use etcd_access::consumers::State;
 use etcd_errors::{Playbook, quoted};
 use etcd_facts::{Monitor, Steps};
 use etcd_os::{files, git};
@@ -105,7 +105,7 @@ impl Controller<'_> {
     fn of_applications(&self) -> impl Iterator<Item = PrivateDirectory> {
         let lists = self.inventory.hosts.keys().filter_map(|host| self.secrets.value(host, crate::consumers::VARIABLE));
         let items = lists.dedup().filter_map(serde_json::Value::as_array).flatten();
-        let consumers = items.filter_map(|item| etcd_consumers::read(item).ok());
+        let consumers = items.filter_map(|item| etcd_access::consumers::read(item).ok());
         let here = consumers.filter(|consumer| consumer.hosts.is_empty() && consumer.state == State::Present);
 
         let creates = (self.inventory.role == "etcd" && self.steps.consumers).then_some(0o777);

@@ -8,11 +8,11 @@ mod state;
 mod trouble;
 
 use ansible_protocol::{Module, read_arguments};
+use etcd_access::auth::changes;
 use etcd_errors::Failure;
 use etcd_facts::Object;
 use etcd_local::datadir::{self, DataDir};
 use etcd_modules::EtcdAuth;
-use etcd_rbac::changes;
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
 
@@ -32,7 +32,7 @@ fn connected(cluster: &Cluster, options: &Value) -> Object {
 fn preview(cluster: &Cluster, options: &Value) -> Option<Vec<String>> {
     let DataDir::Member(identity) = datadir::observe(&cluster.member(0).data_dir(), None) else { return None };
     let look = |params| changes(&params, Some(identity.cluster_id)).map(|(preview, _)| preview);
-    etcd_rbac::TABLE.preview(connected(cluster, options), look).map(|found| found.changes)
+    etcd_access::auth::TABLE.preview(connected(cluster, options), look).map(|found| found.changes)
 }
 
 /// Calls the module like Ansible: through the option table, with all members as endpoints, and with masked output.

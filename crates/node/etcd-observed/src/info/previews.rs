@@ -41,13 +41,14 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
     }
     if let Some(options) = params.authentication.take().filter(|_| facts.serving) {
         let connection = params.own_connection(&facts.client_urls);
-        let look = |mut params: etcd_rbac::Params| {
+        let look = |mut params: etcd_access::auth::Params| {
             params.connection = connection;
-            let (preview, effects) = etcd_rbac::changes(&params, facts.data.cluster_id.as_deref().and_then(parse_id))?;
+            let (preview, effects) =
+                etcd_access::auth::changes(&params, facts.data.cluster_id.as_deref().and_then(parse_id))?;
             facts.authentication_effects = effects;
             Some(preview)
         };
-        facts.authentication_changes = changes(etcd_rbac::TABLE.preview(options, look));
+        facts.authentication_changes = changes(etcd_access::auth::TABLE.preview(options, look));
     }
     if let Some(jobs) = &params.jobs {
         let host = etcd_scheduled::Host {

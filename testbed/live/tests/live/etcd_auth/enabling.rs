@@ -1,8 +1,8 @@
 //! Enabling authentication while the cluster has no leader.
 
+use etcd_access::auth::apply::enable;
 use etcd_cluster::connection::{Connection, Policy, Session};
 use etcd_errors::{ErrorKind, Failure};
-use etcd_rbac::apply::enable;
 use etcd_testbed::{Cluster, Options, Version};
 
 fn session(cluster: &Cluster, endpoint: usize, timeout: u64) -> Session {

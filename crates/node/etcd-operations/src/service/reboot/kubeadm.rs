@@ -2,9 +2,9 @@
 
 use super::launcher::Launcher;
 use super::params::Params;
+use etcd_access::consumers::control_plane;
 use etcd_cluster::membership::address;
 use etcd_cluster::view::ClusterView;
-use etcd_consumers::control_plane;
 use etcd_errors::Failure;
 use etcd_facts::reboot::Obstacle;
 use tokio::task::spawn_blocking;

@@ -1,0 +1,380 @@
+//! An application that uses a cluster, as the inventory describes it.
+
+use crate::consumers::format::Format;
+use crate::consumers::username::with_digest;
+use ansible_protocol::{Default, Kind, Opt};
+use etcd_errors::Failure;
+use etcd_facts::{Object, State, desired};
+use nix::unistd::{getegid, geteuid};
+use secrecy::{ExposeSecret, SecretString};
+use serde::Deserialize;
+use serde_json::Value;
+use std::path::{Path, PathBuf};
+
+/// What a consumer does when a file has changed.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(rename_all = "snake_case")]
+pub enum Reaction {
+    /// It reads the file by itself, or only when it starts.
+    Nothing,
+    /// `systemctl reload`.
+    Reload,
+    /// `systemctl restart`.
+    Restart,
+}
+
+/// An application whose needs are known. It converts into the name of its unit.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, strum::IntoStaticStr)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "kebab-case")]
+pub(crate) enum Preset {
+    /// Reads its certificate at each connection.
+    Patroni,
+    /// Reads its configuration only when it starts.
+    VipManager,
+    Haproxy,
+    Confd,
+    KubeApiserver,
+}
+
+impl Preset {
+    fn unit(self) -> &'static str {
+        self.into()
+    }
+
+    /// The reactions to a change of the endpoints, the user or the password, and to a change of the certificate.
+    fn reactions(self) -> [Reaction; 2] {
+        match self {
+            Self::Patroni => [Reaction::Reload, Reaction::Nothing],
+            Self::Haproxy => [Reaction::Reload, Reaction::Reload],
+            Self::VipManager | Self::Confd | Self::KubeApiserver => [Reaction::Restart, Reaction::Restart],
+        }
+    }
+}
+
+/// A consumer.
+#[derive(Clone, Debug, Deserialize)]
+pub struct Consumer {
+    /// The name of its user and role in etcd.
+    pub name: String,
+    /// Its hosts, or groups of them.
+    pub hosts: Vec<String>,
+    /// Its user in etcd.
+    pub user: Option<User>,
+    pub(crate) certificate: Option<Certificate>,
+    pub(crate) endpoints: Option<Endpoints>,
+    preset: Option<Preset>,
+    unit: Option<String>,
+    /// A URL or a command that tells whether it works.
+    pub(crate) check: Option<String>,
+    /// Whether it should exist.
+    pub state: State,
+}
+
+/// Its user in etcd.
+#[derive(Clone, Debug, Deserialize)]
+pub struct User {
+    /// None if it logs in by the name in its certificate.
+    pub password: Option<SecretString>,
+    /// The prefixes that it reads and writes.
+    pub readwrite: Vec<String>,
+    /// The prefixes that it only reads.
+    pub read: Vec<String>,
+    roles: Option<Vec<String>>,
+}
+
+/// The common name of a client certificate.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum CommonName {
+    /// None, which etcd's gateway requires.
+    None,
+    /// That of the user, who logs in by it.
+    Name,
+}
+
+/// Its certificate.
+#[derive(Clone, Debug, Deserialize)]
+pub(crate) struct Certificate {
+    pub cn: CommonName,
+    pub directory: PathBuf,
+    pub owner: Option<String>,
+    pub group: Option<String>,
+    on_change: Option<Reaction>,
+}
+
+/// The file with the endpoints, the user and the paths of the certificate.
+#[derive(Clone, Debug, Deserialize)]
+pub(crate) struct Endpoints {
+    pub format: Format,
+    pub path: PathBuf,
+    pub content: Option<String>,
+    pub owner: Option<String>,
+    pub group: Option<String>,
+    pub mode: Option<Value>,
+    on_change: Option<Reaction>,
+}
+
+const REACTION: Opt = Opt::new("on_change", Kind::Str, &["What its unit needs after a change: V(nothing), V(reload) or V(restart). By default, what the preset says, or V(nothing)."])
+    .choices(&["nothing", "reload", "restart"]);
+
+const USER: &[Opt] = &[
+    Opt::new("password", Kind::Str, &["Its password. Without one, it logs in by the common name of its certificate."])
+        .no_log(),
+    Opt::new("readwrite", Kind::List(&Kind::Str), &["The prefixes of the keys that it reads and writes."])
+        .default(Default::Strs(&[])),
+    Opt::new("read", Kind::List(&Kind::Str), &["The prefixes of the keys that it only reads."])
+        .default(Default::Strs(&[])),
+    Opt::new(
+        "roles",
+        Kind::List(&Kind::Str),
+        &[
+            "Further roles: V(root), or those in C(etcd_roles). By default none, and V(root) for V(kube_apiserver), which cannot compact without it.",
+        ],
+    ),
+];
+
+const CERTIFICATE: &[Opt] = &[
+    Opt::new("directory", Kind::Path, &["The directory for F(ca.crt), F(client.crt) and F(client.key)."]).required(),
+    Opt::new("cn", Kind::Str, &["The common name: V(none), which clients of etcd's HTTP gateway such as Patroni need, or V(name), with which the user logs in without a password."])
+        .choices(&["none", "name"])
+        .default(Default::Str("none")),
+    Opt::new("owner", Kind::Str, &["The owner of the files. By default C(root), or on the controller the user who runs Ansible."]),
+    Opt::new("group", Kind::Str, &["Their group. By default, the group with the name of the owner."]),
+    REACTION,
+];
+
+const ENDPOINTS: &[Opt] = &[
+    Opt::new("path", Kind::Path, &["The file. In YAML and JSON, only the keys of the format are changed, and all else stays. Other formats replace the whole file, and refuse one with settings of others."]).required(),
+    Opt::new("format", Kind::Str, &[include_str!("../../docs/format.txt")])
+        .choices(&["env", "list", "json", "yaml", "patroni", "vip_manager", "haproxy", "confd", "kube_apiserver", "template"])
+        .default(Default::Str("env")),
+    Opt::new("content", Kind::Str, &[include_str!("../../docs/content.txt")]),
+    Opt::new("owner", Kind::Str, &["The owner of the file. By default, the present one, or that of the certificate."]),
+    Opt::new("group", Kind::Str, &["Its group."]),
+    Opt::new("mode", Kind::Raw, &["Its mode, in octal. By default, the present one, or V(0640). A file that gets a password then loses the access of other users, and a file of the group C(root) gets the group of the application if that needs it."]),
+    REACTION,
+];
+
+/// The options of a consumer.
+pub static CONSUMER: [Opt; 9] = [
+    Opt::new("name", Kind::Str, &["The name of the consumer, and of its role in etcd."]).required(),
+    Opt::new("hosts", Kind::List(&Kind::Str), &["Its hosts, or groups of the inventory. Without any, its files are written on the controller, for an application that Ansible does not manage."]).default(Default::Strs(&[])),
+    Opt::new("user", Kind::Dict, &["Its user in etcd. Its name is that of the consumer, a hyphen, and a number that counts its passwords. The user with the old password is deleted once all hosts have the new one."]).suboptions(USER),
+    Opt::new("certificate", Kind::Dict, &["Its certificate, which the cluster's authority signs."])
+        .suboptions(CERTIFICATE),
+    Opt::new("endpoints", Kind::Dict, &["A file that tells it how to reach the cluster."]).suboptions(ENDPOINTS),
+    Opt::new("preset", Kind::Str, &["An application whose unit and needs are known."]).choices(&[
+        "patroni",
+        "vip_manager",
+        "haproxy",
+        "confd",
+        "kube_apiserver",
+    ]),
+    Opt::new("unit", Kind::Str, &["Its unit in systemd. By default, that of the preset."]),
+    Opt::new("check", Kind::Str, &[include_str!("../../docs/check.txt")]),
+    Opt::new("state", Kind::Str, &["With V(absent), its user, role and files are deleted."])
+        .choices(&["present", "absent"])
+        .default(Default::Str("present")),
+];
+
+impl Consumer {
+    /// Its certificate on a host, from the authority of a member's one. `None` if it needs none.
+    #[must_use]
+    pub fn desired_certificate(&self, of_member: &desired::Certificate, host: &str) -> Option<desired::Certificate> {
+        let [ca_file, cert_file, key_file] = self.certificate_files().filter(|_| self.state == State::Present)?;
+        let (owner, group) = self.owner();
+        Some(desired::Certificate {
+            common_name: self.common_name().into(),
+            subject_alt_names: vec![host.to_owned()],
+            files: Some(desired::CertificateFiles { ca_file, cert_file, key_file, owner, group }),
+            ..of_member.for_client()
+        })
+    }
+
+    /// Its unit.
+    #[must_use]
+    pub fn unit(&self) -> Option<&str> {
+        self.unit.as_deref().or(self.preset.map(Preset::unit))
+    }
+
+    /// Whether it is Patroni, by its preset or its format.
+    #[must_use]
+    pub fn is_patroni(&self) -> bool {
+        self.preset == Some(Preset::Patroni) || self.has_format(Format::Patroni)
+    }
+
+    /// What it does after a change of the endpoints, and after one of the certificate.
+    #[must_use]
+    pub fn reactions(&self) -> [Reaction; 2] {
+        let [endpoints, certificate] = self.preset.map_or([Reaction::Nothing; 2], Preset::reactions);
+        let own = |given: Option<Option<Reaction>>, preset| given.flatten().unwrap_or(preset);
+        [
+            own(self.endpoints.as_ref().map(|file| file.on_change), endpoints),
+            own(self.certificate.as_ref().map(|certificate| certificate.on_change), certificate),
+        ]
+    }
+
+    /// The name of its user in etcd, unless that has a number.
+    #[must_use]
+    pub fn username(&self) -> String {
+        let password = self.user.as_ref().and_then(|user| user.password.as_ref());
+        password.map_or_else(|| self.name.clone(), |password| with_digest(&self.name, password.expose_secret()))
+    }
+
+    /// The roles of its user, in addition to its own. etcd lets only root compact, which the API server of Kubernetes does.
+    #[must_use]
+    pub fn roles(&self) -> Vec<String> {
+        let given = self.user.as_ref().and_then(|user| user.roles.clone());
+        given.unwrap_or_else(|| Vec::from_iter(self.is_kube_apiserver().then(|| "root".to_owned())))
+    }
+
+    /// The single keys that it reads and writes, in addition to its prefixes.
+    #[must_use]
+    pub fn keys(&self) -> &'static [&'static str] {
+        if self.is_kube_apiserver() { &["compact_rev_key"] } else { &[] }
+    }
+
+    fn has_format(&self, format: Format) -> bool {
+        self.endpoints.as_ref().is_some_and(|file| file.format == format)
+    }
+
+    /// The unit of its API server, if it is Kubernetes. One that is a static pod may have no preset.
+    #[must_use]
+    pub fn api_server_unit(&self) -> Option<&str> {
+        if self.is_kube_apiserver() {
+            return self.unit().or(Some(Preset::KubeApiserver.unit()));
+        }
+        let mut prefixes = self.user.iter().flat_map(|user| &user.readwrite);
+        prefixes.any(|prefix| prefix.trim_end_matches('/') == "/registry").then_some(Preset::KubeApiserver.unit())
+    }
+
+    /// Whether it gets its endpoints in a drop-in for the unit of an API server.
+    pub(crate) fn has_drop_in(&self) -> bool {
+        self.has_format(Format::KubeApiserver)
+    }
+
+    fn is_kube_apiserver(&self) -> bool {
+        self.preset == Some(Preset::KubeApiserver) || self.has_format(Format::KubeApiserver)
+    }
+
+    /// Whether its user has a password.
+    #[must_use]
+    pub fn has_password(&self) -> bool {
+        self.user.as_ref().is_some_and(|user| user.password.is_some())
+    }
+
+    /// Whether its user has no password.
+    #[must_use]
+    pub fn logs_in_by_certificate(&self) -> bool {
+        self.user.as_ref().is_some_and(|user| user.password.is_none())
+    }
+
+    /// Whether it gets a certificate or a file with the endpoints.
+    #[must_use]
+    pub fn has_files(&self) -> bool {
+        self.certificate.is_some() || self.endpoints.is_some()
+    }
+
+    /// The file with the endpoints.
+    #[must_use]
+    pub fn endpoints_file(&self) -> Option<&Path> {
+        self.endpoints.as_ref().map(|file| file.path.as_path())
+    }
+
+    /// The directory of its certificate.
+    #[must_use]
+    pub fn certificate_directory(&self) -> Option<&Path> {
+        self.certificate.as_ref().map(|certificate| certificate.directory.as_path())
+    }
+
+    /// What contradicts itself, as sentences.
+    #[must_use]
+    pub fn problems(&self) -> Vec<String> {
+        let mut problems = Vec::new();
+        let mut refuse = |when: bool, what: &str| {
+            if when {
+                problems.push(what.to_owned());
+            }
+        };
+        let by_name = self.certificate.as_ref().is_some_and(|certificate| certificate.cn == CommonName::Name);
+        let password = self.user.as_ref().map(|user| user.password.is_some());
+        refuse(self.name.is_empty() || self.name == "root", "its name must not be empty or root");
+        let kubernetes = self.is_kube_apiserver();
+        refuse(
+            password == Some(false) && !by_name && !kubernetes,
+            "its user needs a password, or a certificate with cn: name",
+        );
+        refuse(
+            kubernetes && self.state == State::Present && password.is_some_and(|password| password || !by_name),
+            "kube-apiserver cannot send a password: give it a user without one, and a certificate with cn: name",
+        );
+        refuse(
+            self.has_format(Format::KubeApiserver) && self.state == State::Present && self.certificate.is_none(),
+            "format: kube_apiserver needs a certificate",
+        );
+        refuse(
+            password == Some(true) && by_name,
+            "its user has a password, and a certificate with cn: name: remove one of them",
+        );
+        refuse(
+            self.hosts.is_empty() && (self.unit().is_some() || self.check.is_some()),
+            "preset, unit and check need hosts",
+        );
+        if let Some(file) = &self.endpoints {
+            let template = file.format == Format::Template;
+            refuse(template != file.content.is_some(), "endpoints.content is for format: template, and required there");
+            refuse(!file.path.is_absolute(), "endpoints.path is not an absolute path");
+        }
+        if let Some(directory) = self.certificate_directory() {
+            refuse(
+                directory.starts_with("/etc/etcd"),
+                "certificate.directory is that of the members: choose another one",
+            );
+            refuse(!directory.is_absolute(), "certificate.directory is not an absolute path");
+        }
+        problems
+    }
+
+    /// The common name of its certificate; empty without one.
+    pub(crate) fn common_name(&self) -> &str {
+        if self.certificate.as_ref().is_some_and(|certificate| certificate.cn == CommonName::Name) {
+            &self.name
+        } else {
+            ""
+        }
+    }
+
+    /// The paths of the authority, the certificate and its key.
+    pub(crate) fn certificate_files(&self) -> Option<[PathBuf; 3]> {
+        let directory = self.certificate_directory()?;
+        Some(["ca.crt", "client.crt", "client.key"].map(|name| directory.join(name)))
+    }
+
+    /// The user and the group of its files, unless the file with the endpoints has its own.
+    pub(crate) fn owner(&self) -> (String, String) {
+        let certificate = self.certificate.as_ref();
+        let user = certificate.and_then(|one| one.owner.clone());
+        let group = certificate.and_then(|one| one.group.clone()).or_else(|| user.clone());
+        // On the controller, this process is that of the user who runs Ansible.
+        let default = if self.hosts.is_empty() {
+            (geteuid().to_string(), getegid().to_string())
+        } else {
+            ("root".to_owned(), "root".to_owned())
+        };
+        (user.unwrap_or(default.0), group.unwrap_or(default.1))
+    }
+}
+
+/// Reads a consumer from the inventory.
+///
+/// # Errors
+///
+/// Kind `invalid_option`, with all its problems and without its password.
+pub fn read(value: &Value) -> Result<Consumer, Failure> {
+    let options =
+        Object::from_iter([("consumer".to_owned(), value.clone()), ("endpoints".to_owned(), Value::Array(Vec::new()))]);
+    let (params, masker) = crate::consumers::TABLE.parameters::<crate::consumers::Params>(options);
+    let hide = |failure: Failure| Failure { msg: masker.mask(&failure.msg), ..failure };
+    Ok(params.map_err(hide)?.consumer)
+}
