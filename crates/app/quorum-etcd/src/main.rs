@@ -18,8 +18,8 @@ fn main() -> ExitCode {
     let name = words.next();
     let name = name.as_deref().and_then(OsStr::to_str);
     // The scripts leave Ctrl-C to the playbook that they call.
-    if let Some(name) = name.filter(|name| etcd_scripts::SCRIPTS.contains(name)) {
-        return etcd_scripts::main(name, words);
+    if let Some(name) = name.filter(|name| quorum_etcd::scripts::SCRIPTS.contains(name)) {
+        return quorum_etcd::scripts::main(name, words);
     }
 
     signals::watch();
@@ -34,13 +34,13 @@ fn run(name: Option<&str>, words: impl Iterator<Item = OsString>) -> ExitCode {
             Invocation::unknown().set();
             etcd_backup_program::main(words)
         }
-        Some(etcd_check::NAME) => {
+        Some(quorum_etcd::check::NAME) => {
             Invocation::unknown().set();
-            etcd_check::main(words)
+            quorum_etcd::check::main(words)
         }
-        Some(etcd_metrics_program::NAME) => {
+        Some(quorum_etcd::metrics::NAME) => {
             Invocation::unknown().set();
-            etcd_metrics_program::main(words)
+            quorum_etcd::metrics::main(words)
         }
         _ if !names_module() => etcd_cli::main(std::env::args_os(), MODULES),
         _ => {

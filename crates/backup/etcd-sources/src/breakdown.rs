@@ -6,7 +6,7 @@ mod groups;
 use etcd_database::{Census, Records};
 use etcd_errors::Failure;
 use etcd_facts::usage::{Breakdown, Key, Lease, Leases};
-use etcd_keyspace::shown;
+use etcd_cluster::keyspace::shown;
 use itertools::Itertools;
 use std::cmp::Reverse;
 use std::path::Path;

@@ -13,7 +13,7 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_database::Census;
 use etcd_errors::{ErrorKind, Failure, Setting, refused};
 use etcd_facts::usage::Breakdown;
-use etcd_keyspace::Live;
+use etcd_cluster::keyspace::Live;
 use etcd_os::files::{parent, unwritten};
 use etcd_snapshots::scratch;
 use etcd_snapshots::unpack::Unpacking;

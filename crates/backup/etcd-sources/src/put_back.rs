@@ -14,7 +14,7 @@ use etcd_cluster::connection::Connection;
 use etcd_database::Keys;
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Changes;
-use etcd_keyspace::{Difference, Left, Live, Unwritten, Writer, differences};
+use etcd_cluster::keyspace::{Difference, Left, Live, Unwritten, Writer, differences};
 pub use module::{Params, run};
 use report::Fates;
 pub use report::{Allowed, Fate, Report};

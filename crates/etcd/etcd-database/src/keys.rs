@@ -2,7 +2,7 @@
 
 use crate::contents::{Compaction, KeyValue, Record, key_value, records};
 use crate::damage::Damage;
-use etcd_keyspace::{Keys, Stored};
+use etcd_cluster::keyspace::{Keys, Stored};
 use std::fs::File;
 
 /// The keys with a prefix. They are all in memory, with their values.

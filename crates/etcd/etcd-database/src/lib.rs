@@ -31,7 +31,6 @@ pub use bump::write_bumped;
 pub use census::{Census, Records};
 pub use contents::{Contents, KeyValue, SavedMember, key_value};
 pub use damage::{Damage, read_file};
-pub use etcd_keyspace::{Keys, Stored};
 pub use fingerprint::{Access, Fingerprint, Permission};
 pub use keys::{read_compacted, read_keys, read_parts, walk_changes};
 pub use load::Loader;

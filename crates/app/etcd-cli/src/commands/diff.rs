@@ -9,7 +9,7 @@ use clap::Args;
 use etcd_cluster::claim;
 use etcd_errors::{Command, Failure, Playbook};
 use etcd_facts::KeySelection;
-use etcd_keyspace::shown;
+use etcd_cluster::keyspace::shown;
 use etcd_lineage::recording::Target;
 use etcd_sources::listing::{Change, Listing};
 use etcd_sources::{Scope, control_plane, fingerprint};
@@ -73,7 +73,7 @@ impl Diff {
         let (old, new) = (earlier.values(&scope, &differing)?, later.values(&scope, &differing)?);
         let lines = |key: &[u8]| {
             let [before, after] = [&old, &new].map(|values| values.get(key).map(Vec::as_slice));
-            if self.values { etcd_objects::difference(before, after) } else { Vec::new() }
+            if self.values { etcd_database::objects::difference(before, after) } else { Vec::new() }
         };
 
         let changes = || earlier.listing.changes(&later.listing);

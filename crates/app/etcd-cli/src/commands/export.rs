@@ -9,7 +9,7 @@ use crate::run::Run;
 use clap::{Args, ValueEnum, value_parser};
 use etcd_database::Stored;
 use etcd_errors::Failure;
-use etcd_objects::Content;
+use etcd_database::objects::Content;
 use etcd_os::files::{parent, unwritten};
 use etcd_os::part::{Part, check_unused, sweep};
 use etcd_os::temporary;

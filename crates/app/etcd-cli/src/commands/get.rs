@@ -7,8 +7,8 @@ use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
 use etcd_errors::{Failure, refused};
-use etcd_keyspace::shown;
-use etcd_objects::{Content, Object};
+use etcd_cluster::keyspace::shown;
+use etcd_database::objects::{Content, Object};
 use etcd_sources::Scope;
 use itertools::Itertools;
 

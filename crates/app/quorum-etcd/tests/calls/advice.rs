@@ -34,7 +34,7 @@ fn a_program_on_a_host_names_the_playbook_of_the_collection() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("etcd.conf");
     fs::write(&path, "name: a\n").unwrap();
-    let output = quorum_etcd([etcd_check::NAME, "--config-file", path.to_str().unwrap()]).output().unwrap();
+    let output = quorum_etcd([quorum_etcd::check::NAME, "--config-file", path.to_str().unwrap()]).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert!(text.contains("run ansible-playbook quorum.etcd.etcd, which"), "{text}");
 }
@@ -130,7 +130,7 @@ fn has_command(line: &str) -> bool {
         |rest: &str| rest.trim_start_matches(|c: char| c.is_ascii_lowercase() || c == '-').starts_with(".yml");
     let is_script = |name: &&str| line.contains(&format!("bin/{name}"));
     !line.trim_start().starts_with("//")
-        && (line.split("./etcd").skip(1).any(is_playbook) || etcd_scripts::SCRIPTS.iter().any(is_script))
+        && (line.split("./etcd").skip(1).any(is_playbook) || quorum_etcd::scripts::SCRIPTS.iter().any(is_script))
 }
 
 fn entries(directory: &Path) -> Vec<PathBuf> {

@@ -3,7 +3,7 @@
 use etcd_database::kubernetes::Root;
 use etcd_database::{Census, Records};
 use etcd_facts::usage::{Breakdown, Group, Groups};
-use etcd_keyspace::shown;
+use etcd_cluster::keyspace::shown;
 use std::collections::BTreeMap;
 
 /// How many groups of each kind are kept at least. One that has grown most may have been small before.

@@ -7,7 +7,7 @@ use crate::selector::Selector;
 use etcd_database::KeyValue;
 use etcd_errors::Failure;
 use etcd_facts::changes::{Basis, Changes, Event, Query};
-use etcd_objects::Content;
+use etcd_database::objects::Content;
 use std::collections::{HashMap, VecDeque};
 
 /// How many lines of an object are shown.
@@ -117,7 +117,7 @@ impl Collector for Events<'_> {
 
 fn object_lines(previous: Option<&[u8]>, value: &[u8]) -> Vec<String> {
     let lines =
-        if previous.is_some() { etcd_objects::difference(previous, Some(value)) } else { etcd_objects::lines(value) };
+        if previous.is_some() { etcd_database::objects::difference(previous, Some(value)) } else { etcd_database::objects::lines(value) };
     let more = (lines.len() > LINES).then(|| format!("... ({} more lines)", lines.len() - LINES));
     lines.iter().take(LINES).map(|line| Excerpt::of(line.as_bytes()).shown()).chain(more).collect()
 }

@@ -3,7 +3,7 @@
 
 use super::Namespace;
 use etcd_database::kubernetes::Metadata;
-use etcd_keyspace::Difference;
+use etcd_cluster::keyspace::Difference;
 use std::collections::BTreeMap;
 
 /// The resources that workloads need, or that restrict them. Kubernetes deletes the token of a missing service account.

@@ -2,8 +2,8 @@
 
 use etcd_database::Stored;
 use etcd_errors::{Failure, Setting, grouped, refused};
-use etcd_keyspace::{Difference, shown, too_large};
-use etcd_objects::Content;
+use etcd_cluster::keyspace::{Difference, shown, too_large};
+use etcd_database::objects::Content;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use strum::{EnumIter, IntoEnumIterator};
@@ -149,7 +149,7 @@ fn listing(heading: &str, lines: impl ExactSizeIterator<Item = String>) -> Vec<S
 fn line(one: &Difference<'_>, values: bool) -> String {
     let [then, now] = [one.then, one.now].map(|stored| stored.map(|stored| stored.value.as_slice()));
     if values && then.or(now).is_some_and(|value| Content::of(value) != Content::Other) {
-        let lines = etcd_objects::difference(now, then);
+        let lines = etcd_database::objects::difference(now, then);
         return lines
             .iter()
             .fold(format!("  {}", shown(one.key)), |text, line| format!("{text}\n    {}", shown(line.as_bytes())));

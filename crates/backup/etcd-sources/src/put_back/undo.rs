@@ -9,7 +9,7 @@ use crate::selector::digest;
 use etcd_database::{Damage, Keys, read_compacted, walk_changes};
 use etcd_errors::{ErrorKind, Failure};
 use etcd_facts::changes::Changes;
-use etcd_keyspace::{Difference, Live};
+use etcd_cluster::keyspace::{Difference, Live};
 use etcd_snapshots::scratch;
 use std::collections::BTreeMap;
 use std::fs::File;

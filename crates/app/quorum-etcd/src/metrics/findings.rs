@@ -1,0 +1,50 @@
+//! The checks of health, with the facts of one host.
+
+use crate::metrics::memory::Memory;
+use crate::metrics::settings::Settings;
+use etcd_facts::Facts;
+use etcd_planner::health::{Disk, Evidence, Expiry, HostFacts};
+use etcd_report::checks::Check;
+use etcd_report::status::Status;
+use etcd_report::text::Urgency;
+use std::collections::BTreeMap;
+
+/// The level of each check's worst finding: 0 for none, 1 for a note, 2 for a warning, and 3 if it is critical. A check without a
+/// finding is left out unless it was made completely.
+pub(crate) fn levels(settings: &Settings, facts: &Facts, memory: &Memory) -> Vec<(String, u8)> {
+    let status = evidence(settings, facts, memory).status();
+    Check::GENERAL.into_iter().filter_map(|code| Some((code.to_string(), level(&status, code)?))).collect()
+}
+
+fn level(status: &Status, code: Check) -> Option<u8> {
+    match status.findings.iter().find(|finding| finding.code == code).map(|finding| finding.urgency) {
+        Some(Urgency::Critical) => Some(3),
+        Some(Urgency::Warning) => Some(2),
+        Some(Urgency::Note) => Some(1),
+        None => status.not_checked.iter().all(|skipped| skipped.code != code).then_some(0),
+    }
+}
+
+fn evidence(settings: &Settings, facts: &Facts, memory: &Memory) -> Evidence {
+    let member = &settings.own.member;
+    let mut evidence = Evidence::of_cluster(settings.cluster.clone(), facts.cluster.clone(), &BTreeMap::new());
+    evidence.hashes = memory.hashes.clone().ok_or("another host compares them").into();
+    evidence.hosts = vec![HostFacts::of(member, facts)];
+    evidence.has_all_hosts = evidence.members.len() == 1;
+
+    for (kind, expiry) in settings.expiries() {
+        let end = expiry.certificate.min(expiry.authority.unwrap_or(i64::MAX));
+        evidence.certificates.push(Expiry::at(format!("{member} ({kind})"), end, facts.clock));
+    }
+    if let Some(space) = facts.space {
+        evidence.add_disk(Disk {
+            member: member.clone(),
+            host: member.clone(),
+            data_dir: settings.own.data_dir.display().to_string(),
+            wal_dir: settings.own.wal_dir.as_ref().map(|path| path.display().to_string()),
+            space,
+            large_wal: facts.host.large_wal,
+        });
+    }
+    evidence
+}

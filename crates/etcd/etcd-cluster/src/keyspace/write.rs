@@ -1,0 +1,291 @@
+//! Writes keys only if they are still as they were read, in requests that the members accept.
+//!
+//! Members do not report `max-txn-ops` and `max-request-bytes`, so a rejected transaction is halved. None is nested, because older releases
+//! check neither their quota nor their alarm for those.
+
+use crate::keyspace::cluster::Live;
+use crate::keyspace::keys::{Difference, named, shown};
+use crate::keyspace::room;
+use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
+use crate::claim::PREFIX;
+use crate::client::MemberClient;
+use crate::view::ClusterView;
+use etcd_errors::{Failure, Findings, Playbook, listed, refused};
+use std::collections::BTreeMap;
+
+/// etcd's defaults allow 128 operations in a transaction, and 1.5 MiB in a request.
+pub(crate) const OPERATIONS: usize = 100;
+const BYTES: usize = 512 << 10;
+/// What etcd adds to each put when it checks the quota.
+const PUT_COST: usize = 256;
+/// No member that works rejects a smaller request.
+const SMALL: usize = 1024;
+const WRITE: &str = "write the keys";
+
+/// The keys that were not written, each with the reason.
+pub type Left<'a> = BTreeMap<&'a [u8], Unwritten>;
+
+/// What has become of a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Answer {
+    Written,
+    Conflicting,
+    TooLarge,
+}
+
+/// Why a key was not written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unwritten {
+    /// Another client has written it since it was read.
+    Conflicting,
+    /// No member accepts a request of its size.
+    TooLarge,
+}
+
+/// Changes for which a cluster has room.
+pub struct Writer<'a> {
+    live: &'a Live,
+    all: &'a [&'a Difference<'a>],
+    /// None if nothing is put, or the user may not list the members.
+    view: Option<ClusterView>,
+    /// The smallest quota of the members, in bytes.
+    quota: u64,
+}
+
+impl<'a> Writer<'a> {
+    /// Refuses changes that may take a database to its quota. Deletions alone always pass, because they are how room is made.
+    /// `configured` is the quota of members that report none, and `revision` the source of the keys in the cluster's own history.
+    pub async fn check(
+        live: &'a Live,
+        all: &'a [&'a Difference<'a>],
+        configured: u64,
+        revision: Option<i64>,
+    ) -> Result<Self, Failure> {
+        if all.iter().all(|change| change.then.is_none()) {
+            return Ok(Self { live, all, view: None, quota: u64::MAX });
+        }
+        let (growth, limits) = (room::growth(all), live.limits(configured).await?);
+        let mut quota = None;
+        if let Some((view, quotas)) = &limits {
+            let problems = room::refusal(view, quotas, growth, revision).into_iter().collect();
+            Findings { problems, ..Findings::default() }.report()?;
+            quota = quotas.sizes(view).map(|(_, _, quota)| quota).min();
+        }
+        let quota = match quota {
+            Some(quota) => quota,
+            None => live.own_quota().await,
+        };
+        let writer = Self { live, all, view: limits.map(|(view, _)| view), quota };
+        writer.check_room(growth).await?;
+        Ok(writer)
+    }
+
+    /// Writes them. A key that cannot be written does not stop the others.
+    pub async fn write(&self) -> Result<Left<'a>, Failure> {
+        let all = self.all;
+        let (mut left, mut written) = (Left::default(), 0);
+        let mut pending = batches(all);
+        pending.reverse();
+        while let Some(batch) = pending.pop() {
+            match Box::pin(self.attempt(batch)).await.map_err(|failure| interrupted(failure, written, all.len()))? {
+                Answer::Written => written += batch.len(),
+                _ if batch.len() > 1 => {
+                    let (first, second) = batch.split_at(batch.len() / 2);
+                    pending.extend([second, first]);
+                }
+                Answer::Conflicting => left.extend(batch.iter().map(|change| (change.key, Unwritten::Conflicting))),
+                Answer::TooLarge => left.extend(batch.iter().map(|change| (change.key, Unwritten::TooLarge))),
+            }
+        }
+        Ok(left)
+    }
+
+    /// Finds the keys that are too large, and writes none.
+    pub async fn predict(&self) -> Result<Left<'a>, Failure> {
+        let mut large: Vec<&Difference<'a>> = self.all.iter().copied().filter(|change| change.size() > SMALL).collect();
+        large.sort_by_key(|change| request_size(change));
+        let voters = if large.is_empty() { Vec::new() } else { self.live.voters(self.view.as_ref()).await };
+        // The largest is tried first, because it nearly always fits.
+        let (mut fitting, mut end, mut next) = (0, large.len(), large.len().saturating_sub(1));
+        while fitting < end {
+            if is_accepted(&voters, request_size(large[next])).await? {
+                fitting = next + 1;
+            } else {
+                end = next;
+            }
+            next = fitting.midpoint(end);
+        }
+        Ok(large[fitting..].iter().map(|change| (change.key, Unwritten::TooLarge)).collect())
+    }
+
+    async fn attempt(&self, batch: &[&Difference<'_>]) -> Result<Answer, Failure> {
+        let client = self.live.client();
+        self.check_room(batch.iter().map(|change| (PUT_COST + change.size()) as u64).sum()).await?;
+        let unchanged =
+            batch.iter().map(|change| Compare::mod_revision(change.key, CompareOp::Equal, change.read_at()));
+        let writes = batch.iter().map(|change| match change.then {
+            Some(then) => TxnOp::put(change.key, then.value.clone(), None),
+            None => TxnOp::delete(change.key, None),
+        });
+        let txn = Txn::new().when(unchanged.collect::<Vec<_>>()).and_then(writes.collect::<Vec<_>>());
+        match (client.ask(WRITE, async |mut etcd| etcd.txn(txn.clone()).await).await?, batch) {
+            (Ok(answer), _) if answer.succeeded() => Ok(Answer::Written),
+            (Ok(_), _) => Ok(Answer::Conflicting),
+            (Err(status), [change]) if is_too_large(status.message()) => Box::pin(self.without_condition(change)).await,
+            (Err(status), _) if is_too_large(status.message()) => Ok(Answer::TooLarge),
+            (Err(status), _) => Err(client.refused(
+                &format!("write {}", named(batch.iter().map(|change| change.key)).unwrap_or_default()),
+                &status,
+            )),
+        }
+    }
+
+    /// Other clients may have taken the room since it was checked. This is etcd's own test, but it raises no alarm.
+    async fn check_room(&self, cost: u64) -> Result<(), Failure> {
+        let size = if self.quota == u64::MAX { 0 } else { self.live.database_size().await? };
+        if size + cost < self.quota {
+            return Ok(());
+        }
+        Err(refused!(NoRoomForKeys;
+            "the database has {size} bytes, and {cost} more would exceed its quota of {}: \
+             make room, or raise etcd_quota_backend_bytes", self.quota))
+    }
+
+    /// Writes a key that leaves no room for a condition in its request. The condition is checked before the write, and afterwards in the
+    /// history. If another client has written the key in between, it gets that state again.
+    async fn without_condition(&self, change: &Difference<'_>) -> Result<Answer, Failure> {
+        let (client, voters) = (self.live.client(), self.live.voters(self.view.as_ref()).await);
+        if mod_revision(read(&client, change.key, 0).await?.as_ref()) != change.read_at() {
+            return Ok(Answer::Conflicting);
+        }
+        let value = change.then.map(|then| (then.value.as_slice(), 0));
+        let revision = match set(&voters, change.key, value).await? {
+            Set::At(revision) => revision,
+            Set::Absent => return Ok(Answer::Conflicting),
+            Set::TooLarge => return Ok(Answer::TooLarge),
+        };
+        let replaced = read(&client, change.key, revision - 1).await?;
+        if mod_revision(replaced.as_ref()) == change.read_at() {
+            return Ok(Answer::Written);
+        }
+        if mod_revision(read(&client, change.key, 0).await?.as_ref()) == value.map_or(0, |_| revision) {
+            set(&voters, change.key, replaced.as_ref().map(|other| (other.value(), other.lease()))).await?;
+        }
+        Ok(Answer::Conflicting)
+    }
+}
+
+/// The failure for keys that no member accepts. `others` says what has become of the rest.
+#[must_use]
+pub fn too_large(keys: &[&Difference<'_>], others: &str) -> Option<Failure> {
+    // With room for the condition, which has the key again, and for the name of the user.
+    let enough = (keys.iter().map(|one| one.size() + one.key.len()).max()? + 1024).next_multiple_of(1024);
+    let names: Vec<String> = keys.iter().map(|one| shown(one.key)).collect();
+    let names = listed(&names.iter().map(String::as_str).collect::<Vec<_>>());
+    let cause = format!("no member accepts a request as large as {names}; {others}");
+    if etcd_errors::Invocation::current().program.is_some() {
+        return Some(refused!(KeyTooLarge;
+            "{cause}: restart the members one by one with etcd's --max-request-bytes {enough}, and run this again"));
+    }
+    Some(refused!(KeyTooLarge, apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
+        "{cause}: set max-request-bytes: {enough} in etcd_config_extra, apply it with {apply}, and run this again"))
+}
+
+fn batches<'a, 'b>(mut rest: &'a [&'a Difference<'b>]) -> Vec<&'a [&'a Difference<'b>]> {
+    let mut batches = Vec::new();
+    while !rest.is_empty() {
+        let totals = rest.iter().take(OPERATIONS).scan(0, |bytes, change| {
+            *bytes += change.key.len() + change.size();
+            Some(*bytes)
+        });
+        let (batch, later) = rest.split_at(totals.take_while(|bytes| *bytes <= BYTES).count().max(1));
+        batches.push(batch);
+        rest = later;
+    }
+    batches
+}
+
+fn interrupted(failure: Failure, written: usize, all: usize) -> Failure {
+    if written == 0 && !failure.is_passing() {
+        return failure;
+    }
+    let msg =
+        format!("{failure}; {written} of {all} keys were written before, and the same command goes on with the rest");
+    Failure { msg, ..failure }.with("changed", written > 0)
+}
+
+pub(crate) fn is_too_large(message: &str) -> bool {
+    ["request is too large", "too many operations", "larger than max"].iter().any(|part| message.contains(part))
+}
+
+fn mod_revision(found: Option<&KeyValue>) -> i64 {
+    found.map_or(0, KeyValue::mod_revision)
+}
+
+/// A key at a revision; 0 stands for the current one.
+async fn read(client: &MemberClient, key: &[u8], revision: i64) -> Result<Option<KeyValue>, Failure> {
+    let get = async |etcd: Client| {
+        let options = GetOptions::new().with_revision(revision);
+        etcd.kv_client().max_decoding_message_size(usize::MAX).get(key, Some(options)).await
+    };
+    Ok(client.call("read a key", get).await?.take_kvs().pop())
+}
+
+/// What has become of a put or a deletion.
+enum Set {
+    At(i64),
+    /// There was nothing to delete.
+    Absent,
+    TooLarge,
+}
+
+/// Puts a value with its lease, or deletes the key, through the first member that accepts it. The ID of a request begins with that of its
+/// member, and counts towards its size. So the largest value that one member has accepted can be too large for another.
+async fn set(voters: &[MemberClient], key: &[u8], value: Option<(&[u8], i64)>) -> Result<Set, Failure> {
+    let request = async |mut etcd: Client| match value {
+        Some((value, lease)) => {
+            let answer = etcd.put(key, value, Some(PutOptions::new().with_lease(lease))).await?;
+            Ok(answer.header().map(ResponseHeader::revision))
+        }
+        None => {
+            let answer = etcd.delete(key, None).await?;
+            Ok(answer.header().map(ResponseHeader::revision).filter(|_| answer.deleted() > 0))
+        }
+    };
+    for client in voters {
+        match client.ask(WRITE, request).await? {
+            Ok(revision) => return Ok(revision.map_or(Set::Absent, Set::At)),
+            Err(status) if is_too_large(status.message()) => {}
+            Err(status) => return Err(client.refused(WRITE, &status)),
+        }
+    }
+    Ok(Set::TooLarge)
+}
+
+/// Whether a member accepts a put of this size. It is asked to keep the lease of a key that does not exist, which it rejects after it has
+/// checked the size.
+async fn is_accepted(voters: &[MemberClient], size: usize) -> Result<bool, Failure> {
+    let key = format!("{PREFIX}absent");
+    // The option takes two bytes.
+    let field = size - field_size(key.len()) - 2;
+    let value = vec![0; field - (field_size(field) - field)];
+    let put = async |mut etcd: Client| {
+        etcd.put(key.clone(), value.clone(), Some(PutOptions::new().with_ignore_lease())).await
+    };
+    for client in voters {
+        if !client.ask("try the size of a key", put).await?.is_err_and(|status| is_too_large(status.message())) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// The size of the protobuf message that writes only this key.
+fn request_size(change: &Difference<'_>) -> usize {
+    field_size(change.key.len()) + change.then.map_or(0, |then| field_size(then.value.len()))
+}
+
+/// A field has a tag, its length in groups of seven bits, and its bytes.
+fn field_size(length: usize) -> usize {
+    2 + length.checked_ilog(128).unwrap_or(0) as usize + length
+}
