@@ -71,7 +71,7 @@ use etcd_access::consumers::control_plane;
 use etcd_backup_program::module as backup;
 use etcd_operations::{data, firewall, maintenance, member, release, salvage, service};
 
-module!(Etcd3, etcd3::SPEC, etcd_cluster::keyspace::etcd3::Params, etcd_cluster::keyspace::etcd3::run);
+module!(Etcd3, etcd3::SPEC, etcd3::run::Params, etcd3::run::run);
 module!(EtcdAdopt, etcd_adopt::SPEC, etcd_adoption::Params, etcd_adoption::run);
 module!(EtcdAuth, etcd_auth::SPEC, etcd_access::auth::Params, etcd_access::auth::run);
 module!(EtcdBackup, etcd_backup::SPEC, backup::Params, backup::run);
@@ -86,7 +86,7 @@ module!(EtcdInventory, etcd_inventory::SPEC, etcd_desired::Params, etcd_desired:
 module!(EtcdJobs, etcd_jobs::SPEC, etcd_scheduled::Params, etcd_scheduled::run);
 module!(EtcdKeys, etcd_keys::SPEC, etcd_sources::put_back::Params, etcd_sources::put_back::run);
 module!(EtcdKubernetes, etcd_kubernetes::SPEC, control_plane::Params, control_plane::run);
-module!(EtcdKv, etcd_kv::SPEC, etcd_cluster::keyspace::kv::Params, etcd_cluster::keyspace::kv::run);
+module!(EtcdKv, etcd_kv::SPEC, etcd_kv::request::Params, etcd_kv::run::run);
 module!(EtcdMaintenance, etcd_maintenance::SPEC, maintenance::Params, maintenance::run);
 module!(EtcdMember, etcd_member::SPEC, member::Params, member::run);
 module!(EtcdMetrics, etcd_metrics::SPEC, etcd_scheduled::MetricsParams, etcd_scheduled::run_metrics);

@@ -1,5 +1,8 @@
 //! The Ansible module `etcd3`: sets or deletes one key, for plays that use community.general.etcd3.
 
+/// Connects, and writes the key.
+pub(crate) mod run;
+
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {

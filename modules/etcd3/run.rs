@@ -1,11 +1,14 @@
 //! One key, with the options and the results of `community.general.etcd3`.
 
-use crate::keyspace::kv::{State, refuse_empty, refuse_rounded, write};
-use crate::keyspace::{Keys, Live, Stored, differences};
-use crate::block_on;
-use crate::connection::Connection;
+use crate::etcd_kv::request::{State, refuse_empty, refuse_rounded};
+use etcd_cluster::block_on;
+use etcd_cluster::connection::Connection;
+use etcd_cluster::keyspace::kv::write;
+use etcd_cluster::keyspace::{Live, differences};
+use etcd_database::{Keys, Stored};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
+use etcd_host::supervisor::applying_quota;
 use secrecy::SecretString;
 use serde::Deserialize;
 use serde_json::Value;
@@ -66,7 +69,7 @@ fn text(value: Value) -> Result<String, Failure> {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let (connection, Params { key, value, state, .. }) = (params.connection()?, params);
     refuse_empty(&key)?;
     refuse_rounded(&key, &value)?;
@@ -76,7 +79,8 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         let live = Live::connect(&connection).await?;
         let (now, _) = live.read_one(key.as_bytes(), 0).await?;
         let (changes, old) = (differences(&desired, &now), now.values().next());
-        let mut outcome = Outcome::new(!Box::pin(write(&live, &changes, false, context.check_mode)).await?.is_empty());
+        let written = Box::pin(write(&live, &changes, false, context.check_mode, applying_quota)).await?;
+        let mut outcome = Outcome::new(!written.is_empty());
         if outcome.changed && state == State::Present && old.is_some_and(|old| old.has_lease) {
             outcome.warn(format!("{key} loses its lease, so it no longer ends with the client that wrote it"));
         }

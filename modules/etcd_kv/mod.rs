@@ -1,5 +1,12 @@
 //! The Ansible module `etcd_kv`: sets, deletes and reads keys of an etcd cluster.
 
+/// The result, and its diff.
+mod report;
+/// The options, and what they ask for.
+pub(crate) mod request;
+/// Connects, and writes or reads the keys.
+pub(crate) mod run;
+
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 use etcd_cluster::connection::CONNECTION;
 

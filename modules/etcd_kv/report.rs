@@ -1,9 +1,9 @@
 //! The result, and its diff. Pure.
 
 use super::request::{Encoding, Params};
-use crate::keyspace::keys::named;
-use crate::keyspace::{Difference, Keys, Stored, shown};
 use base64::prelude::{BASE64_STANDARD, Engine};
+use etcd_cluster::keyspace::{Difference, named, shown};
+use etcd_database::{Keys, Stored};
 use etcd_errors::Failure;
 use etcd_facts::{Diff, Outcome};
 use itertools::Itertools;

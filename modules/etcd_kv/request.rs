@@ -1,9 +1,10 @@
 //! The options, and the keys that they name. No message has a value, because it may be a secret. Pure.
 
-use crate::keyspace::{Keys, Stored};
 use base64::prelude::{BASE64_STANDARD, Engine};
-use crate::claim::PREFIX;
-use crate::connection::Connection;
+use etcd_cluster::claim::PREFIX;
+use etcd_cluster::connection::Connection;
+use etcd_cluster::keyspace::kv::DesiredKeys;
+use etcd_database::{Keys, Stored};
 use etcd_errors::Failure;
 use serde::Deserialize;
 use serde_json::Value;
@@ -34,16 +35,15 @@ pub struct Params {
     keys: Option<Value>,
     prefix: Option<String>,
     exclusive: bool,
-    pub(super) create_only: bool,
+    create_only: bool,
     pub(super) encoding: Encoding,
     pub(super) secret: bool,
     #[serde(default)]
-    pub(super) safeguard: Option<bool>,
+    safeguard: Option<bool>,
 }
 
 pub(super) struct Request<'a> {
-    /// By their full names. They have values only if they should be present.
-    pub(super) named: Keys,
+    pub(super) desired: DesiredKeys,
     /// The prefix whose other keys are deleted or read too.
     pub(super) whole: Option<&'a str>,
 }
@@ -64,7 +64,9 @@ impl<'a> Request<'a> {
             let value = if params.state == State::Present { params.bytes(&key, value)? } else { Vec::new() };
             named.insert(key.into_bytes(), Stored { value, ..Stored::default() });
         }
-        Ok(Self { named, whole: (params.exclusive || !params.names_keys()).then_some(prefix) })
+        let Params { create_only, safeguard, .. } = *params;
+        let desired = DesiredKeys { named, present: params.state == State::Present, create_only, safeguard };
+        Ok(Self { desired, whole: (params.exclusive || !params.names_keys()).then_some(prefix) })
     }
 }
 

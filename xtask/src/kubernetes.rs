@@ -1,4 +1,4 @@
-//! Writes the table with which `etcd-objects` decodes the objects of Kubernetes, from the tags of its types in Go.
+//! Writes the table with which `etcd-database` decodes the objects of Kubernetes, from the tags of its types in Go.
 //!
 //! A paragraph is a message: its name, and a line `NUMBER NAME TYPE [FLAG...]` for each field. The name of a kind is `APIVERSION.KIND`.
 //! The first flag may be `list`, `map` or `inline`. With `omitzero`, JSON leaves out an empty value; with `nullable`, it has `null` for a
@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
 
-const TABLE: &str = "crates/etcd/etcd-objects/src/kubernetes.txt";
+const TABLE: &str = "crates/etcd/etcd-database/src/objects/kubernetes.txt";
 /// The minor versions of Kubernetes, the newest first. Older ones add the kinds and fields that were removed since.
 const MINORS: &[u8] = &[38, 37, 36, 35, 34, 33, 32, 31, 30, 29, 26, 17];
 const META: &str = "k8s.io/apimachinery/pkg/apis/meta/v1";

@@ -1,7 +1,13 @@
-//! The modules of the collection.
+//! The programs of the multi-call executable, and the table of the collection's modules.
 
+/// The check before each start of a member.
+pub mod check;
 /// The deprecated options of `etcd_inventory`.
 mod deprecated;
+/// The timer that exports a member's status.
+pub mod metrics;
+/// The scripts in `bin/`.
+pub mod scripts;
 
 use ansible_protocol::{Entry, ModuleSpec};
 use etcd_errors::Invocation;

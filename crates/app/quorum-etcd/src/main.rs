@@ -3,7 +3,7 @@
 
 use etcd_errors::Invocation;
 use etcd_os::signals;
-use quorum_etcd::{MODULES, invocation_of_task};
+use quorum_etcd::{MODULES, check, invocation_of_task, metrics, scripts};
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 use std::process::ExitCode;
@@ -18,8 +18,8 @@ fn main() -> ExitCode {
     let name = words.next();
     let name = name.as_deref().and_then(OsStr::to_str);
     // The scripts leave Ctrl-C to the playbook that they call.
-    if let Some(name) = name.filter(|name| quorum_etcd::scripts::SCRIPTS.contains(name)) {
-        return quorum_etcd::scripts::main(name, words);
+    if let Some(name) = name.filter(|name| scripts::SCRIPTS.contains(name)) {
+        return scripts::main(name, words);
     }
 
     signals::watch();
@@ -34,13 +34,13 @@ fn run(name: Option<&str>, words: impl Iterator<Item = OsString>) -> ExitCode {
             Invocation::unknown().set();
             etcd_backup_program::main(words)
         }
-        Some(quorum_etcd::check::NAME) => {
+        Some(check::NAME) => {
             Invocation::unknown().set();
-            quorum_etcd::check::main(words)
+            check::main(words)
         }
-        Some(quorum_etcd::metrics::NAME) => {
+        Some(metrics::NAME) => {
             Invocation::unknown().set();
-            quorum_etcd::metrics::main(words)
+            metrics::main(words)
         }
         _ if !names_module() => etcd_cli::main(std::env::args_os(), MODULES),
         _ => {

@@ -9,7 +9,7 @@ use crate::state::{Current, DAY, Shared, TICK, Task};
 use etcd_client::Member;
 use etcd_cluster::block_on;
 use etcd_cluster::client::MemberClient;
-use etcd_database::{Access, Damage, changes};
+use etcd_database::{Damage, changes};
 use etcd_errors::Failure;
 use etcd_lineage::recording::{Kind, Piece, Point, ROUNDED, Timeline};
 use etcd_os::files::write_atomic;
@@ -101,7 +101,7 @@ async fn configuration(shared: &Shared, client: &MemberClient) -> Result<String,
     let members = client.member_list().await?;
     let members = members.members().iter().filter(|member| !member.is_learner()).map(Member::id).sorted().join(" ");
     let access = if (major, minor) < (3, 5) {
-        format!("{:?} {:?}", client.auth_state().await?, Access::ask(client).await?)
+        format!("{:?} {:?}", client.auth_state().await?, client.access().await?)
     } else {
         let status =
             client.auth_status().await?.map_err(|status| client.refused("read the authentication status", &status))?;

@@ -1,9 +1,9 @@
 //! The states `listed` and `compared`: the keys of snapshot files, without a server.
 
+use etcd_cluster::keyspace::{Difference, differences, shown};
 use etcd_database::{Keys, Stored, read_file, read_parts};
 use etcd_errors::Failure;
 use etcd_facts::Outcome;
-use etcd_cluster::keyspace::{Difference, differences, shown};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};

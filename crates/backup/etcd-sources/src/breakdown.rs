@@ -3,10 +3,10 @@
 /// Sums by prefix, resource and namespace.
 mod groups;
 
+use etcd_cluster::keyspace::shown;
 use etcd_database::{Census, Records};
 use etcd_errors::Failure;
 use etcd_facts::usage::{Breakdown, Key, Lease, Leases};
-use etcd_cluster::keyspace::shown;
 use itertools::Itertools;
 use std::cmp::Reverse;
 use std::path::Path;

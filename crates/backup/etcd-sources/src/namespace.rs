@@ -5,10 +5,10 @@ mod notes;
 /// The order of the writes.
 mod order;
 
+use etcd_cluster::keyspace::{Difference, Live, range_end};
 use etcd_database::kubernetes::{Metadata, Root, Roots, claimed_volume};
 use etcd_database::{Keys, Stored};
 use etcd_errors::{ErrorKind, Failure, Setting, listed, refused};
-use etcd_cluster::keyspace::{Difference, Live, range_end};
 use itertools::Itertools;
 pub(crate) use notes::of_strays;
 

@@ -11,10 +11,11 @@ use crate::scope::Scope;
 use crate::source::Source;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
+use etcd_cluster::keyspace::{Difference, Left, Live, Unwritten, Writer, differences};
 use etcd_database::Keys;
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Changes;
-use etcd_cluster::keyspace::{Difference, Left, Live, Unwritten, Writer, differences};
+use etcd_host::supervisor::applying_quota;
 pub use module::{Params, run};
 use report::Fates;
 pub use report::{Allowed, Fate, Report};
@@ -184,7 +185,7 @@ impl PutBack<'_> {
             let lines = intro.iter().cloned().chain(fates.lines(is_predicted, self.show_values, until)).chain(notes);
             fates.report(lines.collect(), is_predicted, &spared.doubt)
         };
-        let writer = Box::pin(Writer::check(&live, &due, self.quota, own_revision)).await?;
+        let writer = Box::pin(Writer::check(&live, &due, self.quota, own_revision, applying_quota)).await?;
         match mode {
             Mode::Predict => return Ok(report(&Box::pin(writer.predict()).await?, true)),
             Mode::Ask(agrees) if !due.is_empty() => {

@@ -2,11 +2,11 @@
 
 use crate::namespace::{Namespace, directories};
 use crate::selector::Selector;
+use etcd_cluster::keyspace::Live;
 use etcd_database::{Keys, Stored};
 use etcd_errors::{Failure, Setting, refused};
 use etcd_facts::KeySelection;
 use etcd_facts::key_names::readings;
-use etcd_cluster::keyspace::Live;
 
 /// A selection of keys, as a source reads it.
 pub struct Scope<'a> {

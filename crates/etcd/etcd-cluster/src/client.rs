@@ -1,5 +1,7 @@
 //! A client for one member, which logs in when that is required. The calls themselves are those of etcd-client.
 
+/// Users and roles.
+mod access;
 /// Connecting to a member.
 mod connecting;
 /// Who answers at an endpoint.

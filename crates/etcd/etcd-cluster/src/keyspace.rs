@@ -1,18 +1,17 @@
 //! The keys of a running cluster: reads them, and writes them within its limits, each only if no other client has changed it.
 
-/// The cluster, and its keys.
-mod cluster;
-/// The interface of `community.general.etcd3`.
-pub mod etcd3;
-/// Keys with their values, and how two sets differ.
+/// How two sets of keys differ.
 mod keys;
-/// The keys that a play asks for.
+/// Gives keys a desired state.
 pub mod kv;
+/// The cluster, and its keys.
+mod live;
 /// Whether the keys fit.
 mod room;
 /// Writes the keys.
 mod write;
 
-pub use cluster::{Live, range_end};
-pub use keys::{Difference, Keys, Stored, differences, shown};
+pub use keys::{Difference, differences, named, shown};
+pub use live::{Live, range_end};
+pub use room::QuotaRemedy;
 pub use write::{Left, Unwritten, Writer, too_large};

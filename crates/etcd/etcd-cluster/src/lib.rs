@@ -16,6 +16,8 @@ pub mod downgrade;
 mod errors;
 /// Rules that protect the quorum.
 pub mod guard;
+/// Reading and writing keys.
+pub mod keyspace;
 /// The leader, and transfers of the leadership.
 pub mod leader;
 /// Writing to a cluster, to measure how fast it is.

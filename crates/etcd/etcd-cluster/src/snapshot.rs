@@ -1,12 +1,9 @@
 //! Streams a snapshot from a member.
 
-mod seal;
-
-pub use seal::{SEAL_LENGTH, Seal};
-
 use crate::client::MemberClient;
 use crate::errors::{etcd_failure, status_of};
 use etcd_client::Client;
+use etcd_database::{SEAL_LENGTH, Seal};
 use etcd_errors::{Failure, Fault, refused};
 use std::time::Duration;
 use tokio::time::Instant;

@@ -10,7 +10,6 @@ use crate::contents::{Compaction, Contents, Record, entries, key_hash, records};
 use crate::crc::Crc;
 use crate::damage::Damage;
 use crate::verify::open;
-use etcd_client::PermissionType;
 use fixedbitset::FixedBitSet;
 use prost::Message;
 use std::collections::{BTreeMap, HashMap};
@@ -65,10 +64,15 @@ pub struct Permission {
     pub range_end: Vec<u8>,
 }
 
-impl From<&etcd_client::Permission> for Permission {
-    fn from(permission: &etcd_client::Permission) -> Self {
-        Self { kind: permission.get_type(), key: permission.key().to_vec(), range_end: permission.range_end().to_vec() }
-    }
+/// What a permission allows, `authpb.Permission.Type`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration)]
+pub enum PermissionType {
+    /// Only reading.
+    Read = 0,
+    /// Only writing.
+    Write = 1,
+    /// Reading and writing.
+    Readwrite = 2,
 }
 
 /// The stored format of a role, `authpb.Role`.

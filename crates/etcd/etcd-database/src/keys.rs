@@ -2,8 +2,24 @@
 
 use crate::contents::{Compaction, KeyValue, Record, key_value, records};
 use crate::damage::Damage;
-use etcd_cluster::keyspace::{Keys, Stored};
+use std::collections::BTreeMap;
 use std::fs::File;
+
+/// The value of a key, with its metadata.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Stored {
+    /// Its value.
+    pub value: Vec<u8>,
+    /// The revision of its creation.
+    pub create_revision: i64,
+    /// The revision of its last change.
+    pub mod_revision: i64,
+    /// Whether it ends with a lease.
+    pub has_lease: bool,
+}
+
+/// Keys with their values.
+pub type Keys = BTreeMap<Vec<u8>, Stored>;
 
 /// The keys with a prefix. They are all in memory, with their values.
 ///

@@ -1,7 +1,7 @@
 //! Reads and writes etcd's bbolt database. A snapshot file is such a database, followed by its SHA-256.
+//!
+//! It opens no connection: the client depends on this crate, and not the other way.
 
-/// The users and roles of a running cluster.
-mod access;
 pub mod bolt;
 mod bump;
 mod census;
@@ -18,8 +18,11 @@ pub mod kubernetes;
 mod load;
 /// The facts in the database of a member.
 pub mod member;
+/// Values as text.
+pub mod objects;
 pub mod packing;
 pub mod remains;
+mod seal;
 #[cfg(test)]
 mod tests;
 #[doc(hidden)] // Public for tests/live.
@@ -31,9 +34,10 @@ pub use bump::write_bumped;
 pub use census::{Census, Records};
 pub use contents::{Contents, KeyValue, SavedMember, key_value};
 pub use damage::{Damage, read_file};
-pub use fingerprint::{Access, Fingerprint, Permission};
-pub use keys::{read_compacted, read_keys, read_parts, walk_changes};
+pub use fingerprint::{Access, Fingerprint, Permission, PermissionType};
+pub use keys::{Keys, Stored, read_compacted, read_keys, read_parts, walk_changes};
 pub use load::Loader;
+pub use seal::{SEAL_LENGTH, Seal};
 pub use verify::{
     Snapshot, Trouble, count_members_ever, is_other_file, read_applied, read_authentication, read_cluster_version,
     read_contents, read_members, read_revision, verify, verify_as, verify_changes, verify_with,

@@ -1,7 +1,6 @@
 //! Tests the reader with damaged copies of a real snapshot.
 
-use crate::{Snapshot, Trouble, verify};
-use etcd_cluster::snapshot::Seal;
+use crate::{Seal, Snapshot, Trouble, verify};
 use etcd_errors::Failure;
 use proptest::prelude::*;
 use serde_json::{Value, json};

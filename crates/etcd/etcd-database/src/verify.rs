@@ -5,7 +5,7 @@ use crate::contents::{Contents, KeyValue, Record, SavedMember, entries};
 use crate::damage::Damage;
 use crate::keys::pass_change;
 use crate::packing::{Packing, START};
-use etcd_cluster::snapshot::{SEAL_LENGTH, Seal};
+use crate::{SEAL_LENGTH, Seal};
 use etcd_errors::{Failure, Fault, refused};
 use etcd_os::progress;
 use serde::Serialize;

@@ -1,8 +1,8 @@
 //! What the scripts print.
 
-use crate::scripts::{Action, address};
 use crate::scripts::inventory::Member;
 use crate::scripts::plan::{Change, Gone, Plan, hosts};
+use crate::scripts::{Action, address};
 use itertools::Itertools;
 use std::net::SocketAddr;
 

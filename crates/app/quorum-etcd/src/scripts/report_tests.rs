@@ -1,8 +1,8 @@
 //! What the scripts print.
 
 use super::*;
-use crate::scripts::{inventory, request};
 use crate::scripts::plan::plan;
+use crate::scripts::{inventory, request};
 use serde_json::json;
 use test_case::test_case;
 

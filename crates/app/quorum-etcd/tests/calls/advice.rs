@@ -95,7 +95,7 @@ fn a_module_refuses_with_a_code_and_keeps_the_users_text(in_role: bool, setting:
 const EXEMPT: &[&str] = &[
     "crates/base/etcd-errors/",
     "crates/plan/etcd-variables/",
-    "crates/app/etcd-scripts/src/request.rs",
+    "crates/app/quorum-etcd/src/scripts/request.rs",
     "/options.rs",
     "modules/",
 ];

@@ -4,6 +4,7 @@
 
 mod alerts;
 mod command_line;
+mod scripts;
 mod secrets;
 #[path = "../calls/support.rs"]
 mod support;

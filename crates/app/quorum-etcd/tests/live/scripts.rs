@@ -1,7 +1,5 @@
 //! The scripts with Ansible itself. CI limits the starts of ansible-playbook, so each of the four here proves several things.
 
-#![expect(clippy::unwrap_used, reason = "test helpers")]
-
 #[expect(dead_code, reason = "the pure set uses the rest")]
 #[path = "../scripts/place.rs"]
 mod place;

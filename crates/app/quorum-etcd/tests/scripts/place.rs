@@ -42,7 +42,7 @@ impl Place {
         let place = Self { directory: TempDir::new().unwrap() };
         let executables = place.path(collection).join("plugins/plugin_utils/_bin").join(std::env::consts::ARCH);
         std::fs::create_dir_all(&executables).unwrap();
-        symlink(env!("CARGO_BIN_EXE_etcd-scripts"), executables.join("quorum-etcd")).unwrap();
+        symlink(env!("CARGO_BIN_EXE_quorum-etcd"), executables.join("quorum-etcd")).unwrap();
         place.write("here/hosts.yml", INVENTORY);
         place
     }

@@ -148,7 +148,7 @@ async fn ask(session: &Session, revision: i64) -> Result<Answer, Failure> {
 }
 
 async fn ask_access(client: &mut MemberClient) -> Result<Access, Failure> {
-    let mut access = Access::ask(client).await?;
+    let mut access = client.access().await?;
     // 3.4 reports this only without a login.
     client.log_out();
     access.enabled = client.auth_state().await? == AuthState::On;

@@ -1,9 +1,9 @@
 //! Adds up keys: those of Kubernetes by resource and namespace, all others by each of their prefixes.
 
+use etcd_cluster::keyspace::shown;
 use etcd_database::kubernetes::Root;
 use etcd_database::{Census, Records};
 use etcd_facts::usage::{Breakdown, Group, Groups};
-use etcd_cluster::keyspace::shown;
 use std::collections::BTreeMap;
 
 /// How many groups of each kind are kept at least. One that has grown most may have been small before.

@@ -5,9 +5,9 @@ use super::text::Excerpt;
 use crate::control_plane::is_control_state;
 use crate::selector::Selector;
 use etcd_database::KeyValue;
+use etcd_database::objects::Content;
 use etcd_errors::Failure;
 use etcd_facts::changes::{Basis, Changes, Event, Query};
-use etcd_database::objects::Content;
 use std::collections::{HashMap, VecDeque};
 
 /// How many lines of an object are shown.
@@ -116,8 +116,11 @@ impl Collector for Events<'_> {
 }
 
 fn object_lines(previous: Option<&[u8]>, value: &[u8]) -> Vec<String> {
-    let lines =
-        if previous.is_some() { etcd_database::objects::difference(previous, Some(value)) } else { etcd_database::objects::lines(value) };
+    let lines = if previous.is_some() {
+        etcd_database::objects::difference(previous, Some(value))
+    } else {
+        etcd_database::objects::lines(value)
+    };
     let more = (lines.len() > LINES).then(|| format!("... ({} more lines)", lines.len() - LINES));
     lines.iter().take(LINES).map(|line| Excerpt::of(line.as_bytes()).shown()).chain(more).collect()
 }

@@ -1,10 +1,10 @@
 //! What the keys of a namespace do not bring back, and what cannot be known from them.
 
 use super::{Namespace, is_terminating};
+use etcd_cluster::keyspace::{Difference, Live};
 use etcd_database::kubernetes::{Key, Metadata, Root, Roots, claimed_volume, is_encrypted};
 use etcd_database::{Keys, Stored};
 use etcd_errors::{Failure, Setting, listed};
-use etcd_cluster::keyspace::{Difference, Live};
 use std::collections::BTreeSet;
 
 const DEFINITIONS: &str = "apiextensions.k8s.io/customresourcedefinitions";

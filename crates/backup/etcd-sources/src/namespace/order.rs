@@ -2,8 +2,8 @@
 //! whose owner is missing, and a workload creates an empty claim or a new secret if it finds none.
 
 use super::Namespace;
-use etcd_database::kubernetes::Metadata;
 use etcd_cluster::keyspace::Difference;
+use etcd_database::kubernetes::Metadata;
 use std::collections::BTreeMap;
 
 /// The resources that workloads need, or that restrict them. Kubernetes deletes the token of a missing service account.

@@ -1,9 +1,9 @@
 //! What becomes of each key, and the lines that say so.
 
-use etcd_database::Stored;
-use etcd_errors::{Failure, Setting, grouped, refused};
 use etcd_cluster::keyspace::{Difference, shown, too_large};
+use etcd_database::Stored;
 use etcd_database::objects::Content;
+use etcd_errors::{Failure, Setting, grouped, refused};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use strum::{EnumIter, IntoEnumIterator};

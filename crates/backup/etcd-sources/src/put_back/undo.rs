@@ -6,10 +6,10 @@
 use super::Until;
 use super::report::Fate;
 use crate::selector::digest;
+use etcd_cluster::keyspace::{Difference, Live};
 use etcd_database::{Damage, Keys, read_compacted, walk_changes};
 use etcd_errors::{ErrorKind, Failure};
 use etcd_facts::changes::Changes;
-use etcd_cluster::keyspace::{Difference, Live};
 use etcd_snapshots::scratch;
 use std::collections::BTreeMap;
 use std::fs::File;

@@ -1,26 +1,11 @@
-//! Keys with their values, and how two sets of them differ. Pure.
+//! How two sets of keys differ, and keys in messages. Pure.
 
+use etcd_database::{Keys, Stored};
 use itertools::Itertools;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// How many keys a message names.
 const NAMED: usize = 5;
-
-/// What a key has.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Stored {
-    /// Its value.
-    pub value: Vec<u8>,
-    /// The revision of its creation.
-    pub create_revision: i64,
-    /// The revision of its last change.
-    pub mod_revision: i64,
-    /// Whether it ends with a lease.
-    pub has_lease: bool,
-}
-
-/// Keys with what they have.
-pub type Keys = BTreeMap<Vec<u8>, Stored>;
 
 /// A key or a value as text. What cannot be printed is escaped.
 #[must_use]
@@ -30,7 +15,7 @@ pub fn shown(bytes: &[u8]) -> String {
 }
 
 /// A few keys, for a message. None if there are none.
-pub(crate) fn named<'a>(mut keys: impl Iterator<Item = &'a [u8]>) -> Option<String> {
+pub fn named<'a>(mut keys: impl Iterator<Item = &'a [u8]>) -> Option<String> {
     let first = keys.by_ref().take(NAMED).map(shown).join(", ");
     match keys.count() {
         0 => Some(first).filter(|first| !first.is_empty()),

@@ -1,48 +1,24 @@
-//! Gives keys the state that a play asks for, or reads them.
+//! Gives keys a desired state.
 
 /// The changes that a request needs.
 mod plan;
-/// The result, and its diff.
-mod report;
-/// The options, and what they ask for.
-mod request;
 
-pub use request::Params;
-pub(crate) use request::{State, refuse_empty, refuse_rounded};
+pub use plan::{DesiredKeys, KeyPlan};
 
-use crate::keyspace::{Difference, Keys, Live, Unwritten, Writer, keys, too_large};
-use crate::block_on;
+use super::{Difference, Live, QuotaRemedy, Unwritten, Writer, keys, too_large};
+use etcd_database::Keys;
 use etcd_errors::{Failure, refused};
-use etcd_facts::{Context, Outcome};
-use request::Request;
-
-/// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let request = Request::new(&params)?;
-    block_on(Box::pin(async {
-        let live = Live::connect(&params.connection).await?;
-        let now = match request.whole {
-            Some(prefix) => live.read(prefix.as_bytes(), 0).await?,
-            None => live.read_each(&Vec::from_iter(request.named.keys().map(Vec::as_slice)), 0).await?,
-        };
-        if params.state == State::Read {
-            return report::entries(&params, &now, context.is_lookup);
-        }
-        let plan = plan::plan(&params, &request, &now)?;
-        let written = Box::pin(write(&live, &plan.changes, params.create_only, context.check_mode)).await?;
-        Ok(report::outcome(&params, &written, &plan.leased))
-    }))
-}
 
 /// Returns the changes that this call has made. Another client, such as the same task on another host, may have made the others.
-pub(crate) async fn write<'a>(
+pub async fn write<'a>(
     live: &Live,
     changes: &'a [Difference<'a>],
     any_value: bool,
     check_mode: bool,
+    remedy: QuotaRemedy,
 ) -> Result<Vec<&'a Difference<'a>>, Failure> {
     let all = Vec::from_iter(changes);
-    let writer = Box::pin(Writer::check(live, &all, 0, None)).await?;
+    let writer = Box::pin(Writer::check(live, &all, 0, None, remedy)).await?;
     let (mut left, mut others) = (Box::pin(writer.predict()).await?, "no key was written");
     let writes = left.is_empty() && !check_mode;
     if writes {

@@ -1,16 +1,18 @@
 //! A running cluster: its members, their limits, and its keys, page by page.
 
-use crate::keyspace::keys::{Keys, Stored, named};
-use crate::keyspace::write::{OPERATIONS, is_too_large};
-use etcd_client::{Client, GetOptions, GetResponse, KeyValue, ResponseHeader, Txn, TxnOp, TxnOpResponse};
 use crate::client::MemberClient;
 use crate::connection::{Connection, Session};
+use crate::keyspace::keys::named;
 use crate::quota::Quotas;
 use crate::view::{self, ClusterView};
+use etcd_client::{Client, GetOptions, GetResponse, KeyValue, ResponseHeader, Txn, TxnOp, TxnOpResponse};
+use etcd_database::{Keys, Stored};
 use etcd_errors::{ErrorKind, Failure, Invocation, refused};
 use std::time::Duration;
 use tokio::time::Instant;
 
+/// etcd's default allows 128 operations in a transaction.
+pub(crate) const OPERATIONS: usize = 100;
 /// The keys of a page. Their number grows while a page has few bytes.
 const PAGE: i64 = 500;
 const LONGEST_PAGE: i64 = 4000;
@@ -70,7 +72,7 @@ impl Live {
         self.client().quota().await.ok().filter(|quota| *quota > 0).unwrap_or(u64::MAX)
     }
 
-    /// That of the connected member. Some releases give their status only to root.
+    /// The size of the connected member's database. Some releases give their status only to root.
     pub(crate) async fn database_size(&self) -> Result<u64, Failure> {
         match view::status(&self.client()).await {
             Err(failure) if failure.kind == ErrorKind::Auth => self.client().database_size().await,
@@ -94,7 +96,7 @@ impl Live {
         Ok(keys)
     }
 
-    /// The same without keeping them.
+    /// Passes on each key with the prefix at one revision, without keeping it.
     pub async fn visit(
         &self,
         prefix: &[u8],
@@ -216,4 +218,8 @@ fn entry(found: &KeyValue) -> (Vec<u8>, Stored) {
         has_lease: found.lease() != 0,
     };
     (found.key().to_vec(), stored)
+}
+
+pub(crate) fn is_too_large(message: &str) -> bool {
+    ["request is too large", "too many operations", "larger than max"].iter().any(|part| message.contains(part))
 }

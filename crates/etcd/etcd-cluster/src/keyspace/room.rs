@@ -21,6 +21,9 @@ const COPIED_ROWS: u64 = 10;
 const RESERVE: u64 = 64 << 10;
 const MEBIBYTE: u64 = 1 << 20;
 
+/// Says how the members get a raised quota, with the command if a run does it. That depends on who runs them, so the caller finds it out.
+pub type QuotaRemedy = fn() -> (String, Option<Command>);
+
 /// By how many bytes a database grows at most.
 pub(crate) fn growth(changes: &[&Difference<'_>]) -> u64 {
     let rows = changes.iter().map(|change| ROW + change.size() as u64);
@@ -36,7 +39,13 @@ fn share_of_pages(row: u64) -> u64 {
 }
 
 /// Refuses to write that many bytes. `revision` is the source of the keys, if that is the cluster's own history.
-pub(crate) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision: Option<i64>) -> Option<Refusal> {
+pub(crate) fn refusal(
+    view: &ClusterView,
+    quotas: &Quotas,
+    growth: u64,
+    revision: Option<i64>,
+    remedy: QuotaRemedy,
+) -> Option<Refusal> {
     let subject = hex(view.id);
     let is_command_line = etcd_errors::Invocation::current().program.is_some();
     if let Some(corruption) = view.corruption() {
@@ -63,11 +72,8 @@ pub(crate) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision
                 "the cluster has the alarm NOSPACE, and accepts no writes, although it has room for the keys: end it with {disarm}{keep}")
         });
     };
-    let (apply, command) = if is_command_line {
-        ("restart the members with it, one by one".into(), None)
-    } else {
-        etcd_host::supervisor::applying_quota()
-    };
+    let (apply, command) =
+        if is_command_line { ("restart the members with it, one by one".into(), None) } else { remedy() };
     let refused = refusal!(NoRoomForKeys, subject;
         "the keys take up to {growth} bytes, and the database of {} has {size} of its quota of {quota}, beyond which the cluster rejects \
          the writes of all clients{keep}: raise {} to {enough} or more, and {apply}",
@@ -112,7 +118,11 @@ mod tests {
             endpoint: String::new(),
         };
         let quotas = Quotas { running: [(1, 0), (2, 20_000_000)].into(), configured: 1 << 30 };
-        refusal(&view, &quotas, 12_000_000, Some(31)).map(String::from).unwrap_or_default()
+        let remedy = || {
+            let command = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
+            (format!("apply it with {command}"), Some(command))
+        };
+        refusal(&view, &quotas, 12_000_000, Some(31), remedy).map(String::from).unwrap_or_default()
     }
 
     #[test]

@@ -3,18 +3,17 @@
 //! Members do not report `max-txn-ops` and `max-request-bytes`, so a rejected transaction is halved. None is nested, because older releases
 //! check neither their quota nor their alarm for those.
 
-use crate::keyspace::cluster::Live;
-use crate::keyspace::keys::{Difference, named, shown};
-use crate::keyspace::room;
-use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
 use crate::claim::PREFIX;
 use crate::client::MemberClient;
+use crate::keyspace::keys::{Difference, named, shown};
+use crate::keyspace::live::{Live, OPERATIONS, is_too_large};
+use crate::keyspace::room::{self, QuotaRemedy};
 use crate::view::ClusterView;
+use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
 use etcd_errors::{Failure, Findings, Playbook, listed, refused};
 use std::collections::BTreeMap;
 
-/// etcd's defaults allow 128 operations in a transaction, and 1.5 MiB in a request.
-pub(crate) const OPERATIONS: usize = 100;
+/// etcd's default allows 1.5 MiB in a request.
 const BYTES: usize = 512 << 10;
 /// What etcd adds to each put when it checks the quota.
 const PUT_COST: usize = 256;
@@ -60,6 +59,7 @@ impl<'a> Writer<'a> {
         all: &'a [&'a Difference<'a>],
         configured: u64,
         revision: Option<i64>,
+        remedy: QuotaRemedy,
     ) -> Result<Self, Failure> {
         if all.iter().all(|change| change.then.is_none()) {
             return Ok(Self { live, all, view: None, quota: u64::MAX });
@@ -67,7 +67,7 @@ impl<'a> Writer<'a> {
         let (growth, limits) = (room::growth(all), live.limits(configured).await?);
         let mut quota = None;
         if let Some((view, quotas)) = &limits {
-            let problems = room::refusal(view, quotas, growth, revision).into_iter().collect();
+            let problems = room::refusal(view, quotas, growth, revision, remedy).into_iter().collect();
             Findings { problems, ..Findings::default() }.report()?;
             quota = quotas.sizes(view).map(|(_, _, quota)| quota).min();
         }
@@ -212,10 +212,6 @@ fn interrupted(failure: Failure, written: usize, all: usize) -> Failure {
     let msg =
         format!("{failure}; {written} of {all} keys were written before, and the same command goes on with the rest");
     Failure { msg, ..failure }.with("changed", written > 0)
-}
-
-pub(crate) fn is_too_large(message: &str) -> bool {
-    ["request is too large", "too many operations", "larger than max"].iter().any(|part| message.contains(part))
 }
 
 fn mod_revision(found: Option<&KeyValue>) -> i64 {

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use serde_json::json;
 use test_case::test_case;
 
-const DEPLOYMENT: &[u8] = include_bytes!("../../etcd-database/testdata/kubernetes-1.34/deployment");
+const DEPLOYMENT: &[u8] = include_bytes!("../../testdata/kubernetes-1.34/deployment");
 
 fn field(number: u8, content: &[u8]) -> Vec<u8> {
     let mut encoded = Vec::new();

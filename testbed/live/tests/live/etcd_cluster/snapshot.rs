@@ -3,7 +3,8 @@
 use etcd_client::{Certificate, Client, ConnectOptions, Identity, TlsOptions};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_cluster::snapshot::{Patience, SEAL_LENGTH, Seal, Sink, Streamed, stream};
+use etcd_cluster::snapshot::{Patience, Sink, Streamed, stream};
+use etcd_database::{SEAL_LENGTH, Seal};
 use etcd_errors::{ErrorKind, Failure};
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::json;
