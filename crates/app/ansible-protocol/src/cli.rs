@@ -2,8 +2,7 @@
 //! `quorum-etcd MODULE -`, with the arguments on standard input. Users can do both.
 
 use crate::task::{self, Prepare};
-use crate::{Entry, doc, read_arguments};
-use crate::{failure_result, success_result};
+use crate::{Entry, doc, failure_result, log, read_arguments, success_result};
 use clap::error::ErrorKind as Usage;
 use clap::{Arg, Command, value_parser};
 use etcd_errors::{Failure, Fault, Masker};
@@ -151,6 +150,11 @@ fn run(entry: &Entry, given: Object) -> Result<Object, Failure> {
         let hidden = |name: &str| entry.spec.all_options().any(|option| option.hidden && option.name == name);
         arguments.options.clone().into_iter().filter(|(name, _)| !hidden(name)).collect::<Object>()
     });
+    let is_logged = context.verbosity >= log::MIN_VERBOSITY && !context.is_lookup;
+    if is_logged {
+        log::collect();
+    }
+
     let outcome = (entry.call)(arguments.options, &context);
     if context.is_lookup && outcome.is_ok() {
         // Its values become variables and are not printed. One that contains the password must stay as it is.
@@ -159,6 +163,9 @@ fn run(entry: &Entry, given: Object) -> Result<Object, Failure> {
     let mut object = outcome.map_or_else(failure_result, |outcome| success_result(outcome, context.diff));
     if let Some(options) = invocation {
         object.insert("invocation".into(), serde_json::json!({ "module_args": options }));
+    }
+    if is_logged {
+        object.insert("trace".into(), log::lines().into());
     }
     Ok(object)
 }

@@ -15,6 +15,8 @@ mod cli;
 mod coerce;
 /// Documentation for users.
 pub mod doc;
+/// The log in the result of a module.
+mod log;
 /// Converts checked options to typed parameters.
 mod params;
 /// What a module would change.

@@ -13,19 +13,19 @@ mod source;
 /// Where backups and recordings go.
 mod target;
 
+use crate::remedies::Call;
 pub(crate) use bucket::BucketFlags;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, Command};
 pub(crate) use cluster::ClusterFlags;
 use etcd_cluster::connection::Connection;
-use etcd_errors::Program;
 pub(crate) use keys::{KeyFlags, key_name};
 pub(crate) use moment::{Moment, duration};
 pub(crate) use source::{At, Side, SourceFlags};
 pub(crate) use target::TargetFlags;
 
 /// The call, as far as a suggested one repeats it. The environment repeats itself.
-pub(crate) fn repeated(name: String, matches: &ArgMatches, host: Option<&Connection>) -> Program {
+pub(crate) fn repeated(name: String, matches: &ArgMatches, host: Option<&Connection>) -> Call {
     let matches = matches.subcommand().map_or(matches, |(_, own)| own);
     let mut cluster = given::<ClusterFlags>(matches);
     cluster.retain(|(flag, _)| flag != "--password" && flag != "--auth-jwt-token");
@@ -38,7 +38,7 @@ pub(crate) fn repeated(name: String, matches: &ArgMatches, host: Option<&Connect
     let implied = implied(host.filter(|_| is_open("endpoints"))).into_iter().filter(|(id, _)| is_open(id));
     let implied = implied.map(|(id, value)| (format!("--{}", id.replace('_', "-")), Some(value)));
     let etcdctl = cluster.iter().cloned().chain(implied).collect();
-    Program { name, cluster, source: given::<SourceFlags>(matches), etcdctl }
+    Call { name, cluster, source: given::<SourceFlags>(matches), etcdctl }
 }
 
 /// What etcdctl has to be told, by the names of the flags. Its own limit of 5 seconds is too short for a defragmentation.

@@ -14,6 +14,8 @@ mod host;
 mod origin;
 /// Standard output, and standard error.
 mod output;
+/// Words the remedies of the libraries as flags and calls.
+mod remedies;
 /// How a snapshot becomes a cluster again.
 mod restoring;
 /// What a command works with.
@@ -30,6 +32,7 @@ use output::{Format, Stop};
 use run::Run;
 use std::ffi::OsString;
 use std::process::ExitCode;
+use std::sync::Arc;
 
 const NAME: &str = "quorum-etcd";
 
@@ -64,6 +67,9 @@ struct Arguments {
         display_order = 90
     )]
     output: Format,
+    /// Shows each request, command and decision on standard error
+    #[arg(short, long, global = true, display_order = 91)]
+    verbose: bool,
     #[command(flatten)]
     cluster: ClusterFlags,
 }
@@ -76,11 +82,14 @@ pub fn main(words: impl Iterator<Item = OsString>, modules: &'static [Entry]) ->
         Ok(parsed) => parsed,
         Err(error) => return usage(&error, &words),
     };
+    if arguments.verbose {
+        etcd_os::log::start(std::io::stderr);
+    }
 
     let name = words.first().map_or_else(|| NAME.to_owned(), |name| name.to_string_lossy().into_owned());
     let host = host::Host::find();
     let program = flags::repeated(name, &matches, host.as_ref().map(|host| &host.connection));
-    Invocation { program: Some(program), ..Invocation::unknown() }.set();
+    Invocation { program: Some(Arc::new(program)), ..Invocation::unknown() }.set();
 
     let run = Run::new(arguments.cluster, arguments.output, host);
     let result = arguments.command.run(&run, modules).and_then(|code| match run.output.flush() {

@@ -37,7 +37,7 @@ impl Run {
 
     /// What follows the message of a failure.
     pub(crate) fn advice(&self, failure: &Failure) -> &'static str {
-        let is_damaged = self.data_dir.get().is_some() && failure.code == Some(Code::InvalidSnapshot.to_string());
+        let is_damaged = self.data_dir.get().is_some() && failure.code == Some(Code::InvalidSnapshot);
         if is_damaged { "; the command salvage makes a snapshot of what is left" } else { self.scratch.advice(failure) }
     }
 

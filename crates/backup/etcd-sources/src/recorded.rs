@@ -204,7 +204,7 @@ impl Source for Recorded<'_> {
 
 /// Adds the next steps to a refusal of the files of a timeline.
 fn advised(failure: Failure, first: &str) -> Failure {
-    if ![Code::InvalidSegment, Code::RecordingDiffers].iter().any(|code| failure.code == Some(code.to_string())) {
+    if ![Code::InvalidSegment, Code::RecordingDiffers].iter().any(|code| failure.code == Some(*code)) {
         return failure;
     }
     let list = Playbook::Backup.run().tag("etcd_list");

@@ -190,7 +190,7 @@ impl Command {
     /// The command line, which can be pasted into a shell; or the options for the user's own task.
     #[must_use]
     pub fn render(&self, invocation: &Invocation) -> String {
-        if let Some(line) = invocation.program.as_ref().and_then(|program| program.render(self)) {
+        if let Some(line) = invocation.program.as_ref().and_then(|program| program.command(self)) {
             return line;
         }
         if let Some(options) = self.as_options(invocation) {

@@ -1,5 +1,6 @@
 //! Why an operation has failed.
 
+use crate::Code;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -71,7 +72,7 @@ pub struct Failure {
     /// The message.
     pub msg: String,
     /// The code of its first refusal.
-    pub code: Option<String>,
+    pub code: Option<Code>,
     /// Its problems alone, if the message also speaks of the run.
     pub cause: Option<String>,
     /// Further values of the result, such as the observed members.

@@ -1,10 +1,11 @@
 //! How the user has started the run, which decides how a suggested command or setting is written.
 
-use crate::Program;
+use crate::{Command, Setting};
 use serde::Deserialize;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
+use std::fmt::Debug;
+use std::sync::{Arc, OnceLock};
 
 /// A process serves one task, so all its messages are for one invocation.
 static CURRENT: OnceLock<Invocation> = OnceLock::new();
@@ -17,6 +18,18 @@ thread_local! {
 /// What `-l` needs to select this cluster, or these hosts.
 pub(crate) fn pattern(name: String) -> String {
     UNGROUPED.with_borrow(|clusters| clusters.get(&name).cloned()).unwrap_or(name)
+}
+
+/// How a program other than Ansible words remedies for its users.
+pub trait Wording: Debug + Send + Sync {
+    /// The call that does what this command does. `None` if only a playbook can do it.
+    fn command(&self, command: &Command) -> Option<String>;
+
+    /// What the user sets instead of this variable. `None` if the program has nothing for it.
+    fn setting(&self, setting: Setting) -> Option<&'static str>;
+
+    /// A call of etcdctl with these words, for the same cluster.
+    fn etcdctl(&self, words: &str) -> String;
 }
 
 /// By default, a run in a checkout with the inventory of `ansible.cfg`.
@@ -54,9 +67,9 @@ pub struct Invocation {
     /// The options of the module, for a task on which the variables of the roles have no effect. Otherwise none.
     #[serde(skip)]
     pub options: Vec<&'static str>,
-    /// How the user has called `quorum-etcd`, if that is what runs.
+    /// The words of the command line, if that is what runs.
     #[serde(skip)]
-    pub program: Option<Program>,
+    pub program: Option<Arc<dyn Wording>>,
 }
 
 impl Invocation {
@@ -64,6 +77,12 @@ impl Invocation {
     #[must_use]
     pub fn unknown() -> Self {
         Self { installed: true, ..Self::default() }
+    }
+
+    /// A call of etcdctl with these words, and with the flags that reach the cluster if they are known.
+    #[must_use]
+    pub fn etcdctl(&self, words: &str) -> String {
+        self.program.as_ref().map_or_else(|| format!("etcdctl {words}"), |program| program.etcdctl(words))
     }
 
     /// Makes it that of this process. Only the first call before any message counts.

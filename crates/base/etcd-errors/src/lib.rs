@@ -14,8 +14,6 @@ mod invocation;
 mod listing;
 /// Masks secrets in output.
 mod mask;
-/// Commands and settings for the command line.
-mod program;
 /// What a run has changed before a refusal.
 mod progress;
 /// Refusals as values, and their report.
@@ -29,10 +27,9 @@ pub use code::Code;
 pub use command::{Command, Manual, Playbook, quoted};
 pub use failure::{ErrorKind, Failure, Fault};
 pub use force::Force;
-pub use invocation::Invocation;
+pub use invocation::{Invocation, Wording};
 pub use listing::{grouped, listed};
 pub use mask::Masker;
-pub use program::Program;
 pub use progress::Progress;
 pub use refusal::{Findings, Refusal, Work};
 pub use setting::Setting;

@@ -115,7 +115,7 @@ impl Refusal {
 impl From<Refusal> for Failure {
     fn from(refusal: Refusal) -> Self {
         let (kind, msg) = (refusal.code.kind(), refusal.to_string());
-        let code = Some(refusal.code.to_string());
+        let code = Some(refusal.code);
         Self { kind, msg, code, cause: None, details: Box::default(), warnings: Vec::new() }.with("refusals", [refusal])
     }
 }
@@ -183,7 +183,7 @@ impl Findings {
             Some(progress) => format!("{intro}{problems}{end} {progress}"),
             None => problems,
         };
-        let code = self.problems.first().map(|first| first.code.to_string());
+        let code = self.problems.first().map(|first| first.code);
         let failure =
             Failure { kind, msg, code, cause: None, details: Box::default(), warnings: self.warnings.clone() };
         Err(failure.with_problems(Refusal::messages(&self.problems)).with("refusals", &self.problems))

@@ -1,11 +1,11 @@
 //! What a message asks the user to set: a variable of the roles, the option of its module in a task outside of them, or a
 //! flag of the command line.
 
-use crate::{Force, Invocation, program};
+use crate::{Force, Invocation};
 use std::fmt::{self, Display, Formatter};
 
 /// An option, and the words for a module that has it.
-type Wording = (&'static str, &'static str);
+type OptionWords = (&'static str, &'static str);
 
 macro_rules! settings {
     ($($name:ident: $variable:literal, $options:expr;)*) => {
@@ -17,7 +17,13 @@ macro_rules! settings {
 
         impl Setting {
             /// The words for the roles and those for modules, in the order of the variants. The first option that fits counts.
-            pub const WORDS: &[(&str, &[Wording])] = &[$(($variable, &$options),)*];
+            pub const WORDS: &[(&str, &[OptionWords])] = &[$(($variable, &$options),)*];
+
+            /// The first setting that this variable of the roles stands for.
+            #[must_use]
+            pub fn of_variable(variable: &str) -> Option<Self> {
+                [$(Self::$name,)*].into_iter().find(|setting| Self::WORDS[*setting as usize].0 == variable)
+            }
         }
     };
 }
@@ -67,7 +73,7 @@ settings! {
     BackupTimeout: "etcd_backup_timeout", [];
 }
 
-const fn option(name: &'static str) -> Wording {
+const fn option(name: &'static str) -> OptionWords {
     (name, name)
 }
 
@@ -76,7 +82,7 @@ impl Setting {
     #[must_use]
     pub fn render(self, invocation: &Invocation) -> &'static str {
         let (variable, options) = Self::WORDS[self as usize];
-        let flag = invocation.program.as_ref().and_then(|_| program::flag(variable));
+        let flag = invocation.program.as_ref().and_then(|program| program.setting(self));
         flag.or_else(|| choose(options, invocation)).unwrap_or(variable)
     }
 }
@@ -107,6 +113,6 @@ pub(crate) fn for_force(force: Force, invocation: &Invocation) -> Option<String>
     choose(&[wording], invocation).map(String::from)
 }
 
-fn choose(options: &[Wording], invocation: &Invocation) -> Option<&'static str> {
+fn choose(options: &[OptionWords], invocation: &Invocation) -> Option<&'static str> {
     options.iter().find(|(option, _)| invocation.options.contains(option)).map(|(_, words)| *words)
 }

@@ -116,7 +116,7 @@ pub enum Difference {
         /// The reason, and the next step.
         cause: String,
         /// The code of the host's refusal. `None` for other failures.
-        code: Option<String>,
+        code: Option<etcd_errors::Code>,
         /// The missing file, if the values of another member would do.
         lost: Option<PathBuf>,
     },

@@ -26,7 +26,7 @@ pub fn none(endpoint: &str, what: &str) -> Failure {
 /// Whether it is that error.
 #[must_use]
 pub fn is_none(failure: &Failure) -> bool {
-    failure.code == Some(Code::LoginRejected.to_string())
+    failure.code == Some(Code::LoginRejected)
 }
 
 /// Returns a message if the password is longer than etcd accepts.

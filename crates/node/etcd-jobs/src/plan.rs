@@ -52,7 +52,7 @@ fn blocked(failure: Failure, jobs: &Jobs, job: Job) -> Difference {
     let valid = jobs.desired.iter().find(|desired| desired.job == job && desired.invalid.is_none());
     let installed = Installed::read();
     // The settings of another member may show that the destination is not new.
-    let is_unproven = failure.code == Some(Code::UnencryptedCopies.to_string()) && installed.settings(job).is_none();
+    let is_unproven = failure.code == Some(Code::UnencryptedCopies) && installed.settings(job).is_none();
     let lost = valid.and_then(|desired| lost(desired, &installed)).or_else(|| is_unproven.then(|| job.settings_file()));
     // A mask stays.
     let lost = lost.filter(|file| !file.is_symlink());

@@ -10,6 +10,8 @@ pub mod exposition;
 pub mod files;
 /// The rules that keep secrets out of git.
 pub mod git;
+/// The log of requests, commands and decisions.
+pub mod log;
 /// Mount points.
 pub mod mounts;
 /// Syncs a large file while it is written.

@@ -2,6 +2,7 @@
 //!
 //! The `PATH`, the locale and the time zone of the caller are not used: they differ between root, sudo and systemd.
 
+use crate::log::Logged;
 pub use etcd_errors::quoted;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -47,7 +48,7 @@ pub fn command(program: &str) -> Command {
 ///
 /// Fails if it cannot be started.
 pub fn run(command: &mut Command) -> std::io::Result<Result<String, String>> {
-    let output = command.output()?;
+    let output = command.logged().output()?;
     let [stdout, stderr] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
     Ok(if output.status.success() { Ok(stdout.into_owned()) } else { Err(stderr.trim().to_owned()) })
 }

@@ -149,7 +149,7 @@ pub(crate) fn differs(observed: &Observed, job: Job) -> bool {
 /// The host's refusal of a destination for unencrypted copies, if the difference is that.
 pub(crate) fn exposure(difference: &Difference) -> Option<&str> {
     let Difference::Blocked { cause, code, .. } = difference else { return None };
-    (*code == Some(Code::UnencryptedCopies.to_string())).then_some(cause)
+    (*code == Some(Code::UnencryptedCopies)).then_some(cause)
 }
 
 /// Whether the plan warns of a difference that the run leaves. If the host has other changes, their step reports a blocked job.

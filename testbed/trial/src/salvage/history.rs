@@ -101,7 +101,7 @@ impl History {
         let target = dir.path().join("salvaged.db");
         match self.write(version, dir.path())?.write(&target) {
             Ok(report) => self.judge(&report, &target).with_context(|| format!("the report: {report}")),
-            Err(failure) if failure.code == Some(Code::NoData.to_string()) => Ok("without data"),
+            Err(failure) if failure.code == Some(Code::NoData) => Ok("without data"),
             Err(failure) => anyhow::bail!("the salvage has failed: {}", failure.msg),
         }
     }

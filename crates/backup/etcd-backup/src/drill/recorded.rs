@@ -84,7 +84,7 @@ fn is_young(config: &Config, timeline: &Timeline) -> bool {
 
 fn is_of_files(failure: &Failure) -> bool {
     let codes = [Code::InvalidSegment, Code::InvalidSnapshot, Code::RecordingDiffers];
-    codes.iter().any(|code| failure.code == Some(code.to_string()))
+    codes.iter().any(|code| failure.code == Some(*code))
 }
 
 fn damaged(config: &Config, timeline: &Timeline, faults: &[Failure]) -> Failure {

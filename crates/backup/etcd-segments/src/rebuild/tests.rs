@@ -141,7 +141,7 @@ fn another_hash_is_refused_with_a_revision_that_works() {
         place.add_puts(BASE, 404, &hashes);
         place.add_puts(404, 406, &[Record::Hash { revision: 406, compacted: -1, hash: 7 }]);
         let failure = place.rebuild(Target::Revision(405)).unwrap_err();
-        assert_eq!(failure.code.as_deref(), Some("recording_differs"));
+        assert_eq!(failure.code, Some(etcd_errors::Code::RecordingDiffers));
         assert!(failure.msg.ends_with(&format!("the last proved revision before it is {proved}")), "{failure}");
         assert_eq!(place.rebuild(Target::Revision(proved)).unwrap().revision, proved);
     }

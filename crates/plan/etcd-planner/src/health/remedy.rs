@@ -71,7 +71,7 @@ pub(super) fn usage() -> Command {
 
 /// A call of etcdctl for the same cluster.
 pub(super) fn etcdctl(words: &str) -> String {
-    Invocation::current().program.as_ref().map_or_else(|| format!("etcdctl {words}"), |program| program.etcdctl(words))
+    Invocation::current().etcdctl(words)
 }
 
 /// The steps for a cluster without a leader. None of them needs a quorum, as `etcdctl member remove` and a login would.

@@ -69,18 +69,20 @@ fn effect(remedy: Remedy, database: &Breakdown) -> String {
 }
 
 fn by_hand(remedy: Remedy, database: &Breakdown) -> String {
-    let program = Invocation::current().program.clone().unwrap_or_default();
     let compact = format!("compact {} --physical", database.revision);
     let steps = [
         (!matches!(remedy, Remedy::Defragment)).then_some(compact.as_str()),
         Some("defrag"),
         database.nospace.then_some("alarm disarm"),
     ];
-    let steps = steps.into_iter().flatten().map(|words| program.etcdctl(words)).join(" && ");
+    let steps = steps.into_iter().flatten().map(|words| Invocation::current().etcdctl(words)).join(" && ");
 
     let first = match remedy {
         _ if database.quota.is_some_and(|quota| database.size < quota / 100 * FULL) => {
-            return format!("the quota has room again, so end the alarm with {}", program.etcdctl("alarm disarm"));
+            return format!(
+                "the quota has room again, so end the alarm with {}",
+                Invocation::current().etcdctl("alarm disarm")
+            );
         }
         Remedy::Defragment => "",
         Remedy::Compact => "put back first what you need of the history, which a compaction deletes; then, ",

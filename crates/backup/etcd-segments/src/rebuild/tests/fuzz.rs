@@ -193,7 +193,7 @@ prop_assert!(fits, "{:?}", rebuilt);
                 prop_assert!(copy(&seal(&frames)).is_ok() || !rebuilt.warnings.is_empty());
             }
             Err(failure) => {
-                let differs = failure.code.as_deref() == Some("recording_differs");
+                let differs = failure.code == Some(etcd_errors::Code::RecordingDiffers);
                 prop_assert!(differs || failure.msg.contains(&name), "{}", failure);
             }
         }

@@ -1,73 +1,35 @@
 //! Commands and settings as a user of `quorum-etcd` writes them. What only a playbook can do stays a command of Ansible.
 
-use crate::{Command, Force, Playbook, quoted};
+use etcd_errors::{Command, Force, Playbook, Setting, Wording, quoted};
 use serde_json::Value;
-
-/// What takes the place of a variable.
-const FLAGS: &[(&str, &str)] = &[
-    ("ca_cert", "--cacert"),
-    ("client_cert and client_key", "--cert and --key"),
-    ("etcd_backup_copy_to", "--to"),
-    ("etcd_backup_credentials", "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"),
-    ("etcd_backup_dir", "--dir"),
-    ("etcd_backup_identity", "--identity"),
-    ("etcd_backup_max_size", "--max-size"),
-    ("etcd_backup_timeout", "--command-timeout"),
-    ("etcd_client_cert_file and etcd_client_key_file", "--cert and --key"),
-    ("etcd_cluster", "--cluster"),
-    ("etcd_history_limit", "--limit"),
-    ("etcd_history_since", "--since"),
-    ("etcd_history_until", "--until"),
-    ("etcd_quota_backend_bytes", "etcd's --quota-backend-bytes"),
-    ("etcd_restore_delete", "--delete"),
-    ("etcd_restore_namespace", "--namespace"),
-    ("etcd_restore_object", "--object"),
-    ("etcd_restore_overwrite", "--overwrite"),
-    ("etcd_restore_prefix", "PREFIX"),
-    ("etcd_restore_revision", "--at"),
-    ("etcd_restore_time", "--at"),
-    ("etcd_restore_timeline", "--timeline"),
-    ("etcd_restore_until", "--until"),
-    ("etcd_root_password", "--user"),
-    ("etcd_snapshot", "--from"),
-    ("etcd_snapshot_cluster_id", "--cluster-id"),
-    ("etcd_timeout", "--command-timeout"),
-    ("etcd_tls", "--cacert, and the scheme in --endpoints"),
-    ("etcd_usage_dir", "TMPDIR"),
-    ("fingerprint", "--fingerprint"),
-    ("instance_credentials: true", "--s3-option instance_credentials=true"),
-];
 
 /// A flag, and its value if it has one.
 type Flag = (String, Option<String>);
 
 /// A call of `quorum-etcd`, as far as a suggested one repeats it.
-#[derive(Clone, Debug, Default)]
-pub struct Program {
+#[derive(Debug)]
+pub(crate) struct Call {
     /// The name or the path by which it was started.
-    pub name: String,
+    pub(crate) name: String,
     /// The flags that reach the cluster, without a password.
-    pub cluster: Vec<Flag>,
-    /// Those that choose the source, without its moment.
-    pub source: Vec<Flag>,
-    /// Those with which etcdctl reaches the same cluster. It finds no certificates by itself.
-    pub etcdctl: Vec<Flag>,
+    pub(crate) cluster: Vec<Flag>,
+    /// The flags that choose the source, without its moment.
+    pub(crate) source: Vec<Flag>,
+    /// The flags with which etcdctl reaches the same cluster. It finds no certificates by itself.
+    pub(crate) etcdctl: Vec<Flag>,
 }
 
-pub(crate) fn flag(variable: &str) -> Option<&'static str> {
-    FLAGS.iter().find(|(name, _)| *name == variable).map(|(_, flag)| *flag)
-}
+impl Wording for Call {
+    fn setting(&self, setting: Setting) -> Option<&'static str> {
+        flag_of_setting(setting)
+    }
 
-impl Program {
-    /// A call of etcdctl for the same cluster.
-    #[must_use]
-    pub fn etcdctl(&self, words: &str) -> String {
+    fn etcdctl(&self, words: &str) -> String {
         let flags = self.etcdctl.iter().flat_map(written);
         Vec::from_iter(["etcdctl", words].map(String::from).into_iter().chain(flags)).join(" ")
     }
 
-    /// `None` if only a playbook can do it.
-    pub(crate) fn render(&self, command: &Command) -> Option<String> {
+    fn command(&self, command: &Command) -> Option<String> {
         let (subcommand, repeated) = match (command.playbook, command.tags.join(",").as_str()) {
             (None, "") if command.member.is_none() => (None, Vec::new()),
             (Some(Playbook::Backup), "etcd_list") => (Some("backups"), self.source.clone()),
@@ -92,6 +54,46 @@ impl Program {
         }
         words.splice(..0, subcommand.map(|subcommand| format!("{} {subcommand}", quoted(&self.name))));
         Some(words.join(" "))
+    }
+}
+
+fn flag_of_setting(setting: Setting) -> Option<&'static str> {
+    Some(match setting {
+        Setting::BackupDir => "--dir",
+        Setting::BackupTimeout | Setting::Timeout => "--command-timeout",
+        Setting::CaCert => "--cacert",
+        Setting::ClientCertificate | Setting::ClientFiles => "--cert and --key",
+        Setting::Cluster => "--cluster",
+        Setting::ClusterId => "--cluster-id",
+        Setting::CopyTo => "--to",
+        Setting::Credentials => "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+        Setting::Delete => "--delete",
+        Setting::HistoryLimit => "--limit",
+        Setting::Identity => "--identity",
+        Setting::InstanceCredentials => "--s3-option instance_credentials=true",
+        Setting::Login | Setting::RootPassword => "--user",
+        Setting::MaxSize => "--max-size",
+        Setting::Namespace => "--namespace",
+        Setting::Overwrite => "--overwrite",
+        Setting::Quota => "etcd's --quota-backend-bytes",
+        Setting::RestorePrefix => "PREFIX",
+        Setting::Revision | Setting::Time => "--at",
+        Setting::Since => "--since",
+        Setting::Snapshot => "--from",
+        Setting::Timeline => "--timeline",
+        Setting::Tls => "--cacert, and the scheme in --endpoints",
+        Setting::UndoUntil | Setting::Until => "--until",
+        Setting::UsageDir => "TMPDIR",
+        _ => return None,
+    })
+}
+
+/// The flag that sets what this variable of a suggested command sets.
+fn flag(variable: &str) -> Option<&'static str> {
+    match variable {
+        "etcd_restore_object" => Some("--object"),
+        "fingerprint" => Some("--fingerprint"),
+        _ => flag_of_setting(Setting::of_variable(variable)?),
     }
 }
 
@@ -128,13 +130,14 @@ fn written((name, value): &Flag) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Invocation, Setting};
+    use etcd_errors::Invocation;
+    use std::sync::Arc;
 
     fn invocation() -> Invocation {
         let [cluster, source] = [("--endpoints", "a:1"), ("--from", "my backups")]
             .map(|(name, value)| vec![(name.into(), Some(value.into()))]);
         Invocation {
-            program: Some(Program { name: "./qe".into(), etcdctl: cluster.clone(), cluster, source }),
+            program: Some(Arc::new(Call { name: "./qe".into(), etcdctl: cluster.clone(), cluster, source })),
             ..Invocation::unknown()
         }
     }
