@@ -5,7 +5,7 @@ ETCD ?= package
 SHELL := /bin/bash
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 
-.PHONY: help tools stage demo demo-down test lint gates unit journeys check scenarios artifact test-all bench campaign dist sign release changelog clean
+.PHONY: help tools stage demo demo-down test lint gates unit journeys artifact test-all bench campaign dist sign release changelog clean
 
 help:  ## this list
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 12
@@ -47,10 +47,6 @@ unit: tools  ## the Rust tests: those of cargo test, and the live ones with real
 
 journeys: stage  ## the playbooks on real systemd hosts
 	@molecule/run
-
-# Other names of these targets.
-check: lint
-scenarios: journeys
 
 artifact: stage  ## what users install: tarball and git URL on real hosts, sanity, importer, signature, documentation site
 	@.ci/suite artifact

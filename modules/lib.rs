@@ -37,8 +37,6 @@ mod etcd_kv;
 mod etcd_maintenance;
 /// Members of an etcd cluster: joining, promoting, leaving.
 mod etcd_member;
-/// Installs the timer that exports a member's status to node_exporter.
-mod etcd_metrics;
 /// Configures Prometheus and VictoriaMetrics for etcd clusters.
 mod etcd_monitor;
 /// Keeps the root password of a cluster on the controller.
@@ -89,7 +87,6 @@ module!(EtcdKubernetes, etcd_kubernetes::SPEC, control_plane::Params, control_pl
 module!(EtcdKv, etcd_kv::SPEC, etcd_kv::request::Params, etcd_kv::run::run);
 module!(EtcdMaintenance, etcd_maintenance::SPEC, maintenance::Params, maintenance::run);
 module!(EtcdMember, etcd_member::SPEC, member::Params, member::run);
-module!(EtcdMetrics, etcd_metrics::SPEC, etcd_scheduled::MetricsParams, etcd_scheduled::run_metrics);
 module!(EtcdMonitor, etcd_monitor::SPEC, etcd_monitoring::Params, etcd_monitoring::run);
 module!(EtcdPassword, etcd_password::SPEC, etcd_pki::password::Params, etcd_pki::password::run);
 module!(EtcdPerf, etcd_perf::SPEC, etcd_observed::perf::Params, etcd_observed::perf::run);

@@ -56,8 +56,6 @@ plugin_routing:
       action_plugin: quorum.etcd.native
     etcd_member:
       action_plugin: quorum.etcd.native
-    etcd_metrics:
-      action_plugin: quorum.etcd.native
     etcd_monitor:
       action_plugin: quorum.etcd.native
     etcd_password:

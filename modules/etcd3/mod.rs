@@ -8,6 +8,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd3",
     version_added: "1.1.0",
+    private: false,
     summary: "Sets or deletes one key, for plays that use community.general.etcd3",
     description: &[
         "It has the options and the results of that module. For new plays, use M(quorum.etcd.etcd_kv).",

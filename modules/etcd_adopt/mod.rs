@@ -5,6 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_adopt",
     version_added: "1.0.0",
+    private: true,
     summary: "Describes etcd members, however they were installed",
     description: &[
         "Reads the arguments, the environment and the configuration file of each etcd process, and asks it for its members. Of a member that is down, it reads the unit or the manifest, and the data. Changes nothing on a host.",

@@ -4,6 +4,7 @@ use ansible_protocol::{ModuleSpec, Ret, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
+    private: false,
     summary: "Authentication, users, roles and permissions of an etcd cluster",
     description: &[
         "Manages authentication, users, roles and permissions of a cluster.",

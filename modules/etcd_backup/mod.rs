@@ -5,6 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_backup",
     version_added: "1.0.0",
+    private: true,
     summary: "Backups of an etcd cluster on a member's host: taken, restored on trial, listed",
     description: &[
         "Uses what role P(quorum.etcd.etcd_backup#role) has set up on the host: the services C(etcd-backup) and C(etcd-drill), and their configuration.",

@@ -15,6 +15,7 @@ const FACTS: &[Ret] = &[
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
+    private: false,
     summary: "Keys and certificates of etcd members, and the CA that signs them",
     description: &[include_str!("docs/description.txt")],
     check_mode: Support::Full,

@@ -10,6 +10,7 @@ const FILE_RETURNS: &[Ret] = &[
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
+    private: false,
     summary: "Configuration, unit and other files of etcd on a host, written in one step",
     description: &[include_str!("docs/description.txt")],
     check_mode: Support::Full,

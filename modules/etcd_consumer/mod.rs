@@ -5,6 +5,7 @@ use ansible_protocol::{ModuleSpec, Ret, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
+    private: true,
     summary: "Tells an application how to reach an etcd cluster",
     description: &[
         "Writes the file from which an application that uses etcd reads the endpoints of the cluster, its user and its certificate, and reloads or restarts the application if it needs that.",

@@ -6,6 +6,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_data",
     version_added: "1.0.0",
+    private: false,
     summary: "Removes or renames a member's data directory, if that is safe",
     description: &[
         "Removes or renames a member's data, if no process uses it, and if it belongs to O(member_id) and O(cluster_id), where they are set.",
@@ -16,12 +17,11 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("data_dir", Kind::Path, &["The member's data directory."]).default(Default::Str("/data/etcd")),
         Opt::new("wal_dir", Kind::Path, &["The directory of the write-ahead log, if it is not in O(data_dir)."]),
         Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
-            .choices(&["absent", "renamed", "restored", "aside", "back"])
+            .choices(&["absent", "renamed", "restored"])
             .required(),
         Opt::new("member_id", Kind::Str, &["The ID of the member, in hexadecimal. The task fails if the data belongs to another member."]),
         Opt::new("cluster_id", Kind::Str, &["The ID of the cluster, in hexadecimal. The task fails if the data belongs to another cluster."]),
-        Opt::new("rename_time", Kind::Str, &["With O(state=restored), the time in the name of the renamed data, such as V(20260102T030405Z)."])
-            .aliases(&["aside_time"]),
+        Opt::new("rename_time", Kind::Str, &["With O(state=restored), the time in the name of the renamed data, such as V(20260102T030405Z)."]),
         Opt::new("unit", Kind::Str, &["The systemd unit that must not run."]).default(Default::Str("etcd")),
         Opt::new("force", Kind::Bool, &["Continue if it is unknown to which member the data belongs. Data that is in use, or belongs to another member or cluster, is still refused."])
             .default(Default::Bool(false)),
@@ -29,7 +29,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Strs(&[])),
     ],
     fragments: &[],
-    rules: &[Rule::RequiredIf("state", "restored", &["rename_time"]), Rule::RequiredIf("state", "back", &["rename_time"])],
+    rules: &[Rule::RequiredIf("state", "restored", &["rename_time"])],
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[

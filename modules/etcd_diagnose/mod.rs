@@ -7,6 +7,7 @@ use etcd_host::running::MEMBER;
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_diagnose",
     version_added: "1.0.0",
+    private: true,
     summary: "Collects what is needed to find out why an etcd cluster has problems",
     description: &[include_str!("docs/description.txt")],
     options: &[

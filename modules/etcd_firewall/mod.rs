@@ -5,6 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_firewall",
     version_added: "1.1.0",
+    private: true,
     summary: "Opens the ports of a member in firewalld or ufw",
     description: &[
         "Adds or removes rules, at once and permanently. It does not reload or enable the firewall.",

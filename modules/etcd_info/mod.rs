@@ -6,6 +6,7 @@ use etcd_observed::info::TABLE;
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_info",
     version_added: "1.0.0",
+    private: false,
     summary: "Read-only facts of an etcd member and its cluster",
     description: &[
         "Tells in one call what is installed on the host, the state of the unit, whose data the data directory holds, what a restart would pick up, and how the cluster and each of its members are.",

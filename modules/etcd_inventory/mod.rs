@@ -4,6 +4,7 @@ use ansible_protocol::{ModuleSpec, Ret, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
+    private: true,
     summary: "Turns the inventory into etcd clusters of named members",
     description: &[
         "Runs on the controller, once for all hosts, and connects to nothing. With O(run_dir), it keeps the directories of secrets and snapshots there out of git.",

@@ -5,6 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_jobs",
     version_added: "1.1.0",
+    private: true,
     summary: "Installs, updates and removes the scheduled jobs of a member",
     description: &[
         "The jobs are backups, restore drills, defragmentation and the export of metrics. Each has a timer, a service and settings.",

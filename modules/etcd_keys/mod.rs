@@ -6,6 +6,7 @@ use etcd_cluster::connection::CONNECTION;
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_keys",
     version_added: "1.0.0",
+    private: false,
     summary: "Puts keys back into a running etcd cluster",
     description: &[
         "Compares the selected keys with those of a snapshot, or of an earlier revision, and creates the missing ones.",

@@ -13,6 +13,7 @@ use etcd_cluster::connection::CONNECTION;
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_kv",
     version_added: "1.1.0",
+    private: false,
     summary: "Sets, deletes and reads keys of an etcd cluster",
     description: &[
         "Writes the keys that differ, each only if no other client has written it since it was read.",

@@ -6,6 +6,7 @@ use etcd_cluster::connection::CONNECTION;
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_maintenance",
     version_added: "1.0.0",
+    private: false,
     summary: "Compacts an etcd cluster, defragments its members one by one, and disarms alarms",
     description: &[include_str!("docs/description.txt")],
     options: &[

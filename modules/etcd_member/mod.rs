@@ -6,6 +6,7 @@ use etcd_cluster::connection::CONNECTION;
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_member",
     version_added: "1.0.0",
+    private: false,
     summary: "Members of an etcd cluster: joining, promoting, leaving",
     description: &[
         "Adds a member to a cluster, first as a learner, which has no vote, and promotes it once it is in sync. Or removes a member, after its leadership is transferred.",

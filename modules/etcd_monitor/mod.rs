@@ -5,6 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_monitor",
     version_added: "1.0.0",
+    private: true,
     summary: "Configures Prometheus and VictoriaMetrics for etcd clusters",
     description: &[
         "Finds the services of the host that run Prometheus, VictoriaMetrics, vmagent or vmalert, and gives them targets, scrape jobs and rules. It writes the dashboard for Grafana too.",
@@ -31,7 +32,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new(
             "status",
             Kind::Bool,
-            &["Whether the members export their status with M(quorum.etcd.etcd_metrics). Then the servers must have it too."],
+            &["Whether the members export their status with C(etcd-metrics.timer). Then the servers must have it too."],
         )
         .default(Default::Bool(false)),
         Opt::new("foreign_files", Kind::Str, &["With V(refuse), the task fails instead of replacing a file or unit without the mark of this collection. With V(backup), that is replaced, and kept as C(NAME.TIME~)."])

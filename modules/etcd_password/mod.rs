@@ -5,6 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_password",
     version_added: "1.2.0",
+    private: true,
     summary: "Keeps the root password of an etcd cluster on the controller",
     description: &[
         "Writes the password to a file that only its owner can read, and keeps the whole directory of that file out of git.",

@@ -4,6 +4,7 @@ use ansible_protocol::{ModuleSpec, Ret, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
+    private: true,
     summary: "Measures how fast an etcd member is, and how fast its cluster writes",
     description: &[
         "Reads the member's metrics: how long it takes to sync its write-ahead log, to commit to its database, to apply requests, and to exchange messages with its peers.",

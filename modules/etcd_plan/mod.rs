@@ -18,6 +18,7 @@ const INQUIRY: &[Opt] = &[
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_plan",
     version_added: "1.0.0",
+    private: true,
     summary: "Plans what a run does to etcd clusters, and refuses what is not safe",
     description: &[
         "Runs on the controller, once for all hosts; connects to nothing and changes nothing.",

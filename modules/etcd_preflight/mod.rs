@@ -5,6 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_preflight",
     version_added: "1.0.0",
+    private: true,
     summary: "Measures whether a host is ready for etcd",
     description: &[
         "Measures the disks, the network to the other members, memory and limits. M(quorum.etcd.etcd_plan) compares the results with what etcd needs.",

@@ -7,6 +7,7 @@ use etcd_host::running::MEMBER;
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_reboot",
     version_added: "1.1.0",
+    private: true,
     summary: "Reboots the host of an etcd member without risk for its cluster",
     description: &["Its states are the steps of the tag C(etcd_reboot) of role C(etcd_maintain), which puts the hosts in order."],
     options: &[

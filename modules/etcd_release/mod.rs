@@ -5,6 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_release",
     version_added: "1.0.0",
+    private: false,
     summary: "Installs an etcd release on a host, from an archive or from packages",
     description: &[include_str!("docs/description.txt")],
     options: &[

@@ -5,6 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_resolve",
     version_added: "1.0.0",
+    private: true,
     summary: "Resolves host names on a host",
     description: &[
         "Changes nothing. M(quorum.etcd.etcd_inventory) chooses the addresses of members from the results of all hosts of a cluster.",

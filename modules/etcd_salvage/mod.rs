@@ -5,6 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_salvage",
     version_added: "1.2.0",
+    private: false,
     summary: "Makes a snapshot from the damaged data of etcd members",
     description: &[
         "Takes the best state that the databases and logs of stopped members and their backups give, and says whether it is complete, consistent or partial.",

@@ -7,6 +7,7 @@ use etcd_host::running::MEMBER;
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_service",
     version_added: "1.0.0",
+    private: false,
     summary: "Starts, restarts and stops an etcd member without risk for its cluster",
     description: &[include_str!("docs/description.txt")],
     options: &[
@@ -15,7 +16,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("host", Kind::Str, &["The host's name in the inventory, for commands in messages."])
             .default(Default::Str("HOST")),
         Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
-            .choices(&["started", "restarted", "stopped", "force_new_cluster", "upgraded", "password_reset", "takeover_prepared", "taken_over", "takeover_settled", "alone"])
+            .choices(&["started", "restarted", "stopped", "force_new_cluster", "upgraded", "password_reset", "takeover_prepared", "taken_over", "takeover_settled"])
             .default(Default::Str("started")),
         Opt::new(
             "restart_when",

@@ -42,8 +42,7 @@ const OPTIONS: &[Opt] = &[
         .default(Default::Int(1_000_000_000)),
     Opt::new("owner", Kind::Str, &["The owner of the data, as a name or number. Defaults to the owner of O(data_dir), or the current user."]),
     Opt::new("group", Kind::Str, &["The group of the data, as a name or number."]),
-    Opt::new("rename_time", Kind::Str, &[include_str!("docs/rename_time.txt")])
-        .aliases(&["aside_time"]),
+    Opt::new("rename_time", Kind::Str, &[include_str!("docs/rename_time.txt")]),
     Opt::new("predicted", Kind::List(&Kind::Dict), &[include_str!("docs/predicted.txt")])
         .default(Default::Strs(&[])),
     Opt::new(
@@ -53,16 +52,15 @@ const OPTIONS: &[Opt] = &[
     ),
     Opt::new("binary", Kind::Str, &["The etcd executable that will run with the restored data. A name without a path is looked up in the member's unit, and then in the usual directories."])
         .default(Default::Str("etcd")),
-    Opt::new("restore_record", Kind::Path, &[include_str!("docs/restore_record.txt")])
-        .aliases(&["note"]),
+    Opt::new("restore_record", Kind::Path, &[include_str!("docs/restore_record.txt")]),
     Opt::new("strict_check", Kind::Bool, &[include_str!("docs/strict_check.txt")])
-        .aliases(&["rehearsal"])
         .default(Default::Bool(false)),
 ];
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_snapshot",
     version_added: "1.0.0",
+    private: false,
     summary: "Saves, verifies and restores snapshots of an etcd cluster",
     description: &[
         "Saves the database of a member that serves and is in sync. The file gets its name only after it is complete, on disk, and verified with its SHA-256 and a check of every page.",

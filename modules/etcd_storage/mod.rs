@@ -12,6 +12,7 @@ const CREDENTIALS: &[Opt] = &[
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_storage",
     version_added: "1.0.0",
+    private: false,
     summary: "Finds snapshots in directories and object stores, and unpacks them",
     description: &["Reads what role P(quorum.etcd.etcd_backup#role) has stored. It needs no cluster, and changes nothing in a store."],
     options: &[

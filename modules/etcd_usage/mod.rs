@@ -6,6 +6,7 @@ use etcd_cluster::connection::CONNECTION;
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_usage",
     version_added: "1.1.0",
+    private: false,
     summary: "Shows what fills the database of an etcd member or a snapshot",
     description: &[
         "Adds up live bytes, history and free pages, and finds the largest prefixes, keys and leases. It returns no value.",

@@ -116,14 +116,14 @@ cases:
     recap: 0
     leaves: []
 
-  - name: etcd_force=found creates a new cluster with another token
+  - name: etcd_force=bootstrap creates a new cluster with another token
     prepare: |
       on etcd-3 sh -c 'systemctl stop etcd; mv /data /disk; mkdir /data'
       for host in etcd-1 etcd-2; do on $host sh -c 'systemctl stop etcd; umount /data; rm -rf /data/etcd'; done
       for host in etcd-1 etcd-2 etcd-3; do on $host grep '^initial-cluster-token: etcd-[0-9a-f]*$' /etc/etcd/etcd.conf >{{ bed_dir }}/token.$host; done
       # The records must not expect the mounts.
       for host in etcd-1 etcd-2; do on $host sed -i 's|"/data",|"/",|; s|"/data"$|"/"|' /etc/etcd/member.json; done
-    args: [-e, etcd_force=found]
+    args: [-e, etcd_force=bootstrap]
     unasked: true
     leaves: ['.']
 

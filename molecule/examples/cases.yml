@@ -18,7 +18,7 @@ steps:
       setting good_revision "$(etcdctl etcd-1 put /app/key value --write-out fields | sed -n 's/^"Revision" : //p')"
       {{ choose }} etcd_keys etcd_adopt etcd_backup etcd_cert etcd_conf etcd_consumer etcd_diagnose etcd_info etcd_inventory etcd_maintenance \
         etcd_firewall etcd_kubernetes etcd_usage etcd_kv etcd3 etcd_reboot etcd_password \
-        etcd_perf etcd_plan etcd_preflight etcd_release:1 etcd_resolve etcd_service:1 etcd_service:2 etcd_snapshot etcd_storage etcd_metrics etcd_monitor
+        etcd_perf etcd_plan etcd_preflight etcd_release:1 etcd_resolve etcd_service:1 etcd_service:2 etcd_snapshot etcd_storage etcd_monitor
       sed -i "s/ 41200$/ $(sed "s/.* //" {{ bed_dir }}/group_vars/etcd/good_revision.yml)/" {{ examples }}
     playbook: "{{ examples }}"
 

@@ -6,6 +6,6 @@
   tasks:
     - name: Take over that of each release
       ansible.builtin.include_tasks: release.yml
-      loop: "{{ lookup('ansible.builtin.pipe', 'ls ' ~ root ~ '/testbed/releases/*/interface.txt').splitlines() | map('dirname') | map('basename') }}"
+      loop: "{{ lookup('ansible.builtin.pipe', 'ls -d ' ~ root ~ '/testbed/releases/*/files').splitlines() | map('dirname') | map('basename') }}"
       loop_control:
         loop_var: release

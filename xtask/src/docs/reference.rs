@@ -70,36 +70,12 @@ fn default(option: &Opt) -> String {
     }
 }
 
-/// The modules for users' plays, the most useful first.
-const FOR_PLAYS: [&str; 15] = [
-    "etcd_member",
-    "etcd_auth",
-    "etcd_snapshot",
-    "etcd_conf",
-    "etcd_service",
-    "etcd_info",
-    "etcd_cert",
-    "etcd_kv",
-    "etcd3",
-    "etcd_keys",
-    "etcd_maintenance",
-    "etcd_release",
-    "etcd_data",
-    "etcd_usage",
-    "etcd_storage",
-];
-
 fn modules() -> String {
-    let rows = MODULES.iter().map(|entry| {
+    let rows = MODULES.iter().filter(|entry| !entry.spec.private).map(|entry| {
         let name = entry.spec.name;
-        (name, [format!("`{name}`"), markdown(entry.spec.summary), format!("`ansible-doc quorum.etcd.{name}`")])
+        [format!("`{name}`"), markdown(entry.spec.summary), format!("`ansible-doc quorum.etcd.{name}`")]
     });
-    let (mut for_plays, for_roles): (Vec<_>, Vec<_>) = rows.partition(|(name, _)| FOR_PLAYS.contains(name));
-    for_plays.sort_by_key(|(name, _)| FOR_PLAYS.iter().position(|listed| listed == name));
-
-    let header = ["module", "does", "options, results and examples"];
-    let parts = [("For your own plays", for_plays), ("Parts of the roles", for_roles)];
-    sections(parts.into_iter().map(|(title, rows)| (title, table(header, rows.into_iter().map(|(_, row)| row)))))
+    table(["module", "does", "options, results and examples"], rows)
 }
 
 fn tags() -> String {
@@ -125,7 +101,7 @@ fn refusals() -> String {
 fn overrides() -> String {
     let rows = Force::ALL.iter().map(|force| {
         let (permits, risks) = force.effect();
-        [format!("`{}`", force.words().join("` or `")), permits.to_owned(), risks.to_owned()]
+        [format!("`{force}`"), permits.to_owned(), risks.to_owned()]
     });
     table(["`etcd_force`", "permits", "what you accept"], rows)
 }

@@ -87,9 +87,8 @@ struct Check {
 
 impl Check {
     fn learn_secrets(&mut self, option: &Opt, given: &Object) {
-        let names = || std::iter::once(&option.name).chain(option.aliases);
         let env = option.env.and_then(|name| std::env::var(name).ok()).map(Value::from);
-        for value in names().filter_map(|name| given.get(*name)).chain(env.as_ref()) {
+        for value in given.get(option.name).into_iter().chain(env.as_ref()) {
             let beside = option.no_log_if.and_then(|sibling| given.get(sibling)).cloned();
             let secret = beside.is_some_and(|flag| coerce::coerce(Kind::Bool, flag) == Ok(Value::Bool(true)));
             if option.no_log || secret {
@@ -107,7 +106,8 @@ impl Check {
         let mut resolved = Object::new();
         for option in options {
             let name = format!("{path}{}", option.name);
-            let value = self.take(option, &name, &mut given);
+            // `null` counts as not set.
+            let value = given.shift_remove(option.name).filter(|value| !value.is_null());
             match value.or_else(|| option.env.and_then(|name| std::env::var(name).ok()).map(Value::from)) {
                 Some(value) => {
                     if let Some(value) = self.value(option, &name, value) {
@@ -122,27 +122,13 @@ impl Check {
                 }
             }
         }
-        let known =
-            || options.iter().flat_map(|option| std::iter::once(option.name).chain(option.aliases.iter().copied()));
+        let known = || options.iter().map(|option| option.name);
         for name in given.keys() {
             self.unknown |= path.is_empty();
             let hint = nearest(name, known()).map(|near| format!(", did you mean {near}?")).unwrap_or_default();
             self.problems.push(format!("{path}{name} is unknown{hint}"));
         }
         resolved
-    }
-
-    /// Removes and returns the option's value, by its name or an alias. `null` counts as not set.
-    fn take(&mut self, option: &Opt, name: &str, given: &mut Object) -> Option<Value> {
-        let mut found = None;
-        for known_as in std::iter::once(&option.name).chain(option.aliases) {
-            match given.shift_remove(*known_as) {
-                None | Some(Value::Null) => {}
-                Some(_) if found.is_some() => self.problems.push(format!("{name} is given twice, also as {known_as}")),
-                value => found = value,
-            }
-        }
-        found
     }
 
     fn value(&mut self, option: &Opt, name: &str, value: Value) -> Option<Value> {
@@ -231,7 +217,7 @@ mod tests {
     const OPTIONS: &[Opt] = &[
         Opt::new("endpoints", Kind::List(&Kind::Str), &["x"]).default(Default::Strs(&["https://127.0.0.1:2379"])),
         Opt::new("state", Kind::Str, &["x"]).choices(&["present", "absent"]).default(Default::Str("present")),
-        Opt::new("name", Kind::Str, &["x"]).aliases(&["member"]),
+        Opt::new("name", Kind::Str, &["x"]),
         Opt::new("timeout", Kind::Int, &["x"]).default(Default::Int(30)),
         Opt::new("password", Kind::Str, &["x"]).no_log(),
         Opt::new("users", Kind::List(&Kind::Dict), &["x"]).suboptions(&[
@@ -242,6 +228,7 @@ mod tests {
     const SPEC: ModuleSpec = ModuleSpec {
         name: "demo",
         version_added: "1.0.0",
+        private: false,
         summary: "x",
         description: &[],
         options: OPTIONS,
@@ -261,7 +248,7 @@ mod tests {
     #[test]
     fn coerces_and_fills_in_defaults() {
         let arguments =
-            read(json!({ "timeout": "7", "member": "a", "_ansible_check_mode": true, "users": [{"name": 1}] }));
+            read(json!({ "timeout": "7", "name": "a", "_ansible_check_mode": true, "users": [{"name": 1}] }));
         let arguments = arguments.unwrap();
         assert!(arguments.context.check_mode);
         let wanted = json!({ "endpoints": ["https://127.0.0.1:2379"], "state": "present", "name": "a", "timeout": 7,

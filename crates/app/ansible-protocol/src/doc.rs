@@ -4,6 +4,9 @@ use crate::table::{Kind, ModuleSpec, Opt, Ret, Support};
 use serde_json::{Map, Value, json};
 use std::fmt::Write;
 
+/// The first paragraph in the documentation of a private module.
+const PRIVATE_NOTICE: &str = "B(This module is private to the roles of this collection.) Its options and results can change in any release, so call the roles instead.";
+
 /// One line per option, for `--help`.
 #[must_use]
 pub fn option_help(spec: &ModuleSpec) -> String {
@@ -57,11 +60,17 @@ pub(crate) fn documentation_value(spec: &ModuleSpec, inline_fragments: bool) -> 
     } else {
         spec.options.iter().map(option_entry).collect()
     };
+    let mut summary = spec.summary.to_owned();
+    let mut description = paragraphs(spec.description);
+    if spec.private {
+        summary.insert_str(0, "Private - ");
+        description.insert(0, PRIVATE_NOTICE.to_owned());
+    }
     let mut value = json!({
         "module": spec.name,
-        "short_description": spec.summary,
+        "short_description": summary,
         "version_added": spec.version_added,
-        "description": paragraphs(spec.description),
+        "description": description,
         "options": options,
     });
     if let Value::Object(object) = &mut value {
@@ -129,9 +138,6 @@ pub(crate) fn argument_facts(option: &Opt, entry: &mut Map<String, Value>) {
     }
     if !option.choices.is_empty() {
         entry.insert("choices".into(), option.choices.to_vec().into());
-    }
-    if !option.aliases.is_empty() {
-        entry.insert("aliases".into(), option.aliases.to_vec().into());
     }
 }
 

@@ -83,8 +83,6 @@ pub struct Opt {
     pub default: Option<Default>,
     /// The allowed values; all if empty.
     pub choices: &'static [&'static str],
-    /// Other names.
-    pub aliases: &'static [&'static str],
     /// Whether its value is a secret, which must not appear in any output.
     pub no_log: bool,
     /// The boolean option in the same mapping that makes the value a secret.
@@ -108,7 +106,6 @@ impl Opt {
             required: false,
             default: None,
             choices: &[],
-            aliases: &[],
             no_log: false,
             no_log_if: None,
             hidden: false,
@@ -135,13 +132,6 @@ impl Opt {
     #[must_use]
     pub const fn choices(mut self, choices: &'static [&'static str]) -> Self {
         self.choices = choices;
-        self
-    }
-
-    /// Adds other names.
-    #[must_use]
-    pub const fn aliases(mut self, aliases: &'static [&'static str]) -> Self {
-        self.aliases = aliases;
         self
     }
 
@@ -258,6 +248,8 @@ pub struct ModuleSpec {
     pub name: &'static str,
     /// The release of the collection that first had it.
     pub version_added: &'static str,
+    /// Whether only the collection's roles may call it. Its options and results can then change in any release.
+    pub private: bool,
     /// One line without a period.
     pub summary: &'static str,
     /// Paragraphs, in Ansible's markup.
@@ -285,6 +277,7 @@ impl ModuleSpec {
     pub const EMPTY: Self = Self {
         name: "",
         version_added: "",
+        private: false,
         summary: "",
         description: &[],
         options: &[],

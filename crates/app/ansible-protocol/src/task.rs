@@ -12,8 +12,7 @@ pub type Prepare = fn(&ModuleSpec, &Object);
 pub(crate) fn drop_defaults_of_others(spec: &ModuleSpec, modules: &[Entry], given: &mut Object) {
     let Some(Value::Array(names)) = given.shift_remove("_ansible_group_defaults") else { return };
     for name in names.iter().filter_map(Value::as_str) {
-        let has =
-            |spec: &ModuleSpec| spec.all_options().any(|option| option.name == name || option.aliases.contains(&name));
+        let has = |spec: &ModuleSpec| spec.all_options().any(|option| option.name == name);
         if spec.is_in_group() && !has(spec) && modules.iter().any(|other| other.spec.is_in_group() && has(other.spec)) {
             given.shift_remove(name);
         }

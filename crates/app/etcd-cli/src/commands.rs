@@ -44,7 +44,7 @@ pub(crate) enum Command {
     Completions {
         shell: Shell,
     },
-    /// Lists the Ansible modules in this executable, which take their options as JSON
+    /// Lists the public Ansible modules in this executable, which take their options as JSON
     #[command(
         after_help = "Example:\n  quorum-etcd modules\n\nquorum-etcd MODULE --help describes the options of one."
     )]
@@ -81,8 +81,8 @@ fn completions(run: &Run, shell: Shell) -> Result<(), Stop> {
 }
 
 fn list_modules(run: &Run, modules: &[Entry]) -> Result<(), Stop> {
-    let rows =
-        Vec::from_iter(modules.iter().map(|entry| vec![entry.spec.name.to_owned(), entry.spec.summary.to_owned()]));
+    let public = modules.iter().filter(|entry| !entry.spec.private);
+    let rows = Vec::from_iter(public.map(|entry| vec![entry.spec.name.to_owned(), entry.spec.summary.to_owned()]));
     run.output
         .result(Vec::from_iter(rows.iter().map(|row| json!({ "name": row[0], "summary": row[1] }))), columns(&rows))
 }

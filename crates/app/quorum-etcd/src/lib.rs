@@ -2,8 +2,6 @@
 
 /// The check before each start of a member.
 pub mod check;
-/// The deprecated options of `etcd_inventory`.
-mod deprecated;
 /// The timer that exports a member's status.
 pub mod metrics;
 /// The scripts in `bin/`.
@@ -27,14 +25,13 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_modules::EtcdDiagnose>(),
     Entry::of::<etcd_modules::EtcdFirewall>(),
     Entry::of::<etcd_modules::EtcdInfo>(),
-    Entry::of::<deprecated::Inventory>(),
+    Entry::of::<etcd_modules::EtcdInventory>(),
     Entry::of::<etcd_modules::EtcdJobs>(),
     Entry::of::<etcd_modules::EtcdKeys>(),
     Entry::of::<etcd_modules::EtcdKubernetes>(),
     Entry::of::<etcd_modules::EtcdKv>(),
     Entry::of::<etcd_modules::EtcdMaintenance>(),
     Entry::of::<etcd_modules::EtcdMember>(),
-    Entry::of::<etcd_modules::EtcdMetrics>(),
     Entry::of::<etcd_modules::EtcdMonitor>(),
     Entry::of::<etcd_modules::EtcdPassword>(),
     Entry::of::<etcd_modules::EtcdPerf>(),
@@ -58,5 +55,6 @@ pub fn invocation_of_task(module: &ModuleSpec, given: &Object) -> Invocation {
     let options: Vec<_> = module.all_options().map(|option| option.name).collect();
     let is_outside_of_roles = given.get("_ansible_in_role").is_some_and(|in_role| in_role == false);
     // Clusters come from an inventory, and so from variables.
-    if is_outside_of_roles && !options.contains(&"clusters") { Invocation { options, ..run } } else { run }
+    let reads_variables = module.name == "etcd_inventory" || options.contains(&"clusters");
+    if is_outside_of_roles && !reads_variables { Invocation { options, ..run } } else { run }
 }

@@ -181,9 +181,7 @@ impl Command {
     /// A second `-e etcd_force` replaces the first, so one that is added to the user's last command repeats its values.
     fn forces(&self, invocation: &Invocation) -> impl Iterator<Item = &Force> {
         let replaces = self.playbook.is_none() && self.member.is_none() && !self.force.is_empty();
-        let given = Force::ALL
-            .iter()
-            .filter(|force| invocation.forced.iter().any(|word| force.words().contains(&word.as_str())));
+        let given = Force::ALL.iter().filter(|force| invocation.forced.iter().any(|word| word == force.word()));
         self.force.iter().chain(given.filter(move |force| replaces && !self.force.contains(force)))
     }
 

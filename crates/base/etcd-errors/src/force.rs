@@ -3,10 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 macro_rules! forces {
-    ($($name:ident = $word:literal $(or $former:literal)?, $permits:literal, $risks:literal;)*) => {
+    ($($name:ident = $word:literal, $permits:literal, $risks:literal;)*) => {
         /// Overrides one kind of refusal.
         #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
-        #[display("{}", self.words()[0])]
+        #[display("{}", self.word())]
         #[serde(into = "&str", try_from = "String")]
         pub enum Force {
             $(#[doc = $permits] $name,)*
@@ -16,12 +16,12 @@ macro_rules! forces {
             /// All values.
             pub const ALL: &[Self] = &[$(Self::$name,)*];
             /// All words that `etcd_force` accepts.
-            pub const WORDS: &[&str] = &[$($word, $($former,)?)*];
+            pub const WORDS: &[&str] = &[$($word,)*];
 
-            /// Its name in `etcd_force`, and the one that earlier releases had.
+            /// Its name in `etcd_force`.
             #[must_use]
-            pub const fn words(self) -> &'static [&'static str] {
-                match self { $(Self::$name => &[$word, $($former)?],)* }
+            pub const fn word(self) -> &'static str {
+                match self { $(Self::$name => $word,)* }
             }
 
             /// What it permits, and what that risks, in Markdown.
@@ -82,7 +82,7 @@ forces! {
     Encryption = "encryption",
         "restoring objects of Kubernetes for which an API server [has no key](../guides/kubernetes.md#what-to-save-besides-etcd)",
         "it cannot read them, and may not become ready";
-    Bootstrap = "bootstrap" or "found",
+    Bootstrap = "bootstrap",
         "creating a new cluster on hosts that were members and have no data",
         "it is empty, and the data may be on missing disks";
     Foreign = "foreign",
@@ -120,14 +120,13 @@ impl Force {
     /// The value with this name.
     #[must_use]
     pub fn named(word: &str) -> Option<Self> {
-        Self::ALL.iter().copied().find(|force| force.words().contains(&word))
+        Self::ALL.iter().copied().find(|force| force.word() == word)
     }
 }
 
-/// Results keep the names that they were released with.
 impl From<Force> for &str {
     fn from(force: Force) -> Self {
-        force.words()[force.words().len() - 1]
+        force.word()
     }
 }
 

@@ -24,6 +24,6 @@ mod values;
 
 pub use etcd_backup_program::{look_for_bases, storage};
 pub use installed::{Installed, timers};
-pub use modules::{CREDENTIALS, MetricsParams, Params, run, run_metrics};
+pub use modules::{CREDENTIALS, Params, run};
 pub use plan::{Host, differences};
 pub use recorder::recorder_status;

@@ -1,11 +1,11 @@
-//! The work of the modules `etcd_jobs` and `etcd_metrics`.
+//! The work of the module `etcd_jobs`.
 
 use crate::installed::Installed;
 use crate::plan::{Host, Plan, compare};
 use crate::{node_exporter, recorder};
 use ansible_protocol::{Kind, Opt};
 use etcd_errors::Failure;
-use etcd_facts::{Context, DesiredJob, Job, JobMember, JobRun, Jobs, Object, Outcome, Place, Policy, Presence};
+use etcd_facts::{Context, Job, JobMember, JobRun, Jobs, Outcome, Place, Presence};
 use etcd_files::Written;
 use etcd_host::facts::{self, Wanted};
 use etcd_host::mark;
@@ -159,45 +159,4 @@ fn observe(member: &JobMember) -> Result<etcd_facts::Host, Failure> {
         runtime_dir: Path::new("/run/etcd"),
     };
     Ok(facts::observe(&paths, &systemd::show("etcd")?, etcd_host::supervisor::of_data(paths.data_dir).supervised()))
-}
-
-/// The parameters of `etcd_metrics`, which manages one of the jobs.
-#[derive(Debug, Deserialize)]
-#[serde(tag = "state", rename_all = "snake_case")]
-#[expect(missing_docs, reason = "the module documents its options")]
-pub enum MetricsParams {
-    Present {
-        member: Object,
-        metrics_dir: Option<String>,
-        node_exporter: Option<String>,
-        root_password: SecretString,
-        foreign_files: Policy,
-    },
-    Absent {},
-}
-
-/// Its option `member`.
-#[derive(Deserialize)]
-struct Exported {
-    cluster: String,
-    hash_interval: u64,
-    #[serde(flatten)]
-    member: JobMember,
-}
-
-/// Like [`run`].
-pub fn run_metrics(params: MetricsParams, context: &Context) -> Result<Outcome, Failure> {
-    let MetricsParams::Present { member, metrics_dir, node_exporter, root_password, foreign_files } = params else {
-        return remove(&[Job::Metrics], context);
-    };
-    let Exported { cluster, hash_interval, member } = serde_json::from_value(member.into())
-        .map_err(|error| Failure::invalid_option(format!("member is invalid: {error}")))?;
-    let variables = Object::from_iter([
-        ("etcd_monitor_hash_interval".into(), hash_interval.into()),
-        ("etcd_backup_metrics_dir".into(), metrics_dir.into()),
-    ]);
-    let desired = vec![DesiredJob { job: Job::Metrics, presence: Presence::Present, variables, invalid: None }];
-    let jobs = Box::new(Jobs { cluster, member, desired, run: JobRun::OwnRole, foreign_files, node_exporter });
-    let (inherited, root_password) = (Installed::default(), Some(root_password));
-    run(Params::Present { jobs, inherited, credentials: None, root_password }, context)
 }

@@ -32,9 +32,7 @@ pub struct Params {
 #[serde(rename_all = "snake_case")]
 enum Become {
     Absent,
-    #[serde(alias = "aside")]
     Renamed,
-    #[serde(alias = "back")]
     Restored,
 }
 
@@ -110,7 +108,6 @@ fn unused(params: &Params, seen: &Seen) -> Result<Guard, Failure> {
 
 fn outcome(state: Become, seen: &Seen, plan: &Plan) -> Outcome {
     let identity = seen.identity.identity();
-    // Results keep the names that they were released with.
     let (state, after) = match (plan.has_data, state) {
         (_, Become::Restored) => ("back", "the data that was renamed before\n"),
         (false, _) => ("absent", ""),

@@ -1,14 +1,14 @@
-//! What monitoring needs of the inventory: for the servers each cluster, and for its timer each member.
+//! What the monitoring servers need to know about each cluster of the inventory.
 
 use crate::host::Host;
 use crate::identity::Inventory;
 use etcd_errors::{Findings, listed, refusal};
 use etcd_facts::desired::Certificate;
-use etcd_facts::{Cluster, Jobs, Member, Monitor, Monitored, Object};
+use etcd_facts::{Cluster, Member, Monitor, Monitored, Object};
 use etcd_monitoring::alerts::Settings;
 use etcd_variables::{flag, text, value_or_default};
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -29,15 +29,6 @@ const SHARED: [&str; 5] = [
 #[derive(Debug, Default, Serialize)]
 pub(crate) struct Monitoring {
     clusters: BTreeMap<String, Monitored>,
-    /// By host, and only for that role.
-    members: BTreeMap<String, Timer>,
-}
-
-/// Options of `etcd_metrics`.
-#[derive(Debug, Serialize)]
-struct Timer {
-    member: Value,
-    node_exporter: Option<String>,
 }
 
 /// Problems fail only a run that `sets_up` monitoring. One that neither does that nor `registers` members only renews certificates.
@@ -102,10 +93,6 @@ pub(crate) fn of(
             node_exporter_port: port.unwrap_or_default(),
             alerts: json!(Settings::new(own, overrides.unwrap_or_default())),
         };
-        let timers = in_run().filter(|_| sets_up).filter_map(|member| {
-            Some((member.host.clone(), timer(variables(member), &hosts.get(member.host.as_str())?.desired.jobs)))
-        });
-        found.members.extend(timers);
         found.clusters.insert(name.clone(), monitored);
     }
     found
@@ -127,12 +114,4 @@ pub(crate) fn hosts(inventory: &Inventory, sets_up: bool, default_dir: &Path) ->
         Some(dir) => vec![Monitor { host: "localhost".into(), dir }],
         None => infra.into_iter().map(|host| Monitor { host, dir: String::new() }).collect(),
     }
-}
-
-/// The roles do not read it. Earlier releases returned it instead of the jobs.
-fn timer(variables: &Object, jobs: &Jobs) -> Timer {
-    let mut member = json!(jobs.member);
-    member["cluster"] = json!(jobs.cluster);
-    member["hash_interval"] = value_or_default(variables, "etcd_monitor_hash_interval");
-    Timer { member, node_exporter: jobs.node_exporter.clone() }
 }

@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test_case("etcd_force", json!("restart, foreign_ca"), json!("restart, foreign_ca"); "two overrides")]
-    #[test_case("etcd_force", json!(["restart", "found"]), json!("restart,found"); "overrides as a list")]
+    #[test_case("etcd_force", json!(["restart", "bootstrap"]), json!("restart,bootstrap"); "overrides as a list")]
     #[test_case("etcd_timeout", json!("60"), json!(60); "number as string")]
     #[test_case("etcd_timeout", json!(60.0), json!(60); "whole float")]
     #[test_case("etcd_timeout", json!("60s"), json!(60); "seconds")]

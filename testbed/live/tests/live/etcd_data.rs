@@ -278,9 +278,8 @@ fn data_is_refused_while_a_restore_is_running() {
     let member = cluster.member(0);
     let (member_id, _) = ids(&cluster);
     member.stop();
-    // With the aliases of restored, rename_time and renamed.
-    let changes = json!({ "state": "back", "member_id": member_id, "aside_time": "20260102T030405Z" });
-    let (back, gone) = (options(member, &changes), options(member, &json!({ "state": "aside" })));
+    let changes = json!({ "state": "restored", "member_id": member_id, "rename_time": "20260102T030405Z" });
+    let (back, gone) = (options(member, &changes), options(member, &json!({ "state": "renamed" })));
     assert!(!run(&back).unwrap().changed);
     let place = member.data_dir().with_file_name(".data.quorum-restore-1-0");
     fs::create_dir(&place).unwrap();

@@ -185,3 +185,19 @@ fn options_fall_back_to_the_variables_of_etcdctl() {
     let reason = value["etcd"]["cluster_error"]["reason"].as_str().unwrap();
     assert!(reason.contains("http://127.0.0.1:2 ") && reason.contains("http://127.0.0.1:3 "), "{reason}");
 }
+
+#[test]
+fn each_module_takes_the_defaults_of_the_group_that_it_has() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("etcd.conf");
+    std::fs::write(&file, "name: etcd-1\n").unwrap();
+    let remove = |other: &str, defaults: &[&str]| {
+        let options =
+            json!({ "config_state": "absent", "config_file": file, other: "x", "_ansible_group_defaults": defaults });
+        call("etcd_conf", &options)
+    };
+    assert_eq!(remove("login_user", &["config_file"])["failed"], true, "an option of the task itself");
+    assert_eq!(remove("login_usr", &["config_file", "login_usr"])["failed"], true, "an option of no module");
+    let result = remove("login_user", &["config_file", "login_user"]);
+    assert!(result["changed"] == true && !file.exists(), "{result}");
+}

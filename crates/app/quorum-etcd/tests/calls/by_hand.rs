@@ -15,12 +15,13 @@ fn stderr(output: &Output) -> String {
 }
 
 #[test]
-fn a_command_lists_every_module() {
+fn a_command_lists_the_public_modules() {
     let output = quorum_etcd(["modules"]).output().unwrap();
     assert!(output.status.success() && output.stderr.is_empty());
     for entry in MODULES {
-        assert!(stdout(&output).contains(&format!("{}  ", entry.spec.name)), "{}", entry.spec.name);
-        assert!(stdout(&output).contains(entry.spec.summary));
+        let is_public = !entry.spec.private;
+        assert_eq!(stdout(&output).contains(&format!("{}  ", entry.spec.name)), is_public, "{}", entry.spec.name);
+        assert_eq!(stdout(&output).contains(entry.spec.summary), is_public, "{}", entry.spec.name);
     }
 }
 

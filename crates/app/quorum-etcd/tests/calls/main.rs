@@ -18,6 +18,8 @@ mod host;
 mod secrets;
 /// Calls of the executable.
 mod support;
+/// The tags that Ansible lists.
+mod tags;
 
 use serde_json::{Value, json};
 use std::path::Path;

@@ -52,7 +52,7 @@ fn a_secret_is_masked_in_messages_warnings_and_differences_of_other_things() {
 #[test_case(json!({ "root_password": "hunter2", "endpoints": "http://127.0.0.1:1/hunter2" }); "nobody answers")]
 #[test_case(json!({ "root_password": "\\\"hunter2\"", "timeout": "\\\"hunter2\"" }); "quoted")]
 #[test_case(json!({ "login_password": "hunter2", "login_user": "hunter2", "endpoints": "http://127.0.0.1:1/hunter2" }); "login")]
-#[test_case(json!({ "previous_password": ["hunter2"], "endpoints": "hunter2" }); "no URL")]
+#[test_case(json!({ "previous_passwords": ["hunter2"], "endpoints": "hunter2" }); "no URL")]
 #[test_case(json!({ "users": [{ "name": "hunter2", "password": "hunter2", "no_password": true }] }); "contradiction")]
 #[test_case(json!({ "users": "hunter2", "root_password": "hunter2" }); "wrong type")]
 #[test_case(json!({ "users": [{ "name": "a", "pasword": "x", "password": ["hunter2"] }], "login_password": "hunter2" }); "wrong type of a secret")]

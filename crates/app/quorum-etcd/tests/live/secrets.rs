@@ -8,7 +8,7 @@ use serde_json::json;
 fn passwords_are_set_and_not_shown() {
     let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let options = talkative(json!({
-        "endpoints": cluster.endpoints(), "root_password": "hunter2", "previous_password": "xyzzy42",
+        "endpoints": cluster.endpoints(), "root_password": "hunter2", "previous_passwords": "xyzzy42",
         "users": [{ "name": "app", "password": "plugh77", "roles": ["app"] }], "roles": [{ "name": "app" }],
     }));
     let value = call("etcd_auth", &options);

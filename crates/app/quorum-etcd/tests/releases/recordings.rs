@@ -1,6 +1,6 @@
 //! The recordings of earlier releases. Each has a timeline before a restore, and one after it with the changes of `testbed/releases/record`.
 
-use super::calls::call;
+use super::call;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::Path;

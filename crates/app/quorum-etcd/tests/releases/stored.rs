@@ -1,7 +1,6 @@
 //! The files that earlier releases wrote on a member. Nothing connects to their endpoints: the password is not among the files.
 
-use super::calls::call;
-use super::{EXECUTABLE, releases};
+use super::{EXECUTABLE, call, releases};
 use ansible_protocol::{Module, read_arguments};
 use assert_cmd::Command;
 use etcd_backup_program::{Config, backup_status, drill_status, list};

@@ -59,7 +59,6 @@ const OPTIONS: &[Opt] = &[
         Kind::List(&Kind::Str),
         &["Passwords that root may still have. If one of them works, it is replaced with O(root_password)."],
     )
-    .aliases(&["previous_password"])
     .default(Default::Strs(&[]))
     .no_log(),
     Opt::new("users", Kind::List(&Kind::Dict), &["Users other than root."])

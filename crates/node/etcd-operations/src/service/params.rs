@@ -12,7 +12,6 @@ pub(super) enum Desired {
     Started,
     Restarted,
     Stopped,
-    #[serde(alias = "alone")]
     ForceNewCluster,
     Upgraded,
     PasswordReset,

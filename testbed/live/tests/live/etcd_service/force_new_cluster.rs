@@ -97,8 +97,7 @@ fn a_surviving_member_that_was_killed_loses_no_writes_by_version() {
         let before = (0..20).map(killed_after).find(|end| end.commit < end.applied).unwrap();
         let runtime = tempfile::tempdir().unwrap();
         let forced = json!({
-            // The alias of force_new_cluster.
-            "state": "alone", "binary": version.executable("etcd"), "config_file": survivor.config_file(),
+            "state": "force_new_cluster", "binary": version.executable("etcd"), "config_file": survivor.config_file(),
             "runtime_dir": runtime.path().join("etcd"), "host": "10.0.0.1",
         });
         // In check mode, a member that is yet to be stopped cannot be checked.

@@ -25,7 +25,7 @@ fn all(seen: impl Fn(usize) -> Value) -> [(&'static str, Value); 3] {
 fn found_all_the_same() -> Value {
     let mut inventory = three();
     for host in HOSTS {
-        inventory["hosts"][host]["etcd_force"] = json!("found");
+        inventory["hosts"][host]["etcd_force"] = json!("bootstrap");
     }
     inventory
 }

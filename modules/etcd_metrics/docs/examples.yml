@@ -1,3 +1,0 @@
-- name: Stop exporting the status of the member
-  quorum.etcd.etcd_metrics:
-    state: absent
