@@ -2,7 +2,7 @@
 # It has never been demoted, and no write to PostgreSQL has failed.
 leads: |
   on etcd-4 systemctl --quiet is-active writes
-  if on etcd-4 journalctl --unit patroni | grep -i demot; then exit 1; fi
+  never_prints demot on etcd-4 journalctl --unit patroni
   on etcd-4 timeout 60 patronictl -c /etc/patroni/config.yml edit-config --force --set audit=$RANDOM
 
 steps:

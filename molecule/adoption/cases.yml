@@ -427,7 +427,8 @@ rotation:
     proves: |
       shared=$(openssl pkey -pubout -in {{ pki }}/etcd.key | sed -n 2p)
       for host in etcd-1 etcd-2 etcd-3; do
-        [[ $(on $host cat /etc/etcd/server.crt | openssl x509 -noout -pubkey | sed -n 2p) != "$shared" ]]
+        key=$(on $host cat /etc/etcd/server.crt | openssl x509 -noout -pubkey | sed -n 2p)
+        [[ $key != "$shared" ]]
       done
 
   - name: A rotation would lock out the clients of the installer

@@ -111,7 +111,8 @@
           says: ["is the newest undamaged snapshot found of cluster etcd, but", "snapshots on {{ addresses[0] }} are damaged"]
           proves: |
             name=$(ls {{ fetched }})
-            [[ $name != "$(basename "$(newest etcd-1)")" ]]
+            damaged=$(newest etcd-1)
+            [[ $name != "${damaged##*/}" ]]
 
         - name: A drill of a damaged snapshot fails, and reports whether the next one is good
           more: [-t, etcd_drill]
@@ -148,10 +149,10 @@
           last: on etcd-1 rm -r /etc/systemd/system/etcd-drill.timer.d
           more: [-e, "etcd_drill_schedule='*:*:0/20'", -t, etcd_backup_conf]
           proves: |
-            fired() { [[ $(known etcd-1 drill last_attempt) != "$(cat {{ bed_dir }}/kept-attempt)" ]]; }
+            kept=$(<{{ bed_dir }}/kept-attempt)
+            fired() { local attempt; attempt=$(known etcd-1 drill last_attempt) && [[ $attempt != "$kept" ]]; }
             patience=240 await fired
-            done_() { [[ $(on etcd-1 systemctl is-active etcd-drill.service || :) != activating ]]; }
-            await done_
+            await on etcd-1 sh -c 'systemctl is-active etcd-drill.service | grep -vx activating'
             is True known etcd-1 drill last_run_success
 
         - name: False removes the timer

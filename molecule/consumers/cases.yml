@@ -173,7 +173,7 @@ cases:
     restore: |
       {{ settled }}
       knows {{ addresses[3] }} {{ addresses[4] }}
-      ! on etcd-6 cmp --silent /etc/patroni/etcd/client.crt /root/before.crt || exit 1
+      on etcd-6 sh -c 'cmp --silent /etc/patroni/etcd/client.crt /root/before.crt; [ $? = 1 ]'
       await on etcd-7 patroni_api replica
 
   - name: The cluster is upgraded

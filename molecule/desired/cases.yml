@@ -58,7 +58,7 @@ steps:
     recap: 0
     proves: |
       await {{ watch }} up 0
-      test -z "$(on etcd-4 find /etc/etcd-monitor /etc/vmalert -name '*.key' -o -name 'quorum-etcd-*')"
+      no_files 'on etcd-4' '/etc/etcd-monitor /etc/vmalert' -name '*.key' -o -name 'quorum-etcd-*'
 
   - name: A value that the inventory has lost stays, with a warning
     prepare: rm {{ bed_dir }}/group_vars/etcd/etcd_backup_keep.yml
@@ -163,8 +163,8 @@ steps:
       on etcd-2 rm -f {{ units }}/etcd-defrag.timer
     predicted: true
     proves: |
-      test -z "$(all systemctl list-units --all --no-legend 'etcd-*.timer')"
-      test -z "$(all find {{ units }} /etc/etcd /var/lib/prometheus -name 'etcd[-_]*' -o -name 'backup*' -o -name 'defrag*')"
+      prints_nothing all systemctl list-units --all --no-legend 'etcd-*.timer'
+      no_files all '{{ units }} /etc/etcd /var/lib/prometheus' -name 'etcd[-_]*' -o -name 'backup*' -o -name 'defrag*'
       test -n "$(all find '/srv/own snapshots' -name '*.db')"
 
   - name: A member that is removed by its name loses its target

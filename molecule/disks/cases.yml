@@ -133,7 +133,7 @@ cases:
         on $host grep '^initial-cluster-token: etcd-[0-9a-f]*$' /etc/etcd/etcd.conf | cmp - {{ bed_dir }}/token.etcd-1 && exit 1
       done
       cmp {{ bed_dir }}/token.etcd-1 {{ bed_dir }}/token.etcd-2
-      [[ -z $(own etcd-1 get /disks) ]]
+      prints_nothing own etcd-1 get /disks
       on etcd-3 sh -c 'systemctl stop etcd; mv /data /new; mv /disk /data; systemctl start --no-block etcd'
       await refuses etcd-3 '/data/etcd holds the data of member'
     fails: true

@@ -48,7 +48,7 @@ steps:
       {{ choose }} etcd_member:2 etcd_member:3
     playbook: "{{ examples }}"
     unaudited: the inventory still has it
-    proves: test -z "$(id_of etcd-1 etcd-4)"
+    proves: prints_nothing id_of etcd-1 etcd-4
 
   - name: Its data is renamed
     prepare: |

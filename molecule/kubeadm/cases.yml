@@ -79,7 +79,7 @@ steps:
     proves: |
       {{ tools }}
       all test ! -e /run/old
-      test "$(kubectl etcd-1 get nodes | grep -c Disabled)" = 0
+      never_prints Disabled kubectl etcd-1 get nodes
     foreign: true
 
   - name: The status knows static pods, and the diagnosis has their logs

@@ -112,7 +112,7 @@ steps:
     proves: |
       members 1 2
       await {{ watch }} up 4
-      test -z "$(on etcd-3 find /var/lib/prometheus /etc/systemd/system -name 'etcd*')"
+      no_files 'on etcd-3' '/var/lib/prometheus /etc/systemd/system' -name 'etcd*'
 
   - name: A member that joins gets both
     in_test_all: the scenario lifecycle, for the other jobs

@@ -102,7 +102,7 @@ cases:
     proves: |
       for host in etcd-1 etcd-4; do
         [[ $(on $host find /home/admin/.ansible -printf '%P ') == ' tmp ' ]]
-        [[ -z $(on $host find /tmp -user admin) ]]
+        prints_nothing on $host find /tmp -user admin
       done
 
   - name: A user without become

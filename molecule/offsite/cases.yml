@@ -110,7 +110,7 @@ steps:
     args: "{{ keys_back + identity + ['--check'] }}"
     says: ["10000 missing, and would be put back", /app/1/1]
     omits: [Value.]
-    proves: test -z "$(etcdctl etcd-1 get --prefix /app/)"
+    proves: prints_nothing etcdctl etcd-1 get --prefix /app/
 
   - name: They return while a client writes
     playbook: etcd-restore.yml

@@ -2,7 +2,7 @@
 kept: "{{ bed_dir }}/files/pki/passwords/etcd"
 members_have_it: |
   for host in etcd-1 etcd-2 etcd-3; do test "$(on $host cat /etc/etcd/etcd.pass)" = "$(<{{ kept }})"; done
-  if printed | grep -Ff {{ kept }}; then exit 1; fi
+  never_prints "$(<{{ kept }})" printed
   staged files | diff /dev/null -
 
 steps:
@@ -21,7 +21,7 @@ steps:
     pending: true
     proves: |
       test ! -e {{ kept }}
-      if printed | grep -Ff {{ bed_dir }}/first; then exit 1; fi
+      never_prints "$(<{{ bed_dir }}/first)" printed
 
   - name: Without the CA, its run asks the members too, and is refused for that alone
     prepare: mv {{ bed_dir }}/files/pki {{ bed_dir }}/pki.away
@@ -30,7 +30,7 @@ steps:
     leaves: []
     says: [Ask the members not in this run, -e etcd_force=new_ca]
     proves: |
-      if printed | grep -i 'another root password'; then exit 1; fi
+      never_prints 'another root password' printed
 
   - name: Its run keeps their password, also for one host
     args: [-l, "{{ addresses[1] }}"]

@@ -4,7 +4,7 @@ still_leads: |
   renewed() { [[ $(on etcd-3 journalctl --unit patroni --since "@$since") == *'the leader with the lock'* ]]; }
   since=$(($(date +%s) + 1))
   await renewed
-  [[ $(on etcd-3 journalctl --unit patroni) != *[Dd]emot* ]]
+  never_prints demot on etcd-3 journalctl --unit patroni
 
 cases:
   - name: Patroni starts with one member

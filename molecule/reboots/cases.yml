@@ -16,8 +16,8 @@ functions: |
   # The user holds etcd-client on the first host.
   released() {
     [[ $(all apt-mark showhold) == etcd-client ]]
-    [[ -z $(all find /etc/needrestart /etc/apt -name 'zz-quorum-etcd.conf' -o -name '*quorum-etcd-reboot') ]]
-    [[ -z $(etcdctl etcd-1 get /quorum.etcd/turn) ]]
+    no_files all '/etc/needrestart /etc/apt' -name 'zz-quorum-etcd.conf' -o -name '*quorum-etcd-reboot'
+    prints_nothing etcdctl etcd-1 get /quorum.etcd/turn
   }
   # Starts a run with these options, whose tasks do not end on this host.
   hang_in_turn() {
@@ -56,7 +56,8 @@ steps:
       on etcd-2 sh -c 'dpkg-query --show other etcd-server | xargs | grep -x "etcd-server 3.* other 2"; dpkg --install /srv/new/other-1.deb'
       # apt does not notice a change of dpkg's status that keeps its size and its second.
       on etcd-2 rm -f /var/cache/apt/pkgcache.bin
-      [[ $(pid etcd) == "$member" && $(pid bystander) != "$bystander" ]]
+      restarted=$(pid bystander)
+      [[ $(pid etcd) == "$member" && $restarted != "$bystander" ]]
       on etcd-2 needrestart -b -r l | grep -x 'NEEDRESTART-SVC: etcd.service'
     leaves: []
     recap: 0
@@ -67,7 +68,7 @@ steps:
     leaves: []
     proves: |
       all sh -c 'apt-get --simulate dist-upgrade | grep "^Inst etcd-server"'
-      test -z "$(all find /etc/apt /etc/needrestart -name '*quorum*')"
+      no_files all '/etc/apt /etc/needrestart' -name '*quorum*'
 
   - name: Check mode shows the order
     prepare: "{{ functions }} begin"
@@ -370,6 +371,6 @@ steps:
   - name: A removal leaves none, and can remove the packages
     playbook: etcd-rm.yml
     args: [-e, etcd_rm_pkg=true]
-    proves: test -z "$(all find /etc/apt /etc/needrestart -name '*quorum*')"
+    proves: no_files all '/etc/apt /etc/needrestart' -name '*quorum*'
     prepare: on etcd-1 apt-mark unhold etcd-client
     unaudited: there is no cluster

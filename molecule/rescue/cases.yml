@@ -26,7 +26,8 @@ tools: |
     for n in 1 2 3; do
       [[ $(ask $n get --print-value-only /app/old) == written ]]
       ask $n put /app/after $n
-      [[ $(ask $n member list | grep -c ', started, .*, false$') == 3 && -z $(ask $n alarm list) ]]
+      [[ $(ask $n member list | grep -c ', started, .*, false$') == 3 ]]
+      prints_nothing ask $n alarm list
     done
   }
   halt() { on etcd-$1 systemctl stop {{ unit }}; }
@@ -85,7 +86,7 @@ down:
     proves: |
       {{ tools }}
       theirs | diff {{ pki }}/theirs -
-      ! on etcd-1 pgrep -x etcd
+      on etcd-1 sh -c '! pgrep -x etcd'
 
   - name: They are described while they are down
     playbook: etcd-adopt.yml
@@ -261,7 +262,7 @@ without_quorum:
     unaudited: "{{ by_names }}"
     proves: |
       {{ is_audited }}
-      [[ -z $(ask 1 get /app/later) ]]
+      prints_nothing ask 1 get /app/later
 
 certificates:
   - name: Expired certificates are named, with their names and their issuer
@@ -304,7 +305,7 @@ ending:
     foreign: true
     proves: |
       {{ is_repaired }}
-      [[ -z $(ask 1 get /app/later) ]]
+      prints_nothing ask 1 get /app/later
 
   - name: Its previous data is put back
     prepare: cp {{ pki }}/newer {{ bed_dir }}/etcd.ledger

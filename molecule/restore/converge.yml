@@ -44,7 +44,8 @@
 
         - name: The cluster has the writes from before the restore, and not those after it
           prepare: |
-            [[ $(etcdctl etcd-2 get key1 --print-value-only) == after && -n $(etcdctl etcd-2 get key6) && -z $(etcdctl etcd-2 get key7) ]]
+            [[ $(etcdctl etcd-2 get key1 --print-value-only) == after && -n $(etcdctl etcd-2 get key6) ]]
+            prints_nothing etcdctl etcd-2 get key7
           leaves: []
           recap: 0
 

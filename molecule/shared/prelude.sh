@@ -8,6 +8,26 @@ CHECKOUT=${BASH_SOURCE[0]%/molecule/shared/prelude.sh}
 on() { "$CHECKOUT/testbed/hosts" exec "${BED_DIR##*/}" "$@"; }
 all() { local host; for host in etcd-1 etcd-2 etcd-3; do on $host "$@" || return; done; }
 
+# The checks that something is absent. In a test, the substitution of a command that fails is empty too, and would pass.
+prints_nothing() {
+  local output
+  output=$("$@") || return
+  [[ -z $output ]] || { echo "unexpected output of $*: $output" >&2; return 1; }
+}
+
+# never_prints TEXT COMMAND...: the command succeeds, and its output lacks the text, in any case.
+never_prints() {
+  local output
+  output=$("${@:2}") || return
+  [[ ${output,,} != *"${1,,}"* ]] || { echo "unexpected in the output of ${*:2}: $1" >&2; return 1; }
+}
+
+# no_files RUNNER DIRECTORIES TEST...: find reports nothing in those directories that exist. RUNNER is `all`, or 'on HOST'.
+no_files() {
+  # shellcheck disable=SC2086 # The runner may be two words.
+  prints_nothing $1 sh -c 'for top in $0; do [ ! -e $top ] || find $top "$@" || exit; done' "${@:2}"
+}
+
 # Without a backtrace, which would push the findings out of the report.
 audit() { RUST_LIB_BACKTRACE=0 "$CHECKOUT/target/debug/etcd-audit" "${BED_DIR##*/}" "$@"; }
 

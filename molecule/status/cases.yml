@@ -138,7 +138,7 @@ cases:
       # The named command removes the learner.
       learner=$(own etcd-1 member list | sed -n 's/, unstarted, .*//p')
       INVENTORY='' SETTINGS='' "{{ shared }}/play" "{{ bed }}" etcd-rm.yml -e "{\"etcd_rm_members\": [\"$learner\"]}"
-      ! own etcd-1 member list | grep unstarted
+      never_prints unstarted own etcd-1 member list
 
   - name: A fragmented database
     prepare: |

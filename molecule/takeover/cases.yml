@@ -20,7 +20,8 @@ steps:
     # Each member restarts, because no earlier release has turned on etcd's compact hash check.
     proves: |
       test "$(etcdctl etcd-2 get --print-value-only /app/old)" = written
-      test "$(all systemctl show --property InvocationID etcd | grep -cFf {{ bed_dir }}/started)" = 0
+      before=$(<{{ bed_dir }}/started)
+      for invocation in $before; do never_prints $invocation all systemctl show --property InvocationID etcd; done
 
   - name: The backups get today's units
     playbook: etcd-backup.yml
@@ -39,4 +40,4 @@ steps:
     prepare: rm {{ bed_dir }}/etcd.ledger
     playbook: etcd-restore.yml
     args: [-e, "etcd_snapshot={{ bed_dir }}/first.db", --skip-tags, etcd_pause]
-    proves: test -z "$(etcdctl etcd-2 get /app/old)"
+    proves: prints_nothing etcdctl etcd-2 get /app/old

@@ -21,7 +21,7 @@
           done
           for pid in "${pids[@]}"; do wait $pid; done
           {{ apart }}
-          [[ -z $(etcdctl etcd-1 get --prefix /quorum.etcd/turn) ]]
+          prints_nothing etcdctl etcd-1 get --prefix /quorum.etcd/turn
         executable: /bin/bash
       changed_when: true
 
