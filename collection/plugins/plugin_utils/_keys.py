@@ -12,7 +12,6 @@ import subprocess
 from multiprocessing import parent_process
 from typing import Any
 
-from ansible import constants
 from ansible.errors import AnsibleLookupError
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.action import native
@@ -26,7 +25,7 @@ def executable() -> str:
             run = os.getppid() if parent_process() else os.getpid()
             found = _source_build.executables(sources, arch, run, lambda text: Display().display(text, stderr=True))
         if found.get(arch, "").endswith(native.PACKED):
-            return str(_source_build.unpacked(found[arch], constants.DEFAULT_LOCAL_TMP))
+            return str(_source_build.unpacked(found[arch]))
     except _source_build.BuildError as error:
         raise AnsibleLookupError(str(error)) from None
     if arch not in found:

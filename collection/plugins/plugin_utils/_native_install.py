@@ -12,7 +12,6 @@ import shlex
 from pathlib import Path
 from typing import Any
 
-from ansible import constants
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _source_build
 
@@ -88,7 +87,7 @@ def build(action, arch):
 def unpack(action: Any, packed: str) -> str:
     """The executable in the controller's cache. If it cannot start there, the controller gets a copy as any host does."""
     try:
-        return _source_build.unpacked(packed, constants.DEFAULT_LOCAL_TMP, must_start=False)
+        return _source_build.unpacked(packed, must_start=False)
     except _source_build.BuildError as error:
         return action.fail(str(error))
 

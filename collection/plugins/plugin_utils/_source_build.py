@@ -19,7 +19,7 @@ import stat
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from io import BufferedIOBase, BytesIO
+from io import BufferedIOBase
 from pathlib import Path
 
 NAME = "quorum-etcd"
@@ -51,7 +51,7 @@ def executables(root: Path, arch: str, pid: int, announce: Callable[[str], None]
     if sys.platform != "linux" or arch not in ARCHES:
         raise BuildError(f"the machine is {sys.platform} on {arch}; use Linux on {' or '.join(ARCHES)}")
     try:
-        entry = cache_directory(preferred_cache()) / source_key(root)
+        entry = create_cache() / source_key(root)
         if not (entry / arch / NAME).is_file():
             build_once(root, entry / arch, pid, announce)
     except OSError as error:
@@ -59,20 +59,11 @@ def executables(root: Path, arch: str, pid: int, announce: Callable[[str], None]
     return {built: str(entry / built / NAME) for built in ARCHES if (entry / built / NAME).is_file()}
 
 
-def preferred_cache() -> Path:
+def cache_path() -> Path:
     """The cache that the user has named, or else the one in Ansible's home."""
     default = os.path.join(os.environ.get("ANSIBLE_HOME") or "~/.ansible", CACHE_NAME)
     path = os.path.expanduser(os.environ.get(CACHE_VARIABLE) or default)
     return Path(path if path.startswith("~") else os.path.realpath(path))
-
-
-def possible_caches(run_directory: str | None) -> list[Path]:
-    """Where to unpack, best first. A container's user may have no home, and unlike a build, this is cheap to repeat."""
-    if os.environ.get(CACHE_VARIABLE):
-        return [preferred_cache()]
-    temporary = filter(None, [os.environ.get("TMPDIR") or "/tmp", run_directory])
-    others = [Path(os.path.realpath(parent), f"{CACHE_NAME}.{os.geteuid()}") for parent in temporary]
-    return others if is_in_foreign_home(preferred_cache()) else [preferred_cache(), *others]
 
 
 def is_in_foreign_home(cache: Path) -> bool:
@@ -81,10 +72,13 @@ def is_in_foreign_home(cache: Path) -> bool:
     return os.geteuid() == 0 and cache.is_relative_to(home) and os.path.exists(home) and home.stat().st_uid != 0
 
 
-def cache_directory(cache: Path) -> Path:
+def create_cache() -> Path:
     """Creates the cache. Its files run as root on the hosts, so other users must not be able to replace them."""
+    cache = cache_path()
     if not cache.is_absolute():
         raise FileNotFoundError(f"user {os.geteuid()} has no home directory")
+    if not os.environ.get(CACHE_VARIABLE) and is_in_foreign_home(cache):
+        raise PermissionError("root has the HOME of another user, which sudo -H avoids")
     cache.mkdir(mode=0o700, parents=True, exist_ok=True)
     if not is_protected(cache.lstat()):
         raise PermissionError(f"other users could replace an executable in {cache}: it must be your own directory, with mode 0700")
@@ -92,7 +86,7 @@ def cache_directory(cache: Path) -> Path:
 
 
 def is_protected(status: os.stat_result) -> bool:
-    """Whether only this user can change the file. Another one may have put a link into /tmp."""
+    """Whether only this user can change the file."""
     return status.st_uid == os.geteuid() and not status.st_mode & 0o022 and not stat.S_ISLNK(status.st_mode)
 
 
@@ -101,33 +95,21 @@ def is_noexec(path: Path) -> bool:
     return bool(os.statvfs(path).f_flag & getattr(os, "ST_NOEXEC", 0))
 
 
-def unpacked(packed: str, run_directory: str | None = None, *, must_start: bool = True) -> str:
-    """The executable in a collection's ARCH/quorum-etcd.xz, from the first cache that has it or can take it.
-
-    `run_directory` is the temporary one of Ansible. Without `must_start`, a file system mounted noexec is the last resort.
-    """
+def unpacked(packed: str, *, must_start: bool = True) -> str:
+    """The executable of a collection's ARCH/quorum-etcd.xz, in the cache. One that is only uploaded need not be able to start there."""
     digest = packed_digest(packed)
-    entries = {cache: cache / digest[:32] / Path(packed).parent.name for cache in possible_caches(run_directory)}
-    problems: dict[Path, str] = {}
-    for accepts_noexec in (False,) if must_start else (False, True):
-        # All are searched first, so that not every task tries a full one again.
-        for cache, entry in entries.items():
-            with contextlib.suppress(OSError):
-                if is_protected(cache.lstat()) and (accepts_noexec or not is_noexec(cache)) and is_intact(entry, digest):
-                    return str(entry / NAME)
-
-        for cache, entry in entries.items():
-            try:
-                cache_directory(cache)
-                if is_noexec(cache) and not accepts_noexec:
-                    raise PermissionError("its file system is mounted noexec")
-                unpack_once(packed, entry, digest)
-                return str(entry / NAME)
-            except OSError as error:
-                problems[cache] = error.strerror or str(error)
-
-    places = " or ".join(f"{cache} ({problem})" for cache, problem in problems.items())
-    raise BuildError(f"cannot unpack the executable on the controller, into {places}; repair that, or {USE_OTHER_CACHE}")
+    try:
+        cache = create_cache()
+        if must_start and is_noexec(cache):
+            raise PermissionError("its file system is mounted noexec")
+        entry = cache / digest[:32] / Path(packed).parent.name
+        if not is_intact(entry, digest):
+            unpack_once(packed, entry, digest)
+    except OSError as error:
+        raise BuildError(
+            f"cannot unpack the executable into {cache_path()} on the controller: {error.strerror or error}; repair that, or {USE_OTHER_CACHE}"
+        ) from error
+    return str(entry / NAME)
 
 
 def damaged(path: str, cause: object) -> BuildError:
@@ -170,6 +152,14 @@ def is_intact(directory: Path, digest: str) -> bool:
 
 def unpack_once(packed: str, directory: Path, digest: str) -> None:
     """Unpacks under the lock, unless another process has done so meanwhile."""
+    try:
+        # Only here, because a Python that was compiled by hand may lack it, and a collection from git does not need it.
+        import lzma
+    except ImportError as error:
+        raise BuildError(
+            f"cannot unpack the executable: {sys.executable} on the controller lacks the standard module lzma; "
+            "run Ansible with a Python that has it, such as that of your distribution"
+        ) from error
     if not os.access(packed, os.R_OK):
         raise damaged(packed, "it is not readable")
 
@@ -178,39 +168,10 @@ def unpack_once(packed: str, directory: Path, digest: str) -> None:
         if is_intact(directory, digest):
             return
         try:
-            with decompressed(packed) as content:
+            with lzma.LZMAFile(packed) as content:
                 publish(content, directory, digest)
-        except (EOFError, ValueError) as error:
+        except (EOFError, ValueError, lzma.LZMAError) as error:
             raise damaged(packed, error) from error
-
-
-@contextlib.contextmanager
-def decompressed(packed: str) -> Iterator[BufferedIOBase]:
-    """The content of an xz file. A Python that was compiled by hand often lacks the module lzma."""
-    try:
-        import lzma
-    except ImportError:
-        yield BytesIO(run_xz(packed))
-        return
-
-    try:
-        with lzma.LZMAFile(packed) as content:
-            yield content
-    except lzma.LZMAError as error:
-        raise damaged(packed, error) from error
-
-
-def run_xz(packed: str) -> bytes:
-    """Decompresses with the program."""
-    if not shutil.which("xz"):
-        raise BuildError(
-            f"cannot unpack the executable: {sys.executable} on the controller lacks the module lzma, and there is no xz; "
-            "run apt-get install xz-utils, or dnf install xz"
-        )
-    done = subprocess.run(["xz", "--decompress", "--stdout", packed], capture_output=True, check=False)
-    if done.returncode:
-        raise damaged(packed, done.stderr.decode(errors="replace").strip())
-    return done.stdout
 
 
 def create_entry(directory: Path) -> None:

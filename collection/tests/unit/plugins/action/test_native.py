@@ -193,14 +193,6 @@ def test_the_controller_gets_a_copy_if_its_cache_is_noexec(target, builds, mount
     assert target.run()["by"] == str(target.cached)
 
 
-def test_ansibles_temporary_directory_is_the_last_cache(target, builds, monkeypatch):
-    vars(target.task).update(delegate_to="localhost", connection="local", become=False)
-    monkeypatch.delenv("QUORUM_ETCD_BUILD_CACHE")
-    for name in ("ANSIBLE_HOME", "TMPDIR"):
-        monkeypatch.setenv(name, os.devnull)
-    assert target.run()["by"].startswith(os.path.realpath(constants.DEFAULT_LOCAL_TMP))
-
-
 def test_a_file_beside_the_packed_executable_is_not_uploaded(target, builds):
     target.executable.write_text("#!/bin/sh\nexit 1")
     assert target.run()["by"] == str(target.cached)

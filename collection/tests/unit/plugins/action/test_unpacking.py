@@ -102,7 +102,10 @@ def test_a_user_without_a_name_who_can_write_neither_to_a_home_nor_to_the_collec
     install.user = NAMELESS
     if not has_home:
         del install.environment["HOME"]
-    assert install.executable().is_relative_to(install.temporary / f"quorum.etcd-builds.{NAMELESS}")
+    assert "set QUORUM_ETCD_BUILD_CACHE" in install.error()
+
+    install.environment["QUORUM_ETCD_BUILD_CACHE"] = str(install.temporary / "cache")
+    assert install.executable().is_relative_to(install.temporary / "cache")
 
 
 def test_a_kill_in_the_middle_leaves_no_executable_and_no_lock(install: Install) -> None:
@@ -130,20 +133,17 @@ def test_a_changed_executable_is_replaced(install: Install, damage: str) -> None
     ("noexec", "mounted noexec"), ("size=1m", "No space left"), ("ro", "Read-only"),
     (f"uid={NAMELESS}", "other users could replace"), ("mode=777", "other users could replace"),
 ])
-def test_an_unusable_cache_is_skipped_unless_the_user_has_named_it(install: Install, mounted: Mount, options: str, cause: str) -> None:
+def test_an_unusable_cache_is_named_with_the_cause(install: Install, mounted: Mount, options: str, cause: str) -> None:
     mounted(install.cache, f"mode=700,{options}")
-    assert install.executable().is_relative_to(install.temporary)
-    install.environment["QUORUM_ETCD_BUILD_CACHE"] = str(install.cache)
     message = install.error()
     assert str(install.cache) in message and cause in message and "set QUORUM_ETCD_BUILD_CACHE" in message
     assert not list(install.cache.rglob("quorum-etcd*"))
 
 
-def test_neither_a_foreign_cache_nor_a_link_in_tmp_is_used(install: Install) -> None:
+def test_an_executable_in_a_foreign_cache_is_not_used(install: Install) -> None:
     install.executable()
-    (install.temporary / f"quorum.etcd-builds.{os.geteuid()}").symlink_to(shutil.copytree(install.cache, install.place / "copy"))
     os.chown(install.cache, NAMELESS, -1)
-    assert install.error().count("other users could replace") == 2
+    assert "other users could replace" in install.error()
 
 
 @pytest.mark.parametrize("content", [b"no xz" * 9, lzma.compress(b"cut off")[:30], lzma.compress(b"another")], ids=["garbage", "short", "other"])
@@ -154,15 +154,9 @@ def test_a_damaged_collection_is_named(install: Install, content: bytes) -> None
     assert not list(install.cache.rglob("quorum-etcd*"))
 
 
-def test_a_python_without_lzma_uses_xz(install: Install) -> None:
-    without_lzma = "import os, sys; sys.modules['lzma'] = None"
-    assert "install xz" in install.unpack_after(f"{without_lzma}; os.environ['PATH'] = '/nowhere'").stderr
-
-    install.packed.write_bytes(b"no xz" * 9)
-    assert "install the collection again" in install.unpack_after(without_lzma).stderr
-
-    install.pack(EXECUTABLE)
-    assert Path(install.unpack_after(without_lzma).stdout.strip()).read_bytes() == EXECUTABLE
+def test_a_python_without_lzma_is_named(install: Install) -> None:
+    done = install.unpack_after("import sys; sys.modules['lzma'] = None")
+    assert done.returncode == 1 and f"{sys.executable} on the controller lacks the standard module lzma" in done.stderr
 
 
 def test_a_file_beside_the_packed_one_is_not_started(install: Install) -> None:
@@ -172,7 +166,7 @@ def test_a_file_beside_the_packed_one_is_not_started(install: Install) -> None:
 
 def test_root_creates_nothing_in_another_users_home(install: Install) -> None:
     os.chown(install.environment["HOME"], NAMELESS, -1)
-    assert install.executable().is_relative_to(install.temporary)
+    assert "sudo -H" in install.error()
     assert not install.cache.exists()
 
 
