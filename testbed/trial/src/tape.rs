@@ -1,12 +1,11 @@
 //! Writes a recording step by step, for tests that decide where segments end and when hashes are taken.
 
 use anyhow::{Context as _, Result, ensure};
+use etcd_catalog::Lineage;
+use etcd_catalog::recording::{Kind, Piece};
 use etcd_client::{Client, EventType, WatchOptions};
-use etcd_lineage::Lineage;
-use etcd_lineage::recording::{Kind, Piece};
-use etcd_segments::RecordingFiles;
-use etcd_segments::segment::{Header, Link, Record, Writer};
-use etcd_segments::{DIRECTORY, Recording};
+use etcd_recording::segment::{Header, Link, Record, Writer};
+use etcd_recording::{DIRECTORY, Recording, RecordingFiles};
 use etcd_stores::Packing;
 use etcd_testbed::Cluster;
 use jiff::Timestamp;

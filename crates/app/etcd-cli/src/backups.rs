@@ -3,10 +3,10 @@
 use crate::flags::SourceFlags;
 use crate::run::Run;
 use etcd_backup_program::Config;
+use etcd_catalog::recording::Target;
 use etcd_errors::{Command, Failure, refused};
 use etcd_facts::backup::Index;
 use etcd_facts::changes::{Changes, Query};
-use etcd_lineage::recording::Target;
 use etcd_planner::{Answer, Places};
 use etcd_sources::{Scan, Search, Settings, Snapshot};
 use itertools::Itertools;

@@ -2,10 +2,10 @@
 //!
 //! A cluster that has lost its data keeps its ID, and may pass its old revision before the next backup. Then only the contents show it.
 
+use etcd_catalog::ended;
+use etcd_catalog::series::{Entry, Series};
 use etcd_database::{read_file, walk_changes};
 use etcd_errors::Failure;
-use etcd_lineage::ended;
-use etcd_lineage::series::{Entry, Series};
 use etcd_local::disk;
 use etcd_os::files;
 use std::collections::{HashSet, VecDeque};

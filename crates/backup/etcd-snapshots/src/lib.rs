@@ -1,7 +1,7 @@
 //! Saves snapshots of a cluster, and restores them to data directories.
 //!
 //! A snapshot gets its final name only after it is complete, synced and verified ([`save()`]). The choice of
-//! the member ([`choose`]) and of expired snapshots ([`etcd_lineage`]) is pure. A restored data directory gets its final name
+//! the member ([`choose`]) and of expired snapshots ([`etcd_catalog`]) is pure. A restored data directory gets its final name
 //! only after it is complete ([`restore`]).
 
 /// Snapshots in the archives of other tools.

@@ -3,6 +3,7 @@
 //! A restore gives a cluster a new ID, and a snapshot has none. So each backup first makes sure that the cluster has its ID in a key.
 //! A cluster that finds another one there was restored from that, by whatever tool.
 
+use etcd_catalog::Lineage;
 use etcd_client::{Client, GetOptions, ResponseHeader};
 use etcd_cluster::block_on;
 use etcd_cluster::claim::BACKUPS;
@@ -11,7 +12,6 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_database::member;
 use etcd_errors::{Failure, Findings, Force, refusal};
 use etcd_facts::{Phase, hex};
-use etcd_lineage::Lineage;
 use etcd_local::datadir;
 use etcd_os::files;
 use itertools::Itertools;

@@ -1,10 +1,10 @@
 //! The options of the state `saved`, and their checks.
 
 use crate::choose::From;
+use etcd_catalog::Retention;
+use etcd_catalog::series::Series;
 use etcd_cluster::connection::Connection;
 use etcd_errors::Failure;
-use etcd_lineage::Retention;
-use etcd_lineage::series::Series;
 use etcd_os::files::read_mode;
 use serde::Deserialize;
 use serde_json::Value;

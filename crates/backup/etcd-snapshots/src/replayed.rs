@@ -1,8 +1,8 @@
 //! The state `replayed`: saves a stopped member, with the writes that only its log has.
 
+use etcd_catalog::series::Series;
 use etcd_errors::{Failure, Fault, refused};
 use etcd_facts::{Context, Outcome, clock};
-use etcd_lineage::series::Series;
 use etcd_local::scratch::Scratch;
 use etcd_local::{datadir, disk};
 use etcd_os::files;

@@ -1,12 +1,11 @@
 //! Carries files of a recording from a host to the controller, in one tar archive, packed as they are stored.
 
+use etcd_catalog::recording::Piece;
 use etcd_errors::Failure;
-use etcd_lineage::recording::Piece;
 use etcd_local::disk;
 use etcd_os::files::{parent, unwritten};
 use etcd_os::part::{Part, sweep};
-use etcd_segments::DIRECTORY;
-use etcd_segments::RecordingFiles;
+use etcd_recording::{DIRECTORY, RecordingFiles};
 use std::fs::File;
 use std::io;
 use std::path::Path;

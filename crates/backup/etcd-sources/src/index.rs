@@ -14,7 +14,7 @@ use etcd_facts::backup::Index;
 use etcd_local::datadir;
 use etcd_local::space::FileSystem;
 use etcd_os::files::recorded;
-use etcd_segments::RecordingFiles;
+use etcd_recording::RecordingFiles;
 use etcd_snapshots::origin;
 use etcd_stores::{Access, Place, destinations};
 use members::Members;

@@ -7,7 +7,7 @@ use etcd_errors::Failure;
 use etcd_facts::changes::{Changes, Query};
 use etcd_facts::timelines::Recipe;
 use etcd_facts::usage::Breakdown;
-use etcd_segments::rebuild::Rebuilt;
+use etcd_recording::rebuild::Rebuilt;
 use etcd_snapshots::target;
 use etcd_snapshots::unpack::Unpacking;
 use serde::Serialize;

@@ -5,9 +5,9 @@ mod archive;
 /// The backups on a host.
 mod backups;
 
+use etcd_catalog::series::Series;
 use etcd_errors::{Failure, Fault};
 use etcd_facts::{Context, Listed, Outcome, Salvaged, clock};
-use etcd_lineage::series::Series;
 use etcd_local::datadir;
 use etcd_local::scratch::Scratch;
 use etcd_os::files::{self, unwritten};

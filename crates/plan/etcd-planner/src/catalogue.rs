@@ -31,11 +31,11 @@ mod targets;
 mod timelines;
 
 use choosing::Chosen;
+use etcd_catalog::Lineage;
 use etcd_errors::{Command, Failure, Findings, Refusal, refusal};
 use etcd_facts::backup::Form;
 use etcd_facts::location::Location;
 use etcd_facts::{Job, Outcome};
-use etcd_lineage::Lineage;
 use listing::{Catalogue, Planned, location};
 use request::Purpose;
 pub(crate) use request::Request;

@@ -2,11 +2,11 @@
 
 use crate::backups::Action;
 use crate::steps::{StepList, Tag};
+use etcd_catalog::series::Entry;
+use etcd_catalog::{Histories, Lineage, Saved};
 use etcd_errors::{Command, Findings, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::backup::{Backup, Listing, Snapshot};
 use etcd_facts::{Cluster, clock};
-use etcd_lineage::series::Entry;
-use etcd_lineage::{Histories, Lineage, Saved};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

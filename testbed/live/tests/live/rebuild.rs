@@ -1,11 +1,11 @@
 //! Rebuilt snapshots against real etcd: its hashes prove them, its tools restore them, and it works on with them.
 
+use etcd_catalog::recording::Target;
 use etcd_client::{Client, CompactionOptions, DeleteOptions, GetOptions, PutOptions, Txn, TxnOp};
 use etcd_database::Fingerprint;
-use etcd_lineage::recording::Target;
 use etcd_local::disk;
-use etcd_segments::rebuild::{Rebuilt, rebuild};
-use etcd_segments::segment::Record;
+use etcd_recording::rebuild::{Rebuilt, rebuild};
+use etcd_recording::segment::Record;
 use etcd_testbed::{Cluster, Options, Tmpfs, Version};
 use etcd_trial::tape::{KeyValue, Tape};
 use std::path::{Path, PathBuf};

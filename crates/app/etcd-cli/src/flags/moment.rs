@@ -1,7 +1,7 @@
 //! Times, ages and revisions, as people write them.
 
+use etcd_catalog::recording::Target;
 use etcd_facts::clock;
-use etcd_lineage::recording::Target;
 use jiff::{SignedDuration, Span, SpanRelativeTo};
 use std::str::FromStr;
 use std::time::Duration;

@@ -2,7 +2,7 @@
 
 use super::{BucketFlags, Moment};
 use clap::Args;
-use etcd_lineage::recording::Target;
+use etcd_catalog::recording::Target;
 use std::path::{Path, PathBuf};
 
 #[derive(Clone, Debug, Args)]

@@ -1,11 +1,11 @@
 //! The addresses of the members of each cluster ID, by which a person tells clusters with one name apart. Names do not have them.
 
 use crate::settings::Settings;
+use etcd_catalog::recording::{Piece, Timeline};
 use etcd_database::read_members;
 use etcd_facts::backup::{Form, Indexed};
-use etcd_lineage::recording::{Piece, Timeline};
 use etcd_local::disk;
-use etcd_segments::RecordingFiles;
+use etcd_recording::RecordingFiles;
 use etcd_stores::{Place, layers};
 use itertools::Itertools;
 use std::collections::BTreeMap;

@@ -1,8 +1,8 @@
 //! Finds the snapshots of a cluster by their names, also those of earlier clusters with its name. Reads none of them.
 
+use etcd_catalog::Lineage;
 use etcd_errors::Failure;
 use etcd_facts::backup::{Index, Indexed};
-use etcd_lineage::Lineage;
 use etcd_stores::Store;
 
 /// Adds those in a store, and the deleted ones of which a version remains. `parent` is the address of the store.

@@ -1,10 +1,10 @@
 //! Summarizes the timelines in the places of snapshots.
 
+use etcd_catalog::recording::{Piece, Point, Span, Timeline};
 use etcd_errors::Failure;
 use etcd_facts::backup::Index;
 use etcd_facts::timelines::Summary;
-use etcd_lineage::recording::{Piece, Point, Span, Timeline};
-use etcd_segments::RecordingFiles;
+use etcd_recording::RecordingFiles;
 use etcd_stores::Place;
 use jiff::Timestamp;
 

@@ -2,6 +2,7 @@
 
 use crate::info::own::Own;
 use crate::info::{Params, Said, executable, supervised};
+use etcd_catalog::Lineage;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_database::member;
@@ -13,7 +14,6 @@ use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Started};
 use etcd_host::supervisor::Supervisor;
 use etcd_host::{access, fapolicyd, firewall, instance, mark};
-use etcd_lineage::Lineage;
 use etcd_local::datadir::{self, DataDir};
 use etcd_os::files::{read_parsed, recorded};
 use etcd_os::mounts;

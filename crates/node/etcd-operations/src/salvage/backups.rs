@@ -1,8 +1,8 @@
 //! The snapshots on a host that a salvage can start from: scheduled backups, and the bases of its recording.
 
+use etcd_catalog::Lineage;
+use etcd_catalog::recording::{DIRECTORY, Piece};
 use etcd_errors::Failure;
-use etcd_lineage::Lineage;
-use etcd_lineage::recording::{DIRECTORY, Piece};
 use etcd_local::disk;
 use etcd_os::files;
 use etcd_salvage::Backup;

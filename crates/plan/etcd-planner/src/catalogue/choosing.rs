@@ -2,11 +2,11 @@
 
 use super::listing::{Catalogue, Found, address, is_remote};
 use super::request::Purpose;
+use etcd_catalog::series::Entry;
+use etcd_catalog::{Lineage, Query, Saved, Undecided};
 use etcd_errors::{Code, Command, Playbook, Refusal, Setting, refusal};
 use etcd_facts::backup::Indexed;
 use etcd_facts::clock;
-use etcd_lineage::series::Entry;
-use etcd_lineage::{Lineage, Query, Saved, Undecided};
 
 /// The variable that chooses among histories.
 const VARIABLE: &str = "etcd_snapshot_cluster_id";

@@ -4,10 +4,10 @@ use super::choosing::Chosen;
 use super::listing::{Catalogue, Found, address};
 use super::targets::Reach;
 use super::timelines::{Recorded, best};
+use etcd_catalog::Lineage;
+use etcd_catalog::recording::Target;
 use etcd_errors::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::location::Location;
-use etcd_lineage::Lineage;
-use etcd_lineage::recording::Target;
 use serde::Serialize;
 use std::collections::BTreeSet;
 

@@ -4,10 +4,10 @@ use super::listing::{Catalogue, address};
 use super::request::Purpose;
 use super::targets::{Reach, TIMELINE, instead};
 use super::timelines::{Recorded, best};
+use etcd_catalog::recording::{Point, Target};
+use etcd_catalog::series::Entry;
 use etcd_errors::{Command, Refusal, refusal};
 use etcd_facts::clock;
-use etcd_lineage::recording::{Point, Target};
-use etcd_lineage::series::Entry;
 
 /// By how many seconds the time in the name of a snapshot may be later than its revision.
 const SKEW: i64 = 60;

@@ -3,11 +3,11 @@
 use super::request::Request;
 use super::timelines::Recorded;
 use crate::status::size;
+use etcd_catalog::series::Entry;
+use etcd_catalog::{Histories, Lineage, Saved};
 use etcd_facts::backup::{Form, Index, Indexed, is_in_bucket};
 use etcd_facts::location::Location;
 use etcd_facts::{Cluster, Outcome, clock};
-use etcd_lineage::series::Entry;
-use etcd_lineage::{Histories, Lineage, Saved};
 use std::collections::BTreeSet;
 
 /// A snapshot with the host that has found it.

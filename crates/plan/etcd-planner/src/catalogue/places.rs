@@ -4,12 +4,12 @@ use super::listing::{Catalogue, address, location};
 use super::request::{Purpose, Request};
 use super::timelines::Recorded;
 use crate::answers::Answers;
+use etcd_catalog::recording::Target;
 use etcd_errors::{Failure, Findings, Refusal, Setting, refusal};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Index};
 use etcd_facts::changes::Query;
 use etcd_facts::location::Location;
-use etcd_lineage::recording::Target;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 

@@ -3,8 +3,8 @@
 use super::eras::eras;
 use super::listing::Catalogue;
 use super::timelines::{Recorded, described_gaps};
-use etcd_lineage::Lineage;
-use etcd_lineage::recording::Span;
+use etcd_catalog::Lineage;
+use etcd_catalog::recording::Span;
 use itertools::Itertools;
 
 impl<'a> Catalogue<'a> {

@@ -1,9 +1,9 @@
 //! The clusters that a restore has made of the one on the hosts, and the one that it is about to be made from.
 
 use super::listing::{Catalogue, Found};
+use etcd_catalog::Query;
 use etcd_errors::{Refusal, refusal};
 use etcd_facts::clock;
-use etcd_lineage::Query;
 use jiff::{SignedDuration, Timestamp};
 
 /// A cluster is no stand-in for one that has been silent for this long, if its own backups since then span `IN_USE`.

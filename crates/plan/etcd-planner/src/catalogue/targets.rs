@@ -4,12 +4,12 @@ use super::choosing::{Chosen, choice};
 use super::listing::{Catalogue, address};
 use super::request::Purpose;
 use super::timelines::{Recorded, best};
+use etcd_catalog::Lineage;
+use etcd_catalog::recording::{Point, Target};
 use etcd_errors::{Command, Playbook, Refusal, Setting, refusal};
 use etcd_facts::location::Location;
 use etcd_facts::timelines::{Extent, LastRestore, Recipe};
 use etcd_facts::{Phase, clock};
-use etcd_lineage::Lineage;
-use etcd_lineage::recording::{Point, Target};
 use itertools::Itertools;
 
 const TIME: &str = "etcd_restore_time";

@@ -1,11 +1,11 @@
 //! The timelines of recordings in all places, which of them to prefer, and their table.
 
 use super::request::Request;
+use etcd_catalog::recording::{Point, ROUNDED, Span, Target, gaps};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Indexed};
 use etcd_facts::location::Location;
 use etcd_facts::timelines::{Extent, Selection, Summary};
-use etcd_lineage::recording::{Point, ROUNDED, Span, Target, gaps};
 use itertools::Itertools;
 use std::cmp::Reverse;
 

@@ -3,11 +3,11 @@
 use super::{ClusterRestore, Note, Snapshot, saved_members};
 use crate::observed::{hosts_unseen, in_use, members_seen};
 use crate::{hosts, kubernetes};
+use etcd_catalog::Lineage;
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
 use etcd_errors::{Code, Command, Force, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Listed};
-use etcd_lineage::Lineage;
 
 /// Refuses a restore without hosts that have no facts.
 pub(crate) fn without(hosts: &[&str]) -> Option<Refusal> {

@@ -2,8 +2,8 @@
 
 use super::{ClusterRestore, Snapshot};
 use crate::observed::Observed;
+use etcd_catalog::recording::Piece;
 use etcd_errors::{Force, Playbook};
-use etcd_lineage::recording::Piece;
 
 impl ClusterRestore<'_> {
     /// Says how many there are, and how to get them. Positions in a log mean something only for a snapshot of its own

@@ -1,11 +1,11 @@
 //! The record of a restore on a host, in `/var/lib/etcd-restore/restore.json`.
 
 use crate::observed::Observed;
+use etcd_catalog::Lineage;
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
 use etcd_facts::timelines::Recipe;
 use etcd_facts::{Cluster, DataState, Phase, Salvaged};
-use etcd_lineage::Lineage;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;

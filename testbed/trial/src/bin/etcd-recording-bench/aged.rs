@@ -3,8 +3,8 @@
 use crate::row;
 use crate::site::{NAME, Site};
 use anyhow::{Context as _, Result};
+use etcd_catalog::recording::{Kind, Piece};
 use etcd_client::Client;
-use etcd_lineage::recording::{Kind, Piece};
 use std::collections::VecDeque;
 use std::fs;
 use std::sync::atomic::Ordering::Relaxed;

@@ -1,7 +1,7 @@
 //! Forwards requests to the store, and notes what passes.
 
 use crate::site::NAME;
-use etcd_lineage::recording::Piece;
+use etcd_catalog::recording::Piece;
 use etcd_testbed::Store;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};

@@ -5,7 +5,7 @@ use crate::site::cluster;
 use anyhow::{Context as _, Result, ensure};
 use crc_fast::{CrcAlgorithm, Digest};
 use etcd_client::{Client, Txn, TxnOp};
-use etcd_segments::segment::{Link, Record};
+use etcd_recording::segment::{Link, Record};
 use etcd_trial::chance::Chance;
 use etcd_trial::cost::{Cost, median, megabytes, ours_of};
 use etcd_trial::executable::succeed;

@@ -2,8 +2,8 @@
 
 use crate::gateway::Gateway;
 use anyhow::{Context as _, Result, ensure};
+use etcd_catalog::recording::{Piece, Timeline};
 use etcd_facts::recorder::RecorderStatus;
-use etcd_lineage::recording::{Piece, Timeline};
 use etcd_testbed::{Cluster, Options, Store, Version, wait_for};
 use etcd_trial::executable;
 use serde_json::{Value, json};

@@ -1,0 +1,119 @@
+//! The backup and the recorder for a cluster that is known only by its endpoints. No other member runs them, so there is nothing to agree
+//! on, and no key is written.
+
+use crate::cluster::Mine;
+use crate::config::Config;
+use crate::{record, take};
+use etcd_cluster::block_on;
+use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::view::{ClusterView, MemberView};
+use etcd_errors::{Failure, refused};
+use etcd_facts::backup::Backup;
+use etcd_facts::clock;
+use etcd_facts::recorder::RecorderStatus;
+use etcd_recording::recorder::Recorder;
+use etcd_stores::{Credentials, check_recipients};
+use itertools::Itertools;
+use serde_json::Value;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+/// What takes the place of the configuration file.
+#[derive(Debug)]
+pub struct Given {
+    /// The name in the names of files.
+    pub cluster: String,
+    /// How to reach it. Its timeout is that for saving and copying a snapshot.
+    pub connection: Connection,
+    /// The absolute directory of this machine that is written first.
+    pub dir: PathBuf,
+    /// The destinations, as in `etcd_backup_copy_to`.
+    pub copy_to: Vec<Value>,
+    /// The keys for buckets.
+    pub credentials: Vec<Credentials>,
+    /// How many snapshots to keep. Without this and the next, none is deleted.
+    pub keep: Option<u32>,
+    /// For how many days.
+    pub keep_days: Option<u32>,
+    /// The window of a recording, if it is not the usual one.
+    pub recording_keep: Option<Duration>,
+}
+
+impl Given {
+    /// The places and the retention of a host's scheduled backups.
+    ///
+    /// # Errors
+    ///
+    /// If the keys for buckets cannot be read.
+    pub fn like(config: &Config, connection: Connection) -> Result<Self, Failure> {
+        Ok(Self {
+            cluster: config.cluster.clone(),
+            connection,
+            dir: config.dir.clone(),
+            copy_to: config.destinations.clone(),
+            credentials: config.credentials()?,
+            keep: config.retention.keep,
+            keep_days: config.retention.days,
+            recording_keep: None,
+        })
+    }
+
+    /// Checks all that needs no connection.
+    fn config(self) -> Result<Config, Failure> {
+        Session::new(&self.connection)?;
+        let config = Config::given(self)?;
+        for destination in &config.copy_to {
+            let place = &destination.place;
+            check_recipients(&destination.packing)
+                .map_err(|problem| Failure::invalid_option(format!("cannot encrypt for {place}: {problem}")))?;
+            config.store(destination, config.timeout)?;
+        }
+        Ok(config)
+    }
+
+    /// Saves the first endpoint that is in sync, verifies and copies the snapshot, and deletes what has expired.
+    ///
+    /// # Errors
+    ///
+    /// If no endpoint serves, or a destination fails. A snapshot that was saved is kept.
+    pub fn back_up(self) -> Result<Backup, Failure> {
+        let mut config = self.config()?;
+        let session = Session::new(&config.connection()?)?;
+        let view = block_on(ClusterView::observe(&session))?;
+
+        let is_in_sync =
+            |member: &&MemberView| member.is_voter() && member.health.is_healthy() && !view.is_corrupt(member.id);
+        let at = |endpoint: &String| {
+            view.members.iter().filter(is_in_sync).find(|member| member.reached_at().contains(endpoint))
+        };
+        let Some((endpoint, member)) = session.endpoints().iter().find_map(|endpoint| Some((endpoint, at(endpoint)?)))
+        else {
+            let causes = view.members.iter().map(MemberView::trouble).join("; ");
+            return Err(
+                refused!(MemberNotReady; "no endpoint is a voter that serves, so its data may be old ({causes}): bring the cluster \
+                back, or save what a member has with the command export"),
+            );
+        };
+        config.prefer(endpoint);
+        config.member =
+            member.name.replace(|letter: char| !letter.is_ascii_alphanumeric() && !"._-".contains(letter), "_");
+
+        let mine = Mine { cluster_id: view.id, claim: None, warnings: Vec::new() };
+        take::take(&config, &mine, clock::now(), Instant::now() + config.timeout).map_err(|failed| *failed.failure)
+    }
+
+    /// Records the member at the first endpoint until SIGINT or SIGTERM. `watch` gets the state several times a second.
+    ///
+    /// # Errors
+    ///
+    /// If it cannot start. Later errors go to `log`, and it keeps trying.
+    pub fn record(self, log: &dyn Fn(&str), watch: &mut dyn FnMut(&RecorderStatus)) -> Result<RecorderStatus, Failure> {
+        let config = self.config()?;
+        let recorder = Recorder::start(record::settings(&config), Box::new(config.clone()))?;
+        record::supervise(&recorder, &config.reports, log, &mut |status| {
+            watch(status);
+            None
+        })?;
+        Ok(recorder.status())
+    }
+}

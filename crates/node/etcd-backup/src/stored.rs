@@ -1,0 +1,133 @@
+//! The snapshots in the directory.
+
+use crate::config::Config;
+use crate::status;
+use etcd_catalog::{Histories, Lineage, Saved};
+use etcd_database::Snapshot;
+use etcd_errors::{Failure, refused};
+use etcd_facts::backup::{self, Listing, Other};
+use etcd_facts::clock;
+use etcd_local::{datadir, disk, space};
+use etcd_os::files::existing;
+use etcd_snapshots::origin;
+use jiff::Timestamp;
+use serde_json::Value;
+use std::path::{Path, PathBuf};
+
+/// The field of a failure that has the result so far.
+pub(crate) const FOUND: &str = "found";
+
+/// Verifies the file on the disk, not in the page cache.
+///
+/// # Errors
+///
+/// Kind `conflict` if it is damaged, `io` if it cannot be read.
+pub(crate) fn verify(path: &Path) -> Result<Snapshot, Failure> {
+    disk::evict(path);
+    etcd_database::verify(path, false)
+}
+
+/// The snapshots of all clusters with the name, with their paths.
+fn histories(config: &Config, known: Vec<Lineage>, now: Timestamp) -> Result<Histories<PathBuf>, Failure> {
+    let listing = existing(disk::file_names(&config.dir));
+    let listing = listing.map_err(|error| Failure::io(format_args!("list {}", config.dir.display()), error))?;
+    let stem = format!("{}-{}", config.prefix, config.cluster);
+    let snapshots = listing.into_iter().flatten().filter_map(|name| saved(&stem, config.dir.join(name)));
+    Ok(Histories::new(snapshots, known, now))
+}
+
+/// The file, if it is a scheduled backup that is not packed.
+fn saved(stem: &str, path: PathBuf) -> Option<Saved<PathBuf>> {
+    let name = path.file_name()?.to_str()?;
+    let (found, lineage, entry) = Lineage::split(name)?;
+    let is_backup =
+        found == stem && name.starts_with(&format!("{stem}-{}-", lineage.id()?)) && path.extension()? == "db";
+    is_backup.then_some(Saved { lineage, entry, item: path })
+}
+
+/// The cluster ID of the member's data, and those that the host's last restore has made it from. After a restore or a rollback, the last
+/// backup has another one.
+pub(crate) fn held(config: &Config) -> Option<Lineage> {
+    let (file, supervised) = (config.member_file.as_ref()?, etcd_host::supervisor::of_host().supervised());
+    let member = supervised.clone().map(|member| member.settings).or_else(|| space::configured(file));
+    let member = member.filter(|member| member.name == config.member)?;
+    let identity = datadir::observe(&member.data_dir, member.wal_dir.as_deref()).identity()?;
+
+    // Its supervisor starts a member that has lost its data with the first ID again, so only a restored one says more than the last backup.
+    Some(origin::of_cluster(identity.cluster_id)).filter(|held| supervised.is_none() || !held.earlier().is_empty())
+}
+
+/// The newest undamaged snapshot on this host, and what may make it the wrong one: damaged newer ones, those with a time in the future,
+/// those of other clusters with the name, and the last backup that this host knows. It looks in the history of the member's data, or else of
+/// that backup.
+///
+/// # Errors
+///
+/// When the directory cannot be read.
+pub fn list(config: &Config) -> Result<Listing, Failure> {
+    let (last, now) = (status::backup_status(config).and_then(|status| status.last), clock::now());
+    let (last_saved, held) =
+        (last.as_ref().and_then(|last| Saved::of_path(&last.path)), held(config).unwrap_or_default());
+    let known = last_saved.iter().map(|last| last.lineage.clone()).chain([held.clone()]);
+    let histories = histories(config, known.collect(), now)?;
+    let (mut usable, displaced) = (histories.usable(held.id(), last_saved.as_ref()), origin::displaced(&held));
+    usable.retain(|saved| displaced.as_deref() != Some(saved.id()));
+
+    let mut damaged = Vec::new();
+    let newest = usable.iter().find_map(|saved| {
+        let snapshot = verify(&saved.item).map_err(|failure| damaged.push(failure.msg)).ok()?;
+        Some(backup::Snapshot {
+            path: saved.item.to_string_lossy().into_owned(),
+            size: snapshot.size,
+            sha256: snapshot.sha256,
+            revision: snapshot.contents.revision,
+            taken_at: saved.entry.taken.to_string(),
+            cluster_id: saved.id().to_owned(),
+        })
+    });
+    let ahead = usable.iter().filter(|saved| saved.entry.is_ahead(now));
+    let ahead = ahead.map(|saved| saved.item.to_string_lossy().into_owned()).collect();
+    let others = histories.newest().into_iter().filter(|saved| usable.iter().all(|own| own.id() != saved.id()));
+    let others = Vec::from_iter(others.map(|saved| Other {
+        cluster_id: saved.id().to_owned(),
+        path: saved.item.to_string_lossy().into_owned(),
+        taken_at: saved.entry.taken.to_string(),
+    }));
+    Ok(Listing { newest, damaged, ahead, others, held: held.ids().to_vec(), last })
+}
+
+/// The listing as JSON. The fields of the newest snapshot are at the top level too, where scripts for release 0.1 read them.
+///
+/// # Errors
+///
+/// Also if there is no snapshot, with the rest of the listing.
+pub(crate) fn newest(config: &Config) -> Result<String, Failure> {
+    let listing = list(config)?;
+    let mut printed = serde_json::json!(listing);
+    if let Value::Object(fields) = serde_json::json!(listing.newest) {
+        fields.into_iter().for_each(|(name, value)| printed[name] = value);
+        return Ok(printed.to_string());
+    }
+    printed["path"] = Value::Null;
+    let mut msg = format!("{} contains no undamaged snapshot of cluster {}", config.dir.display(), config.cluster);
+    if !listing.damaged.is_empty() {
+        msg = format!("{msg}: {}", listing.damaged.join("; "));
+    }
+    Err(refused!(NoBackup; "{msg}").with(FOUND, printed))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::saved;
+    use test_case::test_case;
+
+    #[test_case("0a1b2c3d-20260102T030405Z-7.db", Some("0a1b2c3d"))]
+    #[test_case("2-0a1b2c3d-20260102T030405Z-7.db", None; "another cluster")]
+    #[test_case("0A1B2C3D-20260102T030405Z-7.db", None; "upper case")]
+    #[test_case("0a1b2c3d4-20260102T030405Z-7.db", None; "longer")]
+    #[test_case("20260102T030405Z-7.db", None; "without")]
+    fn reads_ids(rest: &str, wanted: Option<&str>) {
+        let found = saved("etcd-main", format!("/b/etcd-main-{rest}").into());
+        assert_eq!(found.as_ref().map(etcd_catalog::Saved::id), wanted);
+    }
+}
