@@ -4,10 +4,10 @@ use crate::flags::SourceFlags;
 use crate::run::Run;
 use etcd_backup_program::Config;
 use etcd_catalog::recording::Target;
+use etcd_catalog::{Catalog, Explained};
 use etcd_errors::{Command, Failure, refused};
 use etcd_facts::backup::Index;
 use etcd_facts::changes::{Changes, Query};
-use etcd_planner::{Answer, Places};
 use etcd_sources::{Scan, Search, Settings, Snapshot};
 use itertools::Itertools;
 use std::collections::BTreeSet;
@@ -117,14 +117,19 @@ impl<'a> Backups<'a> {
         refused!(NoBackup; "{place} is no data directory, and has no backup or recording that quorum-etcd has made: {next}")
     }
 
-    pub(crate) fn places(&self) -> Places {
-        let [cluster_id, timeline] =
-            [&self.flags.cluster_id, &self.flags.timeline].map(|id| id.as_deref().unwrap_or_default());
-        Places::new(&self.settings.cluster, self.index.clone(), cluster_id, timeline, self.settings.identity.is_some())
+    pub(crate) fn catalog(&self) -> Catalog {
+        Catalog {
+            name: self.settings.cluster.clone(),
+            indexes: vec![(String::new(), self.index.clone())],
+            cluster_id: self.flags.cluster_id.clone().unwrap_or_default(),
+            timeline: self.flags.timeline.clone().unwrap_or_default(),
+            decrypts: self.settings.identity.is_some(),
+            ..Catalog::default()
+        }
     }
 
     /// Says what it has chosen.
-    fn announced<T>(&self, Answer { found, lines, warnings }: Answer<T>) -> T {
+    fn announced<T>(&self, Explained { found, lines, warnings }: Explained<T>) -> T {
         lines.iter().for_each(|line| self.run.output.say(line));
         self.run.output.warn_all(&warnings);
         found
@@ -132,7 +137,7 @@ impl<'a> Backups<'a> {
 
     /// The state at a moment.
     pub(crate) fn snapshot(&self, target: Target) -> Result<Snapshot, Failure> {
-        let location = self.announced(self.places().choose(target)?);
+        let location = self.announced(self.catalog().choose(target)?);
         self.run.output.working(format_args!("reading {}", location.origin()));
         let snapshot = etcd_sources::open(&location, &self.settings)?.snapshot(self.run.scratch.path()?)?;
         self.run.output.warn_all(&snapshot.warnings);
@@ -142,7 +147,7 @@ impl<'a> Backups<'a> {
     /// What each part of the recording has for a query, oldest first. Other timelines stand in for damaged files.
     pub(crate) fn changes(&mut self, query: &Query) -> Result<Vec<Changes>, Failure> {
         let mut parts = Vec::new();
-        for location in self.announced(self.places().parts(query)?) {
+        for location in self.announced(self.catalog().parts(query)?) {
             self.run.output.working(format_args!("reading {}", location.origin()));
             let scan = etcd_sources::open(&location, &self.settings)?.changes(query, self.run.scratch.path()?)?;
             match scan {

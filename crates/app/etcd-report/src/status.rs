@@ -1,7 +1,8 @@
 //! The status of clusters, and how it reads as text.
 
 use crate::checks::{self, NotChecked};
-use crate::text::{Finding, Urgency, size, with_heading};
+use crate::text::{Finding, Urgency, with_heading};
+use etcd_facts::size;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

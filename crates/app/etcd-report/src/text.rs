@@ -62,16 +62,6 @@ pub fn milliseconds(microseconds: u64) -> String {
     }
 }
 
-/// A size for people.
-#[must_use]
-pub fn size(bytes: i64) -> String {
-    match bytes {
-        ..1_000_000 => format!("{} kB", bytes / 1000),
-        1_000_000..10_000_000_000 => format!("{} MB", bytes / 1_000_000),
-        _ => format!("{} GB", bytes / 1_000_000_000),
-    }
-}
-
 /// How urgent a finding is.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[serde(rename_all = "snake_case")]

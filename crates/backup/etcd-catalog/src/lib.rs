@@ -1,8 +1,10 @@
-//! The histories of snapshots. Everything that chooses, orders or deletes snapshots decides here.
+//! Lists, orders, chooses and expires backups: for restores, drills, salvage, retention and the command line alike.
 //!
 //! A history is a cluster ID, and the IDs that restores made of it. Within an ID, revisions give the order; clocks only name moments
 //! for people. File names have all that is needed, so nobody has to read or decrypt a snapshot. Nothing here reads or connects.
 
+/// The snapshots and recordings in all places.
+mod catalog;
 /// Which snapshot `latest` or a time stands for.
 mod choice;
 /// Histories that have ended unexplained.
@@ -18,6 +20,7 @@ mod retention;
 /// File names.
 pub mod series;
 
+pub use catalog::{Catalog, CatalogPurpose, ChosenSource, Drills, Explained, PeriodParts};
 pub use choice::{Choice, Histories, Query, Saved, Undecided};
 pub use lineage::Lineage;
 pub use retention::Retention;

@@ -71,6 +71,8 @@ mod security;
 mod selection;
 /// The results of `etcd_service`.
 mod service;
+/// Sizes as text.
+mod size;
 /// The location of a snapshot, and the results of `etcd_snapshot`.
 mod snapshot;
 /// The free space of a member.
@@ -122,6 +124,7 @@ pub use salvage::{LaterWrites, Salvaged};
 pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
 pub use selection::KeySelection;
 pub use service::{Restart, Tried, stops_member};
+pub use size::size;
 pub use snapshot::{Location, MAX_BUMP, Phase, Restored, Snapshot};
 pub use space::{SnapshotRoom, Space, WalSize};
 pub use supervised::{ExpiredCertificate, ForeignUnit, Supervised};

@@ -92,7 +92,6 @@ mod worker;
 /// The loss of a zone.
 mod zones;
 
-pub use catalogue::places::{Answer, Places};
 use etcd_errors::{Failure, Findings, Invocation, Refusal};
 use etcd_facts::{Context, Outcome, clock};
 use etcd_report::text as report;

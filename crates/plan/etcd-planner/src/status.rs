@@ -34,9 +34,9 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 
 pub(crate) use crate::health::{FULL, WORTH};
+pub(crate) use etcd_facts::size;
 pub(crate) use etcd_report::page::page;
 pub(crate) use etcd_report::status::{MemberStatus, is_critical, report};
-pub(crate) use etcd_report::text::size;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]

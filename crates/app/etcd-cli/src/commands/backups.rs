@@ -35,7 +35,7 @@ impl ListBackups {
             )
             .into());
         };
-        let all = backups.places().all()?;
+        let all = backups.catalog().all()?;
         run.output.warn_all(&all.warnings);
 
         let index = &backups.index;

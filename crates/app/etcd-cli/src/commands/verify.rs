@@ -9,7 +9,7 @@ use crate::run::Run;
 use clap::Args;
 use etcd_database::{Contents, Snapshot};
 use etcd_errors::{Failure, refused};
-use etcd_report::text::size;
+use etcd_facts::size;
 use etcd_salvage::Directory;
 use serde_json::{Value, json};
 
@@ -73,7 +73,7 @@ impl Results<'_> {
             self.add(&name, Err(refused!(InvalidSegment; "{name} lacks the files with revisions {first} to {last}")))?;
         }
 
-        let locations = backups.places().all()?.found;
+        let locations = backups.catalog().all()?.found;
         for (number, location) in locations.iter().enumerate() {
             self.run.output.working(format_args!("{} of {}: {}", number + 1, locations.len(), location.origin()));
             let scratch = self.run.scratch.path()?;

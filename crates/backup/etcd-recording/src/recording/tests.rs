@@ -78,7 +78,7 @@ fn overlaps_are_dropped_and_a_merge_is_followed() {
 #[test]
 fn an_unfinished_segment_is_read_up_to_its_last_complete_revision() {
     let (dir, whole) = (tempfile::tempdir().unwrap(), bytes(&header(2), 5));
-    let path = dir.path().join(etcd_recording::DIRECTORY).join(put(dir.path(), 2, 2, &whole[..whole.len() - 12]).name);
+    let path = dir.path().join(crate::DIRECTORY).join(put(dir.path(), 2, 2, &whole[..whole.len() - 12]).name);
     std::fs::rename(&path, path.with_extension("seg.open")).unwrap();
     assert_eq!(revisions(open(dir.path())).unwrap(), [3, 4]);
 }

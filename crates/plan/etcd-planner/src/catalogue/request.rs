@@ -1,11 +1,12 @@
 //! What the user asks for, and what was listed.
 
 use crate::answers::Answers;
+use etcd_catalog::{Catalog, CatalogPurpose};
 use etcd_errors::{Refusal, refusal};
 use etcd_facts::backup::{Form, Index};
 use etcd_facts::changes::Query;
 use etcd_facts::location::Location;
-use etcd_facts::{Cluster, KeySelection, clock};
+use etcd_facts::{Cluster, Job, KeySelection, clock};
 use jiff::Timestamp;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -20,7 +21,7 @@ pub struct Request {
     pub(super) stored: Answers<Index>,
     /// The snapshot that the user asks for, as `etcd_inventory` returned it. Without it, there is only a table.
     pub(super) file: Option<Location>,
-    pub(super) purpose: Purpose,
+    pub(super) purpose: CatalogPurpose,
     /// `etcd_snapshot_cluster_id`.
     pub(super) cluster_id: String,
     /// Whether the run has a private key.
@@ -33,19 +34,32 @@ pub struct Request {
     pub(super) inquiry: Option<Inquiry>,
 }
 
-/// What the snapshot is for.
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum Purpose {
-    /// It is fetched.
-    Read,
-    /// It is compared with the running cluster, as for putting keys back.
-    Compare,
-    Restore,
-    Drill,
-}
-
 impl Request {
+    /// What the hosts of a cluster and the controller have listed.
+    pub(super) fn catalog(&self, cluster: &Cluster) -> Catalog {
+        let mut catalog = Catalog {
+            name: cluster.name.clone(),
+            purpose: self.purpose,
+            cluster_id: self.cluster_id.clone(),
+            timeline: self.timeline.clone(),
+            decrypts: self.decrypts,
+            asks_for_revision: self.file.as_ref().is_some_and(|file| file.path.parse::<i64>().is_ok()),
+            unavailable: self.unavailable.clone(),
+            backups_are_off: cluster.turns_off(Job::Backup),
+            ..Catalog::default()
+        };
+        for host in &cluster.hosts {
+            if let Some(index) = self.indexed.found.get(host) {
+                catalog.indexes.push((host.clone(), index.clone()));
+            } else if self.indexed.asked(host) {
+                let cause = self.indexed.why_unknown(host);
+                catalog.unlisted.insert(format!("the snapshots on {host} are unknown, because it {cause}"));
+            }
+            catalog.indexes.extend(self.stored.found.get(host).map(|index| (String::new(), index.clone())));
+        }
+        catalog
+    }
+
     /// What the user has asked for, if that needs a single cluster.
     pub(super) fn for_one_cluster(&self) -> Option<&'static str> {
         match &self.file {

@@ -114,7 +114,7 @@ fn model(frames: &[Frame], target: i64) -> Vec<(Vec<u8>, i64)> {
         match frames.next().unwrap() {
             (b'B', payload) => assert_eq!(payload[..8], (revision + 1).to_le_bytes()),
             (b'P', payload) => {
-                let put: etcd_recording::segment::KeyValue = prost::Message::decode(&payload[..]).unwrap();
+                let put: crate::segment::KeyValue = prost::Message::decode(&payload[..]).unwrap();
                 keys.insert(put.key, put.mod_revision);
             }
             (b'D', key) => drop(keys.remove(key)),

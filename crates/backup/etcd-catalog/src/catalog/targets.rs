@@ -1,11 +1,11 @@
 //! Chooses the timeline for a time or a revision, and words why there is none.
 
 use super::choosing::{Chosen, choice};
-use super::listing::{Catalogue, address};
-use super::request::Purpose;
+use super::listed::CatalogPurpose;
+use super::listing::{Listing, address};
 use super::timelines::{Recorded, best};
-use etcd_catalog::Lineage;
-use etcd_catalog::recording::{Point, Target};
+use crate::lineage::Lineage;
+use crate::recording::{Point, Target};
 use etcd_errors::{Command, Playbook, Refusal, Setting, refusal};
 use etcd_facts::location::Location;
 use etcd_facts::timelines::{Extent, LastRestore, Recipe};
@@ -54,7 +54,7 @@ pub(super) fn instead(target: Target, revision: i64) -> Command {
     command.set(REVISION, revision)
 }
 
-impl<'a> Catalogue<'a> {
+impl<'a> Listing<'a> {
     /// The history that the request means, and its timelines; or the one timeline that it names.
     pub(super) fn eligible(&'a self) -> Result<(Lineage, Vec<&'a Recorded<'a>>), Refusal> {
         let (name, named) = (self.name, self.request.timeline.trim());
@@ -101,8 +101,7 @@ impl<'a> Catalogue<'a> {
             "no recording of cluster {name} was found in etcd_backup_dir on its hosts, or in \
              etcd_backup_copy_to{unknown}; {missing}this shows the snapshots that etcd_snapshot can name: {list}; to \
              record from now on, set etcd_recording: true, and run {converge}");
-        let is_revision = self.request.file.as_ref().is_some_and(|file| file.path.parse::<i64>().is_ok());
-        if is_revision && self.request.purpose == Purpose::Restore {
+        if self.request.asks_for_revision && self.request.purpose == CatalogPurpose::Restore {
             let keys = Command::again().tag("etcd_keys");
             return refusal.or("to put only some keys back, from a revision that the cluster still has, add", keys);
         }
@@ -164,10 +163,11 @@ impl<'a> Catalogue<'a> {
     /// The restore that this run would continue. Once members may start, that needs its data on all hosts, and no
     /// backup since.
     pub(super) fn unfinished(&self) -> Option<&'a LastRestore> {
-        let mut hosts = self.indexes.iter().filter(|_| self.request.purpose == Purpose::Restore);
+        let mut hosts = self.indexes.iter().filter(|_| self.request.purpose == CatalogPurpose::Restore);
         hosts.find_map(|index| {
             let (restore, id) = (index.last_restore.as_ref()?, index.restored.first()?);
-            let is_intact = self.request.indexed.found.values().all(|host| Lineage::of(&host.cluster_id).has(id));
+            let mut on_hosts = self.request.indexes.iter().filter(|(host, _)| !host.is_empty());
+            let is_intact = on_hosts.all(|(_, index)| Lineage::of(&index.cluster_id).has(id));
             let is_starting = restore.phase == Phase::Starting && is_intact && self.histories.of(id).is_empty();
             (restore.phase == Phase::Restoring || is_starting).then_some(restore)
         })

@@ -1,11 +1,11 @@
 //! Chooses between the newest snapshot and the end of a recording, or refuses to.
 
-use super::listing::{Catalogue, address};
-use super::request::Purpose;
+use super::listed::CatalogPurpose;
+use super::listing::{Listing, address};
 use super::targets::{Reach, TIMELINE, instead};
 use super::timelines::{Recorded, best};
-use etcd_catalog::recording::{Point, Target};
-use etcd_catalog::series::Entry;
+use crate::recording::{Point, Target};
+use crate::series::Entry;
 use etcd_errors::{Command, Refusal, refusal};
 use etcd_facts::clock;
 
@@ -20,7 +20,7 @@ fn is_further(recorded: &Recorded<'_>, snapshot: &Entry) -> bool {
         || recorded.abandons(Point { revision: snapshot.revision, time: snapshot.taken })
 }
 
-impl<'a> Catalogue<'a> {
+impl<'a> Listing<'a> {
     /// Chooses for `latest`. None if that is a snapshot.
     pub(super) fn latest(&'a self) -> Result<Option<Reach<'a>>, Refusal> {
         let target = Target::Latest;
@@ -38,14 +38,14 @@ impl<'a> Catalogue<'a> {
         let chosen = self.ask("", |query| self.combined.choose(query))?;
         let id = chosen.snapshot.id();
         // The recording of a running cluster ends with what that has now.
-        if self.request.purpose == Purpose::Compare && self.own().as_deref() == Some(id) {
+        if self.request.purpose == CatalogPurpose::Compare && self.own().as_deref() == Some(id) {
             return Ok(None);
         }
         let mut further = self.timelines_of(id);
         further.retain(|one| self.histories.of(id).first().is_none_or(|newest| is_further(one, &newest.entry)));
         let Some(recorded) = best(&further, target) else { return Ok(None) };
         self.check_complete(&further, recorded)?;
-        if self.request.purpose == Purpose::Restore {
+        if self.request.purpose == CatalogPurpose::Restore {
             self.check_highest(recorded)?;
         }
         Ok(Some(Reach { recorded, target, lineage: chosen.lineage, resumed: None }))

@@ -1,13 +1,13 @@
 //! The recordings of a cluster, and their table.
 
 use super::eras::eras;
-use super::listing::Catalogue;
+use super::listing::Listing;
 use super::timelines::{Recorded, described_gaps};
-use etcd_catalog::Lineage;
-use etcd_catalog::recording::Span;
+use crate::lineage::Lineage;
+use crate::recording::Span;
 use itertools::Itertools;
 
-impl<'a> Catalogue<'a> {
+impl<'a> Listing<'a> {
     pub(super) fn timelines_of(&self, id: &str) -> Vec<&'a Recorded<'a>> {
         self.timelines.iter().filter(|one| one.id() == id).collect()
     }

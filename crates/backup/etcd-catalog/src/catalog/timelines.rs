@@ -1,8 +1,7 @@
 //! The timelines of recordings in all places, which of them to prefer, and their table.
 
-use super::request::Request;
-use etcd_catalog::recording::{Point, ROUNDED, Span, Target, gaps};
-use etcd_facts::Cluster;
+use super::listed::Catalog;
+use crate::recording::{Point, ROUNDED, Span, Target, gaps};
 use etcd_facts::backup::{Form, Indexed};
 use etcd_facts::location::Location;
 use etcd_facts::timelines::{Extent, Selection, Summary};
@@ -30,14 +29,11 @@ pub(super) fn goes_back(earlier: Point, base: Point) -> bool {
 }
 
 impl<'a> Recorded<'a> {
-    /// Those of a cluster, the easiest to read first.
-    pub(super) fn all(cluster: &'a Cluster, request: &'a Request) -> Vec<Self> {
+    /// The timelines of a cluster, the easiest to read first.
+    pub(super) fn all(request: &'a Catalog) -> Vec<Self> {
         let mut all = Vec::new();
-        for host in &cluster.hosts {
-            for (finder, answers) in [(host.as_str(), &request.indexed), ("", &request.stored)] {
-                let timelines = answers.found.get(host).into_iter().flat_map(|index| &index.timelines);
-                all.extend(timelines.map(|summary| Self::new(finder, summary, request.decrypts)));
-            }
+        for (host, index) in &request.indexes {
+            all.extend(index.timelines.iter().map(|summary| Self::new(host, summary, request.decrypts)));
         }
         all.sort_by_key(|one| (one.effort(), Reverse(one.summary.end.revision)));
         // All members see the same files on a mount, and on another host.

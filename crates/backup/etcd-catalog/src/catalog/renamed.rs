@@ -1,6 +1,6 @@
 //! The backups and recordings that a cluster may have under an earlier name. They are named, and never chosen: two clusters can have one ID.
 
-use super::listing::{Catalogue, address, found};
+use super::listing::{Listing, address, found};
 use etcd_errors::{Code, Command, Refusal, Setting};
 use itertools::Itertools;
 use std::collections::BTreeMap;
@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 /// How many names a message has, because many clusters may share a bucket.
 const MOST: usize = 5;
 
-impl Catalogue<'_> {
+impl Listing<'_> {
     /// A sentence and its option for each other name with a recording of the cluster's history. If the hosts have no data, any may be meant.
     fn renamings(&self) -> impl Iterator<Item = (String, Command)> {
         let recorded = self.timelines.iter().map(|one| one.id().to_owned());

@@ -1,20 +1,18 @@
 //! All snapshots and timelines of a cluster.
 
-use super::request::Request;
+use super::listed::Catalog;
 use super::timelines::Recorded;
-use crate::status::size;
-use etcd_catalog::series::Entry;
-use etcd_catalog::{Histories, Lineage, Saved};
+use crate::choice::Histories;
+use crate::choice::Saved;
+use crate::lineage::Lineage;
+use crate::series::Entry;
 use etcd_facts::backup::{Form, Index, Indexed, is_in_bucket};
 use etcd_facts::location::Location;
-use etcd_facts::{Cluster, Outcome, clock};
+use etcd_facts::{clock, size};
 use std::collections::BTreeSet;
 
 /// A snapshot with the host that has found it.
 pub(super) type Found<'a> = Saved<(&'a str, &'a Indexed)>;
-
-/// The lines to show, and the other results.
-pub(super) type Planned = (Vec<String>, Outcome);
 
 pub(super) fn location(found: &Found<'_>) -> Location {
     let (host, indexed) = found.item;
@@ -41,9 +39,9 @@ pub(super) fn found<'a>((host, indexed): (&'a str, &'a Indexed)) -> Option<Found
     Some(Saved { lineage, entry, item: (host, indexed) })
 }
 
-pub(super) struct Catalogue<'a> {
+pub(super) struct Listing<'a> {
     pub(super) name: &'a str,
-    pub(super) request: &'a Request,
+    pub(super) request: &'a Catalog,
     /// Of the copies of a snapshot, the first is the easiest to get.
     pub(super) histories: Histories<(&'a str, &'a Indexed)>,
     /// The easiest to read comes first.
@@ -58,25 +56,20 @@ pub(super) struct Catalogue<'a> {
     pub(super) unlisted_buckets: Vec<String>,
 }
 
-impl<'a> Catalogue<'a> {
-    pub(super) fn of(cluster: &'a Cluster, request: &'a Request, timelines: &'a [Recorded<'a>]) -> Self {
-        let mut answers: Vec<(&str, &Index)> = Vec::new();
-        let (mut unlisted, mut unlisted_buckets) = (BTreeSet::new(), Vec::new());
-        for host in &cluster.hosts {
-            if let Some(index) = request.indexed.found.get(host) {
-                unlisted.extend(index.problems.iter().map(|problem| format!("{host} {problem}")));
-                answers.push((host, index));
-            } else if request.indexed.asked(host) {
-                let cause = request.indexed.why_unknown(host);
-                unlisted.insert(format!("the snapshots on {host} are unknown, because it {cause}"));
-            }
-            if let Some(index) = request.stored.found.get(host) {
+impl<'a> Listing<'a> {
+    pub(super) fn of(request: &'a Catalog, timelines: &'a [Recorded<'a>]) -> Self {
+        let (mut unlisted, mut unlisted_buckets) = (request.unlisted.clone(), Vec::new());
+        for (host, index) in &request.indexes {
+            if host.is_empty() {
                 unlisted_buckets.extend(index.problems.iter().cloned());
-                answers.push(("", index));
+            } else {
+                unlisted.extend(index.problems.iter().map(|problem| format!("{host} {problem}")));
             }
         }
+
         let (mut snapshots, mut others, mut indexes) = (Vec::new(), Vec::new(), Vec::new());
-        for (host, index) in answers {
+        for (host, index) in &request.indexes {
+            let host = host.as_str();
             snapshots.extend(index.snapshots.iter().map(|snapshot| (host, snapshot)));
             for (name, newest) in &index.other_names {
                 others.extend(newest.iter().map(|snapshot| (name.as_str(), (host, snapshot))));
@@ -97,7 +90,7 @@ impl<'a> Catalogue<'a> {
         let begun = timelines.iter().filter_map(|one| Some((one.id().to_owned(), one.first()?.time))).collect();
         let histories =
             Histories::new(snapshots.into_iter().filter_map(found), known, clock::now()).with_recordings(begun);
-        let name = &cluster.name;
+        let name = &request.name;
         Self { name, request, histories, timelines, combined, indexes, others, unlisted, unlisted_buckets }
     }
 

@@ -1,7 +1,7 @@
 //! The periods of one cluster ID within which a revision always has the same data.
 
 use super::timelines::{Recorded, goes_back};
-use etcd_catalog::recording::{Point, Span, Target};
+use crate::recording::{Point, Span, Target};
 use itertools::Itertools;
 
 /// What the timelines have of one such period, oldest first.

@@ -1,11 +1,11 @@
 //! The copies that a drill restores. A member's own snapshot proves nothing about a destination, or about the private key.
 
 use super::choosing::Chosen;
-use super::listing::{Catalogue, Found, address};
+use super::listing::{Found, Listing, address};
 use super::targets::Reach;
 use super::timelines::{Recorded, best};
-use etcd_catalog::Lineage;
-use etcd_catalog::recording::Target;
+use crate::lineage::Lineage;
+use crate::recording::Target;
 use etcd_errors::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::location::Location;
 use serde::Serialize;
@@ -13,12 +13,12 @@ use std::collections::BTreeSet;
 
 /// The plan of a drill.
 #[derive(Debug, Default, Serialize)]
-pub(super) struct Drills {
+pub struct Drills {
     /// The chosen snapshot, and the newest copy in each destination; also the same for the recording.
     drills: Vec<Location>,
     /// The destinations without a copy. The run fails after the others.
     #[serde(serialize_with = "Refusal::serialize_messages")]
-    pub(super) unproved: Vec<Refusal>,
+    pub unproved: Vec<Refusal>,
 }
 
 impl Drills {
@@ -28,8 +28,8 @@ impl Drills {
     }
 }
 
-impl Catalogue<'_> {
-    /// Those that get the copies of this cluster.
+impl Listing<'_> {
+    /// The destinations that receive this cluster's backups.
     pub(super) fn written_destinations(&self) -> BTreeSet<&String> {
         self.indexes
             .iter()

@@ -1,28 +1,31 @@
-//! The catalogue of the command line: one machine has listed all places, and reads what is chosen.
+//! The questions that the catalog answers.
+//!
+//! A playbook collects the refusals and warnings of several clusters in [`Findings`]. A program that has listed all places
+//! itself gets an [`Explained`] answer, or a failure.
 
-use super::listing::{Catalogue, address, location};
-use super::request::{Purpose, Request};
+use super::listed::Catalog;
+use super::listing::{Listing, address, location};
+use super::source::ChosenSource;
 use super::timelines::Recorded;
-use crate::answers::Answers;
-use etcd_catalog::recording::Target;
+use crate::recording::Target;
 use etcd_errors::{Failure, Findings, Refusal, Setting, refusal};
-use etcd_facts::Cluster;
-use etcd_facts::backup::{Form, Index};
+use etcd_facts::backup::Form;
 use etcd_facts::changes::Query;
 use etcd_facts::location::Location;
 use itertools::Itertools;
-use std::collections::BTreeMap;
 
-/// The snapshots and recordings of one cluster name.
+/// The parts of timelines that cover a period.
 #[derive(Debug)]
-pub struct Places {
-    name: String,
-    request: Request,
+pub struct PeriodParts {
+    /// What to read, oldest first.
+    pub locations: Vec<Location>,
+    /// Whether the cluster was recorded under other names too.
+    pub is_renamed: bool,
 }
 
 /// What was asked for, and what the user should know about it.
 #[derive(Debug)]
-pub struct Answer<T> {
+pub struct Explained<T> {
     /// The result.
     pub found: T,
     /// How it was chosen.
@@ -31,27 +34,41 @@ pub struct Answer<T> {
     pub warnings: Vec<String>,
 }
 
-impl Places {
-    /// `cluster_id` and `timeline` narrow the choice, unless they are empty. `decrypts` is whether there is a private key.
-    #[must_use]
-    pub fn new(name: &str, index: Index, cluster_id: &str, timeline: &str, decrypts: bool) -> Self {
-        let cluster = Cluster { name: name.to_owned(), hosts: vec![String::new()], ..Cluster::default() };
-        let mut stored = Answers::from(BTreeMap::new());
-        stored.found.insert(String::new(), index);
+impl Catalog {
+    /// The tables of snapshots and recordings.
+    pub fn tables(&self, findings: &mut Findings) -> Vec<String> {
+        let listed = self.collect(findings, |listing, findings| Ok(((), listing.list(findings))));
+        listed.map(|((), lines)| lines).unwrap_or_default()
+    }
 
-        let request = Request {
-            clusters: BTreeMap::from([(name.to_owned(), cluster)]),
-            indexed: Answers::from(BTreeMap::new()),
-            stored,
-            file: None,
-            purpose: Purpose::Read,
-            cluster_id: cluster_id.to_owned(),
-            decrypts,
-            timeline: timeline.to_owned(),
-            unavailable: String::new(),
-            inquiry: None,
-        };
-        Self { name: name.to_owned(), request }
+    /// What `file` stands for, with the lines that explain the choice. None if it is refused, or `file` needs no choice.
+    pub fn source(&self, file: &Location, findings: &mut Findings) -> Option<(ChosenSource, Vec<String>)> {
+        if matches!(file.form, Form::Plain | Form::Packed) {
+            return self.collect(findings, |_, _| Ok(None))?;
+        }
+        self.collect(findings, |listing, findings| listing.source(file, findings))
+    }
+
+    /// What to read for a query, with a line for each part. None if it is refused.
+    pub fn period(&self, query: &Query, findings: &mut Findings) -> Option<(PeriodParts, Vec<String>)> {
+        self.collect(findings, |listing, findings| {
+            let (locations, lines) = listing.parts(query, findings)?;
+            Ok((PeriodParts { locations, is_renamed: !listing.other_recordings().is_empty() }, lines))
+        })
+    }
+
+    /// Adds the refusal of a question, and the places that did not answer, to the findings.
+    fn collect<T>(
+        &self,
+        findings: &mut Findings,
+        ask: impl for<'a> FnOnce(&'a Listing<'a>, &mut Findings) -> Result<T, Refusal>,
+    ) -> Option<T> {
+        let timelines = Recorded::all(self);
+        let listing = Listing::of(self, &timelines);
+
+        let answer = ask(&listing, findings).map_err(|refusal| findings.problems.push(listing.or_renamed(refusal)));
+        findings.warnings.extend(listing.unlisted.iter().chain(&listing.unlisted_buckets).cloned());
+        answer.ok()
     }
 
     /// The tables, and each snapshot and the end of each span of a timeline.
@@ -59,12 +76,12 @@ impl Places {
     /// # Errors
     ///
     /// None: places that did not answer are warnings.
-    pub fn all(&self) -> Result<Answer<Vec<Location>>, Failure> {
-        self.answer(|catalogue, findings| {
-            let histories = catalogue.histories.newest().into_iter().map(|newest| catalogue.histories.of(newest.id()));
+    pub fn all(&self) -> Result<Explained<Vec<Location>>, Failure> {
+        self.answer(|listing, findings| {
+            let histories = listing.histories.newest().into_iter().map(|newest| listing.histories.of(newest.id()));
             let snapshots = histories.flat_map(|snapshots| snapshots.iter().rev()).map(location);
-            let ends = catalogue.timelines.iter().map(|one| one.location(one.extent(Target::Latest), None));
-            Ok((snapshots.chain(ends).collect(), catalogue.list(findings)))
+            let ends = listing.timelines.iter().map(|one| one.location(one.extent(Target::Latest), None));
+            Ok((snapshots.chain(ends).collect(), listing.list(findings)))
         })
     }
 
@@ -73,20 +90,20 @@ impl Places {
     /// # Errors
     ///
     /// A refusal with the nearest moments, or with the histories to choose from.
-    pub fn choose(&self, target: Target) -> Result<Answer<Location>, Failure> {
-        self.answer(|catalogue, findings| {
-            let has_begun = catalogue.timelines.iter().filter_map(Recorded::first).any(|first| target.admits(first));
-            let is_recorded = has_begun && !catalogue.has_only_snapshot_of(target)
-                || catalogue.histories.newest().is_empty()
-                || !self.request.timeline.is_empty();
+    pub fn choose(&self, target: Target) -> Result<Explained<Location>, Failure> {
+        self.answer(|listing, findings| {
+            let has_begun = listing.timelines.iter().filter_map(Recorded::first).any(|first| target.admits(first));
+            let is_recorded = has_begun && !listing.has_only_snapshot_of(target)
+                || listing.histories.newest().is_empty()
+                || !self.timeline.is_empty();
             let (form, path) = match target {
                 Target::Latest => (Form::Time, String::new()),
                 Target::Time(time) => (if is_recorded { Form::Recorded } else { Form::Time }, time.to_string()),
                 Target::Revision(revision) if is_recorded => (Form::Recorded, revision.to_string()),
-                Target::Revision(revision) => return catalogue.first_snapshot_with(revision),
+                Target::Revision(revision) => return listing.first_snapshot_with(revision),
             };
             let asked = Location { form, path, ..Location::default() };
-            catalogue.choice(&asked, findings).map(|choice| (choice.location, choice.lines))
+            listing.choice(&asked, findings).map(|choice| (choice.location, choice.lines))
         })
     }
 
@@ -95,31 +112,30 @@ impl Places {
     /// # Errors
     ///
     /// If nothing of its period is recorded, or can be decrypted.
-    pub fn parts(&self, query: &Query) -> Result<Answer<Vec<Location>>, Failure> {
-        self.answer(|catalogue, findings| catalogue.parts(query, findings))
+    pub fn parts(&self, query: &Query) -> Result<Explained<Vec<Location>>, Failure> {
+        self.answer(|listing, findings| listing.parts(query, findings))
     }
 
     fn answer<T>(
         &self,
-        ask: impl for<'a> FnOnce(&'a Catalogue<'a>, &mut Findings) -> Result<(T, Vec<String>), Refusal>,
-    ) -> Result<Answer<T>, Failure> {
-        let cluster = &self.request.clusters[&self.name];
-        let timelines = Recorded::all(cluster, &self.request);
-        let (catalogue, mut findings) = (Catalogue::of(cluster, &self.request, &timelines), Findings::default());
+        ask: impl for<'a> FnOnce(&'a Listing<'a>, &mut Findings) -> Result<(T, Vec<String>), Refusal>,
+    ) -> Result<Explained<T>, Failure> {
+        let timelines = Recorded::all(self);
+        let (listing, mut findings) = (Listing::of(self, &timelines), Findings::default());
 
-        let (found, lines) = ask(&catalogue, &mut findings)?;
+        let (found, lines) = ask(&listing, &mut findings)?;
         if let Some(problem) = findings.problems.pop() {
             return Err(problem.into());
         }
-        Ok(Answer {
+        Ok(Explained {
             found,
             lines,
-            warnings: [findings.warnings, catalogue.unlisted_buckets.clone(), catalogue.twins()].concat(),
+            warnings: [findings.warnings, listing.unlisted_buckets.clone(), listing.twins()].concat(),
         })
     }
 }
 
-impl<'a> Catalogue<'a> {
+impl<'a> Listing<'a> {
     /// etcd derives the cluster ID from the peer URLs and the token, so all that were started with the defaults have the same one.
     fn twins(&self) -> Vec<String> {
         let pairs = self.timelines.iter().array_combinations().filter(|_| self.request.timeline.is_empty());

@@ -1,9 +1,12 @@
 //! Chooses the snapshot that `latest` or a time stands for, and words why there is none.
 
-use super::listing::{Catalogue, Found, address, is_remote};
-use super::request::Purpose;
-use etcd_catalog::series::Entry;
-use etcd_catalog::{Lineage, Query, Saved, Undecided};
+use super::listed::CatalogPurpose;
+use super::listing::{Found, Listing, address, is_remote};
+use crate::choice::Query;
+use crate::choice::Saved;
+use crate::choice::Undecided;
+use crate::lineage::Lineage;
+use crate::series::Entry;
 use etcd_errors::{Code, Command, Playbook, Refusal, Setting, refusal};
 use etcd_facts::backup::Indexed;
 use etcd_facts::clock;
@@ -17,7 +20,7 @@ pub(super) struct Chosen<'a> {
     /// The cluster ID that it was chosen for, and the earlier ones.
     pub(super) lineage: Lineage,
     /// The time that was asked for; empty for `latest`.
-    until: &'a str,
+    until: String,
 }
 
 impl Chosen<'_> {
@@ -37,7 +40,7 @@ impl Chosen<'_> {
 
     /// Whether a snapshot was taken in time.
     pub(super) fn admits<T>(&self, found: &Saved<T>) -> bool {
-        Query { until: clock::read(self.until), ..Query::default() }.admits(found)
+        Query { until: clock::read(&self.until), ..Query::default() }.admits(found)
     }
 }
 
@@ -45,7 +48,7 @@ pub(super) fn choice(id: &str) -> Command {
     Command::again().set(VARIABLE, id)
 }
 
-impl<'a> Catalogue<'a> {
+impl<'a> Listing<'a> {
     pub(super) fn list_command(&self) -> Command {
         Playbook::Backup.run().limit(self.name).tag("etcd_list")
     }
@@ -71,13 +74,13 @@ impl<'a> Catalogue<'a> {
         let named = Lineage::named(given);
         // What is no ID has no snapshots, and the refusal lists the IDs that have.
         let named = named.id().or(Some(given).filter(|given| !given.is_empty()));
-        let replaces = self.request.purpose == Purpose::Restore;
+        let replaces = self.request.purpose == CatalogPurpose::Restore;
         let query = Query { own: own.as_deref(), named, until: clock::read(until), replaces };
         decide(query).map_err(|undecided| self.refusal(undecided, query))
     }
 
     /// The newest one up to this time, or without one of all.
-    pub(super) fn choose(&'a self, until: &'a str) -> Result<Chosen<'a>, Refusal> {
+    pub(super) fn choose(&'a self, until: &str) -> Result<Chosen<'a>, Refusal> {
         let name = self.name;
         self.check_listed()?;
         let choice = self.ask(until, |query| self.histories.choose(query)).map_err(|refusal| {
@@ -91,12 +94,12 @@ impl<'a> Catalogue<'a> {
         let snapshot = choice.snapshot;
         self.check_reached(snapshot)?;
         let (host, indexed) = snapshot.item;
-        if is_remote(indexed) && !host.is_empty() && self.request.purpose != Purpose::Drill {
+        if is_remote(indexed) && !host.is_empty() && self.request.purpose != CatalogPurpose::Drill {
             return Err(refusal!(NoBackup, name;
                 "the snapshot of cluster {name} is only at {}: copy it to this machine, and set etcd_snapshot to that file",
                 address(snapshot)));
         }
-        Ok(Chosen { snapshot, lineage: choice.lineage, until })
+        Ok(Chosen { snapshot, lineage: choice.lineage, until: until.to_owned() })
     }
 
     fn refusal(&self, undecided: Undecided<'_, (&'a str, &'a Indexed)>, query: Query<'_>) -> Refusal {

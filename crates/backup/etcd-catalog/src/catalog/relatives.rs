@@ -1,7 +1,7 @@
 //! The clusters that a restore has made of the one on the hosts, and the one that it is about to be made from.
 
-use super::listing::{Catalogue, Found};
-use etcd_catalog::Query;
+use super::listing::{Found, Listing};
+use crate::choice::Query;
 use etcd_errors::{Refusal, refusal};
 use etcd_facts::clock;
 use jiff::{SignedDuration, Timestamp};
@@ -13,7 +13,7 @@ const IN_USE: SignedDuration = SignedDuration::from_hours(20);
 /// A cluster with a daily backup may still run if its last upload is this old.
 const ALIVE: SignedDuration = SignedDuration::from_hours(25);
 
-impl<'a> Catalogue<'a> {
+impl<'a> Listing<'a> {
     /// The ID on the hosts, if the user leaves the choice of the history to the run.
     fn presumed(&'a self) -> Option<String> {
         let is_open = self.request.cluster_id.is_empty() && self.request.timeline.is_empty();
