@@ -435,7 +435,8 @@ rotation:
     args: [-t, etcd_ca_rotate]
     fails: true
     recap: 0
-    says: [the CA of its former installer, -e etcd_force=in_use]
+    refuses: [rotation_unsafe]
+    says: [-e etcd_force=in_use]
 
   - name: It is forced, and they are locked out
     args: [-t, etcd_ca_rotate, -e, etcd_force=in_use]
@@ -461,7 +462,8 @@ hardening:
     set: {etcd_tls: true}
     fails: true
     recap: 0
-    says: ["to move to TLS while clients can use both, set etcd_plain_clients: true"]
+    refuses: [plain_http]
+    says: ["set etcd_plain_clients: true"]
 
   - name: It moves to TLS while they go on with http
     set: {etcd_tls: true, etcd_plain_clients: true}

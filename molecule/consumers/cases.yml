@@ -149,7 +149,8 @@ cases:
     args: [-l, "{{ addresses[3] }}", --skip-tags, etcd_pause]
     fails: true
     leaves: [" revision "]
-    says: ["the applications on {{ addresses[6] }} could not be told", "-e etcd_force=unreachable"]
+    refuses: [consumer_unreachable]
+    says: ["the applications on {{ addresses[6] }}", -e etcd_force=unreachable]
 
   - name: Other passwords reach the hosts that are up, and a prefix is revoked
     members: [4, 5]

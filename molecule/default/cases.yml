@@ -81,7 +81,8 @@ steps:
     args: [-e, etcd_safeguard=true]
     fails: true
     leaves: []
-    says: ["etcd_safeguard is true on {{ addresses[0] }}", -e etcd_safeguard=false]
+    refuses: [remove_safeguard]
+    says: [-e etcd_safeguard=false]
 
   - name: A safeguard that Ansible has not loaded
     prepare: |

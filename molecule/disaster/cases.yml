@@ -76,7 +76,8 @@ steps:
       begun=({{ snapshot | join(' ') }}); slow; killed_inside; noted restoring; fenced; stays_down
     fails: true
     leaves: []
-    says: [a restore of cluster etcd was interrupted, "./etcd-restore.yml -t etcd_rollback"]
+    refuses: [restore_interrupted]
+    says: [./etcd-restore.yml -t etcd_rollback]
 
   - name: A rollback waits for a restore that still runs on a host
     in_test_all: the tests of the refusal restore_running

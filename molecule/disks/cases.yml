@@ -79,11 +79,8 @@ cases:
     fails: true
     unasked: true
     leaves: []
-    says:
-      - "/data of {{ addresses[0] }} should be mounted and is not"
-      - "/data of {{ addresses[1] }} should be mounted and is not"
-      - mount /data
-      - rm /etc/etcd/member.json
+    refuses: [disk_not_mounted]
+    says: ["/data of {{ addresses[0] }}", "/data of {{ addresses[1] }}", mount /data, rm /etc/etcd/member.json]
 
   - name: Members start by themselves once their disks are mounted, and no acknowledged write is lost
     prepare: |
@@ -139,7 +136,8 @@ cases:
     fails: true
     unasked: true
     leaves: []
-    says: ["/data/etcd of {{ addresses[2] }} holds the data of member", mount its own disk there]
+    refuses: [record_mismatch]
+    says: ["/data/etcd of {{ addresses[2] }}"]
 
   - name: With its own data, the member starts by itself
     prepare: |

@@ -38,14 +38,16 @@ steps:
     playbook: "{{ site }}"
     fails: true
     leaves: []
-    says: ["etcd_port is 3379 for the play, and not set in the inventory"]
+    refuses: [play_variable]
+    says: [etcd_port is 3379]
 
   - name: A variable with a fact that does not exist
     in_test_all: the tests of the refusal unrendered_variable
     args: [-e, "@{{ root }}/molecule/guards/facts.yml"]
     fails: true
     leaves: []
-    says: [etcd_address, etcd_targets_dir, "of {{ addresses | join(', ') }} cannot be rendered", correct the name of the fact]
+    refuses: [unrendered_variable]
+    says: [etcd_address, etcd_targets_dir, "of {{ addresses | join(', ') }}", correct the name of the fact]
 
   - name: A play with the strategy free
     in_test_all: the tests of the refusal unsafe_strategy
@@ -54,7 +56,8 @@ steps:
     playbook: "{{ site }}"
     fails: true
     leaves: []
-    says: ["the play has strategy free, in which hosts do not wait for each other", "strategy: ansible.builtin.linear"]
+    refuses: [unsafe_strategy]
+    says: ["strategy: ansible.builtin.linear"]
 
   - name: Start in the middle
     args: [--start-at-task, Carry out the plan]
@@ -70,7 +73,8 @@ steps:
     args: [-t, site, -l, "{{ addresses[0] }}"]
     fails: true
     leaves: []
-    says: ["cluster etcd cannot be created on {{ addresses[0] }} without {{ addresses[1] }}, {{ addresses[2] }}"]
+    refuses: [partial_bootstrap]
+    says: ["on {{ addresses[0] }} without {{ addresses[1] }}, {{ addresses[2] }}"]
 
   - name: A strict status without a cluster
     playbook: etcd-status.yml
@@ -88,10 +92,8 @@ steps:
     restore: all rm -rf /data /etc/profile.d/etcdctl.sh
     fails: true
     leaves: []
-    says:
-      - "2 problems: user etcd cannot enter /data on {{ addresses[0] }}"
-      - chmod a+x /data
-      - "{{ addresses[1] }} has /etc/profile.d/etcdctl.sh, and quorum.etcd has not written it"
+    refuses: [closed_directory, foreign_file]
+    says: ["/data on {{ addresses[0] }}", "chmod a+x /data", "{{ addresses[1] }} has /etc/profile.d/etcdctl.sh"]
 
   - name: A certificate authority whose key is encrypted, without the vault's password
     in_test_all: the step that creates the cluster, with the password
@@ -226,9 +228,8 @@ steps:
     playbook: "{{ site }}"
     fails: true
     leaves: []
-    says:
-      - "cluster etcd does not run, and with serial the play ends on {{ addresses[0] }} before it begins on"
-      - remove serial from the play, or start the cluster first
+    refuses: [serial_batches]
+    says: ["remove serial from the play, or start the cluster first"]
 
   - name: One run repairs all that, also with one fork, and data that root has copied belongs to etcd again
     prepare: |

@@ -50,9 +50,8 @@ steps:
     prepare: members 1 2 3 4
     fails: true
     leaves: []
-    says:
-      - "{{ addresses[3] }} has no data, etcd_init is new, and its peers already run cluster etcd"
-      - "./etcd.yml -l {{ addresses[3] }} -e etcd_init=existing"
+    refuses: [second_cluster]
+    says: ["./etcd.yml -l {{ addresses[3] }} -e etcd_init=existing"]
 
   - name: A member that cannot start is removed again, and the cause is reported
     prepare: |
@@ -158,7 +157,7 @@ steps:
     args: [-t, etcd_stop, -l, "{{ addresses[0] }}"]
     fails: true
     leaves: []
-    says: [cluster etcd is stopped as a whole]
+    refuses: [partial_stop]
 
   - name: Check mode with etcd_clean replaces nothing
     args: [-e, etcd_clean=true, --check, --diff]

@@ -21,10 +21,8 @@
           args: "{{ join }}"
           fails: true
           leaves: []
-          says:
-            - "{{ last }} is member etcd-5"
-            - its data is lost
-            - "replace it: ./etcd-recover.yml"
+          refuses: [data_lost]
+          says: ["{{ last }} is member etcd-5", "replace it: ./etcd-recover.yml"]
 
         - name: It is removed
           playbook: etcd-rm.yml

@@ -37,7 +37,8 @@ cases:
     args: []
     fails: true
     leaves: [" revision "]
-    says: [pg-main is running, add a second member]
+    refuses: [all_ports_change]
+    says: [pg-main is running]
 
   - name: A second member joins
     members: [1, 2]

@@ -36,7 +36,8 @@ steps:
       echo '- {hosts: etcd, gather_facts: false, roles: [mine]}' >site.yml
     playbook: "{{ bed_dir }}/site.yml"
     fails: true
-    says: [etcd_safeguard in the defaults of your role has no effect]
+    refuses: [play_variable]
+    says: [etcd_safeguard in the defaults]
 
   - name: A tag of the user's selects only the status
     prepare: |

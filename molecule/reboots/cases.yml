@@ -144,7 +144,8 @@ steps:
     args: "{{ reboot + ['-l', addresses[0]] }}"
     fails: true
     leaves: []
-    says: ["run there: shutdown -c"]
+    refuses: [reboot_unsafe]
+    says: [shutdown -c]
     restore: on etcd-3 shutdown -c
 
   - name: A reboot that systemd refuses ends the turn
@@ -287,7 +288,7 @@ steps:
     playbook: etcd-maintain.yml
     args: "{{ patch }}"
     fails: true
-    says: [a host reboots only while all voters do]
+    refuses: [restart_voter_down]
     proves: on etcd-1 test -e /run/old
 
   - name: Once it is back, check mode predicts that it does not reboot again

@@ -82,7 +82,8 @@
           playbook: etcd.yml
           fails: true
           leaves: []
-          says: [a restore of cluster etcd was interrupted, "./etcd-restore.yml -t etcd_rollback"]
+          refuses: [restore_interrupted]
+          says: [./etcd-restore.yml -t etcd_rollback]
 
         - name: A rollback waits for a restore that still runs on a host
           playbook: etcd-restore.yml

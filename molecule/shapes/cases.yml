@@ -63,7 +63,8 @@ names:
     restore: on etcd-2 ip address delete 192.0.2.12/24 dev eth0
     fails: true
     recap: 0
-    says: ["etcd-2 has no usable address, because etcd-2 is unknown or loopback on all hosts, and its interfaces have {{ addresses[1] }} and 192.0.2.12"]
+    refuses: [invalid_address]
+    says: ["{{ addresses[1] }} and 192.0.2.12"]
   - name: Three host names are a complete inventory
     says: ["has the members etcd-1, etcd-2, etcd-3", "https://{{ addresses[0] }}:2379"]
   - name: Tags select their steps also after names are resolved
@@ -91,12 +92,12 @@ names:
     args: [-e, etcd_tls=false]
     fails: true
     leaves: []
-    says: [no run takes that away]
+    refuses: [weakens]
   - name: Nor authentication
     args: [-e, etcd_authentication=false]
     fails: true
     leaves: []
-    says: [no run takes that away]
+    refuses: [weakens]
   - name: The CA is rotated, with that of an application
     prepare: cp {{ bed_dir }}/files/pki/ca/ca.crt {{ bed_dir }}/first.crt
     set:
@@ -120,7 +121,8 @@ names:
     args: [-e, "@{{ bed_dir }}/own.yml"]
     fails: true
     leaves: []
-    says: [it lacks the name quorum-peer-etcd, "{allowed-hostname: []}", would accept every certificate of their CA]
+    refuses: [open_peer_port]
+    says: [it lacks the name quorum-peer-etcd, "{allowed-hostname: []}"]
   - name: They are accepted once the members do not require it
     args: [-e, '{"etcd_config_extra": {"bcrypt-cost": 4, "peer-transport-security": {"allowed-hostname": []}}}']
     unaudited: the inventory is as before

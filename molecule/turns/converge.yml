@@ -41,7 +41,8 @@
             PLAY
           fails: true
           leaves: []
-          says: ["the play has strategy {{ item }}, in which hosts do not wait for each other", "strategy: ansible.builtin.linear"]
+          refuses: [unsafe_strategy]
+          says: ["strategy: ansible.builtin.linear"]
       loop: [ansible.builtin.host_pinned]
 
 - name: Batches

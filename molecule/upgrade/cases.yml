@@ -20,7 +20,8 @@ steps:
     playbook: etcd-upgrade.yml
     fails: true
     leaves: []
-    says: ["cluster etcd has etcd 3.5.16, and does not get 3.6.", "upgrade to 3.5.", "-e etcd_upgrade_path=true"]
+    refuses: [several_steps]
+    says: [upgrade to 3.5., -e etcd_upgrade_path=true]
 
   - name: A member whose new release does not start gets the old one back
     # It reports its version, and exits.

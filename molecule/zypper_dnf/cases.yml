@@ -82,7 +82,8 @@ steps:
     prepare: on etcd-2 rpm --erase etcd
     fails: true
     leaves: []
-    says: ["/usr/bin/etcd is missing or does not run, so it would not start again: install etcd 3.5.16 there again"]
+    refuses: [binary_not_found]
+    says: [install etcd 3.5.16 there again]
     restore: on etcd-2 dnf --assumeyes install etcd-3.5.16
 
   - name: One that is down does not get another series
@@ -149,7 +150,8 @@ steps:
     args: [-e, etcd_quota_backend_bytes=3GiB]
     fails: true
     leaves: []
-    says: ["has etcd 3.5.16, but 3.6.1 has been installed over that"]
+    refuses: [release_changed]
+    says: ["3.5.16, but 3.6.1"]
 
   - name: No restart uses another series that an upgrade has put under the member
     prepare: |
@@ -158,4 +160,5 @@ steps:
     args: [-e, etcd_quota_backend_bytes=3GiB]
     fails: true
     leaves: []
-    says: ["has etcd 3.5.16, but 3.7.1 has been installed over that"]
+    refuses: [release_changed]
+    says: ["3.5.16, but 3.7.1"]

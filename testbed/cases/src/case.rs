@@ -35,6 +35,8 @@ pub(crate) struct Case {
 
     /// Whether the run has to fail.
     pub(crate) fails: bool,
+    /// The codes of the refusals that a module has to return, as in docs/reference/refusals.md. A role's own `fail` task prints none.
+    pub(crate) refuses: Vec<String>,
     /// What it has to print, without regard to white space.
     pub(crate) says: Vec<String>,
     /// What it must not print.
@@ -88,6 +90,7 @@ impl Case {
             leaves: Some(if has_writer { vec![" revision ".into()] } else { Vec::new() }),
             alters: Vec::new(),
             recap: None,
+            refuses: Vec::new(),
             says: Vec::new(),
             proves: String::new(),
             ..self.clone()

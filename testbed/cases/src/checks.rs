@@ -20,7 +20,8 @@ pub(crate) struct Observed {
 
 /// One line for each expectation that does not hold.
 pub(crate) fn problems(case: &Case, observed: &Observed) -> Result<Vec<String>> {
-    Ok([in_numbers(case, observed), in_text(case, observed), in_facts(case, observed)?].concat())
+    Ok([in_numbers(case, observed), in_codes(case, observed), in_text(case, observed), in_facts(case, observed)?]
+        .concat())
 }
 
 pub(crate) fn regex(pattern: &str) -> Result<Regex> {
@@ -44,6 +45,16 @@ fn in_numbers(case: &Case, observed: &Observed) -> Vec<String> {
         problems.push(format!("{lines} lines instead of at most {most}"));
     }
     problems
+}
+
+/// Ansible's default callback prints the result of a failed task as YAML, in which each item of `refusals` has a `code`.
+fn in_codes(case: &Case, observed: &Observed) -> Vec<String> {
+    let lines = observed.stdout.lines().chain(observed.stderr.lines());
+    let codes: BTreeSet<&str> =
+        lines.filter_map(|line| line.trim_start_matches([' ', '-']).strip_prefix("code: ")).collect();
+
+    let missing = case.refuses.iter().filter(|code| !codes.contains(code.as_str()));
+    missing.map(|code| format!("not refused with {code}, but with {codes:?}")).collect()
 }
 
 fn in_text(case: &Case, observed: &Observed) -> Vec<String> {
@@ -126,6 +137,17 @@ mod tests {
         let failed = Observed { exit_code: 2, doubles_quotes: true, ..observed() };
         assert_eq!(found(r#""fails": false"#, &failed), ["unexpected exit code 2"]);
         assert_eq!(found(r#""fails": true, "says": ["member's"]"#, &failed), [""; 0]);
+    }
+
+    #[test]
+    fn a_refusal_is_found_by_its_whole_code() {
+        let stdout = "    refusals:\n    -   code: data_lost\n        message: no_leader\n    - code: weakens\n".into();
+        let refused = Observed { exit_code: 2, stdout, ..observed() };
+        assert_eq!(found(r#""fails": true, "refuses": ["data_lost", "weakens"]"#, &refused), [""; 0]);
+        assert_eq!(
+            found(r#""fails": true, "refuses": ["data"]"#, &refused),
+            [r#"not refused with data, but with {"data_lost", "weakens"}"#]
+        );
     }
 
     #[test]
