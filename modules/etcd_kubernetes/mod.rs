@@ -5,7 +5,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_kubernetes",
     version_added: "1.1.0",
-    private: true,
+    private: false,
     summary: "Stops and starts the control plane of Kubernetes on a host",
     description: &[
         "Stops and starts the API server, the controller manager and the scheduler, while the data of etcd is replaced.",

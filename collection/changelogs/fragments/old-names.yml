@@ -2,7 +2,7 @@
 breaking_changes:
   - >-
     The modules that are only parts of the roles are private, and can change in any release: ``etcd_adopt``, ``etcd_backup``,
-    ``etcd_consumer``, ``etcd_diagnose``, ``etcd_firewall``, ``etcd_inventory``, ``etcd_jobs``, ``etcd_kubernetes``, ``etcd_monitor``,
+    ``etcd_consumer``, ``etcd_diagnose``, ``etcd_firewall``, ``etcd_inventory``, ``etcd_jobs``, ``etcd_monitor``,
     ``etcd_password``, ``etcd_perf``, ``etcd_plan``, ``etcd_preflight``, ``etcd_reboot`` and ``etcd_resolve``. Call the roles instead.
 removed_features:
   - The module ``etcd_metrics`` is removed. Run the playbook ``quorum.etcd.etcd_monitor -t etcd_metrics`` instead.
