@@ -1,32 +1,26 @@
 //! GET requests over HTTP/1, each on its own connection. They use no proxy, and follow no redirects.
 
-use http::header::HOST;
-use http::{Request, Uri, Version};
-use http_body_util::{BodyExt, Empty};
-use hyper::body::Bytes;
-use hyper::client::conn::http1;
 use hyper::ext::ReasonPhrase;
-use hyper_util::rt::TokioIo;
-use rustls::ClientConfig;
-use rustls::pki_types::ServerName;
+use reqwest::Version;
+use reqwest::redirect::Policy;
+use rustls::{ClientConfig, RootCertStore};
 use std::io::{Error, ErrorKind, Result};
-use std::sync::Arc;
+use std::path::PathBuf;
 use std::time::Duration;
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite};
-use tokio::net::{TcpStream, lookup_host};
 use tokio::time::timeout;
-use tokio_rustls::TlsConnector;
 
 /// The settings of requests.
 pub struct Client {
-    /// How long each address of a host may take to accept the connection.
+    /// How long it may take to connect, with the TLS handshake.
     pub connect_timeout: Duration,
-    /// How long the TLS handshake, the headers, and each part of the body may take.
+    /// How long the headers, and each part of the body, may take.
     pub read_timeout: Duration,
     /// After how many bytes of the body it stops reading.
     pub limit: usize,
-    /// Needed for `https`.
-    pub tls: Option<Arc<ClientConfig>>,
+    /// The settings for `https`. Without them, no server is trusted.
+    pub tls: Option<ClientConfig>,
+    /// A Unix socket to connect to, instead of the host in the URL.
+    pub socket: Option<PathBuf>,
 }
 
 /// A response with any status.
@@ -48,96 +42,72 @@ impl Client {
     /// A client without TLS, and without a limit.
     #[must_use]
     pub fn new(connect_timeout: Duration, read_timeout: Duration) -> Self {
-        Self { connect_timeout, read_timeout, limit: usize::MAX, tls: None }
+        Self { connect_timeout, read_timeout, limit: usize::MAX, tls: None, socket: None }
     }
 
     /// Like [`Self::get`], for code that does not run in an async runtime.
-    ///
-    /// # Errors
-    ///
-    /// Fails if no response arrives.
     pub fn get_blocking(&self, url: &str) -> Result<Response> {
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(self.get(url))
     }
 
-    /// Requests the URL.
-    ///
-    /// # Errors
-    ///
-    /// Fails if no response arrives.
+    /// Requests the URL. Fails only if no response arrives.
     pub async fn get(&self, url: &str) -> Result<Response> {
-        match self.request(url, b"").await {
-            // Health checks in shell scripts may close the connection after the status line. hyper needs the end of the headers.
-            Err(error) if error.kind() == ErrorKind::UnexpectedEof => {
-                self.request(url, b"\r\n\r\n").await.or(Err(error))
-            }
-            response => response,
-        }
-    }
+        let request = self.build()?.get(url).version(Version::HTTP_10).send();
+        let mut response = timeout(self.connect_timeout + self.read_timeout, request).await?.map_err(with_cause)?;
+        let (status, status_line) = (response.status().as_u16(), status_line(&response));
 
-    /// `end` is read after all that the server has sent.
-    async fn request(&self, url: &str, end: &'static [u8]) -> Result<Response> {
-        let uri: Uri = url.parse().map_err(Error::other)?;
-        let authority = uri.authority().ok_or_else(|| Error::other("it has no host"))?;
-        let host = authority.host().trim_matches(['[', ']']);
-        let path = uri.path_and_query().map(ToString::to_string).unwrap_or_default();
-        let request = Request::get(path).version(Version::HTTP_10).header(HOST, authority.as_str());
-        let request = request.body(Empty::new()).map_err(Error::other)?;
-        if uri.scheme_str() != Some("https") {
-            return self.exchange(self.connect(host, uri.port_u16().unwrap_or(80)).await?, request, end).await;
-        }
-        let tls = TlsConnector::from(self.tls.clone().ok_or_else(|| Error::other("it needs TLS"))?);
-        let stream = self.connect(host, uri.port_u16().unwrap_or(443)).await?;
-        let name = ServerName::try_from(host.to_owned()).map_err(Error::other)?;
-        self.exchange(timeout(self.read_timeout, tls.connect(name, stream)).await??, request, end).await
-    }
-
-    async fn connect(&self, host: &str, port: u16) -> Result<TcpStream> {
-        let mut cause = Error::other("it has no address");
-        for address in lookup_host((host, port)).await? {
-            match timeout(self.connect_timeout, TcpStream::connect(address)).await {
-                Ok(Ok(stream)) => return Ok(stream),
-                Ok(Err(error)) => cause = error,
-                Err(_) => cause = Error::other("connection timed out"),
-            }
-        }
-        Err(cause)
-    }
-
-    async fn exchange<S>(&self, stream: S, request: Request<Empty<Bytes>>, end: &'static [u8]) -> Result<Response>
-    where
-        S: AsyncRead + AsyncWrite + Send + Unpin + 'static,
-    {
-        let (reader, writer) = tokio::io::split(stream);
-        let stream = tokio::io::join(reader.chain(end), writer);
-        let mut options = http1::Builder::new();
-        options.title_case_headers(true).ignore_invalid_headers_in_responses(true);
-        let (mut sender, connection) = options.handshake(TokioIo::new(stream)).await.map_err(with_cause)?;
-        tokio::spawn(connection);
-        let response = timeout(self.read_timeout, sender.send_request(request)).await?.map_err(with_cause)?;
-        let (head, mut rest) = response.into_parts();
-        let reason = head.extensions.get::<ReasonPhrase>().and_then(|reason| str::from_utf8(reason.as_bytes()).ok());
-        let reason = reason.or(head.status.canonical_reason()).unwrap_or_default();
-        let status = head.status.as_u16();
-        let status_line = format!("{:?} {status} {reason}", head.version);
         let mut body = Vec::new();
         let is_complete = loop {
-            match timeout(self.read_timeout, rest.frame()).await {
-                Ok(Some(Ok(frame))) if body.len() < self.limit => body.extend(frame.into_data().unwrap_or_default()),
-                end => break matches!(end, Ok(None)),
+            match timeout(self.read_timeout, response.chunk()).await {
+                Ok(Ok(Some(chunk))) if body.len() < self.limit => body.extend_from_slice(&chunk),
+                end => break matches!(end, Ok(Ok(None))),
             }
         };
         Ok(Response { is_ok: status == 200, status, status_line, body, is_complete })
     }
+
+    fn build(&self) -> Result<reqwest::Client> {
+        let mut builder = reqwest::Client::builder()
+            .no_proxy()
+            .redirect(Policy::none())
+            .connect_timeout(self.connect_timeout)
+            .http1_title_case_headers()
+            .http1_ignore_invalid_headers_in_responses(true)
+            .tls_backend_preconfigured(self.tls.clone().map_or_else(trusting_no_server, Ok)?);
+        if let Some(socket) = &self.socket {
+            builder = builder.unix_socket(socket.as_path());
+        }
+        builder.build().map_err(with_cause)
+    }
 }
 
-/// hyper's own message lacks the cause, such as a TLS alert.
-fn with_cause(error: hyper::Error) -> Error {
-    let kind = if error.is_incomplete_message() { ErrorKind::UnexpectedEof } else { ErrorKind::Other };
-    Error::new(
-        kind,
-        std::error::Error::source(&error).map_or_else(|| error.to_string(), |cause| format!("{error}: {cause}")),
-    )
+/// reqwest's default would load the CAs of the host, and fail on a host without any.
+fn trusting_no_server() -> Result<ClientConfig> {
+    let builder = ClientConfig::builder_with_provider(crate::crypto::provider().into());
+    let builder = builder.with_safe_default_protocol_versions().map_err(Error::other)?;
+    Ok(builder.with_root_certificates(RootCertStore::empty()).with_no_client_auth())
+}
+
+fn status_line(response: &reqwest::Response) -> String {
+    let sent = response.extensions().get::<ReasonPhrase>().and_then(|reason| str::from_utf8(reason.as_bytes()).ok());
+    let reason = sent.or(response.status().canonical_reason()).unwrap_or_default();
+    format!("{:?} {} {reason}", response.version(), response.status().as_u16())
+}
+
+fn with_cause(error: reqwest::Error) -> Error {
+    if error.is_timeout() {
+        return Error::new(ErrorKind::TimedOut, "connection timed out");
+    }
+    Error::other(root_cause(&error))
+}
+
+/// The message of the innermost error, such as a TLS alert. reqwest's own message names only the step that has failed.
+#[must_use]
+pub fn root_cause(mut error: &dyn std::error::Error) -> String {
+    while let Some(source) = error.source() {
+        error = source;
+    }
+    error.to_string()
 }
 
 #[cfg(test)]
@@ -145,6 +115,7 @@ mod tests {
     use super::*;
     use std::io::{Read, Write};
     use std::net::TcpListener;
+    use std::os::unix::net::UnixListener;
     use test_case::test_case;
 
     /// Requests a page of a server that sends this, and then closes the connection or waits for the client to do so.
@@ -154,7 +125,7 @@ mod tests {
         std::thread::scope(|scope| {
             scope.spawn(|| {
                 let (mut stream, _) = listener.accept().unwrap();
-                let wanted = format!("GET /?a=b HTTP/1.0\r\nHost: {address}\r\n\r\n");
+                let wanted = format!("GET /?a=b HTTP/1.0\r\nAccept: */*\r\nHost: {address}\r\n\r\n");
                 let mut request = vec![0; wanted.len()];
                 stream.read_exact(&mut request).unwrap();
                 assert_eq!(String::from_utf8(request).unwrap(), wanted);
@@ -192,26 +163,25 @@ mod tests {
         assert!(response.is_ok && !response.is_complete && response.body.len() < 1 << 16);
     }
 
-    #[test_case("HTTP/1.0 200 OK", true; "without an end of the line")]
-    #[test_case("HTTP/1.0 200 OK\n", true; "as echo prints it")]
-    #[test_case("HTTP/1.0 503 Down\r\n", false; "another status")]
-    fn a_status_line_is_a_response(sent: &'static str, is_ok: bool) {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let url = format!("http://{}/", listener.local_addr().unwrap());
+    #[test]
+    fn a_unix_socket_takes_the_place_of_the_host() {
+        let directory = tempfile::tempdir().unwrap();
+        let socket = directory.path().join("etcd:2379");
+        let listener = UnixListener::bind(&socket).unwrap();
         std::thread::spawn(move || {
-            for mut stream in listener.incoming().take(2).map(Result::unwrap) {
-                assert_ne!(stream.read(&mut [0; 1024]).unwrap(), 0);
-                stream.write_all(sent.as_bytes()).unwrap();
-            }
+            let (mut stream, _) = listener.accept().unwrap();
+            assert_ne!(stream.read(&mut [0; 1024]).unwrap(), 0);
+            stream.write_all(b"HTTP/1.0 200 OK\r\n\r\nbody").unwrap();
         });
-        let client = Client::new(Duration::from_secs(20), Duration::from_secs(20));
-        assert_eq!(client.get_blocking(&url).unwrap().is_ok, is_ok);
+        let client = Client { socket: Some(socket), ..Client::new(Duration::from_secs(20), Duration::from_secs(20)) };
+        assert_eq!(client.get_blocking("http://localhost/version").unwrap().body, b"body");
     }
 
     #[test]
     fn failures_have_their_cause() {
         assert_eq!(get("", false).unwrap_err().kind(), ErrorKind::TimedOut);
         assert!(get("", true).unwrap_err().to_string().contains("connection closed"));
+        assert!(get("HTTP/1.0 200 OK\n", true).unwrap_err().to_string().contains("connection closed"));
         assert!(get("SSH-2.0\r\n", true).unwrap_err().to_string().contains("invalid HTTP"));
     }
 }

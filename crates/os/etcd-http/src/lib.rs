@@ -1,4 +1,5 @@
-//! The URLs of members, and a client for HTTP/1.
+//! What HTTP and TLS need here beyond reqwest and rustls: the spelling of members' URLs, GET requests with our limits, and the
+//! certificates that etcd accepts. It must not know etcd's API, and it takes no proxy from the environment.
 
 /// Comparison of URLs and addresses.
 pub mod address;
@@ -9,4 +10,4 @@ pub mod crypto;
 /// Verification of the certificates of servers.
 pub mod trust;
 
-pub use client::{Client, Response};
+pub use client::{Client, Response, root_cause};

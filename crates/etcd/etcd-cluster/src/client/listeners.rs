@@ -11,6 +11,7 @@ use etcd_config::file;
 use etcd_config::version::Version;
 use etcd_errors::Failure;
 use etcd_facts::Object;
+use etcd_http::Client;
 use http::{Method, Request, Response};
 use http_body_util::{BodyExt, Full};
 use itertools::Itertools;
@@ -93,11 +94,12 @@ impl Listeners {
     async fn route(&self, channel: Channel, request: Request<Body>) -> Result<Response<Body>, BoxError> {
         let path = (request.method() == Method::GET).then(|| request.uri().path().to_owned());
         if let (Some(path), Some(("unix", socket))) = (&path, socket::parts(&self.endpoint)) {
-            return Ok(Response::new(Body::new(Full::new(socket::page(socket, path).await?))));
+            let client = Client { socket: Some(socket.into()), ..Client::new(self.dial_timeout, PATIENCE) };
+            return Ok(Response::new(Body::new(Full::new(plain(&client, "http://localhost", path).await?))));
         }
         if let Some(path) = path.as_ref().filter(|_| self.endpoint.starts_with("http://")) {
             // Without TLS, etcd takes all of HTTP/2 for gRPC.
-            let client = etcd_http::Client::new(self.dial_timeout, PATIENCE);
+            let client = Client::new(self.dial_timeout, PATIENCE);
             let url = self.address.map_or_else(|| self.endpoint.clone(), |address| format!("http://{address}"));
             let body = match plain(&client, &url, path).await {
                 Ok(body) => body,
@@ -131,7 +133,7 @@ impl Listeners {
 
     async fn get(&self, url: &str, path: &str) -> Result<Bytes, BoxError> {
         let Some(tls) = self.session.tls.as_ref().filter(|_| url.starts_with("https://")) else {
-            return plain(&etcd_http::Client::new(self.dial_timeout / SHARE, self.dial_timeout), url, path).await;
+            return plain(&Client::new(self.dial_timeout / SHARE, self.dial_timeout), url, path).await;
         };
         let connected = transport::open(url, None, Some(tls.config.clone()?));
         let channel = tokio::time::timeout(self.dial_timeout / SHARE, connected).await??;
@@ -141,7 +143,7 @@ impl Listeners {
 }
 
 /// The body of a page, over HTTP/1.
-async fn plain(client: &etcd_http::Client, url: &str, path: &str) -> Result<Bytes, BoxError> {
+async fn plain(client: &Client, url: &str, path: &str) -> Result<Bytes, BoxError> {
     let response = client.get(&format!("{url}{path}")).await?;
     if response.is_complete { Ok(response.body.into()) } else { Err("the body is incomplete".into()) }
 }

@@ -37,7 +37,7 @@ pub(crate) fn get(url: &str, certificate: Option<&Files>) -> std::result::Result
 }
 
 pub(crate) fn request(url: &str, certificate: Option<&Files>) -> Result<Response> {
-    Client { limit: LIMIT, tls: Some(Arc::new(tls(certificate)?)), ..Client::new(TIMEOUT, TIMEOUT) }.get_blocking(url)
+    Client { limit: LIMIT, tls: Some(tls(certificate)?), ..Client::new(TIMEOUT, TIMEOUT) }.get_blocking(url)
 }
 
 fn tls(certificate: Option<&Files>) -> Result<ClientConfig> {

@@ -1,11 +1,12 @@
 //! A client of an object store, for code that does not run in an async runtime.
 
 use super::bucket::Bucket;
-use super::transport::{METADATA_SERVICE, Transport, deepest};
+use super::transport::{METADATA_SERVICE, Transport};
 use crate::credentials::Credentials;
 use crate::place::Place;
 use crate::store::Access;
 use etcd_errors::{Failure, Fault, Setting, quoted};
+use etcd_http::root_cause;
 use futures_util::TryStreamExt;
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::path::Path as Key;
@@ -50,7 +51,7 @@ impl Client {
     pub(super) fn new(place: &Place, access: Access<'_>) -> Result<Self, Failure> {
         let unusable = |problem: &str| Failure::invalid_option(format!("cannot use {place}: {problem}"));
         let bucket = &Bucket::of(place).map_err(|problem| unusable(&problem))?;
-        let invalid = |error: &dyn Error| unusable(&deepest(error));
+        let invalid = |error: &dyn Error| unusable(&root_cause(error));
         let until = Instant::now() + access.timeout;
         let transport = Transport::new(bucket, access).map_err(|problem| unusable(&problem))?;
         let mut builder = AmazonS3Builder::new()
@@ -181,7 +182,7 @@ impl Client {
         self.was_denied.store(element("Code") == Some("AccessDenied"), Ordering::Relaxed);
         let Some(code) = element("Code") else {
             let store = self.bucket.endpoint.as_deref().unwrap_or("the store");
-            let cause: String = deepest(error).chars().take(300).collect();
+            let cause: String = root_cause(error).chars().take(300).collect();
             if self.access_key_id.is_none() && text.contains(METADATA_SERVICE) {
                 return format!(
                     "this machine's metadata service gives no keys ({cause}): set etcd_backup_credentials, with path: {}",

@@ -1,17 +1,17 @@
 //! The connections to an object store, and how long a request is repeated.
 //!
-//! `object_store` has one limit for all failures. But a busy store is worth all the time that there is, a wrong address is not, and a
-//! certificate does not get better.
+//! The repetition is ours, because `object_store` has one limit for all failures. With a long limit, a wrong address or an untrusted
+//! certificate would hold up a backup for minutes. With a short one, a backup would fail while its store is busy or restarts.
 
 use super::bucket::Bucket;
 use crate::store::Access;
+use etcd_http::root_cause;
 use object_store::ClientOptions;
 use object_store::client::{
     HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpService,
 };
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
-use std::error::Error;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -85,7 +85,7 @@ impl Transport {
             .redirect(reqwest::redirect::Policy::none())
             .user_agent(concat!("quorum.etcd/", env!("CARGO_PKG_VERSION")));
         if let Some(proxy) = &bucket.proxy {
-            let proxy = reqwest::Proxy::all(proxy).map_err(|error| deepest(&error))?;
+            let proxy = reqwest::Proxy::all(proxy).map_err(|error| root_cause(&error))?;
             builder = builder.proxy(proxy.no_proxy(reqwest::NoProxy::from_string(METADATA_SERVICE)));
         }
         if let Some(ca) = &bucket.ca {
@@ -96,7 +96,7 @@ impl Transport {
             // Without TLS, the host need not have any CA.
             builder = builder.tls_certs_only([]);
         }
-        let http = HttpClient::new(builder.build().map_err(|error| deepest(&error))?);
+        let http = HttpClient::new(builder.build().map_err(|error| root_cause(&error))?);
         Ok(Self { http, limit: access.timeout, gives_up_soon: access.has_alternatives, history: Arc::default() })
     }
 
@@ -115,7 +115,7 @@ impl Transport {
         history.has_answered |= result.is_ok();
         let fault = match result {
             Ok(response) => Fault::of_status(response.status().as_u16()).zip(Some(response.status().to_string())),
-            Err(error) => Some((Fault::Silent, deepest(error))).filter(|(_, cause)| !is_of_tls(cause)),
+            Err(error) => Some((Fault::Silent, root_cause(error))).filter(|(_, cause)| !is_of_tls(cause)),
         };
         let earlier = history.failing.take();
         let (fault, cause) = fault?;
@@ -158,13 +158,6 @@ impl HttpConnector for Transport {
     fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
         Ok(HttpClient::new(self.clone()))
     }
-}
-
-pub(super) fn deepest(mut error: &dyn Error) -> String {
-    while let Some(source) = error.source() {
-        error = source;
-    }
-    error.to_string()
 }
 
 #[cfg(test)]
