@@ -8,6 +8,7 @@ use crate::damage::Damage;
 use crate::tree::{Bucket, Walk, visit_bucket};
 use etcd_facts::parse_id;
 use prost::Message;
+use prost::encoding::decode_varint;
 use serde_json::Value;
 use std::collections::{BTreeSet, HashSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -275,22 +276,21 @@ pub fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
     let mut found = KeyValue::default();
     let mut rest = message;
     while !rest.is_empty() {
-        let (tag, after) = varint(rest).ok_or_else(strange)?;
-        let (number, after) = varint(after).ok_or_else(strange)?;
-        rest = match tag & 7 {
-            0 => after,
+        let tag = decode_varint(&mut rest).map_err(|_| strange())?;
+        let number = decode_varint(&mut rest).map_err(|_| strange())?;
+        match tag & 7 {
+            0 => {}
             2 => {
                 let length = usize::try_from(number).map_err(|_| strange())?;
-                let (bytes, after) = after.split_at_checked(length).ok_or_else(strange)?;
+                let bytes = rest.split_off(..length).ok_or_else(strange)?;
                 match tag >> 3 {
                     1 => found.key = bytes,
                     5 => found.value = bytes,
                     _ => {}
                 }
-                after
             }
             _ => return Err(strange()),
-        };
+        }
         match tag >> 3 {
             2 => found.create_revision = number.cast_signed(),
             3 => found.mod_revision = number.cast_signed(),
@@ -305,18 +305,6 @@ pub fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
 /// A number that stands for the key in the message.
 pub(crate) fn key_hash(message: &[u8]) -> Result<u64, Damage> {
     Ok(BuildHasherDefault::<DefaultHasher>::new().hash_one(key_value(message)?.key))
-}
-
-/// Parses a protobuf varint. Returns it with the remaining bytes.
-fn varint(bytes: &[u8]) -> Option<(u64, &[u8])> {
-    let mut number = 0;
-    for (index, byte) in bytes.iter().take(10).enumerate() {
-        number |= u64::from(byte & 0x7F) << (7 * index);
-        if byte & 0x80 == 0 {
-            return Some((number, &bytes[index + 1..]));
-        }
-    }
-    None
 }
 
 #[cfg(test)]
