@@ -1,7 +1,7 @@
 //! Creates certificates and signing requests.
 
 use crate::certificate::{self, Certificate};
-use crate::key::{Key, tagged};
+use crate::key::Key;
 use crate::names::Name;
 use crate::params::Usage;
 use jiff::Timestamp;
@@ -11,7 +11,6 @@ use rcgen::{
 };
 use std::collections::BTreeSet;
 use std::time::Duration;
-use x509_parser::asn1_rs::Any;
 use x509_parser::certification_request::X509CertificationRequest;
 use x509_parser::extensions::ParsedExtension;
 use x509_parser::prelude::FromDer;
@@ -22,8 +21,6 @@ const CLOCK_SKEW: i64 = 3600;
 pub(crate) const ALGORITHM: usize = 2;
 const ISSUER: usize = 3;
 pub(crate) const VALIDITY: usize = 4;
-const SEQUENCE: u8 = 0x30;
-const BIT_STRING: u8 = 0x03;
 
 /// The subject of a certificate.
 #[derive(Clone, Debug)]
@@ -116,33 +113,30 @@ fn issue(
     }
     let made = params.signed_by(public, &Issuer::new(stand_in, key.pair())).map_err(|error| failed(&error))?;
     let mut fields = signed_fields(made.der()).map_err(|problem| failed(&problem))?;
-    fields[ISSUER] = &authority.raw_subject;
+    fields[ISSUER].clone_from(&authority.raw_subject);
     sign_fields(&fields, key).map_err(|error| failed(&error))
 }
 
 /// The encoded fields in the signed part of a certificate, at least up to [`VALIDITY`].
-pub(crate) fn signed_fields(der: &[u8]) -> Result<Vec<&[u8]>, String> {
+pub(crate) fn signed_fields(der: &[u8]) -> Result<Vec<Vec<u8>>, String> {
     let fields = elements(der).and_then(|parts| elements(parts.first()?));
     fields.filter(|fields| fields.len() > VALIDITY).ok_or_else(|| "it is damaged".to_owned())
 }
 
 /// The certificate with these fields, in DER. Their [`ALGORITHM`] has to be that of the key.
-pub(crate) fn sign_fields(fields: &[&[u8]], key: &Key) -> Result<Vec<u8>, rcgen::Error> {
-    let signed = tagged(SEQUENCE, &fields.concat());
-    let bits = tagged(BIT_STRING, &[&[0], key.pair().sign(&signed)?.as_slice()].concat());
-    Ok(tagged(SEQUENCE, &[&signed, fields[ALGORITHM], &bits].concat()))
+pub(crate) fn sign_fields(fields: &[Vec<u8>], key: &Key) -> Result<Vec<u8>, rcgen::Error> {
+    let signed = yasna::construct_der_seq(|signed| signed.next().write_der(&fields.concat()));
+    let signature = key.pair().sign(&signed)?;
+    Ok(yasna::construct_der_seq(|certificate| {
+        certificate.next().write_der(&signed);
+        certificate.next().write_der(&fields[ALGORITHM]);
+        certificate.next().write_bitvec_bytes(&signature, signature.len() * 8);
+    }))
 }
 
 /// The encoded elements of a DER sequence.
-fn elements(sequence: &[u8]) -> Option<Vec<&[u8]>> {
-    let mut rest = Any::from_der(sequence).ok()?.1.data;
-    let mut found = Vec::new();
-    while !rest.is_empty() {
-        let (after, _) = Any::from_der(rest).ok()?;
-        found.push(&rest[..rest.len() - after.len()]);
-        rest = after;
-    }
-    Some(found)
+fn elements(sequence: &[u8]) -> Option<Vec<Vec<u8>>> {
+    yasna::parse_ber(sequence, |reader| reader.collect_sequence_of(|element| element.read_der())).ok()
 }
 
 /// Verifies that the request is for exactly the subject that the controller expects. Returns its public key.

@@ -83,22 +83,11 @@ impl std::fmt::Debug for Key {
 
 /// Converts a PKCS#1 or SEC 1 key to PKCS#8: `SEQUENCE { INTEGER 0, algorithm, OCTET STRING key }`.
 fn wrap(algorithm: AlgorithmIdentifier, key: &[u8]) -> Vec<u8> {
-    let body = [vec![0x02, 0x01, 0x00], tagged(0x30, &algorithm), tagged(0x04, key)].concat();
-    tagged(0x30, &body)
-}
-
-/// A DER value: its tag, its length and its content.
-pub(crate) fn tagged(tag: u8, content: &[u8]) -> Vec<u8> {
-    let length = content.len().to_be_bytes();
-    let significant = &length[length.iter().position(|byte| *byte != 0).unwrap_or(length.len() - 1)..];
-    let mut der = vec![tag];
-    if content.len() >= 0x80 {
-        // The long form starts with the number of length bytes, which is eight at most.
-        der.push(0x80 | significant.len() as u8);
-    }
-    der.extend_from_slice(significant);
-    der.extend_from_slice(content);
-    der
+    yasna::construct_der_seq(|info| {
+        info.next().write_u8(0);
+        info.next().write_sequence(|identifier| identifier.next().write_der(&algorithm));
+        info.next().write_bytes(key);
+    })
 }
 
 #[cfg(test)]
@@ -120,13 +109,5 @@ mod tests {
         assert!(problem("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n").contains("damaged"));
         assert!(problem("-----BEGIN PRIVATE KEY-----\n!\n-----END PRIVATE KEY-----\n").contains("malformed"));
         assert!(problem("-----BEGIN PRIVATE KEY-----\nAAAA\n").contains("malformed"));
-    }
-
-    #[test]
-    fn der_lengths_are_short_or_long() {
-        assert_eq!(tagged(4, &[]), [4, 0]);
-        assert_eq!(tagged(4, &[7; 127])[..2], [4, 127]);
-        assert_eq!(tagged(4, &[7; 128])[..3], [4, 0x81, 128]);
-        assert_eq!(tagged(4, &[7; 300])[..4], [4, 0x82, 1, 44]);
     }
 }

@@ -15,7 +15,7 @@ pub(crate) fn renew(old: &Certificate, key: &Key, now: Timestamp, days: i64) -> 
     let model = signed_fields(&model.first().ok_or("no certificate was made")?.der)?;
     let mut fields = signed_fields(&old.der)?;
     for place in [ALGORITHM, VALIDITY] {
-        fields[place] = model[place];
+        fields[place].clone_from(&model[place]);
     }
     let renewed = Certificate::from_der(sign_fields(&fields, key).map_err(|error| error.to_string())?)?;
     if renewed.is_signed_by(old) { Ok(renewed) } else { Err("the result does not verify".into()) }
