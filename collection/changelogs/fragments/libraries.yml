@@ -6,3 +6,7 @@ breaking_changes:
   - >-
     In a duration in ``etcd_config_extra``, the units must descend, and only the last one may have a fraction, which begins with a digit.
     Write ``0.5s`` for ``.5s``, and ``1h30m`` for ``30m1h``.
+minor_changes:
+  - >-
+    ``--max-size`` reads sizes like ``etcd_backup_max_size``, so ``GB`` means GiB, and ``1.5GB`` is valid. The default grows from 16 GB to
+    16 GiB. No variable changes its meaning.

@@ -1,6 +1,7 @@
 //! Sizes and durations: a number in the variable's own unit, or one with a unit, such as `8GB` or `1m30s`.
 
 use jiff::{Span, SpanTotal};
+use parse_size::{Config, UnitSystem};
 
 /// The unit of a variable that is a size or a duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,8 +44,8 @@ impl Unit {
     pub fn count(self, text: &str) -> Option<u64> {
         let text = text.to_ascii_lowercase();
         whole(match self {
-            Self::Bytes => bytes(&text, 1024.0)?.round(),
-            Self::Megabytes => (bytes(&text, 1000.0)? / 1e6).round(),
+            Self::Bytes => bytes(&text, UnitSystem::Binary)?,
+            Self::Megabytes => (bytes(&text, UnitSystem::Decimal)? / 1e6).round(),
             Self::Milliseconds => duration(&text, jiff::Unit::Millisecond)?,
             Self::Seconds => duration(&text, jiff::Unit::Second)?,
             Self::Days => duration(&text, jiff::Unit::Day)?,
@@ -57,13 +58,10 @@ pub(crate) fn whole(number: f64) -> Option<u64> {
     (number.fract() == 0.0 && (0.0..9e18).contains(&number)).then_some(number as u64)
 }
 
-/// `kilo` is the factor of prefixes without an `i`.
-fn bytes(text: &str, kilo: f64) -> Option<f64> {
-    let (number, unit) = text.split_at(text.find(|letter: char| letter.is_ascii_alphabetic())?);
-    let prefix = unit.strip_suffix('b').unwrap_or(unit);
-    let (prefix, kilo) = prefix.strip_suffix('i').map_or((prefix, kilo), |prefix| (prefix, 1024.0));
-    let (_, power) = ["", "k", "m", "g", "t"].into_iter().zip(0..).find(|(known, _)| *known == prefix)?;
-    Some(number.trim().parse::<f64>().ok()? * kilo.powi(power))
+fn bytes(text: &str, system: UnitSystem) -> Option<f64> {
+    // Without a unit, the library would round a fraction to whole bytes.
+    let text = Some(text).filter(|text| text.ends_with(char::is_alphabetic))?;
+    Some(Config::new().with_unit_system(system).parse_size(text).ok()? as f64)
 }
 
 fn duration(text: &str, unit: jiff::Unit) -> Option<f64> {

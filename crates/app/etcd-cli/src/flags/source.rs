@@ -3,6 +3,7 @@
 use super::{BucketFlags, Moment};
 use clap::Args;
 use etcd_catalog::recording::Target;
+use etcd_variables::Unit;
 use std::path::{Path, PathBuf};
 
 #[derive(Clone, Debug, Args)]
@@ -25,7 +26,7 @@ pub(crate) struct SourceFlags {
     #[arg(long, value_name = "ID")]
     pub(crate) timeline: Option<String>,
     /// Unpacking stops at this size
-    #[arg(long, value_name = "SIZE", default_value = "16GB", value_parser = size)]
+    #[arg(long, value_name = "SIZE", default_value = "16GiB", value_parser = size)]
     pub(crate) max_size: u64,
     #[command(flatten)]
     pub(crate) bucket: BucketFlags,
@@ -83,20 +84,5 @@ impl SourceFlags {
 }
 
 fn size(text: &str) -> Result<u64, &'static str> {
-    let (number, unit) = text.split_at(text.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(text.len()));
-    let factor = match unit.trim().to_lowercase().trim_end_matches('b') {
-        "" => Some(1),
-        "k" => Some(1000),
-        "m" => Some(1_000_000),
-        "g" => Some(1_000_000_000),
-        "mi" => Some(1 << 20),
-        "gi" => Some(1 << 30),
-        _ => None,
-    };
-    number
-        .parse::<u64>()
-        .ok()
-        .zip(factor)
-        .and_then(|(number, factor)| number.checked_mul(factor))
-        .ok_or("write it as 500MB or 20GB")
+    text.parse().ok().or_else(|| Unit::Bytes.count(text)).ok_or("write it as 500MB or 20GB")
 }
