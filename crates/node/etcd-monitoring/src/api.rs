@@ -4,6 +4,7 @@ use crate::jobs::{MEMBERS, NODES};
 use crate::loaded;
 use etcd_facts::Monitored;
 use etcd_http::Client;
+use etcd_os::exposition::samples;
 use jiff::Timestamp;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -67,9 +68,9 @@ pub(crate) fn ask(url: &str, expected: &Expected, since: Timestamp) -> Result<An
     if matches!(own.status, 400 | 401 | 403) {
         return Ok(Answer::Protected(own.status_line));
     }
-    let has_failed =
-        |line: &str| line.strip_suffix("_config_last_reload_successful 0").is_some_and(|of| SERVERS.contains(&of));
-    if String::from_utf8_lossy(&own.body).lines().any(has_failed) {
+    let page = String::from_utf8_lossy(&own.body);
+    let reloads = SERVERS.map(|server| format!("{server}_config_last_reload_successful"));
+    if reloads.iter().flat_map(|name| samples(&page, name)).any(|reload| reload.value == 0.0) {
         return Err(vec!["its last reload has failed, and its log has the reason".to_owned()]);
     }
     let data = |path: &str| {

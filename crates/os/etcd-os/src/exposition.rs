@@ -1,4 +1,7 @@
-//! Metrics in the format of Prometheus, for node_exporter's textfile collector.
+//! Prometheus' text format: writes it for node_exporter's textfile collector, and reads it from etcd and Prometheus.
+//!
+//! It is not left to libraries, because the collection is close to Galaxy's size limit. A client library would bring a registry and all
+//! types of metrics into the executable of each architecture, and `prometheus-parse` a second release of jiff.
 
 use itertools::Itertools;
 
@@ -39,4 +42,41 @@ pub fn family<'a>(
 fn label((name, value): &(&str, &str)) -> String {
     let value = value.replace('\\', r"\\").replace('"', "\\\"").replace('\n', r"\n");
     format!("{name}=\"{value}\"")
+}
+
+/// The value of one series of a metric.
+#[derive(Clone, Copy, Debug)]
+pub struct Sample<'a> {
+    labels: &'a str,
+    /// The value.
+    pub value: f64,
+}
+
+impl<'a> Sample<'a> {
+    /// The value of a label that has no comma and no escape, such as an ID or a bound.
+    #[must_use]
+    pub fn label(self, name: &str) -> Option<&'a str> {
+        self.labels.split(',').find_map(|label| label.strip_prefix(name)?.strip_prefix("=\"")?.strip_suffix('"'))
+    }
+}
+
+/// The samples of the metric with this name.
+pub fn samples<'a>(page: &'a str, name: &str) -> impl Iterator<Item = Sample<'a>> {
+    page.lines().filter_map(move |line| {
+        let rest = line.strip_prefix(name)?;
+        let (labels, value) = rest.strip_prefix('{').map_or(Some(("", rest)), |rest| rest.rsplit_once('}'))?;
+        Some(Sample { labels, value: value.strip_prefix(' ')?.parse().ok()? })
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn samples_belong_to_the_whole_name() {
+        let page = "# HELP up 5\nup_total 7\nup2 8\nup 1.5e+03\nup{To=\"a\",le=\"+Inf\"} 2\n";
+        let found = Vec::from_iter(samples(page, "up").map(|sample| (sample.label("le"), sample.value)));
+        assert_eq!(found, [(None, 1500.0), (Some("+Inf"), 2.0)]);
+    }
 }

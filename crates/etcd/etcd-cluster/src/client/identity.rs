@@ -6,6 +6,7 @@ use crate::connection::{Session, has_tls};
 use crate::view;
 use etcd_errors::{Failure, refused};
 use etcd_facts::hex;
+use etcd_os::exposition::samples;
 
 /// How many connections may be needed until a balancer that chooses at random has led to a certain member.
 pub(crate) const BALANCED_CONNECTIONS: usize = 48;
@@ -43,13 +44,11 @@ impl MemberClient {
         is_same_id && !(first.1 < second.1 && second.1 < third.1)
     }
 
-    /// The line with the member's ID, and how often its metrics were read, from the same page.
+    /// The member's ID, and how often its metrics were read, from the same page.
     async fn scrapes(&self) -> Option<(String, f64)> {
         let metrics = self.metrics().await.ok()?;
-        let id = metrics.lines().find(|line| line.starts_with("etcd_server_id{"))?;
-        let count = metrics
-            .lines()
-            .find_map(|line| line.strip_prefix("promhttp_metric_handler_requests_total{code=\"200\"} "))?;
-        Some((id.to_owned(), count.parse().ok()?))
+        let id = samples(&metrics, "etcd_server_id").next()?.label("server_id")?;
+        let mut requests = samples(&metrics, "promhttp_metric_handler_requests_total");
+        Some((id.to_owned(), requests.find(|sample| sample.label("code") == Some("200"))?.value))
     }
 }

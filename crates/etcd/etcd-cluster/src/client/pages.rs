@@ -4,6 +4,7 @@ use super::{MemberClient, transport};
 use etcd_config::version::Version;
 use etcd_errors::{Failure, Fault, refused};
 use etcd_facts::parse_id;
+use etcd_os::exposition::samples;
 use http_body_util::BodyExt;
 use prost::bytes::Bytes;
 use tonic::body::Body;
@@ -125,10 +126,8 @@ impl MemberClient {
         let metrics = Some(self.text(what).await?).filter(|text| text.contains("etcd_server_has_leader"));
         let metrics = metrics.ok_or_else(|| self.strange(what, &"it has no metrics"))?;
 
-        let active =
-            metrics.lines().filter(|line| line.starts_with("etcd_network_active_peers{") && line.ends_with("} 1"));
-        // The values of the labels Local and Remote.
-        Ok(active.flat_map(|line| line.split('"').skip(1).step_by(2)).filter_map(parse_id).collect())
+        let active = samples(&metrics, "etcd_network_active_peers").filter(|peer| peer.value == 1.0);
+        Ok(active.flat_map(|peer| [peer.label("Local"), peer.label("Remote")]).flatten().filter_map(parse_id).collect())
     }
 
     /// Whether the member serves the v2 API, and has keys there or does not show them without a login of that API.
@@ -154,7 +153,7 @@ impl MemberClient {
 
     async fn metric(&self, name: &str, what: &str) -> Result<f64, Failure> {
         let metrics = self.text(what).await?;
-        let value = metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' ')?.parse().ok());
+        let value = samples(&metrics, name).next().map(|sample| sample.value);
         value.ok_or_else(|| self.strange(what, &"its metrics lack it"))
     }
 

@@ -3,6 +3,7 @@
 use crate::perf::histogram::{Histogram, read};
 use etcd_errors::{Failure, Fault};
 use etcd_facts::perf::{Operation, Perf, Timing};
+use etcd_os::exposition::samples;
 
 /// The metrics, and the label that tells their histograms apart.
 const METRICS: [(Operation, &str, &str); 4] = [
@@ -13,21 +14,21 @@ const METRICS: [(Operation, &str, &str); 4] = [
     (Operation::RoundTrip, "etcd_network_peer_round_trip_time_seconds", "To"),
 ];
 /// The metrics that identify the member and its process.
-const ID: &str = "etcd_server_id{server_id=\"";
-const STARTED: &str = "process_start_time_seconds ";
+const ID: &str = "etcd_server_id";
+const STARTED: &str = "process_start_time_seconds";
 /// What precedes the time of metrics, as a comment.
 const TIME: &str = "# time ";
 /// How often a member must have synced its log since the previous counters. With fewer values, the 99th percentile means nothing.
 const ENOUGH: u64 = 100;
 
 /// The counters of a member at some time.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Counters {
     /// The second in which they were read.
     time: i64,
     member: String,
-    /// When the process started, as its metrics write it.
-    started: String,
+    /// When the process started, in seconds since the Unix epoch.
+    started: Option<f64>,
     series: Vec<Series>,
 }
 
@@ -51,15 +52,15 @@ pub(crate) fn excerpt(metrics: &str, time: i64) -> String {
 impl Counters {
     /// Reads what [`excerpt`] returned.
     pub(crate) fn read(metrics: &str) -> Result<Self, Failure> {
-        let after = |start: &str| metrics.lines().find_map(|line| line.strip_prefix(start)).unwrap_or_default();
+        let time = metrics.lines().find_map(|line| line.strip_prefix(TIME)?.parse().ok());
         let series = METRICS.iter().flat_map(|(operation, name, label)| {
             let found = read(metrics, name, label).into_iter();
             found.map(|(peer, histogram)| Series { operation: *operation, peer, histogram })
         });
         let counters = Self {
-            time: after(TIME).parse().unwrap_or(0),
-            member: after(ID).split('"').next().unwrap_or_default().into(),
-            started: after(STARTED).into(),
+            time: time.unwrap_or(0),
+            member: samples(metrics, ID).find_map(|sample| sample.label("server_id")).unwrap_or_default().into(),
+            started: samples(metrics, STARTED).next().map(|sample| sample.value),
             series: series.collect(),
         };
         if counters.syncs() == 0 {

@@ -1,6 +1,7 @@
 //! Histograms in Prometheus' text format, and their quantiles.
 
 use etcd_facts::perf::Latency;
+use etcd_os::exposition::samples;
 use std::collections::BTreeMap;
 
 /// How many values were not above each bound, which is in microseconds. The last bucket has all values.
@@ -50,21 +51,14 @@ impl Histogram {
 /// The histograms of a metric, each with the value of this label. Those with the same value are added up; without a label, all are.
 pub(crate) fn read(metrics: &str, name: &str, label: &str) -> Vec<(String, Histogram)> {
     let mut found: Vec<(String, Histogram)> = Vec::new();
-    for line in metrics.lines() {
-        let sample = line.strip_prefix(name).and_then(|line| line.strip_prefix("_bucket{")?.split_once('}'));
-        let Some((labels, count)) = sample else { continue };
-        let value = |name: &str| {
-            let mut labels = labels.split(',');
-            labels.find_map(|label| label.strip_prefix(name)?.strip_prefix("=\"")?.strip_suffix('"'))
-        };
-        let bound = value("le").and_then(|bound| bound.parse::<f64>().ok());
-        let Some((bound, count)) = bound.zip(count.trim().parse::<f64>().ok()) else { continue };
-        let of = value(label).unwrap_or_default();
+    for bucket in samples(metrics, &format!("{name}_bucket")) {
+        let Some(bound) = bucket.label("le").and_then(|bound| bound.parse::<f64>().ok()) else { continue };
+        let of = bucket.label(label).unwrap_or_default();
         let at = found.iter().position(|(known, _)| known == of).unwrap_or_else(|| {
             found.push((of.to_owned(), Histogram::default()));
             found.len() - 1
         });
-        *found[at].1.0.entry(whole(bound * 1e6)).or_default() += whole(count);
+        *found[at].1.0.entry(whole(bound * 1e6)).or_default() += whole(bucket.value);
     }
     found
 }
