@@ -1,10 +1,13 @@
 //! Mount points, which can be neither removed nor renamed.
+//!
+//! The mount table is read as bytes. The crate `procfs` leaves `\040` in a path with a space, and fails on any path that is not UTF-8.
 
 use std::ffi::OsString;
 use std::io;
 use std::os::unix::ffi::OsStringExt;
 use std::path::{Component, Path, PathBuf};
 
+const TABLE: &str = "/proc/self/mountinfo";
 /// How many symbolic links the kernel follows in one path.
 const LINKS: usize = 40;
 
@@ -15,7 +18,7 @@ const LINKS: usize = 40;
 /// Fails if the path cannot be resolved, or the mount table cannot be read.
 pub fn is_mount_point(directory: &Path) -> io::Result<bool> {
     let directory = directory.canonicalize()?;
-    Ok(points(&std::fs::read("/proc/self/mountinfo")?).any(|point| point == directory))
+    Ok(points(&std::fs::read(TABLE)?).any(|point| point == directory))
 }
 
 /// The mount point of a directory, which may not exist yet.
@@ -24,7 +27,7 @@ pub fn is_mount_point(directory: &Path) -> io::Result<bool> {
 ///
 /// Fails if the mount table cannot be read.
 pub fn holding(directory: &Path) -> io::Result<PathBuf> {
-    let table = std::fs::read("/proc/self/mountinfo")?;
+    let table = std::fs::read(TABLE)?;
     Ok(nearest(directory, &points(&table).collect::<Vec<_>>()))
 }
 
@@ -34,7 +37,7 @@ pub fn holding(directory: &Path) -> io::Result<PathBuf> {
 ///
 /// Fails if the mount table cannot be read.
 pub fn kind(directory: &Path) -> io::Result<String> {
-    let table = std::fs::read("/proc/self/mountinfo")?;
+    let table = std::fs::read(TABLE)?;
     Ok(kind_at(&table, &nearest(directory, &points(&table).collect::<Vec<_>>())))
 }
 
@@ -44,7 +47,7 @@ pub fn kind(directory: &Path) -> io::Result<String> {
 ///
 /// Fails if the mount table cannot be read.
 pub fn listed_kind(directory: &Path) -> io::Result<String> {
-    let table = std::fs::read("/proc/self/mountinfo")?;
+    let table = std::fs::read(TABLE)?;
     let point = points(&table).filter(|point| directory.starts_with(point)).max();
     Ok(kind_at(&table, &point.unwrap_or_default()))
 }
@@ -71,7 +74,7 @@ fn nearest(directory: &Path, mounted: &[PathBuf]) -> PathBuf {
 /// right data. `None` if everything is mounted, or that is unknown.
 #[must_use]
 pub fn unmounted(directory: &Path) -> Option<PathBuf> {
-    let table = std::fs::read("/proc/self/mountinfo").ok()?;
+    let table = std::fs::read(TABLE).ok()?;
     missing(directory, &wanted(Path::new("/")), &points(&table).collect::<Vec<_>>())
 }
 

@@ -1,4 +1,7 @@
 //! Reads processes in `/proc`. Only root sees the files of those of other users.
+//!
+//! `/proc` is read without the crate `procfs`, here and elsewhere, because that drops empty arguments. A member that runs with
+//! `--initial-cluster ""` would be taken over with other settings than it has.
 
 use crate::files;
 use std::collections::BTreeSet;

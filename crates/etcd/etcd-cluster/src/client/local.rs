@@ -44,7 +44,7 @@ fn accepts(listener: IpAddr, address: IpAddr) -> bool {
 
 fn listening(port: u16) -> Vec<IpAddr> {
     let tables = ["/proc/self/net/tcp", "/proc/self/net/tcp6"].into_iter().flat_map(File::open);
-    // Listeners come first, and a busy host has very many connections after them.
+    // Listeners come first, and a busy host has very many connections after them. The crate `procfs` would read them all.
     let sockets =
         tables.flat_map(|table| BufReader::new(table).lines().skip(1).map_while(|line| listener(&line.ok()?)));
     sockets.filter(|socket| socket.port() == port).map(|socket| socket.ip()).collect()

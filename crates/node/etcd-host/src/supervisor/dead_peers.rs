@@ -62,6 +62,7 @@ struct Socket<'a> {
     inode: &'a str,
 }
 
+/// The crate `procfs` drops the count of retransmissions.
 fn established(row: &str) -> Option<Socket<'_>> {
     let fields: Vec<&str> = row.split_whitespace().collect();
     let [_, _, remote, "01", _, _, retransmissions, _, _, inode, ..] = fields[..] else { return None };
