@@ -301,6 +301,8 @@ fn assignment(name: &str, value: &Value) -> String {
 }
 
 /// The word for a shell. It expands braces only around a comma or two dots, so `{version}` needs no quotes.
+///
+/// `shlex` would quote every word with `=` or `,`, and so most of the commands that users read: `-e 'etcd_force=true' -l 'a,b'`.
 #[must_use]
 pub fn quoted(word: &str) -> String {
     let is_plain = |character: char| character.is_ascii_alphanumeric() || "_-+=.,:/@%".contains(character);

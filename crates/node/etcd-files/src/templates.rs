@@ -1,5 +1,6 @@
 //! The units and scripts that runs write to hosts. Their templates are in `templates/`, and in the table of jobs.
 
+use etcd_errors::quoted;
 use etcd_facts::Job;
 use minijinja::syntax::SyntaxConfig;
 use minijinja::value::Serde;
@@ -62,17 +63,11 @@ pub fn render(name: &str, values: &Value) -> Result<String, String> {
         jinja.add_global("restrictions", RESTRICTIONS);
         jinja.add_global("cert", "/etc/etcd/server.crt");
         jinja.add_global("key", "/etc/etcd/server.key");
-        jinja.add_filter("quote", quote);
+        jinja.add_filter("quote", quoted);
         jinja.add_filter("word", |text: String| etcd_host::unit_file::word(&text));
         jinja.render_named_str(name, source, Serde(values))
     });
     rendered.map_err(|error| format!("template {name} cannot be rendered: {error}"))
-}
-
-/// One word of a shell.
-fn quote(text: String) -> String {
-    let is_plain = text.chars().all(|letter| letter.is_ascii_alphanumeric() || "/._-".contains(letter));
-    if is_plain { text } else { format!("'{}'", text.replace('\'', r"'\''")) }
 }
 
 #[cfg(test)]
