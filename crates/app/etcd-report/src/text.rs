@@ -38,7 +38,8 @@ pub fn with_heading(heading: &[impl ToString], rows: impl Iterator<Item = Vec<St
     columns(&Vec::from_iter(std::iter::once(heading).chain(rows)))
 }
 
-/// Aligns the cells of all rows, except for the last ones.
+/// Aligns the cells of all rows, except for the last ones. `tabwriter` would take a tab in a key or a message for the end of
+/// its cell.
 #[must_use]
 pub fn columns(rows: &[Vec<String>]) -> Vec<String> {
     let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.chars().count()).max();

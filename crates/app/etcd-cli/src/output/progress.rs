@@ -1,4 +1,6 @@
 //! One line on a terminal that names the current work, and how far it has come. Work that ends within a second shows nothing.
+//!
+//! `indicatif` has no such delay, so its line would flash before the output of every short command.
 
 use etcd_os::progress::{self, Progress};
 use std::io::{self, IsTerminal, Write};
