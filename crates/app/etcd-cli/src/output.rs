@@ -8,6 +8,7 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use clap::ValueEnum;
 use etcd_errors::Failure;
+use etcd_facts::key_names::escaped;
 use etcd_report::text::with_heading;
 use progress::ProgressLine;
 use serde::Serialize;
@@ -59,7 +60,7 @@ impl Output {
 
     /// Names the work from now on, until something is printed.
     pub(crate) fn working(&self, what: impl Display) {
-        self.progress.show(inert(&what.to_string()));
+        self.progress.show(inert(what.to_string()));
     }
 
     /// A line on standard error.
@@ -67,7 +68,7 @@ impl Output {
         self.progress.clear();
         // Errors of a closed terminal are ignored.
         let _ = self.flush();
-        let _ = writeln!(io::stderr(), "{}", inert(&line.to_string()));
+        let _ = writeln!(io::stderr(), "{}", inert(line.to_string()));
     }
 
     pub(crate) fn warn(&self, warning: impl Display) {
@@ -122,8 +123,7 @@ impl Output {
         if !io::stdout().is_terminal() {
             return self.bytes(bytes);
         }
-        let text = bytes.utf8_chunks().map(|chunk| format!("{}{}", chunk.valid(), chunk.invalid().escape_ascii()));
-        self.lines([String::from_iter(text).trim_end_matches('\n')])
+        self.lines([inert(bytes).trim_end_matches('\n')])
     }
 
     pub(crate) fn bytes(&self, bytes: &[u8]) -> Result<(), Stop> {
@@ -155,21 +155,17 @@ fn acts(character: char) -> bool {
         || matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
-fn escaping(text: &str, escape: impl Fn(char) -> String) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for character in text.chars() {
-        if acts(character) { escaped.push_str(&escape(character)) } else { escaped.push(character) }
-    }
-    escaped
-}
-
-fn inert(text: &str) -> String {
-    escaping(text, |character| character.to_string().as_bytes().escape_ascii().to_string())
+fn inert(bytes: impl AsRef<[u8]>) -> String {
+    escaped(bytes.as_ref(), |_, character| acts(character))
 }
 
 /// JSON with the same meaning. serde_json escapes only the controls of ASCII.
 pub(crate) fn inert_json(text: &str) -> String {
-    escaping(text, |character| format!("\\u{:04x}", u32::from(character)))
+    let mut json = String::with_capacity(text.len());
+    for character in text.chars() {
+        if acts(character) { json += &format!("\\u{:04x}", u32::from(character)) } else { json.push(character) }
+    }
+    json
 }
 
 #[cfg(test)]

@@ -28,11 +28,26 @@ pub fn exact(bytes: &[u8]) -> String {
         return text.to_owned();
     }
 
-    let escapes = bytes.iter().map(|byte| match byte {
-        b'{' | b'}' | b' ' | b'\'' | b'"' => format!("\\x{byte:02x}"),
-        _ => byte.escape_ascii().to_string(),
-    });
-    std::iter::once(ESCAPED.to_owned()).chain(escapes).collect()
+    let escapes = escaped(bytes, |_, character| !character.is_ascii_graphic() || r#"{}'"\"#.contains(character));
+    format!("{ESCAPED}{escapes}")
+}
+
+/// The bytes as text, with escapes for invalid UTF-8 and for the characters that `is_escaped` selects. That also gets the text so far.
+///
+/// `escape_ascii` alone would make all other scripts unreadable, and leave the braces that Ansible evaluates.
+pub fn escaped(bytes: &[u8], is_escaped: impl Fn(&str, char) -> bool) -> String {
+    let mut text = String::with_capacity(bytes.len());
+    for chunk in bytes.utf8_chunks() {
+        for character in chunk.valid().chars() {
+            match character {
+                _ if !is_escaped(&text, character) => text.push(character),
+                ' '..='~' if character != '\\' => text += &format!("\\x{:02x}", u32::from(character)),
+                _ => text += &character.to_string().as_bytes().escape_ascii().to_string(),
+            }
+        }
+        text += &chunk.invalid().escape_ascii().to_string();
+    }
+    text
 }
 
 /// The name for an argument of any bytes. Printable text stays as it was typed.
@@ -51,7 +66,7 @@ fn is_text(text: &str) -> bool {
     text.chars().all(is_printable)
 }
 
-/// Reverses `escape_ascii`. `None` if a backslash begins no escape.
+/// Reverses [`escaped`] and `escape_ascii`. `None` if a backslash begins no escape.
 #[must_use]
 pub fn unescaped(text: &str) -> Option<Vec<u8>> {
     let (mut bytes, mut rest) = (Vec::new(), text.bytes());

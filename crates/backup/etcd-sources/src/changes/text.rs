@@ -1,7 +1,7 @@
 //! Keys and values as text. Any client of the cluster chooses them, so a terminal or Jinja must not act on them.
 
 use etcd_facts::changes::Scope;
-use etcd_facts::key_names::{exact, is_printable};
+use etcd_facts::key_names::{self, exact, is_printable};
 
 /// How many bytes of a key or a value are shown.
 pub(super) const SHOWN: usize = 4096;
@@ -32,16 +32,8 @@ impl Excerpt {
 
 /// Escapes what cannot be printed, and the delimiters that open Jinja.
 pub(super) fn escaped(bytes: &[u8]) -> String {
-    let mut text = String::new();
-    for chunk in bytes.utf8_chunks() {
-        for character in chunk.valid().chars() {
-            match character {
-                '{' | '%' | '#' if text.ends_with('{') => text += &format!("\\x{:02x}", u32::from(character)),
-                _ if character != '\\' && is_printable(character) => text.push(character),
-                _ => text += &character.to_string().as_bytes().escape_ascii().to_string(),
-            }
-        }
-        text += &chunk.invalid().escape_ascii().to_string();
-    }
-    text
+    key_names::escaped(bytes, |before, character| match character {
+        '{' | '%' | '#' => before.ends_with('{'),
+        _ => character == '\\' || !is_printable(character),
+    })
 }
