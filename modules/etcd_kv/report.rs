@@ -2,9 +2,10 @@
 
 use super::request::{Encoding, Params};
 use base64::prelude::{BASE64_STANDARD, Engine};
-use etcd_cluster::keyspace::{Difference, named, shown};
+use etcd_cluster::keyspace::{Difference, named};
 use etcd_database::{Keys, Stored};
 use etcd_errors::Failure;
+use etcd_facts::key_names::shown;
 use etcd_facts::{Diff, Outcome};
 use itertools::Itertools;
 use secrecy::ExposeSecret;

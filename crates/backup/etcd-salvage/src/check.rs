@@ -23,10 +23,11 @@ pub(crate) use ranges::Ranges;
 
 use crate::log::Log;
 use crate::record::{Name, Record, hash, hash_put};
-use crate::report::{Revisions, shown};
+use crate::report::Revisions;
 use crate::tables::Tables;
 use crate::zeros::{Stored, ZeroedEnds};
 use etcd_database::remains::{Element, Hole};
+use etcd_facts::key_names::shown;
 use expected::{Expected, Key};
 use history::History;
 use std::collections::{BTreeMap, BTreeSet, HashMap};

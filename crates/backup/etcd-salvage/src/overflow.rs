@@ -5,10 +5,11 @@
 use crate::base::{Base, Database};
 use crate::log::Log;
 use crate::record::{Record, hash};
-use crate::report::{Doubts, shown};
+use crate::report::Doubts;
 use crate::request::Write;
 use crate::zeros::Stored;
 use etcd_database::remains;
+use etcd_facts::key_names::shown;
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io;

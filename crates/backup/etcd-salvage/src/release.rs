@@ -10,10 +10,11 @@ use crate::base::Base;
 use crate::check::{ROOT, Ranges};
 use crate::log::Log;
 use crate::record::Record;
-use crate::report::{Doubts, counted, shown};
+use crate::report::{Doubts, counted};
 use crate::request::{Put, Request, Txn, Write};
 use crate::tables::{Permission, ROLES, Tables, USERS};
 use etcd_config::version::Version;
+use etcd_facts::key_names::shown;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::io;
 

@@ -162,8 +162,3 @@ fn first_few(items: &[impl Display]) -> String {
 pub(crate) fn counted(number: u64, one: &str, several: &str) -> String {
     format!("{number} {}", if number == 1 { one } else { several })
 }
-
-/// A key or a name without control characters.
-pub(crate) fn shown(bytes: &[u8]) -> String {
-    bytes.escape_ascii().to_string()
-}

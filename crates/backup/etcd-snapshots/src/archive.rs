@@ -6,9 +6,9 @@
 mod zip;
 
 use crate::unpack::Unpacking;
-use etcd_cluster::keyspace::shown;
 use etcd_database::packing::{AGE, GZIP, Packing, START, TAR, ZIP, ZSTD};
 use etcd_errors::{Failure, Setting, listed};
+use etcd_facts::key_names::shown;
 use etcd_stores::{damaged, layers};
 use std::io::{Cursor, Read};
 use zip::Zip;

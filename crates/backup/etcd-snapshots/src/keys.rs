@@ -1,9 +1,10 @@
 //! The states `listed` and `compared`: the keys of snapshot files, without a server.
 
-use etcd_cluster::keyspace::{Difference, differences, shown};
+use etcd_cluster::keyspace::{Difference, differences};
 use etcd_database::{Keys, Stored, read_file, read_parts};
 use etcd_errors::Failure;
 use etcd_facts::Outcome;
+use etcd_facts::key_names::shown;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};

@@ -3,9 +3,9 @@
 /// Sums by prefix, resource and namespace.
 mod groups;
 
-use etcd_cluster::keyspace::shown;
 use etcd_database::{Census, Records};
 use etcd_errors::Failure;
+use etcd_facts::key_names::shown;
 use etcd_facts::usage::{Breakdown, Key, Lease, Leases};
 use itertools::Itertools;
 use std::cmp::Reverse;

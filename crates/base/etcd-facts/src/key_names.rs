@@ -50,6 +50,13 @@ pub fn escaped(bytes: &[u8], is_escaped: impl Fn(&str, char) -> bool) -> String 
     text
 }
 
+/// A key or a value as text. What cannot be printed is escaped.
+#[must_use]
+pub fn shown(bytes: &[u8]) -> String {
+    let text = str::from_utf8(bytes).ok().filter(|text| !text.contains(char::is_control));
+    text.map_or_else(|| bytes.escape_ascii().to_string(), str::to_owned)
+}
+
 /// The name for an argument of any bytes. Printable text stays as it was typed.
 #[must_use]
 pub fn of_argument(bytes: &[u8]) -> String {

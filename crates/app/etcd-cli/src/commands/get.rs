@@ -6,9 +6,9 @@ use crate::origin;
 use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
-use etcd_cluster::keyspace::shown;
 use etcd_database::objects::{Content, Object};
 use etcd_errors::{Failure, refused};
+use etcd_facts::key_names::shown;
 use etcd_sources::Scope;
 use itertools::Itertools;
 

@@ -5,7 +5,7 @@ use crate::origin;
 use crate::output::{Stop, field};
 use crate::run::Run;
 use clap::Args;
-use etcd_cluster::keyspace::shown;
+use etcd_facts::key_names::shown;
 use etcd_sources::Scope;
 use etcd_sources::listing::{Entry, Listing};
 use serde_json::{Value, json};

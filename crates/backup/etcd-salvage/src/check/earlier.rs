@@ -8,8 +8,8 @@ use super::expected::DEPTH;
 use crate::base::Base;
 use crate::log::Log;
 use crate::record::{Record, hash, hash_put};
-use crate::report::shown;
 use crate::request::{Request, Write};
+use etcd_facts::key_names::shown;
 use std::collections::{HashMap, HashSet};
 use std::io;
 

@@ -1,9 +1,9 @@
 //! Whether the leases, users and roles of a database are those that the log has left.
 
 use super::grants::Grants;
-use crate::report::shown;
 use crate::request::Request;
 use crate::tables::{LEASES, ROLES, Tables, USERS};
+use etcd_facts::key_names::shown;
 use std::collections::HashSet;
 
 /// Takes requests backwards, so the first one that is about something decides. Each entry that the log has lost since then

@@ -1,8 +1,8 @@
 //! Adds up keys: those of Kubernetes by resource and namespace, all others by each of their prefixes.
 
-use etcd_cluster::keyspace::shown;
 use etcd_database::kubernetes::Root;
 use etcd_database::{Census, Records};
+use etcd_facts::key_names::shown;
 use etcd_facts::usage::{Breakdown, Group, Groups};
 use std::collections::BTreeMap;
 

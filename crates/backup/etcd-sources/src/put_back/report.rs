@@ -1,9 +1,10 @@
 //! What becomes of each key, and the lines that say so.
 
-use etcd_cluster::keyspace::{Difference, shown, too_large};
+use etcd_cluster::keyspace::{Difference, too_large};
 use etcd_database::Stored;
 use etcd_database::objects::Content;
 use etcd_errors::{Failure, Setting, grouped, refused};
+use etcd_facts::key_names::shown;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use strum::{EnumIter, IntoEnumIterator};

@@ -1,18 +1,12 @@
 //! How two sets of keys differ, and keys in messages. Pure.
 
 use etcd_database::{Keys, Stored};
+use etcd_facts::key_names::shown;
 use itertools::Itertools;
 use std::collections::BTreeSet;
 
 /// How many keys a message names.
 const NAMED: usize = 5;
-
-/// A key or a value as text. What cannot be printed is escaped.
-#[must_use]
-pub fn shown(bytes: &[u8]) -> String {
-    let text = str::from_utf8(bytes).ok().filter(|text| !text.contains(char::is_control));
-    text.map_or_else(|| bytes.escape_ascii().to_string(), str::to_owned)
-}
 
 /// A few keys, for a message. None if there are none.
 pub fn named<'a>(mut keys: impl Iterator<Item = &'a [u8]>) -> Option<String> {

@@ -5,12 +5,13 @@
 
 use crate::claim::PREFIX;
 use crate::client::MemberClient;
-use crate::keyspace::keys::{Difference, named, shown};
+use crate::keyspace::keys::{Difference, named};
 use crate::keyspace::live::{Live, OPERATIONS, is_too_large};
 use crate::keyspace::room::{self, QuotaRemedy};
 use crate::view::ClusterView;
 use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
 use etcd_errors::{Failure, Findings, Playbook, listed, refused};
+use etcd_facts::key_names::shown;
 use std::collections::BTreeMap;
 
 /// etcd's default allows 1.5 MiB in a request.
