@@ -1,7 +1,7 @@
 //! Other programs that run as services of systemd, such as Prometheus, and how they were started.
 
 use etcd_local::settings;
-use etcd_os::process::{Process, services};
+use etcd_os::process::{Process, services, status_field};
 use etcd_os::systemd;
 use nix::unistd::geteuid;
 use std::path::{Path, PathBuf};
@@ -47,11 +47,11 @@ fn read(process: Process, programs: &[&str]) -> Option<Daemon> {
     let program = executable.file_name()?.to_str().filter(|name| programs.contains(name))?.to_owned();
     let unit = service(&process.text("cgroup")?)?;
     let status = process.text("status")?;
-    let field = |name: &str| status.lines().find_map(|line| line.strip_prefix(name)).map(str::split_whitespace);
+    let field = |name: &str| status_field(&status, name).map(str::split_whitespace);
     let number = |name: &str| field(name)?.next()?.parse::<u32>().ok();
     // The unit may start it through a script.
     let main = systemd::show(&unit).ok()?.main_pid;
-    [number("Pid:")?, number("PPid:")?].contains(&main).then_some(())?;
+    [number("Pid")?, number("PPid")?].contains(&main).then_some(())?;
     Some(Daemon {
         pid: process.pid.cast_signed(),
         unit,
@@ -60,8 +60,8 @@ fn read(process: Process, programs: &[&str]) -> Option<Daemon> {
         arguments: process.command().into_iter().skip(1).collect(),
         environment: process.environment()?,
         directory: std::fs::read_link(process.path("cwd")).ok()?,
-        owner: (number("Uid:")?, number("Gid:")?),
-        groups: field("Groups:")?.collect::<Vec<_>>().join(","),
+        owner: (number("Uid")?, number("Gid")?),
+        groups: field("Groups")?.collect::<Vec<_>>().join(","),
     })
 }
 

@@ -26,6 +26,8 @@ pub mod programs;
 pub mod progress;
 /// Removes temporary files when a signal ends the process.
 pub mod signals;
+/// TCP listeners and connections.
+pub mod sockets;
 /// systemd, through systemctl.
 pub mod systemd;
 /// Temporary files, and those left by killed runs.

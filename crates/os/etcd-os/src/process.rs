@@ -39,6 +39,12 @@ pub fn services(cgroups: &str) -> impl Iterator<Item = (&str, &str)> {
     groups.filter(|line| line.ends_with(".service")).filter_map(|line| Some((line, line.rsplit('/').next()?)))
 }
 
+/// A value in the text of `/proc/PID/status`, such as that of `PPid`.
+#[must_use]
+pub fn status_field<'a>(status: &'a str, name: &str) -> Option<&'a str> {
+    status.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':')).map(str::trim)
+}
+
 /// A process, which may exit at any time.
 #[derive(Clone, Copy)]
 pub struct Process {

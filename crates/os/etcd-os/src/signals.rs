@@ -2,6 +2,7 @@
 //!
 //! Such a process runs no destructors, so each temporary path is also in a list, which one thread works through.
 
+use crate::process::status_field;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM};
 use signal_hook::iterator::Signals;
 use std::collections::BTreeSet;
@@ -103,6 +104,5 @@ fn temporary_paths() -> MutexGuard<'static, BTreeSet<PathBuf>> {
 /// A mask whose lowest bit is signal 1. `sigaction` would tell the same, but is unsafe.
 fn ignored_signals() -> u64 {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).unwrap_or_default()
+    status_field(&status, "SigIgn").and_then(|mask| u64::from_str_radix(mask, 16).ok()).unwrap_or_default()
 }

@@ -3,13 +3,9 @@
 //! Debian gives a host's own name the address 127.0.1.1. Other hosts reach the member by that name, and its own host does not.
 
 use crate::membership::address::parts;
-use std::fs::File;
-use std::io::{BufRead, BufReader};
+use etcd_os::sockets;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use tokio::net::lookup_host;
-
-/// The state of a listening socket in the kernel's tables.
-const LISTEN: &str = "0A";
 
 /// The addresses at which this host listens on the port of the URL, if its name stands for this host and leads to none of them.
 pub(super) async fn addresses(url: &str) -> Vec<SocketAddr> {
@@ -17,7 +13,7 @@ pub(super) async fn addresses(url: &str) -> Vec<SocketAddr> {
     if name.parse::<IpAddr>().is_ok() {
         return Vec::new();
     }
-    let listening = listening(port);
+    let listening = Vec::from_iter(sockets::listeners().filter(|at| at.port() == port).map(|at| at.ip()));
     if listening.is_empty() {
         return Vec::new();
     }
@@ -42,29 +38,6 @@ fn accepts(listener: IpAddr, address: IpAddr) -> bool {
     listener == address || listener.is_unspecified() && (listener.is_ipv6() || address.is_ipv4())
 }
 
-fn listening(port: u16) -> Vec<IpAddr> {
-    let tables = ["/proc/self/net/tcp", "/proc/self/net/tcp6"].into_iter().flat_map(File::open);
-    // Listeners come first, and a busy host has very many connections after them. The crate `procfs` would read them all.
-    let sockets =
-        tables.flat_map(|table| BufReader::new(table).lines().skip(1).map_while(|line| listener(&line.ok()?)));
-    sockets.filter(|socket| socket.port() == port).map(|socket| socket.ip()).collect()
-}
-
-/// The local address in a line of these tables, if the socket listens.
-fn listener(line: &str) -> Option<SocketAddr> {
-    let fields: Vec<&str> = line.split_whitespace().collect();
-    let [_, local, _, LISTEN, ..] = fields[..] else { return None };
-    let (address, port) = local.split_once(':')?;
-    // The kernel prints each four bytes as a number.
-    let mut bytes = Vec::new();
-    for start in (0..address.len()).step_by(8) {
-        bytes.extend(u32::from_str_radix(address.get(start..start + 8)?, 16).ok()?.to_ne_bytes());
-    }
-    let address = <[u8; 4]>::try_from(&bytes[..]).map(IpAddr::from);
-    let address = address.or_else(|_| <[u8; 16]>::try_from(&bytes[..]).map(IpAddr::from)).ok()?;
-    Some(SocketAddr::new(address.to_canonical(), u16::from_str_radix(port, 16).ok()?))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -82,12 +55,5 @@ mod tests {
     #[test_case("", "10.0.0.1", ""; "an unknown name")]
     fn only_the_name_of_this_host_leads_to_its_listeners(resolved: &str, listening: &str, expected: &str) {
         assert_eq!(untried(&all(resolved), &all(listening)), all(expected));
-    }
-
-    #[test_case("0: 0100000A:094B 00000000:0000 0A 0:0", Some("10.0.0.1:2379"); "IPv4")]
-    #[test_case("0: 000000FD000000000000000001000000:094B 0:0000 0A 0:0", Some("[fd00::1]:2379"); "IPv6")]
-    #[test_case("1: 0100000A:094B 0200000A:C001 01 0:0", None; "a connection")]
-    fn reads_the_tables_of_the_kernel(line: &str, expected: Option<&str>) {
-        assert_eq!(listener(line), expected.map(|address| address.parse().unwrap()));
     }
 }

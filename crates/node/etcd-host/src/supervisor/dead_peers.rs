@@ -3,6 +3,7 @@
 //! A leader asks its peers for their versions without a timeout, and exits only after their answers (observed with 3.5.16). If it is
 //! killed instead, its log lacks the last commits, which `force-new-cluster` needs.
 
+use etcd_os::sockets::TcpConnection;
 use rustix::process::{Pid, PidfdFlags, PidfdGetfdFlags, pidfd_getfd, pidfd_open};
 use std::collections::BTreeSet;
 use std::io;
@@ -29,9 +30,7 @@ pub(crate) fn disconnect(pid: u32) {
 }
 
 fn shut_down(pid: u32, process: &OwnedFd) -> io::Result<()> {
-    let tables =
-        ["tcp", "tcp6"].map(|name| std::fs::read_to_string(format!("/proc/{pid}/net/{name}")).unwrap_or_default());
-    let stuck = stuck_sockets(&tables.concat());
+    let stuck = stuck_sockets(&Vec::from_iter(TcpConnection::all(pid)));
     let is_stuck = |link: PathBuf| link.read_link().is_ok_and(|socket| stuck.contains(&socket));
     let entries = std::fs::read_dir(format!("/proc/{pid}/fd"))?.flatten().filter(|entry| is_stuck(entry.path()));
     for number in entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok()) {
@@ -44,29 +43,15 @@ fn shut_down(pid: u32, process: &OwnedFd) -> io::Result<()> {
     Ok(())
 }
 
-/// What descriptors link to, for the connections to dead hosts in this text of `/proc/net/tcp`. Idle ones count too, because etcd
+/// What descriptors link to, for the connections to dead hosts. Idle ones count too, because etcd
 /// would repeat its request on each of them.
-fn stuck_sockets(table: &str) -> BTreeSet<PathBuf> {
-    let all: Vec<_> = table.lines().filter_map(established).collect();
+fn stuck_sockets(all: &[TcpConnection]) -> BTreeSet<PathBuf> {
     let dead: BTreeSet<_> =
         all.iter().filter(|socket| socket.retransmissions >= RETRANSMISSIONS).map(|socket| socket.remote).collect();
     all.iter()
-        .filter(|socket| dead.contains(socket.remote))
+        .filter(|socket| dead.contains(&socket.remote))
         .map(|socket| format!("socket:[{}]", socket.inode).into())
         .collect()
-}
-
-struct Socket<'a> {
-    remote: &'a str,
-    retransmissions: u32,
-    inode: &'a str,
-}
-
-/// The crate `procfs` drops the count of retransmissions.
-fn established(row: &str) -> Option<Socket<'_>> {
-    let fields: Vec<&str> = row.split_whitespace().collect();
-    let [_, _, remote, "01", _, _, retransmissions, _, _, inode, ..] = fields[..] else { return None };
-    Some(Socket { remote, retransmissions: u32::from_str_radix(retransmissions, 16).ok()?, inode })
 }
 
 #[cfg(test)]
@@ -80,6 +65,7 @@ mod tests {
             1: 0100007F:BA90 0300007F:094C 01 00000000:00000000 02:0000065C 00000000 100 0 11 2
             2: 0100007F:BAC4 0300007F:094C 01 00000083:00000000 01:00000058 0000000A 100 0 12 3
             3: 0100007F:BAD2 0200007F:094C 01 0000007E:00000000 01:000000AB 00000001 100 0 13 3";
-        assert_eq!(stuck_sockets(table), BTreeSet::from(["socket:[11]", "socket:[12]"].map(PathBuf::from)));
+        let all = Vec::from_iter(table.lines().filter_map(TcpConnection::parse));
+        assert_eq!(stuck_sockets(&all), BTreeSet::from(["socket:[11]", "socket:[12]"].map(PathBuf::from)));
     }
 }

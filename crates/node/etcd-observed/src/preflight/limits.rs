@@ -1,5 +1,6 @@
 //! The memory and the open files that etcd can use.
 
+use etcd_os::process::status_field;
 use etcd_os::systemd::systemctl;
 use std::io;
 
@@ -35,8 +36,8 @@ pub(crate) fn open_files(unit: &str) -> io::Result<u64> {
     let wanted = if loaded { number(unit, "LimitNOFILE=").unwrap_or(u64::MAX) } else { OPEN_FILES };
     let kernel = std::fs::read_to_string("/proc/sys/fs/nr_open")?.trim().parse().unwrap_or(u64::MAX);
     let status = std::fs::read_to_string("/proc/1/status")?;
-    let capabilities = status.lines().find_map(|line| line.strip_prefix("CapEff:"));
-    let capabilities = capabilities.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).unwrap_or(u64::MAX);
+    let capabilities = status_field(&status, "CapEff");
+    let capabilities = capabilities.and_then(|mask| u64::from_str_radix(mask, 16).ok()).unwrap_or(u64::MAX);
     // Without CAP_SYS_RESOURCE, as in many containers, systemd cannot exceed its own limit. The second number is the hard one.
     let own = if capabilities & 1 << 24 == 0 {
         let limits = std::fs::read_to_string("/proc/1/limits")?;
