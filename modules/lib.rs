@@ -63,6 +63,8 @@ mod etcd_snapshot;
 mod etcd_storage;
 /// Shows what fills the database of etcd.
 mod etcd_usage;
+/// The options that several modules share.
+mod fragments;
 
 use ansible_protocol::module;
 use etcd_access::consumers::control_plane;
@@ -79,8 +81,8 @@ module!(EtcdConsumer, etcd_consumer::SPEC, etcd_access::consumers::Params, etcd_
 module!(EtcdData, etcd_data::SPEC, data::Params, data::run);
 module!(EtcdDiagnose, etcd_diagnose::SPEC, etcd_report::diagnose::Params, etcd_report::diagnose::run);
 module!(EtcdFirewall, etcd_firewall::SPEC, firewall::Params, firewall::run);
-module!(EtcdInfo, etcd_info::SPEC, etcd_observed::info::Params, etcd_observed::info::run);
-module!(EtcdInventory, etcd_inventory::SPEC, etcd_desired::Params, etcd_desired::run);
+module!(EtcdInfo, etcd_info::SPEC, etcd_info::InfoOptions, etcd_info::run);
+module!(EtcdInventory, etcd_inventory::SPEC, etcd_desired::Params, etcd_inventory::run);
 module!(EtcdJobs, etcd_jobs::SPEC, etcd_scheduled::Params, etcd_scheduled::run);
 module!(EtcdKeys, etcd_keys::SPEC, etcd_sources::put_back::Params, etcd_sources::put_back::run);
 module!(EtcdKubernetes, etcd_kubernetes::SPEC, control_plane::Params, control_plane::run);

@@ -1,8 +1,17 @@
 //! The Ansible module `etcd_auth`: a cluster's authentication, users, roles and permissions as desired state.
 
-use ansible_protocol::{ModuleSpec, Ret, Support};
+/// The option table.
+mod options;
+
+use crate::etcd_consumer;
+use crate::fragments::CONNECTION;
+use ansible_protocol::{ModuleSpec, Ret, Rule, Support};
+use etcd_access::auth::{self, AccountProblems};
+use etcd_facts::Object;
+use serde_json::Value;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_auth",
     version_added: "1.0.0",
     private: false,
     summary: "Authentication, users, roles and permissions of an etcd cluster",
@@ -13,6 +22,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "While members with etcd 3.4 and with a newer release run together, a task that would set a password fails and changes nothing, because those with 3.4 would store an empty one.",
         "Passwords are checked by logging in, which takes the cluster about 0.1 s each.",
     ],
+    options: options::OPTIONS,
+    fragments: &[&CONNECTION],
+    rules: &[Rule::RequiredTogether(&["client_cert", "client_key"])],
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
@@ -30,5 +42,29 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         ]),
         Ret::new("actions", "list", "The changes, in order; in check mode, the predicted ones."),
     ],
-    ..etcd_access::auth::TABLE
 };
+
+/// The problems that the module would report for `etcd_users`, `etcd_roles` and `etcd_consumers`, without passwords. Invalid consumers
+/// are skipped, because they have their own check.
+pub(crate) fn check_variables(users: Vec<Value>, roles: Vec<Value>, mut consumers: Vec<Value>) -> AccountProblems {
+    const PREFIX: &str = "etcd_";
+
+    consumers.retain(|item| etcd_consumer::read(item).is_ok());
+    let lists = [("users", users), ("roles", roles), ("consumers", consumers)];
+    let mut options: Object = lists.into_iter().map(|(name, items)| (name.to_owned(), items.into())).collect();
+    // It is required, and checked elsewhere. No message has this character.
+    options.insert("login_password".into(), "\u{e000}".into());
+    options.insert("login_user".into(), "root".into());
+
+    let invalid = SPEC.problems(PREFIX, options.clone());
+    let (params, masker) = SPEC.parameters(options);
+    let mut problems = match params {
+        Ok(params) => auth::check(&params, PREFIX),
+        Err(failure) => {
+            let always = if invalid.is_empty() { vec![failure.msg] } else { invalid };
+            AccountProblems { always, when_new: Vec::new() }
+        }
+    };
+    problems.always = problems.always.iter().map(|problem| masker.mask(problem)).collect();
+    problems
+}

@@ -1,6 +1,9 @@
 //! Keys, requests and certificates of etcd members, and the CA that signs them.
 
-use ansible_protocol::{ModuleSpec, Ret, Support};
+/// The option table.
+mod options;
+
+use ansible_protocol::{ModuleSpec, Ret, Rule, Support};
 
 const FACTS: &[Ret] = &[
     Ret::new("subject", "str", "The subject."),
@@ -14,10 +17,19 @@ const FACTS: &[Ret] = &[
 ];
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_cert",
     version_added: "1.0.0",
     private: false,
     summary: "Keys and certificates of etcd members, and the CA that signs them",
     description: &[include_str!("docs/description.txt")],
+    options: options::OPTIONS,
+    fragments: &[],
+    rules: &[
+        Rule::RequiredIf("state", "authority", &["ca_dirs"]),
+        Rule::RequiredIf("state", "rotated", &["ca_dirs"]),
+        Rule::RequiredIf("state", "requested", &["common_name", "subject_alt_names"]),
+        Rule::RequiredIf("state", "signed", &["ca_dir", "common_name", "subject_alt_names"]),
+    ],
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
@@ -52,5 +64,4 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("ca_changed", "bool", "Whether the trusted CAs changed. etcd reads them only when it starts.")
             .when("state is present"),
     ],
-    ..etcd_pki::TABLE
 };

@@ -1,6 +1,9 @@
 //! The Ansible module `etcd_conf`: writes everything that etcd reads on a host.
 
-use ansible_protocol::{ModuleSpec, Ret, Support};
+/// The option table.
+mod options;
+
+use ansible_protocol::{ModuleSpec, Ret, Rule, Support};
 
 const FILE_RETURNS: &[Ret] = &[
     Ret::new("path", "str", "The file."),
@@ -9,10 +12,18 @@ const FILE_RETURNS: &[Ret] = &[
 ];
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_conf",
     version_added: "1.0.0",
     private: false,
     summary: "Configuration, unit and other files of etcd on a host, written in one step",
     description: &[include_str!("docs/description.txt")],
+    options: options::OPTIONS,
+    fragments: &[],
+    rules: &[
+        Rule::RequiredOneOf(&["config", "config_state", "files", "directories"]),
+        Rule::RequiredIf("config_state", "present", &["config"]),
+        Rule::RequiredIf("merge", "true", &["config"]),
+    ],
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
@@ -43,5 +54,4 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("actions", "list", "The actions on O(units), such as V(enable etcd-backup.timer).")
             .when("O(units) is set"),
     ],
-    ..etcd_files::TABLE
 };

@@ -1,9 +1,18 @@
 //! The Ansible module `etcd_consumer`: keeps the files of an application that uses a cluster up to date, and lets it read
 //! them again.
 
+/// The option table.
+mod options;
+
 use ansible_protocol::{ModuleSpec, Ret, Support};
+use etcd_access::consumers::{Consumer, Params};
+use etcd_errors::Failure;
+use etcd_facts::Object;
+pub(crate) use options::CONSUMER;
+use serde_json::Value;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_consumer",
     version_added: "1.0.0",
     private: true,
     summary: "Tells an application how to reach an etcd cluster",
@@ -11,6 +20,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "Writes the file from which an application that uses etcd reads the endpoints of the cluster, its user and its certificate, and reloads or restarts the application if it needs that.",
         "An application that has started since the last change has read it. One that does not run is not started.",
     ],
+    options: options::OPTIONS,
+    fragments: &[],
+    rules: &[],
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
@@ -32,5 +44,11 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         ),
         Ret::new("certify", "bool", "Whether the application needs another certificate."),
     ],
-    ..etcd_access::consumers::TABLE
 };
+
+/// Reads an item of `etcd_consumers`. A failure has all its problems, without its password.
+pub(crate) fn read(item: &Value) -> Result<Consumer, Failure> {
+    let options = [("consumer".to_owned(), item.clone()), ("endpoints".to_owned(), Value::Array(Vec::new()))];
+    let (params, masker) = SPEC.parameters::<Params>(Object::from_iter(options));
+    params.map(|params| params.consumer).map_err(|failure| Failure { msg: masker.mask(&failure.msg), ..failure })
+}

@@ -1,8 +1,8 @@
 //! The Ansible module `etcd_diagnose`: collects on each host what a support thread asks for, and writes it to one file for
 //! each cluster on the controller.
 
+use crate::fragments::MEMBER;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
-use etcd_host::running::MEMBER;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_diagnose",

@@ -1,7 +1,17 @@
 //! The Ansible module `etcd_info`: read-only facts of a host's member and of the cluster it belongs to, in one call.
 
+/// The option table.
+mod options;
+/// What other modules would change on the host.
+mod previews;
+
+use crate::fragments::{CONNECTION, MEMBER};
 use ansible_protocol::{ModuleSpec, Ret, Support};
-use etcd_observed::info::TABLE;
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
+use etcd_observed::info;
+use previews::Previews;
+use serde::Deserialize;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_info",
@@ -12,8 +22,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "Tells in one call what is installed on the host, the state of the unit, whose data the data directory holds, what a restart would pick up, and how the cluster and each of its members are.",
         "Never fails because a cluster is down or there is no systemd: the reason is part of the result.",
     ],
-    options: TABLE.options,
-    fragments: TABLE.fragments,
+    options: options::OPTIONS,
+    fragments: &[&MEMBER, &CONNECTION],
     rules: &[],
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
@@ -59,3 +69,24 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     Ret::new("metrics", "str", "The member's metrics in the format of Prometheus, or why there are none.").when("O(metrics)"),
     Ret::new("hash", "str", "The hash of the member's keys, and its revision, or why it is unknown.").when("O(metrics)")],
 };
+
+/// The options of `etcd_info`.
+#[derive(Debug, Deserialize)]
+pub struct InfoOptions {
+    #[serde(flatten)]
+    request: info::Params,
+    #[serde(flatten)]
+    previews: Previews,
+    metrics: bool,
+}
+
+pub(crate) fn run(options: InfoOptions, context: &Context) -> Result<Outcome, Failure> {
+    let InfoOptions { mut request, previews, metrics } = options;
+    previews.extend(&mut request);
+    let mut facts = info::observe(&mut request)?;
+    info::count_foreign_keys(&mut facts)?;
+
+    let warnings = previews.add(&mut facts, &request, context.check_mode);
+    let dump = metrics.then(|| info::dump_member(&request, &facts)).transpose()?;
+    Ok(Outcome { warnings, ..Outcome::default() }.with_fields(dump).with("etcd", facts))
+}

@@ -1,8 +1,16 @@
 //! The Ansible module `etcd_inventory`: turns the inventory into clusters of named members.
 
-use ansible_protocol::{ModuleSpec, Ret, Support};
+/// The option table.
+mod options;
+
+use crate::{etcd_auth, etcd_consumer};
+use ansible_protocol::{ModuleSpec, Ret, Rule, Support};
+use etcd_desired::{Params, VariableSchema};
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_inventory",
     version_added: "1.0.0",
     private: true,
     summary: "Turns the inventory into etcd clusters of named members",
@@ -10,6 +18,13 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "Runs on the controller, once for all hosts, and connects to nothing. With O(run_dir), it keeps the directories of secrets and snapshots there out of git.",
         "Returns the name and the URLs of each member and the C(initial-cluster) of its cluster, and checks the variables of all hosts. M(quorum.etcd.etcd_plan) uses the result.",
         "One message reports all problems of all hosts.",
+    ],
+    options: options::OPTIONS,
+    fragments: &[],
+    rules: &[
+        Rule::RequiredOneOf(&["groups", "read"]),
+        Rule::RequiredOneOf(&["hosts", "read"]),
+        Rule::RequiredOneOf(&["play_hosts", "read"]),
     ],
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
@@ -38,5 +53,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("removal", "dict", "C(ends) has the clusters that the run removes completely, and C(ask) the other hosts of the remaining clusters, which are not part of the run.").when("O(removes)"),
         Ret::new("refusals", "list", include_str!("docs/returned_refusals.txt")).when("when refused"),
     ],
-    ..etcd_desired::TABLE
 };
+
+pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let schema = VariableSchema { read_consumer: etcd_consumer::read, check_accounts: etcd_auth::check_variables };
+    etcd_desired::run(params, schema, context)
+}

@@ -1,7 +1,7 @@
 //! The Ansible module `etcd_keys`: puts keys back into a running etcd cluster.
 
+use crate::fragments::CONNECTION;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
-use etcd_cluster::connection::CONNECTION;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_keys",

@@ -7,8 +7,8 @@ pub(crate) mod request;
 /// Connects, and writes or reads the keys.
 pub(crate) mod run;
 
+use crate::fragments::CONNECTION;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
-use etcd_cluster::connection::CONNECTION;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_kv",

@@ -1,7 +1,7 @@
 //! The Ansible module `etcd_maintenance`: compacts a cluster, defragments its members one by one, and disarms alarms.
 
+use crate::fragments::CONNECTION;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
-use etcd_cluster::connection::CONNECTION;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_maintenance",

@@ -1,8 +1,13 @@
 //! The Ansible module `etcd_perf`: measures how fast a member is, and how fast its cluster writes.
 
+/// The option table.
+mod options;
+
+use crate::fragments::CONNECTION;
 use ansible_protocol::{ModuleSpec, Ret, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_perf",
     version_added: "1.0.0",
     private: true,
     summary: "Measures how fast an etcd member is, and how fast its cluster writes",
@@ -10,6 +15,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "Reads the member's metrics: how long it takes to sync its write-ahead log, to commit to its database, to apply requests, and to exchange messages with its peers.",
         "The counters are kept on the host, so that the next call also tells how fast the member was since then. M(quorum.etcd.etcd_plan) with its C(state=perf) reads the result.",
     ],
+    options: options::OPTIONS,
+    fragments: &[&CONNECTION],
+    rules: &[],
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[
@@ -22,5 +30,4 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("perf", "dict", include_str!("docs/returned_perf.txt")),
         Ret::new("load", "dict", include_str!("docs/returned_load.txt")),
     ],
-    ..etcd_observed::perf::TABLE
 };

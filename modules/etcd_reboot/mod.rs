@@ -1,8 +1,7 @@
 //! The Ansible module `etcd_reboot`: reboots the host of an etcd member without risk for its cluster.
 
+use crate::fragments::{CONNECTION, MEMBER};
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
-use etcd_cluster::connection::CONNECTION;
-use etcd_host::running::MEMBER;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_reboot",

@@ -1,8 +1,7 @@
 //! The Ansible module `etcd_service`: the systemd unit of a member.
 
+use crate::fragments::{CONNECTION, MEMBER};
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
-use etcd_cluster::connection::CONNECTION;
-use etcd_host::running::MEMBER;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_service",

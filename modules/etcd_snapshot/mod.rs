@@ -1,7 +1,7 @@
 //! The Ansible module `etcd_snapshot`: saves, verifies, restores and expires snapshots of a cluster.
 
+use crate::fragments::CONNECTION;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
-use etcd_cluster::connection::CONNECTION;
 
 const OPTIONS: &[Opt] = &[
     Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])

@@ -1,7 +1,7 @@
 //! The Ansible module `etcd_usage`: shows what fills the database of etcd.
 
+use crate::fragments::CONNECTION;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
-use etcd_cluster::connection::CONNECTION;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_usage",

@@ -4,7 +4,6 @@ use crate::channel::TokenCell;
 use crate::client::socket;
 use crate::membership::address::{join, parts};
 use crate::tls::Tls;
-use ansible_protocol::{Default, Fragment, Kind, Opt};
 use etcd_errors::{Failure, Setting};
 use etcd_facts::ClientFiles;
 use itertools::Itertools;
@@ -15,36 +14,10 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 
-const DEFAULT_ENDPOINT: &str = "https://127.0.0.1:2379";
-
-/// The option table of [`Connection`].
-pub static CONNECTION: Fragment = Fragment {
-    name: "connection",
-    options: &[
-        Opt::new(
-            "endpoints",
-            Kind::List(&Kind::Str),
-            &["Client URLs of the cluster's members, tried in this order; C(https) unless a URL says otherwise."],
-        )
-        .default(Default::Strs(&[DEFAULT_ENDPOINT]))
-        .env("ETCDCTL_ENDPOINTS"),
-        Opt::new("ca_cert", Kind::Path, &["The certificate authority that the members' certificates must come from."])
-            .env("ETCDCTL_CACERT"),
-        Opt::new("client_cert", Kind::Path, &["The certificate presented to the members."]).env("ETCDCTL_CERT"),
-        Opt::new("client_key", Kind::Path, &["The key of O(client_cert)."]).env("ETCDCTL_KEY"),
-        Opt::new(
-            "fallback_files",
-            Kind::Dict,
-            &[
-                "Other values for C(ca_cert), C(client_cert) and C(client_key), for a host on which O(ca_cert) does not exist.",
-            ],
-        ),
-        Opt::new("login_user", Kind::Str, &["The etcd user to log in as, if the cluster requires one."]),
-        Opt::new("login_password", Kind::Str, &["The password of O(login_user)."]).no_log().env("ETCDCTL_PASSWORD"),
-        Opt::new("timeout", Kind::Int, &["Seconds for the whole operation."]).default(Default::Int(60)),
-        Opt::new("dial_timeout", Kind::Int, &["Seconds to wait for one endpoint to answer."]).default(Default::Int(3)),
-    ],
-};
+/// The endpoint of a connection that names none.
+pub const DEFAULT_ENDPOINT: &str = "https://127.0.0.1:2379";
+/// How long a connection waits for one endpoint by default.
+pub const DEFAULT_DIAL_SECONDS: u8 = 3;
 
 /// The connection parameters. They are deserialized together with a module's own parameters.
 #[derive(Clone, Debug, Default, Deserialize)]

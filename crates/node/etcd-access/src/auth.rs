@@ -14,8 +14,6 @@ mod consumers;
 mod model;
 /// Reads a cluster's users, roles and permissions.
 mod observe;
-/// The options.
-mod options;
 /// The options, converted to the desired state.
 mod params;
 /// Plans the steps from the current state to the desired one.
@@ -29,7 +27,7 @@ mod repair;
 #[cfg(test)]
 mod tests;
 
-pub use check::{Problems, check};
+pub use check::{AccountProblems, check};
 pub use params::Params;
 
 use crate::auth::model::{Credential, Current, Desired, LoginMethod, Step};
@@ -39,7 +37,6 @@ use etcd_cluster::client::{AuthState, MemberClient};
 use etcd_cluster::connection::Session;
 use etcd_errors::Failure;
 use etcd_facts::{AuthEffects, Context, Diff, Outcome, Preview};
-pub use options::TABLE;
 use std::path::Path;
 
 /// Does what the parameters ask for or, in check mode, predicts it.

@@ -18,8 +18,6 @@ mod format;
 mod history;
 /// Keys in YAML files of others.
 mod keys;
-/// The options.
-mod options;
 /// Whether a file has settings of others.
 mod ownership;
 /// What Patroni reads, and when.
@@ -35,15 +33,15 @@ mod unit;
 /// The names of its users.
 pub mod username;
 
-pub use consumer::{CONSUMER, Consumer, User, read};
+pub use consumer::{Consumer, User};
 use etcd_errors::{Failure, Fault, refused};
 pub use etcd_facts::State;
 use etcd_facts::clock::read_compact;
-use etcd_facts::{Context, Object, Outcome};
+use etcd_facts::desired::Certificate;
+use etcd_facts::{Context, Outcome};
 use etcd_os::files;
 use file::Change;
 use format::Values;
-pub use options::TABLE;
 
 use secrecy::SecretString;
 use serde::Deserialize;
@@ -54,7 +52,8 @@ use unit::{Application, News};
 /// The options.
 #[derive(Debug, Deserialize)]
 pub struct Params {
-    consumer: Consumer,
+    /// The application.
+    pub consumer: Consumer,
     /// The client URLs of the members.
     endpoints: Vec<String>,
     /// The user with its password. Empty if the cluster was not asked.
@@ -65,8 +64,8 @@ pub struct Params {
     remaining: Option<Vec<String>>,
     /// Whether members are about to restart one by one.
     restarts: bool,
-    /// Options of `etcd_cert`, to find out whether a certificate is needed.
-    certificate: Option<Object>,
+    /// Its desired certificate, to find out whether a new one is needed.
+    certificate: Option<Certificate>,
     /// When the cluster was restored. Empty if it was not.
     restored_at: String,
     /// The newest release of the members. Empty if it is unknown.
@@ -147,13 +146,14 @@ impl Params {
             None => None,
         };
         let (certify, warnings) = match self.certificate {
-            Some(options) => {
-                let files =
-                    consumer.certificate_files().zip(options.get("ca_certificate").and_then(|own| own.as_str()));
-                if let Some(problem) = files.and_then(|(files, own)| ownership::foreign_authority(&files, own)) {
+            Some(desired) => {
+                let files = consumer.certificate_files();
+                if let Some(problem) =
+                    files.and_then(|files| ownership::foreign_authority(&files, &desired.ca_certificate))
+                {
                     return Err(refused!(ForeignCa; "{problem}"));
                 }
-                let found = etcd_pki::preview(options)?;
+                let found = etcd_pki::preview(&desired.into())?;
                 (found.is_due, found.warnings)
             }
             None => (false, Vec::new()),

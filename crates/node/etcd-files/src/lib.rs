@@ -23,8 +23,6 @@ mod foreign;
 mod members;
 /// Merges keys into the existing configuration.
 mod merge;
-/// The options.
-mod options;
 /// The options, converted to the desired state.
 mod params;
 /// Plans the steps from the current state to the desired one.
@@ -64,7 +62,6 @@ use crate::steps::Step;
 use etcd_errors::{Failure, Fault};
 use etcd_facts::{Context, Object, Outcome, Policy, Preview};
 use etcd_os::systemd::systemctl;
-pub use options::TABLE;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
@@ -74,7 +71,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut outcome = Prepared::of(params, context)?.apply(context)?;
     let Some(certificate) = certificate else { return Ok(outcome) };
     let mut request =
-        etcd_pki::request(&certificate, context).map_err(|failure| failure.with("changed", outcome.changed))?;
+        etcd_pki::run(certificate.into(), context).map_err(|failure| failure.with("changed", outcome.changed))?;
     outcome.values.append(&mut request.values);
     outcome.add(request);
     Ok(outcome)

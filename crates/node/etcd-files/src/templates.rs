@@ -25,7 +25,7 @@ RestrictRealtime=yes
 LockPersonality=yes";
 
 /// The templates that tasks can name.
-pub(crate) const NAMES: &[&str] = &[
+pub const NAMES: &[&str] = &[
     "etcd.service",
     "etcdctl.sh",
     "etcd-backup.service",

@@ -5,30 +5,22 @@
 //! changed back needs no restart. Leaf certificates are not compared, because etcd reads them at each handshake
 //! (`client/pkg/transport/listener.go`). It reads the CA only once.
 
-use ansible_protocol::{Default, Fragment, Kind, Opt};
 use etcd_config::file;
 use etcd_local::settings;
+use etcd_local::space::CONFIG_FILE;
 use etcd_os::systemd::Unit;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// The options with the paths of a member's files.
-pub static MEMBER: Fragment = Fragment {
-    name: "member",
-    options: &[
-        Opt::new("data_dir", Kind::Path, &["The member's data directory."]).default(Default::Str("/data/etcd")),
-        Opt::new("wal_dir", Kind::Path, &["The directory of the write-ahead log, when it is not inside O(data_dir)."]),
-        Opt::new("config_file", Kind::Path, &["The member's configuration file."])
-            .default(Default::Str("/etc/etcd/etcd.conf")),
-        Opt::new("ca_file", Kind::Path, &["The member's certificate authority."])
-            .default(Default::Str("/etc/etcd/ca.crt")),
-        Opt::new("runtime_dir", Kind::Path, &["Where the unit keeps copies of the files it was started with."])
-            .default(Default::Str("/run/etcd")),
-    ],
-};
+/// The default data directory.
+pub const DATA_DIR: &str = "/data/etcd";
+/// The default file with the member's CA certificates.
+pub const CA_FILE: &str = "/etc/etcd/ca.crt";
+/// The default directory with the unit's copies.
+pub const RUNTIME_DIR: &str = "/run/etcd";
 
-/// The files that a member is started with, from the options in [`MEMBER`].
+/// The files that a member is started with.
 #[derive(Clone, Debug, serde::Deserialize)]
 pub struct Files {
     /// The configuration file.
@@ -37,6 +29,12 @@ pub struct Files {
     pub ca_file: PathBuf,
     /// The directory with the copies, usually `/run/etcd`.
     pub runtime_dir: PathBuf,
+}
+
+impl Default for Files {
+    fn default() -> Self {
+        Self { config_file: CONFIG_FILE.into(), ca_file: CA_FILE.into(), runtime_dir: RUNTIME_DIR.into() }
+    }
 }
 
 impl Files {

@@ -173,7 +173,7 @@ impl<'a> Plan<'a> {
         certificate.files = Some(CertificateFiles { ca_file, cert_file, key_file, owner, group });
         let program = self.server.daemon.as_ref().map_or("prometheus", |daemon| &daemon.program);
         certificate.subject_alt_names = vec![format!("{program}.invalid")];
-        let found = etcd_pki::preview(&certificate).map_err(
+        let found = etcd_pki::preview(&certificate.clone().into()).map_err(
             |failure| refusal!(CertificateFailed, name; "the certificate of {}: {}", self.server.name, failure.msg),
         )?;
         self.certificates.extend(found.is_due.then_some(certificate));

@@ -16,12 +16,10 @@ mod hashes;
 mod host;
 /// Whom the host's member lets in.
 mod logins;
-/// The options.
-mod options;
 /// The record of the host's member, and its configuration.
 mod own;
-/// What other modules would change on the host.
-mod previews;
+/// What to observe.
+mod request;
 /// A member that another tool configures.
 mod supervised;
 /// The clients of a cluster.
@@ -34,80 +32,42 @@ use etcd_cluster::membership::address::parts;
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, lock};
 use etcd_errors::{ErrorKind, Failure, Fault};
-use etcd_facts::{AuthState, Context, Facts, Live, Object, Outcome, Place, Trouble};
-use etcd_host::running::Files;
-use etcd_local::datadir::{self, DataDir};
+use etcd_facts::{AuthState, Facts, Live, Place, Trouble};
+use etcd_local::datadir::DataDir;
 use etcd_os::wait::Wait;
 use host::Host;
 use itertools::Itertools;
-pub use options::TABLE;
-use serde::Deserialize;
-use std::path::PathBuf;
+pub use request::{BACKUP_STATUS_DIR, BINARY, Params, UNIT};
+use serde::Serialize;
 use std::time::Duration;
 
 /// How long to wait for an election.
 const ELECTION: Duration = Duration::from_secs(4);
 
-/// The parameters.
-#[derive(Debug, Deserialize)]
-pub struct Params {
-    #[serde(flatten)]
-    connection: Connection,
-    unit: String,
-    binary: String,
-    data_dir: PathBuf,
-    wal_dir: Option<PathBuf>,
-    #[serde(flatten)]
-    files: Files,
-    cert_file: PathBuf,
-    probe: Vec<String>,
-    cluster: bool,
-    cluster_without_data: bool,
-    hash: bool,
-    compare: bool,
-    hash_dirs: Vec<PathBuf>,
-    snapshot_dirs: Vec<PathBuf>,
-    contents_at: Option<i64>,
-    restore_file: PathBuf,
-    backup_status_dir: PathBuf,
-    log: bool,
-    examine: bool,
-    writes_after: Option<u64>,
-    timers: bool,
-    usage: bool,
-    logins: bool,
-    password_file: Option<PathBuf>,
-    metrics: bool,
-    certificate: Option<Object>,
-    copies: Vec<Object>,
-    configuration: Option<Object>,
-    authentication: Option<Object>,
-    perf: Option<Object>,
-    jobs: Option<etcd_facts::Jobs>,
-    credentials: Option<secrecy::SecretString>,
-    wait: bool,
-}
-
-/// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let mut facts = observe(&mut params)?;
+/// Adds how many keys the other etcd processes on the host have. That holds up their writes.
+pub fn count_foreign_keys(facts: &mut Facts) -> Result<(), Failure> {
     block_on(async {
         foreign::ask(&mut facts.host, &facts.unit.name).await;
         Ok(())
-    })?;
-
-    let warnings = previews::add(&mut facts, &mut params, context.check_mode);
-    let mut outcome = Outcome { warnings, ..Outcome::new(false) };
-    if params.metrics {
-        let connection = params.own_connection(&facts.client_urls);
-        let (metrics, hash) = block_on(async { Ok(own_report(&connection, facts.serving).await) })?;
-        outcome = outcome.with("metrics", metrics).with("hash", hash);
-    }
-    Ok(outcome.with("etcd", facts))
+    })
 }
 
-/// The facts of the host and its cluster, without what other modules would change. The keys of other processes are not
-/// counted, because that holds up their writes.
+/// The metrics of the host's own member, and the hash of its keys.
+#[derive(Debug, Serialize)]
+pub struct MemberDump {
+    /// The metrics in the format of Prometheus, or why there are none.
+    pub metrics: String,
+    /// The hash with its revision, or why it is unknown.
+    pub hash: String,
+}
+
+/// Asks the host's own member for its metrics and its hash.
+pub fn dump_member(params: &Params, facts: &Facts) -> Result<MemberDump, Failure> {
+    let connection = params.own_connection(&facts.client_urls);
+    block_on(async { Ok(dump(&connection, facts.serving).await) })
+}
+
+/// The facts of the host and its cluster, without the keys of other processes.
 ///
 /// # Errors
 ///
@@ -157,15 +117,14 @@ fn trouble(failure: Failure) -> Trouble {
     Trouble { needs_certificate: etcd_cluster::password::is_none(&failure), kind: failure.kind, reason: failure.msg }
 }
 
-/// The metrics of the host's own member, and the hash of its keys, or the reasons why they are unknown.
-async fn own_report(connection: &Connection, serving: bool) -> (String, String) {
+async fn dump(connection: &Connection, serving: bool) -> MemberDump {
     let connected = async {
         let session = Session::new(connection)?;
         Ok((session.connect_any().await?, session))
     };
     let (client, session) = match connected.await {
         Ok(connected) => connected,
-        Err(Failure { msg, .. }) => return (msg.clone(), msg),
+        Err(Failure { msg, .. }) => return MemberDump { metrics: msg.clone(), hash: msg },
     };
     let metrics = client.with_deadline(session.soon()).metrics().await;
     // Without a leader, a member may not answer at all.
@@ -180,7 +139,7 @@ async fn own_report(connection: &Connection, serving: bool) -> (String, String) 
     } else {
         "unknown, because the member does not serve".to_owned()
     };
-    (metrics.unwrap_or_else(|failure| failure.msg), hash)
+    MemberDump { metrics: metrics.unwrap_or_else(|failure| failure.msg), hash }
 }
 
 /// The results of querying the member and its cluster.
@@ -198,9 +157,8 @@ struct Said {
 async fn ask_with_any_password(params: &mut Params, host: &mut Host) -> Said {
     let said = Box::pin(ask_cluster(params, host)).await;
     let is_rejected = params.logins && said.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Auth);
-    let previous = params.authentication.as_ref().and_then(|options| options.get("previous_passwords")?[0].as_str());
-    let Some(previous) = previous.filter(|_| is_rejected) else { return said };
-    let desired = params.connection.login_password.replace(previous.into());
+    let Some(previous) = params.previous_password.clone().filter(|_| is_rejected) else { return said };
+    let desired = params.connection.login_password.replace(previous);
     let said = Box::pin(ask_cluster(params, host)).await;
     params.connection.login_password = desired;
     said
@@ -303,7 +261,7 @@ async fn describe(
         live.contents = contents::contents(session, view, revision).await?;
     }
     // Enabling authentication locks out the clients that it has by then.
-    if params.usage || params.authentication.is_some() && live.auth == Some(AuthState::Off) {
+    if params.usage || params.usage_if_open && live.auth == Some(AuthState::Off) {
         live.usage = usage::usage(session, view).await?;
     }
     if params.compare {
@@ -326,16 +284,4 @@ async fn answering(urls: &[String], dial_timeout: Duration) -> Vec<String> {
         });
     }
     tasks.join_all().await.into_iter().flatten().sorted().map(|(_, url)| url).collect()
-}
-
-impl Params {
-    /// The connection to the host's own member, which may still listen on the URLs that it was started with.
-    fn own_connection(&self, client_urls: &[String]) -> Connection {
-        let endpoints = self.connection.endpoints.iter().take(1).chain(client_urls).cloned().collect();
-        Connection { endpoints, ..self.connection.clone() }
-    }
-
-    fn data(&self) -> DataDir {
-        datadir::observe(&self.data_dir, self.wal_dir.as_deref())
-    }
 }

@@ -7,18 +7,15 @@
 mod counters;
 /// Histograms of metrics.
 mod histogram;
-/// The options.
-mod options;
 
 use counters::Counters;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::load::{self, Size};
 use etcd_errors::Failure;
 use etcd_facts::perf::Perf;
-use etcd_facts::{Context, Fact, Object, Outcome, clock};
+use etcd_facts::{Context, Fact, Outcome, clock};
 use etcd_os::files::{create_directories, parent, unwritten, write_public};
 use nix::sys::statvfs::statvfs;
-pub use options::TABLE;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 
@@ -56,19 +53,18 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     Ok(Outcome { warnings, ..outcome })
 }
 
-/// How fast the member at the connection's first endpoint is, like the module with these options.
+/// How fast the member at this connection's first endpoint is. It writes no keys.
 ///
 /// # Errors
 ///
-/// Fails if the options are not valid, or the member does not answer.
+/// Fails if the member does not answer.
 pub fn measured(
-    options: Object,
-    connection: Connection,
+    params: &Params,
+    connection: &Connection,
     check_mode: bool,
     warnings: &mut Vec<String>,
 ) -> Result<Perf, Failure> {
-    let params = Params { connection, ..crate::perf::TABLE.parameters::<crate::perf::Params>(options).0? };
-    measure(&Session::new(&params.connection)?, &params, check_mode, warnings)
+    measure(&Session::new(connection)?, params, check_mode, warnings)
 }
 
 /// How fast the member is in comparison with the previous counters. Replaces those if there is enough to compare.

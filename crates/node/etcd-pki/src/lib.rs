@@ -18,6 +18,8 @@ pub mod claim;
 mod copied;
 /// Whether a host needs a certificate, and why.
 mod decide;
+/// The defaults of the parameters.
+pub mod defaults;
 /// The files on the host.
 mod disk;
 /// Signing by the user's command.
@@ -32,8 +34,6 @@ mod limits;
 pub mod linked;
 /// Subject alternative names.
 mod names;
-/// The options.
-mod options;
 /// Whether a key was generated on its host.
 mod origin;
 /// The options, converted to what each state needs.
@@ -63,11 +63,8 @@ pub use origin::are_own_client_files;
 pub use params::Params;
 
 use etcd_errors::Failure;
-use etcd_facts::desired::Certificate;
-use etcd_facts::{Context, Object, Outcome, clock};
-pub use options::TABLE;
+use etcd_facts::{Context, Outcome, clock};
 use params::State;
-use serde::Serialize;
 
 /// How the files on this host compare with a desired certificate.
 #[derive(Debug)]
@@ -78,38 +75,12 @@ pub struct Comparison {
     pub warnings: Vec<String>,
 }
 
-/// Compares a [`Certificate`], or the same options of a task, as `state=requested` would.
+/// Compares the files on this host with the parameters, without changing them.
 ///
 /// # Errors
 ///
-/// Returns the problems of the options, or why the certificate must not be replaced.
-pub fn preview(certificate: impl Serialize) -> Result<Comparison, Failure> {
-    compare(&params("requested", certificate)?)
-}
-
-/// The same for `state=copied`. A key on the controller is not needed for that.
-///
-/// # Errors
-///
-/// Returns why the files cannot be used.
-pub fn preview_copy(mut options: Object) -> Result<Comparison, Failure> {
-    if !options.contains_key("certificate_src") {
-        options.shift_remove("key_src");
-    }
-    compare(&params("copied", options)?)
-}
-
-/// Does the work of `state=requested`.
-pub fn request(certificate: &Certificate, context: &Context) -> Result<Outcome, Failure> {
-    run(params("requested", certificate)?, context)
-}
-
-/// With the defaults of the table.
-fn params(state: &str, options: impl Serialize) -> Result<Params, Failure> {
-    TABLE.parameters(Outcome::default().with_fields(options).with("state", state).values).0
-}
-
-fn compare(params: &Params) -> Result<Comparison, Failure> {
+/// Returns the problems of the parameters, or why the certificate must not be replaced.
+pub fn preview(params: &Params) -> Result<Comparison, Failure> {
     let context = Context { check_mode: true, ..Context::default() };
     params.check(&context)?;
     let (outcome, lacks_files) = on_host(params, &params.files(&context)?.0, &context)?;

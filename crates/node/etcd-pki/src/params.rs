@@ -8,10 +8,11 @@ use crate::disk::Files;
 use crate::issue::Subject;
 use crate::linked::Originals;
 use crate::names::Name;
-use crate::{ca, chain, names, peer, provided};
+use crate::{ca, chain, defaults, names, peer, provided};
 use etcd_errors::{Failure, Fault};
 use etcd_facts::Context;
 pub(crate) use etcd_facts::desired::Usage;
+use etcd_facts::desired::{self, CertificateFiles};
 use etcd_os::files::{not_yet, read_mode, resolve_owner};
 use itertools::Itertools;
 use serde::{Deserialize, Deserializer};
@@ -26,7 +27,7 @@ const MOST_DAYS: i64 = 36_525;
 const LONGEST_NAME: usize = 64;
 
 /// The option `state`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum State {
     /// Create the CA.
@@ -36,6 +37,7 @@ pub(crate) enum State {
     /// Sign the request.
     Signed,
     /// Install the files.
+    #[default]
     Present,
     /// Install the user's own files.
     Copied,
@@ -44,7 +46,7 @@ pub(crate) enum State {
 }
 
 /// The options, as the table describes them.
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Default, Deserialize)]
 pub struct Params {
     pub(crate) state: State,
     ca_dirs: Option<Vec<PathBuf>>,
@@ -96,6 +98,44 @@ pub struct Params {
 struct Trusted {
     ca_dir: PathBuf,
     certificates: String,
+}
+
+impl From<desired::Certificate> for Params {
+    /// The parameters that request this certificate.
+    fn from(desired: desired::Certificate) -> Self {
+        let files = desired.files.unwrap_or_else(|| CertificateFiles {
+            ca_file: defaults::CA_FILE.into(),
+            cert_file: defaults::CERT_FILE.into(),
+            key_file: defaults::KEY_FILE.into(),
+            owner: defaults::OWNER.into(),
+            group: defaults::GROUP.into(),
+        });
+        Self {
+            state: State::Requested,
+            ca_dir: Some(desired.ca_dir.into()),
+            ca_common_name: defaults::CA_COMMON_NAME.into(),
+            ca_validity_days: defaults::CA_VALIDITY_DAYS,
+            ca_certificate: unless_blank(desired.ca_certificate),
+            common_name: Some(desired.common_name),
+            subject_alt_names: Some(desired.subject_alt_names),
+            usage: desired.usage,
+            peers: desired.peers.iter().map(ToString::to_string).collect(),
+            validity_days: desired.validity_days,
+            renew_before_days: desired.renew_before_days,
+            replace_foreign: desired.replace_foreign,
+            trust_beside: desired.trust_beside,
+            create_directory: desired.create_directory,
+            sign_command: desired.sign_command.and_then(unless_blank),
+            key_file: files.key_file,
+            cert_file: files.cert_file,
+            ca_file: files.ca_file,
+            owner: files.owner,
+            group: files.group,
+            key_mode: defaults::KEY_MODE.into(),
+            mode: defaults::MODE.into(),
+            ..Self::default()
+        }
+    }
 }
 
 impl Params {
@@ -268,7 +308,11 @@ impl Params {
 
 /// Treats an empty string as unset: ansible-core before 2.19 passes a template's null that way.
 fn given<'de, D: Deserializer<'de>>(value: D) -> Result<Option<String>, D::Error> {
-    Ok(Option::<String>::deserialize(value)?.filter(|text| !text.trim().is_empty()))
+    Ok(Option::<String>::deserialize(value)?.and_then(unless_blank))
+}
+
+fn unless_blank(text: String) -> Option<String> {
+    Some(text).filter(|text| !text.trim().is_empty())
 }
 
 fn addresses(option: &str, texts: &[String]) -> Result<Vec<IpAddr>, Failure> {

@@ -1,6 +1,7 @@
 //! Checks `etcd_users` and `etcd_roles` as `etcd_auth` will, because a new cluster stays open to everyone if that fails.
 
 use crate::consumers;
+use crate::schema::VariableSchema;
 use crate::secrets::{Secrets, USERS};
 use etcd_errors::{Refusal, listed, refusal};
 use etcd_facts::{Cluster, Object};
@@ -13,6 +14,7 @@ pub(crate) fn check(
     hosts: &BTreeMap<String, Object>,
     play_roles: Option<&Value>,
     secrets: &Secrets,
+    schema: VariableSchema,
 ) -> Vec<Refusal> {
     let mut found: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for cluster in clusters.values_mut() {
@@ -24,7 +26,7 @@ pub(crate) fn check(
             if users.is_empty() && roles.is_empty() {
                 continue;
             }
-            let problems = etcd_access::auth::check(users.into(), roles.into(), consumers);
+            let problems = (schema.check_accounts)(users, roles, consumers);
             problems.always.into_iter().for_each(|problem| found.entry(problem).or_default().push(host));
             for problem in problems.when_new {
                 if !cluster.bootstrap_problems.contains(&problem) {

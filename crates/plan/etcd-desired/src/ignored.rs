@@ -3,6 +3,7 @@
 use crate::identity::Inventory;
 use crate::places::Files;
 use crate::root_password;
+use crate::schema::VariableSchema;
 use crate::secrets::Secrets;
 use etcd_access::consumers::State;
 use etcd_errors::{Playbook, quoted};
@@ -31,6 +32,7 @@ pub(crate) struct PrivateDirectory {
 pub(crate) struct Controller<'a> {
     pub(crate) inventory: &'a Inventory,
     pub(crate) secrets: &'a Secrets,
+    pub(crate) schema: VariableSchema,
     pub(crate) files: &'a Files,
     pub(crate) monitors: &'a [Monitor],
     pub(crate) run_tags: &'a [String],
@@ -105,7 +107,7 @@ impl Controller<'_> {
     fn of_applications(&self) -> impl Iterator<Item = PrivateDirectory> {
         let lists = self.inventory.hosts.keys().filter_map(|host| self.secrets.value(host, crate::consumers::VARIABLE));
         let items = lists.dedup().filter_map(serde_json::Value::as_array).flatten();
-        let consumers = items.filter_map(|item| etcd_access::consumers::read(item).ok());
+        let consumers = items.filter_map(|item| (self.schema.read_consumer)(item).ok());
         let here = consumers.filter(|consumer| consumer.hosts.is_empty() && consumer.state == State::Present);
 
         let creates = (self.inventory.role == "etcd" && self.steps.consumers).then_some(0o777);

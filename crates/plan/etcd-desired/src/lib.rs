@@ -27,8 +27,6 @@ mod kubernetes;
 mod monitoring;
 /// Clusters of several inventories with one name.
 mod namesakes;
-/// The options.
-mod options;
 /// The values of variables in their plain form.
 mod parsing;
 /// Variables of Pigsty.
@@ -45,6 +43,8 @@ mod removal;
 mod root_password;
 /// What a rotation of the CA needs of the inventory.
 mod rotation;
+/// The checks of variables that have the format of a module's options.
+mod schema;
 /// The passwords.
 mod secrets;
 /// The parts of the roles that the tags select.
@@ -63,7 +63,7 @@ use etcd_variables::{Read, flag, named};
 pub use file::time_in;
 pub use identity::security::try_certificates;
 use identity::{Authorities, Inventory, environment};
-pub use options::TABLE;
+pub use schema::VariableSchema;
 use secrets::Secrets;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -169,7 +169,7 @@ impl Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(mut params: Params, schema: VariableSchema, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::new(if params.round > 0 { Progress::LaterRound } else { Progress::Unchanged });
     findings.problems.extend(play::strategy(&context.strategy));
     let unloaded = params.check_input(context.check_mode, &mut findings);
@@ -238,7 +238,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     findings.warnings.extend(secrets.warnings());
     let mut clusters = identity::clusters(&inventory, &mut findings);
     let mut logins = secrets.problems();
-    logins.extend(accounts::check(&mut clusters, &inventory.hosts, inventory.of_play("etcd_roles"), &secrets));
+    logins.extend(accounts::check(&mut clusters, &inventory.hosts, inventory.of_play("etcd_roles"), &secrets, schema));
     findings.refuse_if(params.configures, logins);
     let passwords = search.finish(&mut findings)?;
     for cluster in clusters.values_mut() {
@@ -251,7 +251,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
             .any(|users| !users.is_empty());
         cluster.rotates = steps.rotate;
         cluster.unloaded.clone_from(&unloaded);
-        consumers::summarize(cluster, &secrets, &inventory.groups);
+        consumers::summarize(cluster, &secrets, schema, &inventory.groups);
         cluster.kubernetes.workers = kubernetes::workers(&inventory, cluster, &mut findings);
         cluster.has_local_certificates |= files.monitoring.join("certificates/prometheus").join(&cluster.name).exists();
         findings.warnings.extend(identity::security::gateway_warning(cluster).filter(|_| params.configures));
@@ -277,7 +277,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     findings.report()?;
     let removes_hosts = params.removes && params.removed_members.is_none();
     let leaving = |host: &str| removes_hosts && inventory.play_hosts.iter().any(|other| other == host);
-    let consumers = consumers::of(&clusters, &hosts, &inventory.groups, &secrets, leaving, &mut findings);
+    let consumers = consumers::of(&clusters, &hosts, &inventory.groups, &secrets, schema, leaving, &mut findings);
     let sets_up = params.role == monitoring::ROLE;
     let mut monitors = monitoring::hosts(&inventory, sets_up, &files.monitoring);
     steps.register &= !monitors.is_empty();
@@ -288,7 +288,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     if run_dir.is_some() && !context.check_mode {
         let (inventory, secrets, run_tags) = (&inventory, &secrets, &params.run_tags);
         let controller =
-            ignored::Controller { inventory, secrets, files: &files, monitors: &monitors, run_tags, steps };
+            ignored::Controller { inventory, secrets, schema, files: &files, monitors: &monitors, run_tags, steps };
         findings.warnings.extend(controller.keep_out_of_git());
         passwords.note_hosts();
         claims.update(leaving);

@@ -18,7 +18,7 @@ pub(crate) fn run(options: Value) -> Result<Outcome, Failure> {
 /// The files that the module would change, as `etcd_info` finds out.
 pub(crate) fn preview(options: &Value) -> Option<Vec<String>> {
     let given = options.as_object().cloned().unwrap();
-    etcd_files::TABLE.preview(given, |params| Some(etcd_files::changes(params)?.0)).map(|found| found.changes)
+    EtcdConf::SPEC.preview(given, |params| Some(etcd_files::changes(params)?.0)).map(|found| found.changes)
 }
 
 /// The options in check mode.

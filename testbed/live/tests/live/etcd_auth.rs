@@ -32,7 +32,7 @@ fn connected(cluster: &Cluster, options: &Value) -> Object {
 fn preview(cluster: &Cluster, options: &Value) -> Option<Vec<String>> {
     let DataDir::Member(identity) = datadir::observe(&cluster.member(0).data_dir(), None) else { return None };
     let look = |params| changes(&params, Some(identity.cluster_id)).map(|(preview, _)| preview);
-    etcd_access::auth::TABLE.preview(connected(cluster, options), look).map(|found| found.changes)
+    EtcdAuth::SPEC.preview(connected(cluster, options), look).map(|found| found.changes)
 }
 
 /// Calls the module like Ansible: through the option table, with all members as endpoints, and with masked output.

@@ -1,13 +1,13 @@
 //! `/etc/etcd/metrics.json`. Runs of role `etcd` keep those keys up to date that follow from the inventory.
 
+use etcd_cluster::connection::{Connection, DEFAULT_DIAL_SECONDS};
 use etcd_errors::Failure;
-use etcd_facts::{Facts, Job, JobMember, Object};
+use etcd_facts::{Facts, Job, JobMember};
 use etcd_host::access::read_settings;
 use etcd_observed::info;
 use etcd_os::files::existing;
 use etcd_pki::ca::{Expiry, expiry};
 use serde::Deserialize;
-use serde_json::json;
 use std::path::{Path, PathBuf};
 
 /// The settings of one member.
@@ -65,24 +65,27 @@ impl Settings {
     pub(crate) fn observe(&self, extent: Extent) -> Result<Facts, Failure> {
         let password = existing(read_settings(&self.password_file))
             .map_err(|error| Failure::io(format!("read {}", self.password_file.display()), error))?;
-        let options = json!({
-            "endpoints": self.own.endpoints,
-            "ca_cert": self.own.files.ca_cert,
-            "client_cert": self.own.files.client_cert,
-            "client_key": self.own.files.client_key,
-            "cert_file": self.certificate(),
-            "login_user": password.as_ref().map(|_| "root"),
-            "login_password": password.as_ref().map(|password| password.trim_end_matches('\n')),
-            "binary": self.own.etcd,
-            "data_dir": self.own.data_dir,
-            "wal_dir": self.own.wal_dir,
-            "timers": true,
-            "hash": extent.hashes,
-            "hash_dirs": [&self.status_dir, &self.own.data_dir],
-            "logins": extent.logins,
-            "timeout": if extent.hashes { 180 } else { 20 },
-        });
-        let options: Object = serde_json::from_value(options).unwrap_or_default();
-        info::observe(&mut info::TABLE.parameters(options).0?)
+        let connection = Connection {
+            endpoints: self.own.endpoints.clone(),
+            ca_cert: Some(self.own.files.ca_cert.as_str().into()),
+            client_cert: Some(self.own.files.client_cert.as_str().into()),
+            client_key: Some(self.own.files.client_key.as_str().into()),
+            login_user: password.as_ref().map(|_| "root".to_owned()),
+            login_password: password.as_ref().map(|password| password.trim_end_matches('\n').into()),
+            timeout: if extent.hashes { 180 } else { 20 },
+            dial_timeout: DEFAULT_DIAL_SECONDS.into(),
+            ..Connection::default()
+        };
+        info::observe(&mut info::Params {
+            cert_file: self.certificate().into(),
+            binary: self.own.etcd.clone(),
+            data_dir: self.own.data_dir.clone(),
+            wal_dir: self.own.wal_dir.clone(),
+            timers: true,
+            hash: extent.hashes,
+            hash_dirs: vec![self.status_dir.clone(), self.own.data_dir.clone()],
+            logins: extent.logins,
+            ..info::Params::new(connection)
+        })
     }
 }

@@ -10,7 +10,6 @@ use etcd_errors::Failure;
 use etcd_facts::State;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
-use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -26,7 +25,7 @@ pub struct Params {
     users: Vec<User>,
     roles: Vec<Role>,
     /// Applications, each with a user and a role of its name.
-    consumers: Option<Vec<Value>>,
+    consumers: Option<Vec<Consumer>>,
     pub(crate) retire: bool,
     pub(crate) if_enabled: bool,
     numbered_users: bool,
@@ -141,15 +140,8 @@ impl Params {
             }
         }
         for consumer in self.consumers.iter().flatten() {
-            let consumer = match crate::consumers::read(consumer) {
-                Ok(consumer) => consumer,
-                Err(failure) => {
-                    problems.push(failure.msg);
-                    continue;
-                }
-            };
             desired.consumers.all.push(consumer.clone());
-            let Some((user, permissions)) = of_consumer(&consumer).filter(|_| !self.retire) else { continue };
+            let Some((user, permissions)) = of_consumer(consumer).filter(|_| !self.retire) else { continue };
             let twice = desired.users.insert(consumer.username(), Some(user)).is_some();
             if desired.roles.insert(consumer.name.clone(), Some(permissions)).is_some() || twice {
                 problems.push(format!("{} is a consumer, and also a user or role of its own", consumer.name));

@@ -2,9 +2,7 @@
 
 use crate::consumers::format::Format;
 use crate::consumers::username::with_digest;
-use ansible_protocol::{Default, Kind, Opt};
-use etcd_errors::Failure;
-use etcd_facts::{Object, State, desired};
+use etcd_facts::{State, desired};
 use nix::unistd::{getegid, geteuid};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -58,6 +56,7 @@ pub struct Consumer {
     /// The name of its user and role in etcd.
     pub name: String,
     /// Its hosts, or groups of them.
+    #[serde(default)]
     pub hosts: Vec<String>,
     /// Its user in etcd.
     pub user: Option<User>,
@@ -68,6 +67,7 @@ pub struct Consumer {
     /// A URL or a command that tells whether it works.
     pub(crate) check: Option<String>,
     /// Whether it should exist.
+    #[serde(default)]
     pub state: State,
 }
 
@@ -77,17 +77,20 @@ pub struct User {
     /// None if it logs in by the name in its certificate.
     pub password: Option<SecretString>,
     /// The prefixes that it reads and writes.
+    #[serde(default)]
     pub readwrite: Vec<String>,
     /// The prefixes that it only reads.
+    #[serde(default)]
     pub read: Vec<String>,
     roles: Option<Vec<String>>,
 }
 
 /// The common name of a client certificate.
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum CommonName {
     /// None, which etcd's gateway requires.
+    #[default]
     None,
     /// That of the user, who logs in by it.
     Name,
@@ -96,6 +99,7 @@ pub(crate) enum CommonName {
 /// Its certificate.
 #[derive(Clone, Debug, Deserialize)]
 pub(crate) struct Certificate {
+    #[serde(default)]
     pub cn: CommonName,
     pub directory: PathBuf,
     pub owner: Option<String>,
@@ -106,6 +110,7 @@ pub(crate) struct Certificate {
 /// The file with the endpoints, the user and the paths of the certificate.
 #[derive(Clone, Debug, Deserialize)]
 pub(crate) struct Endpoints {
+    #[serde(default)]
     pub format: Format,
     pub path: PathBuf,
     pub content: Option<String>,
@@ -114,69 +119,6 @@ pub(crate) struct Endpoints {
     pub mode: Option<Value>,
     on_change: Option<Reaction>,
 }
-
-const REACTION: Opt = Opt::new("on_change", Kind::Str, &["What its unit needs after a change: V(nothing), V(reload) or V(restart). By default, what the preset says, or V(nothing)."])
-    .choices(&["nothing", "reload", "restart"]);
-
-const USER: &[Opt] = &[
-    Opt::new("password", Kind::Str, &["Its password. Without one, it logs in by the common name of its certificate."])
-        .no_log(),
-    Opt::new("readwrite", Kind::List(&Kind::Str), &["The prefixes of the keys that it reads and writes."])
-        .default(Default::Strs(&[])),
-    Opt::new("read", Kind::List(&Kind::Str), &["The prefixes of the keys that it only reads."])
-        .default(Default::Strs(&[])),
-    Opt::new(
-        "roles",
-        Kind::List(&Kind::Str),
-        &[
-            "Further roles: V(root), or those in C(etcd_roles). By default none, and V(root) for V(kube_apiserver), which cannot compact without it.",
-        ],
-    ),
-];
-
-const CERTIFICATE: &[Opt] = &[
-    Opt::new("directory", Kind::Path, &["The directory for F(ca.crt), F(client.crt) and F(client.key)."]).required(),
-    Opt::new("cn", Kind::Str, &["The common name: V(none), which clients of etcd's HTTP gateway such as Patroni need, or V(name), with which the user logs in without a password."])
-        .choices(&["none", "name"])
-        .default(Default::Str("none")),
-    Opt::new("owner", Kind::Str, &["The owner of the files. By default C(root), or on the controller the user who runs Ansible."]),
-    Opt::new("group", Kind::Str, &["Their group. By default, the group with the name of the owner."]),
-    REACTION,
-];
-
-const ENDPOINTS: &[Opt] = &[
-    Opt::new("path", Kind::Path, &["The file. In YAML and JSON, only the keys of the format are changed, and all else stays. Other formats replace the whole file, and refuse one with settings of others."]).required(),
-    Opt::new("format", Kind::Str, &[include_str!("../../docs/format.txt")])
-        .choices(&["env", "list", "json", "yaml", "patroni", "vip_manager", "haproxy", "confd", "kube_apiserver", "template"])
-        .default(Default::Str("env")),
-    Opt::new("content", Kind::Str, &[include_str!("../../docs/content.txt")]),
-    Opt::new("owner", Kind::Str, &["The owner of the file. By default, the present one, or that of the certificate."]),
-    Opt::new("group", Kind::Str, &["Its group."]),
-    Opt::new("mode", Kind::Raw, &["Its mode, in octal. By default, the present one, or V(0640). A file that gets a password then loses the access of other users, and a file of the group C(root) gets the group of the application if that needs it."]),
-    REACTION,
-];
-
-/// The options of a consumer.
-pub static CONSUMER: [Opt; 9] = [
-    Opt::new("name", Kind::Str, &["The name of the consumer, and of its role in etcd."]).required(),
-    Opt::new("hosts", Kind::List(&Kind::Str), &["Its hosts, or groups of the inventory. Without any, its files are written on the controller, for an application that Ansible does not manage."]).default(Default::Strs(&[])),
-    Opt::new("user", Kind::Dict, &["Its user in etcd. Its name is that of the consumer, a hyphen, and a number that counts its passwords. The user with the old password is deleted once all hosts have the new one."]).suboptions(USER),
-    Opt::new("certificate", Kind::Dict, &["Its certificate, which the cluster's authority signs."])
-        .suboptions(CERTIFICATE),
-    Opt::new("endpoints", Kind::Dict, &["A file that tells it how to reach the cluster."]).suboptions(ENDPOINTS),
-    Opt::new("preset", Kind::Str, &["An application whose unit and needs are known."]).choices(&[
-        "patroni",
-        "vip_manager",
-        "haproxy",
-        "confd",
-        "kube_apiserver",
-    ]),
-    Opt::new("unit", Kind::Str, &["Its unit in systemd. By default, that of the preset."]),
-    Opt::new("check", Kind::Str, &[include_str!("../../docs/check.txt")]),
-    Opt::new("state", Kind::Str, &["With V(absent), its user, role and files are deleted."])
-        .choices(&["present", "absent"])
-        .default(Default::Str("present")),
-];
 
 impl Consumer {
     /// Its certificate on a host, from the authority of a member's one. `None` if it needs none.
@@ -364,17 +306,4 @@ impl Consumer {
         };
         (user.unwrap_or(default.0), group.unwrap_or(default.1))
     }
-}
-
-/// Reads a consumer from the inventory.
-///
-/// # Errors
-///
-/// Kind `invalid_option`, with all its problems and without its password.
-pub fn read(value: &Value) -> Result<Consumer, Failure> {
-    let options =
-        Object::from_iter([("consumer".to_owned(), value.clone()), ("endpoints".to_owned(), Value::Array(Vec::new()))]);
-    let (params, masker) = crate::consumers::TABLE.parameters::<crate::consumers::Params>(options);
-    let hide = |failure: Failure| Failure { msg: masker.mask(&failure.msg), ..failure };
-    Ok(params.map_err(hide)?.consumer)
 }

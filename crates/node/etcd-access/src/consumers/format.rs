@@ -11,9 +11,10 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 /// The format of the file.
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Format {
+    #[default]
     Env,
     List,
     Json,
@@ -178,7 +179,6 @@ impl Values {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::consumers::consumer::read;
     use proptest::prelude::*;
     use sha2::{Digest, Sha256};
     use test_case::test_case;
@@ -191,7 +191,7 @@ mod tests {
             consumer["user"] = json!({ "password": password });
             consumer["certificate"] = json!({ "directory": "/etc/app" });
         }
-        let consumer = read(&consumer).unwrap();
+        let consumer = Consumer::deserialize(&consumer).unwrap();
         Values::of(&consumer, &MEMBERS.map(str::to_owned), "app-00001".to_owned())
             .render(consumer.endpoints.as_ref().unwrap())
             .unwrap()
@@ -243,7 +243,7 @@ mod tests {
             starts.iter().flat_map(|start| pieces.iter().map(move |piece| format!("{start}{piece}"))).collect()
         };
         let full = json!({ "name": "app", "hosts": ["a"], "user": { "password": "a 'b\"" }, "certificate": { "directory": "/etc/app" } });
-        let consumers = [json!({ "name": "app" }), full].map(|consumer| read(&consumer).unwrap());
+        let consumers = [json!({ "name": "app" }), full].map(|consumer| Consumer::deserialize(&consumer).unwrap());
         let all = consumers.map(|consumer| Values::of(&consumer, &MEMBERS.map(str::to_owned), "app-00001".to_owned()));
         let mut digest = Sha256::new();
         for template in longer(longer(longer(vec![String::new()]))) {
@@ -268,7 +268,7 @@ mod tests {
 
     #[test]
     fn haproxy_gets_valid_names_for_ipv6() {
-        let consumer = read(&json!({ "name": "app" })).unwrap();
+        let consumer = Consumer::deserialize(&json!({ "name": "app" })).unwrap();
         let haproxy = Values::of(&consumer, &["https://[fd00::1]:2379".to_owned()], String::new()).haproxy();
         assert!(haproxy.ends_with("    server fd00::1:2379 [fd00::1]:2379 check\n"), "{haproxy}");
     }

@@ -69,7 +69,7 @@ mod tests {
     fn an_endpoint_keeps_its_time_when_the_file_changes() {
         let directory = tempfile::tempdir().unwrap();
         let (file, stamp) = (directory.path().join("patroni.yml"), directory.path().join("app"));
-        let consumer = crate::consumers::read(&json!({ "name": "app", "endpoints": { "path": file } })).unwrap();
+        let consumer = serde_json::from_value(json!({ "name": "app", "endpoints": { "path": file } })).unwrap();
         let old = UNIX_EPOCH + Duration::from_secs(1000);
         std::fs::write(&file, "hosts:\n- 10.0.0.1:23790\n- 10.0.0.2:2379\n").unwrap();
         std::fs::File::options().write(true).open(&file).unwrap().set_modified(old).unwrap();

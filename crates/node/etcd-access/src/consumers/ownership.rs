@@ -69,16 +69,19 @@ mod tests {
     use std::path::Path;
     use test_case::test_case;
 
+    fn params(consumer: &Value, endpoints: &[&str], state_dir: &Path) -> crate::consumers::Params {
+        let options = json!({
+            "consumer": consumer, "endpoints": endpoints, "state_dir": state_dir,
+            "login": true, "restarts": false, "restored_at": "", "etcd_version": "", "timeout": 60,
+        });
+        serde_json::from_value(options).unwrap()
+    }
+
     fn run(path: &Path, format: &str, template: &str, state: &str) -> Result<bool, String> {
         let content = if format == "template" { json!(template) } else { Value::Null };
         let consumer = json!({ "name": "app", "state": state, "endpoints": { "path": path, "format": format, "content": content } });
-        let options =
-            json!({ "consumer": consumer, "endpoints": ["https://10.0.0.1:2379"], "state_dir": path.parent() });
-        let (params, _) =
-            crate::consumers::TABLE.parameters::<crate::consumers::Params>(options.as_object().unwrap().clone());
-        crate::consumers::run(params.unwrap(), &Context::default())
-            .map(|outcome| outcome.changed)
-            .map_err(|failure| failure.msg)
+        let params = params(&consumer, &["https://10.0.0.1:2379"], path.parent().unwrap());
+        crate::consumers::run(params, &Context::default()).map(|outcome| outcome.changed).map_err(|failure| failure.msg)
     }
 
     #[test_case("confd", "backend = \"etcdv3\"\ninterval = 60\n")]
@@ -135,10 +138,8 @@ mod tests {
         }
         let consumer =
             json!({ "name": "app", "state": "absent", "certificate": { "directory": directory.path(), "cn": "name" } });
-        let options = json!({ "consumer": consumer, "endpoints": [], "state_dir": directory.path() });
-        let (params, _) =
-            crate::consumers::TABLE.parameters::<crate::consumers::Params>(options.as_object().unwrap().clone());
-        let warnings = crate::consumers::run(params.unwrap(), &Context::default()).unwrap().warnings;
+        let warnings =
+            crate::consumers::run(params(&consumer, &[], directory.path()), &Context::default()).unwrap().warnings;
         assert_eq!(warnings.len(), directory.path().read_dir().unwrap().count());
         warnings.len()
     }

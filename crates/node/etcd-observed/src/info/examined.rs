@@ -1,6 +1,6 @@
 //! What only reading all of the member's data shows.
 
-use crate::info::Params;
+use crate::info::request::Params;
 use etcd_facts::{DataState, Facts, LaterWrites};
 use etcd_salvage::Directory;
 

@@ -1,6 +1,6 @@
 //! The etcd that the member's unit starts.
 
-use crate::info::Params;
+use crate::info::request::Params;
 use etcd_config::version::{KNOWN, Version};
 use etcd_facts::UnitEtcd;
 use etcd_host::unit_file;

@@ -1,6 +1,6 @@
 //! Reads the record of the host's member and its configuration, which are stored outside of the data directory.
 
-use crate::info::Params;
+use crate::info::request::Params;
 use etcd_config::file;
 use etcd_facts::{Fact, Founding, MemberRecord, Mismatch, Note};
 use etcd_host::own::{self, Contradiction};

@@ -1,13 +1,12 @@
 //! The facts that this machine gives the checks of health: the disks of the members on it, its jobs, and the client certificate.
 
-use etcd_cluster::connection::{Connection, has_tls};
+use etcd_cluster::connection::{Connection, DEFAULT_DIAL_SECONDS, has_tls};
 use etcd_cluster::membership::address::share_url;
 use etcd_facts::{Facts, Holds, Live, clock};
 use etcd_host::facts::{Running, running};
 use etcd_local::space;
 use etcd_observed::info;
 use etcd_planner::health::{Disk, Evidence, Expiry, HostFacts};
-use serde_json::json;
 use std::path::Path;
 
 const NAME: &str = "this host";
@@ -71,18 +70,20 @@ fn configured_disk() -> Option<Disk> {
 
 /// The facts of the host, as the playbook and the metrics get them.
 fn facts(connection: &Connection, disk: Option<&Disk>) -> Option<Facts> {
-    let options = json!({
-        "endpoints": connection.endpoints,
-        "ca_cert": connection.ca_cert,
-        "client_cert": connection.client_cert,
-        "client_key": connection.client_key,
-        "data_dir": disk.map(|disk| &disk.data_dir),
-        "wal_dir": disk.map(|disk| &disk.wal_dir),
-        "cluster": false,
-        "timers": true,
-        "timeout": connection.dial_timeout,
+    let mut request = info::Params::new(Connection {
+        endpoints: connection.endpoints.clone(),
+        ca_cert: connection.ca_cert.clone(),
+        client_cert: connection.client_cert.clone(),
+        client_key: connection.client_key.clone(),
+        timeout: connection.dial_timeout,
+        dial_timeout: DEFAULT_DIAL_SECONDS.into(),
+        ..Connection::default()
     });
-    let mut options = options.as_object()?.clone();
-    options.retain(|_, value| !value.is_null());
-    info::observe(&mut info::TABLE.parameters(options).0.ok()?).ok()
+    request.cluster = false;
+    request.timers = true;
+    if let Some(disk) = disk {
+        request.data_dir = disk.data_dir.as_str().into();
+        request.wal_dir = disk.wal_dir.as_ref().map(Into::into);
+    }
+    info::observe(&mut request).ok()
 }

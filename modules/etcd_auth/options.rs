@@ -1,7 +1,7 @@
-//! The options. Their table is here because other libraries take them too.
+//! The options of `etcd_auth`.
 
-use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Rule};
-use etcd_cluster::connection::CONNECTION;
+use crate::etcd_consumer::CONSUMER;
+use ansible_protocol::{Default, Kind, Opt};
 
 const PRESENCE: Opt = Opt::new("state", Kind::Str, &["Whether it should exist."])
     .choices(&["present", "absent"])
@@ -9,7 +9,7 @@ const PRESENCE: Opt = Opt::new("state", Kind::Str, &["Whether it should exist."]
 
 const USER: &[Opt] = &[
     Opt::new("name", Kind::Str, &["The user's name. V(root) always exists; see O(root_password)."]).required(),
-    Opt::new("password", Kind::Str, &[include_str!("../../docs/password.txt")]).no_log(),
+    Opt::new("password", Kind::Str, &[include_str!("docs/password.txt")]).no_log(),
     Opt::new(
         "no_password",
         Kind::Bool,
@@ -50,9 +50,9 @@ const ROLE: &[Opt] = &[
     PRESENCE,
 ];
 
-const OPTIONS: &[Opt] = &[
+pub(super) const OPTIONS: &[Opt] = &[
     Opt::new("enabled", Kind::Bool, &["Whether authentication is enabled."]).default(Default::Bool(true)),
-    Opt::new("root_password", Kind::Str, &[include_str!("../../docs/root_password.txt")])
+    Opt::new("root_password", Kind::Str, &[include_str!("docs/root_password.txt")])
         .no_log(),
     Opt::new(
         "previous_passwords",
@@ -68,14 +68,14 @@ const OPTIONS: &[Opt] = &[
         .default(Default::Strs(&[]))
         .suboptions(ROLE),
     Opt::new("consumers", Kind::List(&Kind::Dict), &["Applications as in O(quorum.etcd.etcd_consumer#module:consumer). Each gets a user and a role with its name."])
-        .suboptions(&crate::consumers::CONSUMER)
+        .suboptions(&CONSUMER)
         .hidden(),
     Opt::new("retire", Kind::Bool, &["Only delete the users of old passwords of O(consumers), and the users and roles of those that should have none. O(users) and O(roles) stay as they are."])
         .default(Default::Bool(false))
         .hidden(),
     Opt::new("if_enabled", Kind::Bool, &["Change nothing while authentication is disabled."])
         .default(Default::Bool(false)),
-    Opt::new("numbered_users", Kind::Bool, &[include_str!("../../docs/numbered_users.txt")])
+    Opt::new("numbered_users", Kind::Bool, &[include_str!("docs/numbered_users.txt")])
         .default(Default::Bool(true)),
     Opt::new("exact", Kind::Bool, &["The listed users and roles have nothing but what is listed. It implies O(purge_grants) and O(purge_permissions), and a user without O(users[].roles) has no roles."])
         .default(Default::Bool(false)),
@@ -102,14 +102,5 @@ const OPTIONS: &[Opt] = &[
         &["In check mode, whether an earlier task would have created the cluster, so that there is none to query yet."],
     )
     .default(Default::Bool(false)),
-    Opt::new("record", Kind::Path, &[include_str!("../../docs/record.txt")]),
+    Opt::new("record", Kind::Path, &[include_str!("docs/record.txt")]),
 ];
-
-/// The options, with their rules.
-pub const TABLE: ModuleSpec = ModuleSpec {
-    name: "etcd_auth",
-    options: OPTIONS,
-    fragments: &[&CONNECTION],
-    rules: &[Rule::RequiredTogether(&["client_cert", "client_key"])],
-    ..ModuleSpec::EMPTY
-};

@@ -1,6 +1,6 @@
-//! The options. Their table is here because other libraries take them too.
+//! The options of `etcd_conf`.
 
-use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Rule};
+use ansible_protocol::{Default, Kind, Opt};
 
 const OWNER: &[&str] = &["The owner, as a name or number."];
 const GROUP: &[&str] = &["The group, as a name or number."];
@@ -8,14 +8,14 @@ const MODE: &[&str] = &["The permissions, as a quoted octal number such as V('06
 
 const STATES: &[&str] = &["present", "absent"];
 
-const FOREIGN_FILES: Opt = Opt::new("foreign_files", Kind::Str, &[include_str!("../docs/foreign_files.txt")])
+const FOREIGN_FILES: Opt = Opt::new("foreign_files", Kind::Str, &[include_str!("docs/foreign_files.txt")])
     .choices(&["replace", "refuse", "keep", "backup"]);
 
-const OPTIONS: &[Opt] = &[
-    Opt::new("directories", Kind::List(&Kind::Dict), &[include_str!("../docs/directories.txt")])
+pub(super) const OPTIONS: &[Opt] = &[
+    Opt::new("directories", Kind::List(&Kind::Dict), &[include_str!("docs/directories.txt")])
     .suboptions(&[
         Opt::new("path", Kind::Path, &["The directory."]).required(),
-        Opt::new("state", Kind::Str, &[include_str!("../docs/state.txt")])
+        Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
             .choices(STATES)
             .default(Default::Str("present")),
         Opt::new("owner", Kind::Str, OWNER).default(Default::Str("root")),
@@ -23,19 +23,19 @@ const OPTIONS: &[Opt] = &[
         Opt::new("mode", Kind::Raw, MODE).default(Default::Str("0755")),
         Opt::new("preserve", Kind::Bool, &["A directory that exists keeps its owner, group and permissions."])
             .default(Default::Bool(false)),
-        Opt::new("recurse", Kind::Bool, &[include_str!("../docs/recurse.txt")])
+        Opt::new("recurse", Kind::Bool, &[include_str!("docs/recurse.txt")])
             .default(Default::Bool(false)),
     ]),
     Opt::new("config_file", Kind::Path, &["The path of the configuration file."])
         .default(Default::Str("/etc/etcd/etcd.conf")),
-    Opt::new("config", Kind::Dict, &[include_str!("../docs/config.txt")]),
+    Opt::new("config", Kind::Dict, &[include_str!("docs/config.txt")]),
     Opt::new(
         "config_state",
         Kind::Str,
         &["With V(absent), O(config_file) is removed. V(present) is implied by O(config)."],
     )
     .choices(STATES),
-    Opt::new("merge", Kind::Bool, &[include_str!("../docs/merge.txt")])
+    Opt::new("merge", Kind::Bool, &[include_str!("docs/merge.txt")])
         .default(Default::Bool(false)),
     Opt::new("owner", Kind::Str, &["The owner of the configuration file."]).default(Default::Str("root")),
     Opt::new("group", Kind::Str, &["The group of the configuration file."]).default(Default::Str("etcd")),
@@ -51,9 +51,9 @@ const OPTIONS: &[Opt] = &[
         Opt::new("state", Kind::Str, &["With V(absent), the file is removed, and only O(files[].path) is required."])
             .choices(STATES)
             .default(Default::Str("present")),
-        Opt::new("content", Kind::Str, &[include_str!("../docs/content.txt")])
+        Opt::new("content", Kind::Str, &[include_str!("docs/content.txt")])
             .no_log_if("sensitive"),
-        Opt::new("template", Kind::Str, &["A template of this collection, instead of O(files[].content). For its roles."]).choices(crate::templates::NAMES),
+        Opt::new("template", Kind::Str, &["A template of this collection, instead of O(files[].content). For its roles."]).choices(etcd_files::templates::NAMES),
         Opt::new("template_values", Kind::Dict, &["The values for O(files[].template)."]),
         Opt::new("update", Kind::Dict, &["For a JSON object: new values for those of its keys that it has. They apply to O(files[].content), or without that to the existing file."]),
         Opt::new("create", Kind::Bool, &["With V(false), a file that does not exist is skipped."]).default(Default::Bool(true)),
@@ -68,18 +68,18 @@ const OPTIONS: &[Opt] = &[
             .default(Default::Bool(false)),
     ]),
     Opt::new("root_password", Kind::Str, &["The password of etcd's user root, for O(files)."]).no_log(),
-    Opt::new("units", Kind::List(&Kind::Str), &[include_str!("../docs/units.txt")])
+    Opt::new("units", Kind::List(&Kind::Str), &[include_str!("docs/units.txt")])
         .default(Default::Strs(&[])),
-    Opt::new("schedules", Kind::Dict, &[include_str!("../docs/schedules.txt")])
+    Opt::new("schedules", Kind::Dict, &[include_str!("docs/schedules.txt")])
         .default(Default::EmptyDict),
     Opt::new(
         "version",
         Kind::Str,
         &["The version of etcd that will read the configuration, such as V(3.6.14). By default, that of O(etcd_binary)."],
     ),
-    Opt::new("etcd_binary", Kind::Str, &[include_str!("../docs/etcd_binary.txt")])
+    Opt::new("etcd_binary", Kind::Str, &[include_str!("docs/etcd_binary.txt")])
         .default(Default::Str("etcd")),
-    Opt::new("translate", Kind::Bool, &[include_str!("../docs/translate.txt")])
+    Opt::new("translate", Kind::Bool, &[include_str!("docs/translate.txt")])
         .default(Default::Bool(false)),
     Opt::new("backup", Kind::Bool, &["Keep a copy of files that are changed or removed as C(NAME.TIME~), except of private keys."])
         .default(Default::Bool(false)),
@@ -98,16 +98,3 @@ const OPTIONS: &[Opt] = &[
     )
     .default(Default::Bool(true)),
 ];
-
-/// The options, with their rules.
-pub const TABLE: ModuleSpec = ModuleSpec {
-    name: "etcd_conf",
-    options: OPTIONS,
-    fragments: &[],
-    rules: &[
-        Rule::RequiredOneOf(&["config", "config_state", "files", "directories"]),
-        Rule::RequiredIf("config_state", "present", &["config"]),
-        Rule::RequiredIf("merge", "true", &["config"]),
-    ],
-    ..ModuleSpec::EMPTY
-};
