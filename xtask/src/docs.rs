@@ -11,7 +11,6 @@ mod variables;
 use crate::root;
 use ansible_protocol::{Entry, Kind, Opt, stub};
 use anyhow::{Context, Result, bail};
-use etcd_facts::Object;
 use etcd_monitoring::alerts;
 use etcd_variables::ROLES;
 use quorum_etcd::MODULES;
@@ -77,10 +76,10 @@ fn generated() -> Result<BTreeMap<PathBuf, String>> {
     files.insert("collection/meta/runtime.yml".into(), runtime(MODULES));
     for role in ROLES {
         // Ansible would reject a number with a unit.
-        let options = role
-            .variables
-            .iter()
-            .map(|one| Opt { kind: one.unit.map_or(one.option.kind, |_| Kind::Raw), ..one.option });
+        let options = role.variables.iter().map(|variable| {
+            let option = variables::option(variable);
+            if variable.unit.is_some() { Opt { kind: Kind::Raw, ..option } } else { option }
+        });
         let options: Vec<Opt> = options.collect();
         let options: Vec<&Opt> = options.iter().collect();
         let directory = PathBuf::from("roles").join(role.name);
@@ -93,7 +92,7 @@ fn generated() -> Result<BTreeMap<PathBuf, String>> {
         }
     }
     files.insert("roles/etcd_common/vars/main/variables.yml".into(), variables::file()?);
-    let rules = alerts::rules(alerts::Scope::All, &alerts::Settings::new(&Object::new(), BTreeMap::new()));
+    let rules = alerts::rules(alerts::Scope::All, &alerts::Settings::new(etcd_variables::default_of, BTreeMap::new()));
     files.insert("collection/extensions/prometheus/etcd.yml".into(), format!("{RULES_HEADER}{rules}"));
     files.insert("collection/extensions/grafana/etcd.json".into(), alerts::DASHBOARD.to_owned());
     files.extend(reference::files()?);

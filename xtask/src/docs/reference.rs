@@ -47,7 +47,7 @@ fn sections<'a>(sections: impl Iterator<Item = (&'a str, String)>) -> String {
 
 fn variables(role: &Role) -> String {
     let rows = role.variables.iter().map(|variable| {
-        let option = &variable.option;
+        let option = &super::variables::option(variable);
         let unit = variable.unit.or((variable.values == etcd_variables::Values::Window).then_some(Unit::Days));
         let kind = unit.map_or(option.kind.name(), Unit::kind);
         [

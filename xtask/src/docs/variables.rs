@@ -1,9 +1,9 @@
 //! The generated variables of role `etcd_common`: which variables `etcd_inventory` reads, and their parsed values for the tasks.
 
 use crate::{files, root};
-use ansible_protocol::{Kind, Opt};
+use ansible_protocol::{Default, Kind, Opt};
 use anyhow::Result;
-use etcd_variables::{Read, Variable, read_as};
+use etcd_variables::{DefaultValue, Read, Variable, VariableType, read_as};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -17,6 +17,30 @@ const PASSWORD_FILE: &str = "_etcd_inventory.hosts[inventory_hostname].root_pass
 
 const PLAIN: &[Read] = &[Read::Role, Read::Host, Read::Play];
 
+/// The variable as an option of a role, in Ansible's terms.
+pub(super) fn option(variable: &Variable) -> Opt {
+    let default = variable.default.map(|default| match default {
+        DefaultValue::Str(text) => Default::Str(text),
+        DefaultValue::Int(number) => Default::Int(number),
+        DefaultValue::Bool(yes) => Default::Bool(yes),
+        DefaultValue::Strs(texts) => Default::Strs(texts),
+        DefaultValue::EmptyDict => Default::EmptyDict,
+    });
+    Opt { default, ..Opt::new(variable.name, kind(variable.kind), variable.doc).choices(variable.choices) }
+}
+
+fn kind(of_variable: VariableType) -> Kind {
+    match of_variable {
+        VariableType::Str => Kind::Str,
+        VariableType::Int => Kind::Int,
+        VariableType::Bool => Kind::Bool,
+        VariableType::Path => Kind::Path,
+        VariableType::Dict => Kind::Dict,
+        VariableType::List(item) => Kind::List(Box::leak(Box::new(kind(*item)))),
+        VariableType::Raw => Kind::Raw,
+    }
+}
+
 /// The content of `roles/etcd_common/vars/main/variables.yml`.
 pub(super) fn file() -> Result<String> {
     let mut text = String::from(
@@ -29,7 +53,7 @@ pub(super) fn file() -> Result<String> {
         ("_etcd_play", "", PLAIN),
     ] {
         let _ = writeln!(text, "{list}: >-{NOQA}{more}");
-        let names: Vec<&str> = read_as(read).iter().map(|variable| variable.option.name).collect();
+        let names: Vec<&str> = read_as(read).iter().map(|variable| variable.name).collect();
         for line in names.chunks(5) {
             let _ = writeln!(text, "  {}", line.join(" "));
         }
@@ -43,8 +67,8 @@ pub(super) fn file() -> Result<String> {
     }
     text.push_str("\n# Tasks use these instead of the variables. etcd_inventory returns the values that are not in their plain form, but no secrets.\n");
     let (words, all) = (words_of_roles()?, read_as(PLAIN).into_iter().chain(read_as(&[Read::Secret])));
-    for variable in all.filter(|variable| words.contains(&parsed_name(variable.option.name))) {
-        let _ = writeln!(text, "{}: >-{NOQA}\n  {{{{ {} }}}}", parsed_name(variable.option.name), expression(variable));
+    for variable in all.filter(|variable| words.contains(&parsed_name(variable.name))) {
+        let _ = writeln!(text, "{}: >-{NOQA}\n  {{{{ {} }}}}", parsed_name(variable.name), expression(variable));
     }
     Ok(text)
 }
@@ -87,12 +111,12 @@ fn parsed_name(name: &str) -> String {
 }
 
 fn expression(variable: &Variable) -> String {
-    let name = variable.option.name;
+    let name = variable.name;
     let default = Some(variable.default_value()).filter(|value| !value.is_null()).unwrap_or_else(|| Value::from(""));
     // As ansible-lint wants lists.
     let default = default.to_string().replace("\",\"", "\", \"");
-    match (variable.read, variable.option.kind) {
-        (Read::Secret, Kind::List(_)) => {
+    match (variable.read, variable.kind) {
+        (Read::Secret, VariableType::List(_)) => {
             format!("({name} | from_yaml if {name} | default([]) is string else {name} | default([])) or []")
         }
         (Read::Secret, _) if name == ROOT_PASSWORD => {
@@ -115,7 +139,7 @@ mod tests {
     /// A raw value may be null, or have a unit.
     #[test]
     fn tasks_use_only_parsed_values() {
-        let names: Vec<&str> = read_as(&[PLAIN, &[Read::Secret]].concat()).iter().map(|one| one.option.name).collect();
+        let names: Vec<&str> = read_as(&[PLAIN, &[Read::Secret]].concat()).iter().map(|one| one.name).collect();
         let mut raw = Vec::new();
         for path in files(&root().join("roles"), "yml").unwrap() {
             if path.ends_with("variables.yml") || path.iter().any(|part| part == "meta" || part == "defaults") {

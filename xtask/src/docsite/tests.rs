@@ -32,7 +32,7 @@ fn unknown(text: &str) -> Vec<String> {
     known.extend(MODULES.iter().map(|entry| entry.spec.name.to_owned()));
     for role in &ROLES {
         known.insert(role.name.to_owned());
-        known.extend(role.variables.iter().map(|variable| variable.option.name.to_owned()));
+        known.extend(role.variables.iter().map(|variable| variable.name.to_owned()));
     }
     let playbooks = files(&root().join("collection/playbooks"), "yml").unwrap();
     known.extend(playbooks.iter().map(|path| path.file_stem().unwrap().to_string_lossy().into_owned()));

@@ -1,8 +1,8 @@
 //! The settings and the schedule of a job, from its variables and from what is installed. Pure.
 
 use crate::installed::Installed;
-use ansible_protocol::Kind;
 use etcd_facts::{DesiredJob, Job, Jobs, Object};
+use etcd_variables::VariableType;
 use etcd_variables::{Unit, Values, named, value_or_default, window};
 use serde_json::Value;
 
@@ -117,7 +117,7 @@ fn as_variable(name: &str, value: &Value) -> Value {
     if let Some(seconds) = value.as_u64().filter(|_| is_window(name)) {
         return window::written(seconds).into();
     }
-    let is_number = named(name).is_some_and(|variable| variable.option.kind == Kind::Int);
+    let is_number = named(name).is_some_and(|variable| variable.kind == VariableType::Int);
     match value.as_u64().or_else(|| value.as_str()?.parse().ok()).filter(|_| is_number) {
         Some(number) => (number / scale(name)).into(),
         None if value == "" => Value::Null,

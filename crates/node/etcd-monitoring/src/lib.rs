@@ -169,12 +169,11 @@ fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<
 #[cfg(test)]
 mod tests {
     use super::*;
-    use etcd_facts::Object;
     use serde_json::{Value, json};
 
     /// Writes the files of a cluster with these members to the directory, and returns its configuration.
     fn written(dir: &Path, name: &str, members: &[&str], more: &Value) -> Result<Value, Failure> {
-        let alerts = crate::alerts::Settings::new(&Object::new(), BTreeMap::new());
+        let alerts = crate::alerts::Settings::new(|_| "1".to_owned(), BTreeMap::new());
         let mut cluster = json!({ "members": members, "has_group": true, "tls": false, "interval": 15, "node_exporter_port": 9100, "alerts": alerts });
         cluster.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         let target =

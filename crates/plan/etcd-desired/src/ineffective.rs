@@ -63,7 +63,7 @@ pub(crate) fn unknown(names: &[String]) -> Vec<String> {
 
 pub(crate) fn meant(name: &str) -> Option<String> {
     let variables = ROLES.iter().flat_map(|role| role.variables);
-    let ours: Vec<&str> = variables.filter_map(|variable| variable.option.name.strip_prefix(PREFIX)).collect();
+    let ours: Vec<&str> = variables.filter_map(|variable| variable.name.strip_prefix(PREFIX)).collect();
     let stem = ENDINGS.iter().find_map(|ending| name.strip_suffix(ending)).unwrap_or(name);
     let synonym = SYNONYMS.iter().find(|(_, others)| others.contains(&name) || others.contains(&stem));
     let is_same = |known: &&str| {

@@ -91,7 +91,7 @@ pub(crate) fn is_set_by_play(variable: &Variable, seen: &Value, inventory: Optio
 
 fn declares(role: &str, name: &str) -> bool {
     let roles = ROLES.iter().filter(|known| known.name == role);
-    roles.flat_map(|role| role.variables).any(|variable| variable.option.name == name)
+    roles.flat_map(|role| role.variables).any(|variable| variable.name == name)
 }
 
 fn plain(variables: &Object, bases: &Bases) -> Object {

@@ -1,7 +1,7 @@
 //! The variables of role `etcd_adopt`.
 
+use crate::kind::VariableType;
 use crate::{Read, Role, Variable};
-use ansible_protocol::Kind;
 
 pub(crate) const ROLE: Role = Role {
     name: "etcd_adopt",
@@ -12,7 +12,7 @@ pub(crate) const ROLE: Role = Role {
     ],
     variables: &[Variable::new(
         "etcd_adopt_inventory",
-        Kind::Path,
+        VariableType::Path,
         &["The inventory to write on the controller. By default C(etcd-adopted.yml) in the current directory."],
     )
     .read(Read::No)],

@@ -1,10 +1,14 @@
 //! The variables of the roles. Each is declared here and nowhere else: `cargo xtask docs` writes the roles' defaults and argument
 //! specifications, the tables of the manual and the list of variables that module `etcd_inventory` reads.
+//!
+//! It is also responsible for their notations, the tags, and which runs read which variable. It must not connect to anything.
 
 mod adopt;
 mod backup;
 mod consumers;
 mod etcd;
+/// The types of variables, and their defaults.
+mod kind;
 mod maintain;
 mod monitor;
 /// Parsing values into their types.
@@ -23,8 +27,8 @@ mod value;
 /// Windows of time.
 pub mod window;
 
-use ansible_protocol::{Default, Kind, Opt};
 use etcd_facts::Object;
+pub use kind::{DefaultValue, VariableType};
 use serde_json::Value;
 pub use unit::Unit;
 pub use value::{flag, full_path, plain, text, words};
@@ -60,8 +64,16 @@ pub const ROLES: [Role; 11] = [
 /// A variable.
 #[derive(Clone, Copy, Debug)]
 pub struct Variable {
-    /// Its name, type, default, choices and documentation.
-    pub option: Opt,
+    /// Its name.
+    pub name: &'static str,
+    /// Its type.
+    pub kind: VariableType,
+    /// Paragraphs of documentation, in Ansible's markup.
+    pub doc: &'static [&'static str],
+    /// Its value if it is not set.
+    pub default: Option<DefaultValue>,
+    /// The allowed values; all if empty.
+    pub choices: &'static [&'static str],
     /// What the type does not say of its values.
     pub values: Values,
     /// The unit of a number that may also be written with one.
@@ -102,24 +114,24 @@ pub enum Read {
     Role,
     /// From the inventory.
     Host,
-    /// The same. Only the inventory's value has an effect, so the play may not have another one.
+    /// From the inventory. Only that value has an effect, so the play may not have another one.
     Play,
     /// As a secret.
     Secret,
 }
 
 impl Variable {
-    const fn new(name: &'static str, kind: Kind, doc: &'static [&'static str]) -> Self {
-        Self { option: Opt::new(name, kind, doc), values: Values::All, unit: None, read: Read::Role }
+    const fn new(name: &'static str, kind: VariableType, doc: &'static [&'static str]) -> Self {
+        Self { name, kind, doc, default: None, choices: &[], values: Values::All, unit: None, read: Read::Role }
     }
 
-    const fn default(mut self, default: Default) -> Self {
-        self.option = self.option.default(default);
+    const fn default(mut self, default: DefaultValue) -> Self {
+        self.default = Some(default);
         self
     }
 
     const fn choices(mut self, choices: &'static [&'static str]) -> Self {
-        self.option = self.option.choices(choices);
+        self.choices = choices;
         self
     }
 
@@ -136,7 +148,7 @@ impl Variable {
     /// The value that it has when it is not set. Null if it has no default.
     #[must_use]
     pub fn default_value(&self) -> Value {
-        self.option.default.map(Default::to_value).unwrap_or_default()
+        self.default.map(Value::from).unwrap_or_default()
     }
 
     const fn read(mut self, read: Read) -> Self {
@@ -151,16 +163,16 @@ pub fn read_as(read: &[Read]) -> Vec<&'static Variable> {
     let mut found: Vec<&Variable> =
         ROLES.iter().flat_map(|role| role.variables).filter(|variable| read.contains(&variable.read)).collect();
     // Several roles may declare a variable.
-    found.retain(|variable| named(variable.option.name).is_some_and(|first| first.read == variable.read));
-    found.sort_by_key(|variable| variable.option.name);
-    found.dedup_by_key(|variable| variable.option.name);
+    found.retain(|variable| named(variable.name).is_some_and(|first| first.read == variable.read));
+    found.sort_by_key(|variable| variable.name);
+    found.dedup_by_key(|variable| variable.name);
     found
 }
 
 /// The variable with this name.
 #[must_use]
 pub fn named(name: &str) -> Option<&'static Variable> {
-    ROLES.iter().flat_map(|role| role.variables).find(|variable| variable.option.name == name)
+    ROLES.iter().flat_map(|role| role.variables).find(|variable| variable.name == name)
 }
 
 /// The default of a variable as text; empty if it has none.
@@ -211,10 +223,19 @@ mod tests {
         let mut known = BTreeMap::new();
         for role in ROLES {
             for variable in role.variables {
-                let option = variable.option;
-                let other = known.insert(option.name, option);
-                assert!(other.is_none_or(|other| other.kind == option.kind), "{}", option.name);
+                let other = known.insert(variable.name, variable.kind);
+                assert!(other.is_none_or(|other| other == variable.kind), "{}", variable.name);
             }
         }
+    }
+
+    #[test]
+    fn alerts_link_to_the_site_that_galaxy_yml_names() {
+        let galaxy = etcd_config::file::parse(include_str!("../../../../galaxy.yml")).unwrap();
+        let site = galaxy["documentation"].as_str().unwrap().trim_end_matches('/');
+        assert_eq!(
+            default_of("etcd_monitor_runbook_url"),
+            format!("{site}/collections/quorum/etcd/docsite/alerts.html")
+        );
     }
 }

@@ -1,22 +1,22 @@
 //! The variables of role `etcd_monitor`.
 
+use crate::kind::{DefaultValue, VariableType};
 use crate::{Read, Role, Unit, Values, Variable};
-use ansible_protocol::{Default, Kind};
 
 pub(crate) const ROLE: Role = Role {
     name: "etcd_monitor",
     summary: "Sets up the monitoring of etcd clusters with Prometheus or VictoriaMetrics",
     description: &[include_str!("../docs/description.txt")],
     variables: &[
-        Variable::new("etcd_monitoring", Kind::Bool, &["With V(true), role C(etcd) sets up monitoring too. V(false) removes the timer, the scrape jobs and the rules. By default, what is installed stays."]).read(Read::Play),
-        Variable::new("etcd_monitor_alerts", Kind::Dict, &["Changes to alerts, by their names. Each is a mapping with any of C(threshold), C(for), C(severity) and C(enabled)."]).default(Default::EmptyDict).read(Read::Play),
-        Variable::new("etcd_monitor_interval", Kind::Int, &["Seconds between scrapes, and between evaluations of the rules. Keep it below two minutes."]).default(Default::Int(15)).values(Values::AtLeast(1)).unit(Unit::Seconds).read(Read::Play),
-        Variable::new("etcd_monitor_hash_interval", Kind::Int, &["Seconds between comparisons of the members' hashes, for which each reads all its keys, and between checks for empty passwords. V(0) turns both off.", "Above 4 MiB, the leader's host compares a snapshot of each member instead, so that no write waits."]).default(Default::Int(3600)).values(Values::AtLeast(0)).unit(Unit::Seconds).read(Read::Play),
-        Variable::new("etcd_monitor_runbook_url", Kind::Str, &["The page that alerts link to. Each adds its name in lower case as the fragment."]).default(Default::Str("https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html")).read(Read::Play),
-        Variable::new("etcd_node_exporter_port", Kind::Int, &["The port of node_exporter on the members. V(0) if a job of your own scrapes it."]).default(Default::Int(9100)).values(Values::AtLeast(0)).read(Read::Play),
-        Variable::new("etcd_monitor_dir", Kind::Path, &[include_str!("../docs/etcd_monitor_dir.txt")]),
-        Variable::new("etcd_monitor_cert_file", Kind::Path, &["A client certificate on the monitoring hosts, instead of one that runs issue. C(etcd_cert_method=files) needs it."]).read(Read::Play),
-        Variable::new("etcd_monitor_key_file", Kind::Path, &["Its key."]).read(Read::Play),
-        Variable::new("etcd_monitor_ca_file", Kind::Path, &["The CA of the members, on the monitoring hosts."]).read(Read::Play),
+        Variable::new("etcd_monitoring", VariableType::Bool, &["With V(true), role C(etcd) sets up monitoring too. V(false) removes the timer, the scrape jobs and the rules. By default, what is installed stays."]).read(Read::Play),
+        Variable::new("etcd_monitor_alerts", VariableType::Dict, &["Changes to alerts, by their names. Each is a mapping with any of C(threshold), C(for), C(severity) and C(enabled)."]).default(DefaultValue::EmptyDict).read(Read::Play),
+        Variable::new("etcd_monitor_interval", VariableType::Int, &["Seconds between scrapes, and between evaluations of the rules. Keep it below two minutes."]).default(DefaultValue::Int(15)).values(Values::AtLeast(1)).unit(Unit::Seconds).read(Read::Play),
+        Variable::new("etcd_monitor_hash_interval", VariableType::Int, &["Seconds between comparisons of the members' hashes, for which each reads all its keys, and between checks for empty passwords. V(0) turns both off.", "Above 4 MiB, the leader's host compares a snapshot of each member instead, so that no write waits."]).default(DefaultValue::Int(3600)).values(Values::AtLeast(0)).unit(Unit::Seconds).read(Read::Play),
+        Variable::new("etcd_monitor_runbook_url", VariableType::Str, &["The page that alerts link to. Each adds its name in lower case as the fragment."]).default(DefaultValue::Str("https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html")).read(Read::Play),
+        Variable::new("etcd_node_exporter_port", VariableType::Int, &["The port of node_exporter on the members. V(0) if a job of your own scrapes it."]).default(DefaultValue::Int(9100)).values(Values::AtLeast(0)).read(Read::Play),
+        Variable::new("etcd_monitor_dir", VariableType::Path, &[include_str!("../docs/etcd_monitor_dir.txt")]),
+        Variable::new("etcd_monitor_cert_file", VariableType::Path, &["A client certificate on the monitoring hosts, instead of one that runs issue. C(etcd_cert_method=files) needs it."]).read(Read::Play),
+        Variable::new("etcd_monitor_key_file", VariableType::Path, &["Its key."]).read(Read::Play),
+        Variable::new("etcd_monitor_ca_file", VariableType::Path, &["The CA of the members, on the monitoring hosts."]).read(Read::Play),
     ],
 };

@@ -1,9 +1,9 @@
 //! Parses the value of a variable into its type, from the notations that people use in YAML, in INI and with `-e`.
 
+use crate::kind::VariableType;
 use crate::unit::whole;
 use crate::value::{full_path, plain, words};
 use crate::{Values, Variable, named, window};
-use ansible_protocol::Kind;
 use etcd_errors::nearest;
 use etcd_facts::{Object, boolean};
 use itertools::Itertools;
@@ -19,10 +19,10 @@ impl Variable {
         if value.is_null() || value.as_str().is_some_and(|text| text.trim().is_empty()) {
             return Ok(Value::Null);
         }
-        match (self.values, self.option.kind) {
-            (_, Kind::List(element)) => list(*element, value).ok_or_else(|| "is not a list".to_owned()),
+        match (self.values, self.kind) {
+            (_, VariableType::List(element)) => list(*element, value).ok_or_else(|| "is not a list".to_owned()),
             (Values::Reader, _) => Ok(value.clone()),
-            (_, Kind::Dict) => mapping(value),
+            (_, VariableType::Dict) => mapping(value),
             _ => self.scalar(value).map_err(|wanted| format!("is {value}, but must be {wanted}")),
         }
     }
@@ -42,13 +42,13 @@ impl Variable {
             _ => plain(value).unwrap_or_else(|| value.to_string()),
         };
         let word = uncommented(&given);
-        match (self.values, self.option.kind) {
+        match (self.values, self.kind) {
             (Values::Port, _) => {
                 let port = self.number(word).filter(|number| (1..=65535).contains(number));
                 port.map(Value::from).ok_or_else(|| "a port from 1 to 65535".to_owned())
             }
             (Values::AtLeast(least), _) => self.at_least(word, least),
-            (_, Kind::Int) => self.at_least(word, 0),
+            (_, VariableType::Int) => self.at_least(word, 0),
             (Values::Words(all), _) => match words(word).find(|word| !all.contains(word)) {
                 Some(wrong) => Err(one_of(wrong, all)),
                 None => Ok(word.into()),
@@ -58,10 +58,12 @@ impl Variable {
             }
             (Values::Window, _) => Ok(window::written(window::seconds(word).ok_or(window::DESCRIBED)?).into()),
             (Values::Schedule, _) if word != "0" && boolean(&word.into()) == Some(false) => Ok(false.into()),
-            (_, Kind::Bool) => boolean(&word.into()).map(Value::from).ok_or_else(|| "true or false".to_owned()),
-            (_, Kind::Path) => full_path(&given).map(|_| given.into()).ok_or_else(|| "an absolute path".to_owned()),
-            _ if self.option.choices.contains(&word) => Ok(word.into()),
-            _ if !self.option.choices.is_empty() => Err(one_of(word, self.option.choices)),
+            (_, VariableType::Bool) => boolean(&word.into()).map(Value::from).ok_or_else(|| "true or false".to_owned()),
+            (_, VariableType::Path) => {
+                full_path(&given).map(|_| given.into()).ok_or_else(|| "an absolute path".to_owned())
+            }
+            _ if self.choices.contains(&word) => Ok(word.into()),
+            _ if !self.choices.is_empty() => Err(one_of(word, self.choices)),
             // YAML reads `no` and `off` as false.
             _ if *value == false => Ok(Value::Null),
             _ => plain(value).map(Value::from).ok_or_else(|| "a string".to_owned()),
@@ -95,12 +97,12 @@ fn structure(text: &str) -> Option<Value> {
     etcd_config::file::parse(&format!("value: {text}")).ok()?.shift_remove("value")
 }
 
-fn list(element: Kind, value: &Value) -> Option<Value> {
+fn list(element: VariableType, value: &Value) -> Option<Value> {
     match value {
         Value::Array(_) => Some(value.clone()),
         Value::String(text) => match structure(text) {
             Some(parsed) => Some(parsed).filter(Value::is_array),
-            None if element == Kind::Dict => None,
+            None if element == VariableType::Dict => None,
             None => Some(words(uncommented(text)).collect()),
         },
         _ => None,
@@ -211,7 +213,7 @@ mod tests {
     #[test]
     fn every_variable_accepts_its_default_no_value_and_its_unit() {
         for variable in ROLES.iter().flat_map(|role| role.variables) {
-            let (name, default) = (variable.option.name, variable.default_value());
+            let (name, default) = (variable.name, variable.default_value());
             assert_eq!((variable.parse(&json!(null)), variable.parse(&json!(""))), (Ok(json!(null)), Ok(json!(null))));
             assert!(default == "" || variable.parse(&default) == Ok(default), "{name}");
             let suffix = variable.unit.map(|unit| match unit {

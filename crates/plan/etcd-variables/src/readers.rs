@@ -172,7 +172,7 @@ pub fn of(name: &str) -> &'static [Reader] {
 
 /// The variables that say what one run is to do. Those of several roles are repeated.
 pub fn requests() -> impl Iterator<Item = &'static str> {
-    let names = ROLES.iter().flat_map(|role| role.variables).map(|variable| variable.option.name);
+    let names = ROLES.iter().flat_map(|role| role.variables).map(|variable| variable.name);
     names.filter(|name| find(REQUESTS, name).is_some())
 }
 
@@ -185,7 +185,7 @@ mod tests {
         for (patterns, readers) in REQUESTS.iter().chain(SETTINGS) {
             for pattern in *patterns {
                 let mut variables = ROLES.iter().flat_map(|role| role.variables);
-                assert!(variables.any(|variable| matches(pattern, variable.option.name)), "{pattern}");
+                assert!(variables.any(|variable| matches(pattern, variable.name)), "{pattern}");
             }
             for reader in *readers {
                 if let Runs::Tagged(tag) = reader.runs {
@@ -204,7 +204,7 @@ mod tests {
             let words = tasks.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
             let used = words.filter_map(|word| Some(format!("etcd_{}", word.strip_prefix("_etcd_parsed_")?)));
 
-            for name in used.chain(role.variables.iter().map(|variable| variable.option.name.to_owned())) {
+            for name in used.chain(role.variables.iter().map(|variable| variable.name.to_owned())) {
                 assert!(of(&name).iter().any(|reader| reader.role == role.name), "{} reads {name}", role.name);
             }
         }

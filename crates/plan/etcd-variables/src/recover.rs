@@ -1,15 +1,15 @@
 //! The variables of role `etcd_recover`.
 
+use crate::kind::{DefaultValue, VariableType};
 use crate::{Role, Variable};
-use ansible_protocol::{Default, Kind};
 
 pub(crate) const ROLE: Role = Role {
     name: "etcd_recover",
     summary: "Finds and repairs problems of etcd clusters",
     description: &["Inspects the hosts, reports what it found and what it will do, and does it. Without a problem, it changes nothing.", "Lost and damaged members are replaced with the data of the others. A cluster that has a quorum keeps it.", "The parameters of role C(etcd) apply too."],
     variables: &[
-        Variable::new("etcd_recover_from", Kind::Str, &[include_str!("../docs/etcd_recover_from.txt")]).default(Default::Str("")),
-        Variable::new("etcd_snapshot", Kind::Str, &["The snapshot to restore a cluster without quorum from, in the format of C(etcd-restore.yml), whose role restores it. Refused while there is a quorum, or enough members have their data."]).default(Default::Str("")),
+        Variable::new("etcd_recover_from", VariableType::Str, &[include_str!("../docs/etcd_recover_from.txt")]).default(DefaultValue::Str("")),
+        Variable::new("etcd_snapshot", VariableType::Str, &["The snapshot to restore a cluster without quorum from, in the format of C(etcd-restore.yml), whose role restores it. Refused while there is a quorum, or enough members have their data."]).default(DefaultValue::Str("")),
         crate::restore::WORKERS,
     ],
 };

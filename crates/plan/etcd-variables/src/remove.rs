@@ -1,7 +1,7 @@
 //! The variables of role `etcd_remove`.
 
+use crate::kind::{DefaultValue, VariableType};
 use crate::{Read, Role, Variable};
-use ansible_protocol::{Default, Kind};
 
 pub(crate) const ROLE: Role = Role {
     name: "etcd_remove",
@@ -14,42 +14,42 @@ pub(crate) const ROLE: Role = Role {
     variables: &[
         Variable::new(
             "etcd_safeguard",
-            Kind::Bool,
+            VariableType::Bool,
             &["Whether the host is protected. A run that would remove it ends before it changes anything on any host."],
         )
-        .default(Default::Bool(false))
+        .default(DefaultValue::Bool(false))
         .read(Read::Play),
         Variable::new(
             "etcd_rm_data",
-            Kind::Bool,
+            VariableType::Bool,
             &["Whether to delete the data, once its member is proved to have left the cluster."],
         )
-        .default(Default::Bool(true))
+        .default(DefaultValue::Bool(true))
         .read(Read::Play),
         Variable::new(
             "etcd_rm_pkg",
-            Kind::Bool,
+            VariableType::Bool,
             &["Whether to remove C(etcd_packages) too. That needs Python on the host."],
         )
-        .default(Default::Bool(false))
+        .default(DefaultValue::Bool(false))
         .read(Read::Play),
         Variable::new(
             "etcd_rm_snapshot",
-            Kind::Bool,
+            VariableType::Bool,
             &["Whether to take a snapshot before a whole cluster is removed."],
         )
-        .default(Default::Bool(true))
+        .default(DefaultValue::Bool(true))
         .read(Read::Play),
         Variable::new(
             "etcd_rm_snapshot_dir",
-            Kind::Path,
+            VariableType::Path,
             &["The directory for that snapshot, on the host of the member that takes it."],
         )
-        .default(Default::Str("/var/backups/etcd"))
+        .default(DefaultValue::Str("/var/backups/etcd"))
         .read(Read::Play),
         Variable::new(
             "etcd_rm_members",
-            Kind::List(&Kind::Str),
+            VariableType::List(&VariableType::Str),
             &[
                 "Members that are no longer in the inventory, by name, address or ID. They are removed from the cluster, and the hosts of the run are not changed.",
             ],

@@ -1,7 +1,7 @@
 //! The variables of role `etcd_status`.
 
+use crate::kind::{DefaultValue, VariableType};
 use crate::{Read, Role, Unit, Values, Variable};
-use ansible_protocol::{Default, Kind};
 
 pub(crate) const ROLE: Role = Role {
     name: "etcd_status",
@@ -13,54 +13,54 @@ pub(crate) const ROLE: Role = Role {
     variables: &[
         Variable::new(
             "etcd_status_format",
-            Kind::Str,
+            VariableType::Str,
             &["Whether to print the status for people (V(text)) or as data (V(json)). Programs read O(etcd_status_json) instead."],
         )
-        .default(Default::Str("text"))
+        .default(DefaultValue::Str("text"))
         .choices(&["text", "json"])
         .read(Read::Host),
         Variable::new(
             "etcd_status_html",
-            Kind::Path,
+            VariableType::Path,
             &["A file on the controller for the status as a web page, which needs no other file. By default, none is written."],
         )
         .read(Read::Host),
         Variable::new(
             "etcd_status_json",
-            Kind::Path,
+            VariableType::Path,
             &["A file on the controller for the results as JSON, for programs: C(status), C(perf) and C(usage), each by cluster. By default, none is written."],
         )
         .read(Read::Host),
         Variable::new(
             "etcd_status_strict",
-            Kind::Bool,
+            VariableType::Bool,
             &["Whether the run fails if anything is critical, for cron and CI."],
         )
-        .default(Default::Bool(false))
+        .default(DefaultValue::Bool(false))
         .read(Read::Host),
-        Variable::new("etcd_diagnose_dir", Kind::Path, &["With the tag C(etcd_diagnose), the directory on the controller for the files. By default C(files/diagnoses) beside the inventory file, or C(DIRECTORY.files/diagnoses) beside an inventory directory."]).read(Read::Host),
-        Variable::new("etcd_perf", Kind::Str, &["With the tag C(etcd_perf), whether to only read what the members have measured themselves (V(passive)), or also to write to healthy clusters (V(active))."])
-            .default(Default::Str("passive"))
+        Variable::new("etcd_diagnose_dir", VariableType::Path, &["With the tag C(etcd_diagnose), the directory on the controller for the files. By default C(files/diagnoses) beside the inventory file, or C(DIRECTORY.files/diagnoses) beside an inventory directory."]).read(Read::Host),
+        Variable::new("etcd_perf", VariableType::Str, &["With the tag C(etcd_perf), whether to only read what the members have measured themselves (V(passive)), or also to write to healthy clusters (V(active))."])
+            .default(DefaultValue::Str("passive"))
             .choices(&["passive", "active"])
             .read(Read::Host),
-        Variable::new("etcd_perf_load", Kind::Str, &["How much O(etcd_perf=active) writes, as in C(etcdctl check perf): V(s), 150 values of 1 KiB per second; V(m), 1000; V(l), 8000; V(xl), 15000."])
-            .default(Default::Str("s"))
+        Variable::new("etcd_perf_load", VariableType::Str, &["How much O(etcd_perf=active) writes, as in C(etcdctl check perf): V(s), 150 values of 1 KiB per second; V(m), 1000; V(l), 8000; V(xl), 15000."])
+            .default(DefaultValue::Str("s"))
             .choices(&["s", "m", "l", "xl"])
             .read(Read::Host),
-        Variable::new("etcd_perf_seconds", Kind::Int, &["How long it writes, at most 60 seconds."]).default(Default::Int(10)).values(Values::AtLeast(1)).read(Read::Host).unit(Unit::Seconds),
+        Variable::new("etcd_perf_seconds", VariableType::Int, &["How long it writes, at most 60 seconds."]).default(DefaultValue::Int(10)).values(Values::AtLeast(1)).read(Read::Host).unit(Unit::Seconds),
         Variable::new(
             "etcd_usage_since",
-            Kind::Str,
+            VariableType::Str,
             &["With the tag C(etcd_usage), an earlier snapshot to show the growth since, named like C(etcd_snapshot)."],
         ),
-        Variable::new("etcd_usage_top", Kind::Int, &["With the tag C(etcd_usage), how many rows each table has."])
-            .default(Default::Int(10))
+        Variable::new("etcd_usage_top", VariableType::Int, &["With the tag C(etcd_usage), how many rows each table has."])
+            .default(DefaultValue::Int(10))
             .values(Values::AtLeast(1)),
         Variable::new(
             "etcd_usage_dir",
-            Kind::Path,
+            VariableType::Path,
             &["With the tag C(etcd_usage), the directory on a member's host for a temporary snapshot."],
         )
-        .default(Default::Str("/var/tmp")),
+        .default(DefaultValue::Str("/var/tmp")),
     ],
 };

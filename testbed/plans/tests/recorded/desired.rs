@@ -15,8 +15,7 @@ fn the_scenario_knows_each_variable() {
         ["walked", "walked_members", "refused"].into_iter().flat_map(|list| lists[list].as_object().unwrap().keys());
     let others = lists["of_a_run"].as_array().unwrap().iter().filter_map(Value::as_str);
     let known: BTreeSet<&str> = walked.map(String::as_str).chain(others).collect();
-    let all =
-        etcd_variables::ROLES.iter().flat_map(|role| role.variables).map(|variable| variable.option.name).collect();
+    let all = etcd_variables::ROLES.iter().flat_map(|role| role.variables).map(|variable| variable.name).collect();
     assert_eq!(&known ^ &all, BTreeSet::new());
 }
 

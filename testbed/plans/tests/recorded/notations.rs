@@ -32,7 +32,7 @@ fn every_variable_without_a_value_has_its_default() {
     let run = Run::on("fresh");
     let expected = derived(&run);
     for variable in read_as(&[Read::Role, Read::Host, Read::Play, Read::Secret]) {
-        let name = variable.option.name;
+        let name = variable.name;
         if run.hosts[FIRST].get(name).is_none() {
             assert_eq!(derived(&run.set(json!({ name: null }))), expected, "{name}");
         }

@@ -2,8 +2,6 @@
 
 use super::overrides::Override;
 use super::table::{Alert, alerts};
-use etcd_facts::Object;
-use etcd_variables::text_or_default;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -22,13 +20,13 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// From the variables of a host.
+    /// `value_of` returns the value of a variable, or its default.
     #[must_use]
-    pub fn new(variables: &Object, overrides: BTreeMap<String, Override>) -> Self {
+    pub fn new(value_of: impl Fn(&str) -> String, overrides: BTreeMap<String, Override>) -> Self {
         Self {
             overrides,
-            variables: VARIABLES.map(|name| (name.to_owned(), text_or_default(variables, name))).into(),
-            runbook_url: text_or_default(variables, "etcd_monitor_runbook_url"),
+            variables: VARIABLES.map(|name| (name.to_owned(), value_of(name))).into(),
+            runbook_url: value_of("etcd_monitor_runbook_url"),
         }
     }
 }
@@ -137,7 +135,8 @@ mod tests {
     use serde_json::json;
 
     fn rendered(has_group: bool, variables: &Value, changes: &Value) -> BTreeMap<String, Value> {
-        let settings = Settings::new(variables.as_object().unwrap(), overrides(changes.as_object().unwrap()).unwrap());
+        let value_of = |name: &str| variables[name].as_str().unwrap_or("1").to_owned();
+        let settings = Settings::new(value_of, overrides(changes.as_object().unwrap()).unwrap());
         let text = rules(Scope::Cluster { name: "main", has_group, interval: 15 }, &settings);
         assert!(!text.contains('@'), "{text}");
         let file = etcd_config::file::parse(&text).unwrap();
@@ -150,7 +149,7 @@ mod tests {
         let changes = json!({ "EtcdBackupOld": { "threshold": 2.5, "for": "5m", "severity": "page" }, "EtcdAlarm": { "enabled": false } });
         let rules = rendered(
             true,
-            &json!({ "etcd_defrag_percent": 30, "etcd_monitor_runbook_url": "https://wiki/etcd" }),
+            &json!({ "etcd_defrag_percent": "30", "etcd_monitor_runbook_url": "https://wiki/etcd" }),
             &changes,
         );
         let old = &rules["EtcdBackupOld"];
