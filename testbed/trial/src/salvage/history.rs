@@ -47,7 +47,8 @@ struct History {
 #[derive(Clone, Debug)]
 struct Saved {
     path: PathBuf,
-    token: String,
+    /// The token whose member ID it has. `None` if it was taken from a server that ran another cluster's database with its log.
+    token: Option<String>,
     ledger: Ledger,
 }
 
@@ -131,7 +132,7 @@ impl History {
         for (_, content) in self.image.0.iter().filter(|(path, _)| path.extension().is_none_or(|end| end != "broken")) {
             traces.extend(ledger::values_in(content.used()));
         }
-        for saved in self.backups.iter().filter(|saved| saved.token == self.token) {
+        for saved in self.backups.iter().filter(|saved| saved.token.as_ref() == Some(&self.token)) {
             traces.extend(ledger::values_in(&std::fs::read(&saved.path)?));
         }
         Ok(traces)

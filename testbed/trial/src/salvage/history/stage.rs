@@ -153,7 +153,12 @@ impl Stage {
         while let Some(part) = stream.message().await? {
             file.write_all(part.blob())?;
         }
-        history.backups.push(Saved { path, token: history.token.clone(), ledger: history.ledger.clone() });
+
+        let member_id = client.status().await?.header().context("no header")?.member_id();
+        let members =
+            etcd_database::read_members(&std::fs::File::open(&path)?).map_err(|damage| anyhow::anyhow!("{damage}"))?;
+        let token = members.iter().any(|member| member.id == member_id).then(|| history.token.clone());
+        history.backups.push(Saved { path, token, ledger: history.ledger.clone() });
         Ok(())
     }
 }
