@@ -3,7 +3,7 @@
 use etcd_cluster::membership::Roster;
 use etcd_errors::Refusal;
 use etcd_facts::Context;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// A member, and the host that removes it.
 #[derive(Debug, Serialize)]
@@ -11,15 +11,10 @@ pub(crate) struct Leaving {
     pub(crate) cluster: String,
     pub(crate) cluster_id: String,
     /// The host that removes the member from the cluster.
-    #[serde(flatten, serialize_with = "with_former_name")]
     pub(crate) delegate: String,
     pub(crate) id: String,
     pub(crate) label: String,
     pub(crate) forced: bool,
-}
-
-fn with_former_name<S: Serializer>(delegate: &str, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.collect_map([("delegate", delegate), ("speaker", delegate)])
 }
 
 /// The members to remove in this run. In check mode only the first one: it is not really removed, so the next removal

@@ -115,14 +115,12 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Restart(restart) => {
             let waves = waves::order(&restart.clusters, &restart.restarts);
             findings.warnings.extend(waves::interruptions(&restart.clusters, &waves));
-            let count = waves.values().max().map_or(0, |last| last + 1);
             let steps = waves::steps(&restart.clusters, &restart.restarts, &waves);
             Outcome::new(false)
                 .with("steps", steps.tasks_with_table(context.check_mode))
                 .with("table", steps.table())
                 .with("summary", steps.summary(|_| !context.check_mode))
                 .with("waves", waves)
-                .with("wave_count", count)
         }
         Params::Remove(request) => removal::run(&request, context, &mut findings)?,
         Params::LastSnapshot(request) => removal::last_snapshot::run(&request, context, &mut findings)?,

@@ -4,8 +4,6 @@
 mod outage;
 /// Patches and reboots hosts.
 mod reboot;
-/// Results of earlier releases.
-mod released;
 
 use crate::answers::Answers;
 use crate::live::Listing;
@@ -119,8 +117,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
         .with("steps", tasks)
         .with("table", steps.table())
         .with("turns", turns)
-        .with("unmanaged", crate::hosts::unmanaged(&request.observed))
-        .with_fields(released::flags(&steps, request)))
+        .with("unmanaged", crate::hosts::unmanaged(&request.observed)))
 }
 
 /// Plans the maintenance of all clusters.

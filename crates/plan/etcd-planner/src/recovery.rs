@@ -18,8 +18,6 @@ mod moved;
 mod need;
 /// Static pods, and the control plane beside them.
 mod pods;
-/// Results of earlier releases.
-mod released;
 /// The remaining data of a cluster.
 mod remains;
 /// Members that are recreated.
@@ -48,7 +46,6 @@ use etcd_errors::{Command, Failure, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Context, Outcome};
 pub(crate) use request::Request;
 use serde::Serialize;
-use serde_json::json;
 use std::collections::BTreeMap;
 use tasks::{Action, DataOwner, Recovery};
 
@@ -79,13 +76,14 @@ pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -
     let repairs = steps.summary(|_| recovery.compare.is_empty());
     recovery.done = asked.recovery.iter().flat_map(|last| last.done.clone()).chain(repairs).collect();
     if context.check_mode {
-        let joining = steps.iter().filter(|(action, _)| action.joins());
-        let joining: Vec<String> = joining.map(|(_, host)| host.to_owned()).collect();
+        let joining = steps.hosts_with(Action::joins);
         steps.retain(|action| !action.joins() && action != Action::Salvage);
         steps.add_all(Action::PredictJoin, &joining);
     } else if !steps.is_empty() && recovery.passes == 0 {
         steps.add_all(Action::Pause, &asked.hosts);
     }
+    recovery.start = recovery.steps.hosts_with(|action| action == Action::Start);
+    recovery.join = recovery.steps.hosts_with(|action| action.joins() || action == Action::PredictJoin);
     let hosts = &asked.hosts;
     let planned = Planned {
         steps: recovery.tasks(context.check_mode),
@@ -95,7 +93,7 @@ pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -
         refusals: &recovery.left,
         recovery: &recovery,
     };
-    Ok(Outcome::new(false).with_fields(released::with_lists(json!(planned), &recovery.steps, hosts)))
+    Ok(Outcome::new(false).with_fields(planned))
 }
 
 /// The plan for one host.

@@ -9,8 +9,6 @@ mod ending;
 pub(crate) mod last_snapshot;
 /// Removal of some members.
 mod leaving;
-/// Results of earlier releases.
-mod released;
 /// What remains on the hosts.
 mod staying;
 /// The steps of the role.
@@ -189,7 +187,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     }
     let (steps, table) = (removal.steps.tasks_with_table(context.check_mode), removal.steps.table());
     let planned = Planned { steps, table, summary, cleanup: cleanup::options(context.check_mode), removal };
-    Ok(Outcome::new(false).with_fields(released::result(&planned, request)))
+    Ok(Outcome::new(false).with_fields(planned))
 }
 
 /// Plans the removal for every cluster of the run.

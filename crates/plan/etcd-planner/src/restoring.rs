@@ -21,8 +21,6 @@ mod note;
 mod proof;
 /// The check of all hosts before the first member stops.
 mod ready;
-/// Results of earlier releases.
-mod released;
 /// The request.
 mod request;
 /// The steps on each host.

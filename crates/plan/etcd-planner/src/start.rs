@@ -37,8 +37,6 @@ mod paths;
 mod peers;
 /// The plan of all clusters.
 mod plan;
-/// Results of earlier releases.
-mod released;
 /// The result of the module.
 mod result;
 /// The generated root password.

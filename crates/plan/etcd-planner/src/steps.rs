@@ -138,6 +138,11 @@ impl<A: Copy + Ord> StepList<A> {
         self.0.iter().map(|step| (step.action, step.host.as_str()))
     }
 
+    /// The hosts of the steps whose action matches, in the order in which they were planned.
+    pub(crate) fn hosts_with(&self, matches: impl Fn(A) -> bool) -> Vec<String> {
+        self.0.iter().filter(|step| matches(step.action)).map(|step| step.host.clone()).collect()
+    }
+
     pub(crate) fn has(&self, action: A, host: &str) -> bool {
         self.iter().any(|step| step == (action, host))
     }

@@ -9,8 +9,6 @@ mod interrupted;
 mod keys;
 /// The order of the members, and their steps.
 mod order;
-/// Results of earlier releases.
-mod released;
 /// The steps to the requested version, and their conditions.
 mod route;
 /// The etcdutl for members that lack it.
@@ -195,7 +193,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
         // In check mode, the next plan would be the same.
         again: !context.check_mode && request.pause_after == 0 && remains,
     };
-    Ok(Outcome::new(false).with_fields(released::result(&planned, &upgrade.steps, request)))
+    Ok(Outcome::new(false).with_fields(planned))
 }
 
 /// Plans the next step of all clusters.

@@ -142,11 +142,3 @@ fn a_cluster_whose_authority_has_expired_is_not_maintained() {
     arguments["clusters"]["etcd"]["members"][0]["authority"] = expired;
     crate::refused(crate::run(arguments), &[Code::CertificateExpired], &["./etcd.yml -e etcd_force=renew_ca,restart"]);
 }
-
-#[test]
-fn the_results_of_earlier_releases_follow_the_steps() {
-    let plan = cluster(0, "etcd_stop").force("in_use").plan();
-    assert_eq!(plan["hosts"]["10.0.0.1"], json!({ "saves": true, "stops": true, "starts": false }));
-    assert_eq!(plan["outage"], true);
-    assert_eq!(cluster(0, "etcd_start").plan()["outage"], false);
-}

@@ -13,16 +13,17 @@ use scene::{MEMBER, Member, Scene, host, leaving};
 use serde_json::{Value, json};
 
 fn pairs(list: &[(&str, &str)]) -> Vec<(String, String)> {
-    list.iter().map(|(id, speaker)| ((*id).to_owned(), (*speaker).to_owned())).collect()
+    list.iter().map(|(id, delegate)| ((*id).to_owned(), (*delegate).to_owned())).collect()
 }
 
 #[test]
 fn a_member_is_removed_through_a_remaining_one() {
     let removal = Scene::new(3, &[0]).removal();
     assert_eq!(leaving(&removal), pairs(&[("1", "10.0.0.2")]));
-    let going = json!({ "reachable": true, "gone": true, "ends": false, "restarts": true, "forced": true, "cleans": true, "deletes_data": true,
-                        "removes_packages": false, "member_id": "1", "cluster_id": "c1", "monitors": ["10.0.9.1"] });
+    let going = json!({ "reachable": true, "gone": true, "ends": false, "forced": true,
+                        "member_id": "1", "cluster_id": "c1", "monitors": ["10.0.9.1"] });
     assert_eq!(removal["hosts"], json!({ "10.0.0.1": going }));
+    assert!(["clean", "delete_data"].iter().all(|step| has_step(&removal, step, "10.0.0.1")));
     assert_eq!(removal["snapshots"], json!([]));
 }
 

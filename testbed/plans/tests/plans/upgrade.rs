@@ -32,10 +32,15 @@ fn the_leader_is_upgraded_last() {
     let plan = Scene::new(&["3.5.36"; 3], "3.6.17").plan();
     assert_eq!(steps(&plan), ["show", "install", "show", "snapshot", "upgrade", "upgrade", "upgrade", "plan_again"]);
     assert_eq!(plan["steps"][6]["hosts"], json!([HOSTS[0]]));
-    assert_eq!(plan["waves"], json!({ HOSTS[1]: 0, HOSTS[2]: 1, HOSTS[0]: 2 }));
-    assert_eq!((&plan["wave_count"], &plan["again"], &plan["acts"]), (&json!(3), &json!(false), &json!(true)));
-    assert_eq!((&plan["saves"], &plan["report"]), (&json!({ "etcd": HOSTS[0] }), &plan["table"]));
-    let host = json!({ "upgrades": true, "installs": true, "outage": false, "unguarded": false, "ends_downgrade": false, "from": "3.5.36", "to": "3.6.17",
+    assert_eq!(upgrade_waves(&plan), json!({ HOSTS[1]: 0, HOSTS[2]: 1, HOSTS[0]: 2 }));
+    assert_eq!(plan["again"], false);
+    assert_eq!(
+        [hosts_of(&plan, "snapshot"), hosts_of(&plan, "install")].map(|hosts| hosts.as_array().unwrap().len()),
+        [1, 3]
+    );
+    assert!(has_step(&plan, "snapshot", HOSTS[0]));
+    assert_eq!(plan["report"], plan["table"]);
+    let host = json!({ "unguarded": false, "ends_downgrade": false, "from": "3.5.36", "to": "3.6.17",
                        "checks_v2_store": true, "translated": [] });
     assert_eq!(plan["hosts"], json!({ HOSTS[0]: host, HOSTS[1]: host, HOSTS[2]: host }));
     let cluster = json!({ "versions": { "3.5.36": HOSTS }, "next": "3.6.17", "remaining": [], "waiting": [] });

@@ -132,7 +132,7 @@ fn former_members_create_a_new_cluster_only_by_force() {
     );
     let files = run.tags(&["etcd_conf"]).converge().accepted();
     says(&files["warnings"], &["which is missing"]);
-    assert_eq!(files["hosts"][FIRST]["has_place"], false);
+    assert!(files["hosts"][FIRST]["keeps"][0].as_str().is_some_and(|path| !path.starts_with("/etc/")), "{files}");
     let forced = run.force("bootstrap").converge().accepted();
     assert_eq!(forced["hosts"][FIRST]["initial_cluster_state"], "new");
     assert_ne!(forced["hosts"][FIRST]["token"], files["hosts"][FIRST]["token"]);

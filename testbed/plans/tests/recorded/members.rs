@@ -58,7 +58,7 @@ fn etcd_clean_replaces_only_whole_unprotected_clusters() {
     run.limit(&[FIRST])
         .converge()
         .refused(&[Code::PartialClean], &["192.0.2.12 and 192.0.2.13 is unreachable or left out by -l"]);
-    assert_eq!(run.converge().accepted()["cleans"], true);
+    assert!(has_step(&run.converge().accepted(), "clean", FIRST));
 }
 
 #[test]

@@ -127,7 +127,7 @@ fn a_removal_reports_the_remaining_members_and_only_real_changes() {
     let members = members.as_str().unwrap();
     assert!(members.contains("etcd-1") && members.contains("etcd-2") && !members.contains("etcd-3"), "{members}");
     assert!(next.as_str().unwrap().ends_with("./etcd.yml -l etcd -t etcd_conf"), "{next}");
-    assert_eq!([&plan["leaving"][0]["delegate"], &plan["leaving"][0]["speaker"]], [FIRST; 2]);
+    assert_eq!(plan["leaving"][0]["delegate"], FIRST);
     assert!(plan["summary"].to_string().contains("stop and disable"));
     let stopped = Run::on("member_down").edit(|_, facts| facts["unit"]["unit_file_state"] = json!("disabled"));
     let summary = stopped.limit(&[THIRD]).remove().accepted()["summary"].to_string();
@@ -171,18 +171,6 @@ fn only_hosts_that_are_cleaned_up_are_to_be_deleted_from_the_inventory() {
         let summary = run.remove().accepted()["summary"].to_string();
         assert!(summary.contains("leave cluster etcd") && !summary.contains("delete the hosts"), "{summary}");
     }
-}
-
-#[test]
-fn the_results_of_earlier_releases_follow_the_steps() {
-    let plan = Run::on("removed").set(json!({ "etcd_init": "existing" })).limit(&[THIRD]).converge().accepted();
-    let flags = ["acts", "safe_to_start", "prepares", "installs", "cleans"].map(|flag| &plan[flag]);
-    assert_eq!(flags, [true, true, false, false, false]);
-    assert_eq!([&plan["join_waves"], &plan["neighbours"]], [&json!([[THIRD]]), &plan["other_members"]]);
-    assert_eq!(
-        ["starts_late", "starts_first", "settled"].map(|flag| &plan["hosts"][THIRD][flag]),
-        [true, false, false]
-    );
 }
 
 #[test_case(&["all"], "", &["apply_jobs", "run"])]

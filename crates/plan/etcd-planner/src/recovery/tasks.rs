@@ -86,6 +86,10 @@ pub(crate) struct Recovery {
     /// The repairs of this pass.
     #[serde(skip)]
     pub(super) steps: StepList<Action>,
+    /// The hosts on which this pass starts a member.
+    pub(super) start: Vec<String>,
+    /// The hosts that join as new members in this pass.
+    pub(super) join: Vec<String>,
     /// Clusters whose members' data has to be compared before anything else is planned.
     pub(super) compare: Vec<Delegation>,
     /// Clusters whose `CORRUPT` alarm is disarmed.

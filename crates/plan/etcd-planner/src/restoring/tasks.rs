@@ -1,8 +1,8 @@
 //! The steps on each host in the format of the role, and the messages for failures.
 
 use self::Step::{Preparing, Replacing, Starting};
+use super::Plan;
 use super::note::Note;
-use super::{Plan, released};
 use crate::kubernetes::Release;
 use crate::steps::{StepList, Task};
 use etcd_facts::timelines::ROLLBACK_RECORD;
@@ -134,7 +134,7 @@ impl Plan {
             directories: self.directories(),
             serving_config: [("initial-cluster-state", "existing")].into(),
         };
-        Outcome::new(false).with_fields(released::result(&planned, &steps))
+        Outcome::new(false).with_fields(planned)
     }
 
     fn has_unit(&self, host: &str) -> bool {

@@ -23,16 +23,12 @@ pub(crate) struct Plan {
     pub(crate) hosts: BTreeMap<String, Settings>,
     /// Whether the clusters have to be queried before the plan is complete.
     pub(crate) inspect_clusters: bool,
-    /// Whether the existing cluster is removed first.
-    pub(crate) cleans: bool,
     /// Hosts outside of the run that query their clusters, because joining hosts cannot.
     pub(crate) ask: Vec<String>,
     /// Members outside of the run, whose configuration files must list the new members.
     pub(crate) other_members: Vec<Delegation>,
     /// The rules for firewalls.
     pub(crate) firewalls: Vec<firewall::Change>,
-    /// For each cluster, the host that queries it.
-    pub(crate) delegates: BTreeMap<String, String>,
     /// For each cluster, a host whose member serves. It may be outside of the run.
     pub(crate) serving_hosts: BTreeMap<String, String>,
     /// The round that follows these steps, in which the inventory is read again.
@@ -83,7 +79,6 @@ pub(crate) fn plan(
 impl Plan {
     /// Adds the values for the steps of a cluster.
     fn add_cluster(&mut self, planner: &ClusterStart<'_>, stage: Stage) {
-        self.cleans |= stage == Stage::Replaced;
         self.inspect_clusters |= matches!(stage, Stage::Replaced | Stage::Unqueried);
         if stage == Stage::Unqueried {
             self.ask.extend(planner.ask());
@@ -96,7 +91,6 @@ impl Plan {
 
         let (name, others) = (&planner.cluster.name, planner.joining.other_members.iter());
         self.other_members.extend(others.map(|host| Delegation { host: host.clone(), cluster: name.clone() }));
-        self.delegates.extend(planner.delegate(planner.scope.starts).map(|host| (name.clone(), host.to_owned())));
         self.serving_hosts.extend(planner.serving_host().map(|host| (name.clone(), host.to_owned())));
     }
 }

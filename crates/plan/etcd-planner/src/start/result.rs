@@ -4,7 +4,7 @@ use super::action::Action;
 use super::cluster::Scope;
 use super::plan::Plan;
 use super::settings::Writes;
-use super::{files, released, root_password};
+use super::{files, root_password};
 use crate::params::Start;
 use crate::steps::{Name, Task};
 use etcd_errors::{Failure, Findings, Refusal};
@@ -55,7 +55,6 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
     }
     let others = start.desired.iter().filter(|(host, _)| plan.steps.has(Action::UpdateOthers, host));
     Ok(Outcome::new(false)
-        .with_fields(released::of_plan(&plan, scope))
         .with("steps", tasks)
         .with("table", plan.steps.table())
         .with("summary", &plan.summary)

@@ -9,7 +9,6 @@ use etcd_errors::Force;
 use etcd_facts::desired::Configuration;
 use etcd_facts::{DataState, File, MEMBER_RECORD, Member, Object, PASSWORD_FILE, Policy};
 use serde::Serialize;
-use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -55,8 +54,6 @@ pub(crate) struct Settings {
     ending_urls: Vec<String>,
     #[serde(flatten)]
     pub(super) writes: Writes,
-    #[serde(flatten)]
-    pub(super) released: Value,
 }
 
 /// Options of modules. A host has only those of its steps.
@@ -86,7 +83,7 @@ impl ClusterStart<'_> {
     }
 
     /// Whether its directories may be created.
-    pub(super) fn has_place(&self, member: &Member, seen: &Observed) -> bool {
+    fn has_place(&self, member: &Member, seen: &Observed) -> bool {
         seen.data.unmounted.is_none() && !self.has_lost_data(member, seen)
     }
 
@@ -129,7 +126,6 @@ impl ClusterStart<'_> {
             replacements: self.replacements(seen),
             ending_urls: self.ending_urls(),
             writes: Writes::default(),
-            released: self.released(member, seen),
         }
     }
 }

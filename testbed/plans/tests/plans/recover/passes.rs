@@ -67,14 +67,3 @@ fn the_report_matches_the_plan() {
     assert_eq!(left["report"], json!([]));
     assert!(left["remains"].as_str().unwrap().contains("-e etcd_force=replace"), "{left}");
 }
-
-#[test]
-fn the_results_of_earlier_releases_follow_the_steps() {
-    let (lost, host) = (Scene::new(&[MEMBER, LOST, MEMBER]).outcome(), "10.0.0.2");
-    let flags = json!({ "starts": false, "repairs_logins": false, "resets_password": false, "stops": true,
-                        "survives": false, "moves": false, "joins": true, "data": null });
-    assert_eq!(lost["hosts"][host], flags);
-    let lists = ["acts", "logins", "reset", "start", "stop", "alone", "join"].map(|name| &lost["recovery"][name]);
-    assert_eq!(json!(lists), json!([true, [], [], [], [host], [], [host]]));
-    assert_eq!(lost["recovery"]["leaving"][0]["speaker"], "10.0.0.1");
-}

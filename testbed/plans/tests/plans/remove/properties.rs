@@ -31,12 +31,12 @@ proptest! {
         let Ok(outcome) = scene.plan() else { return Ok(()) };
         let removal = &outcome.values.into();
         let mut left = scene.clone();
-        for (id, speaker) in leaving(removal) {
+        for (id, delegate) in leaving(removal) {
             let index = id.parse::<usize>().unwrap() - 1;
             prop_assert!(left.members[index].listed && scene.play.contains(&index));
             left.members[index].listed = false;
             prop_assert!(left.has_quorum(), "after {} of {:?}", id, scene);
-            prop_assert!(!scene.play.iter().any(|index| host(*index) == speaker));
+            prop_assert!(!scene.play.iter().any(|index| host(*index) == delegate));
         }
         let ends = scene.play.len() == scene.members.len();
         for index in &scene.play {

@@ -51,10 +51,9 @@ fn previous_data_is_put_back() {
     let (empty, back) = (tasks(&plan, 0), tasks(&plan, 1));
     let hosts = ["empty", "roll_back", "start"].map(|step| hosts_of(&result(&plan), step));
     assert_eq!(json!(hosts), json!([HOSTS[..1], HOSTS[1..], HOSTS[1..]]));
-    // Earlier releases returned these steps as flags.
-    assert_eq!(back["noted"], true);
-    for (host, flags) in [(&empty, [false, true, false, false]), (&back, [true, false, true, true])] {
-        assert_eq!(["returns", "empties", "starts", "hash"].map(|flag| host[flag] == true), flags, "{host}");
+    assert!(has_step(&result(&plan), "finish", HOSTS[1]));
+    for (host, flags) in [(&empty, [false, false]), (&back, [true, true])] {
+        assert_eq!(["returns", "hash"].map(|flag| host[flag] == true), flags, "{host}");
     }
     assert_eq!(back["former_member_id"], json!(member_id(1, "etcd")));
     assert_eq!(written(&back["files"]["stop"]), (Some("returning".into()), true, 1));

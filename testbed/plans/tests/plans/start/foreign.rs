@@ -425,7 +425,7 @@ fn a_member_moves_only_after_its_cluster_was_changed() {
         seen["cluster"]["members"][1]["peer_urls"] = json!(["https://10.0.1.1:2380"]);
     }
     let outcome = planned(moved(&[1]), &changed).unwrap();
-    assert_eq!(outcome.values["hosts"][HOSTS[1]]["settled"], false);
+    assert!(super::takes(&outcome, "start", HOSTS[1]));
 }
 
 #[test]

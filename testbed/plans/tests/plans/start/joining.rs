@@ -26,11 +26,10 @@ fn joined(inventory: Value, observed: &[(&str, Value)], live: Option<Value>) -> 
         observed.iter().map(|(host, value)| ((*host).to_owned(), value.clone())).collect();
     let first: serde_json::Map<String, Value> =
         observed.iter().map(|(host, value)| (host.clone(), at_first(value.clone()))).collect();
-    let asked = run(
+    let outcome = run(
         json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": first, "starts": true }),
-    )?
-    .values["ask"]
-        .clone();
+    )?;
+    let asked = super::waves(&outcome, "inspect_others")[0].clone();
     assert!(HOSTS.iter().all(|host| asked.as_array().unwrap().contains(&json!(host))), "{asked}");
     let outside = live.map_or_else(
         || json!({}),

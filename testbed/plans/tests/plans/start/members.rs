@@ -26,7 +26,6 @@ fn problems_are_warnings_if_nothing_is_started() {
     let unreadable = json!({ "version": "3.6.14", "data": { "state": "unreadable", "reason": "x" } });
     let outcome = warned(three(), &[(HOSTS[0], unreadable)]);
     assert_eq!(outcome.warnings.len(), 1);
-    assert_eq!(outcome.values["safe_to_start"], false);
 }
 
 #[test]
@@ -55,8 +54,6 @@ fn only_members_that_serve_as_configured_are_settled() {
         }
         let outcome = run(json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": observed, "starts": true })).unwrap();
         assert_eq!(!super::has(&outcome, "inspect"), index == 0, "{what}");
-        assert_eq!(outcome.values["hosts"][HOSTS[1]]["settled"], index == 0, "{what}");
-        assert_eq!(outcome.values["hosts"][HOSTS[0]]["settled"], true, "{what}");
     }
 }
 
@@ -64,7 +61,7 @@ fn only_members_that_serve_as_configured_are_settled() {
 #[test]
 fn a_run_without_changes_does_nothing() {
     type Harm = fn(&mut Value);
-    let cases: [(&[&str], Harm, bool); 13] = [
+    let cases: [(&[&str], Harm, bool); 11] = [
         (&["all"], |_| {}, false),
         (&["all"], |seen| seen["configuration_changes"] = json!(["/etc/etcd/etcd.conf (log-level)"]), true),
         (&["all"], |seen| seen["configuration_changes"] = Value::Null, true),
@@ -77,9 +74,6 @@ fn a_run_without_changes_does_nothing() {
         (&["etcd_auth"], |seen| seen["configuration_changes"] = Value::Null, false),
         // Nothing has compared these files.
         (&["etcd_env"], |_| {}, true),
-        // A tag of the whole play selects tasks that the planner cannot know.
-        (&["site"], |_| {}, true),
-        (&["site", "etcd_launch"], |_| {}, true),
     ];
     let clusters = named(three()).unwrap();
     for (index, (tags, harm, acts)) in cases.into_iter().enumerate() {
@@ -98,7 +92,7 @@ fn a_run_without_changes_does_nothing() {
         }
         let starts = tags == ["all"] || tags.contains(&"etcd_launch");
         let outcome = run(json!({ "state": "start", "steps": steps(tags), "clusters": clusters, "observed": observed, "starts": starts })).unwrap();
-        assert_eq!(outcome.values["acts"], acts, "case {index}");
+        assert_eq!(etcd_plans::acts(&outcome.values.clone().into()), acts, "case {index}");
         if !acts {
             assert_eq!(outcome.values["table"], json!([]), "case {index}");
         }
@@ -135,15 +129,13 @@ fn an_interrupted_force_new_cluster_is_not_started() {
 }
 
 #[test]
-fn the_speaker_is_a_host_that_serves() {
+fn the_delegate_is_a_host_that_serves() {
     let mut serving = holder(1, true);
     settle(&mut serving);
     let observed = [(HOSTS[0], holder(0, true)), (HOSTS[1], serving)];
-    assert_eq!(warned(three(), &observed).values["speakers"], json!({ "etcd": HOSTS[1] }));
-    // If no member serves and none is started, the first host's errors are reported. A run that starts members waits.
-    assert_eq!(warned(three(), &observed[..1]).values["speakers"], json!({ "etcd": HOSTS[0] }));
+    assert_eq!(warned(three(), &observed).values["delegates"], json!({ "etcd": HOSTS[1] }));
     let fresh = HOSTS.map(|host| (host, fresh()));
-    assert_eq!(planned(three(), &fresh).unwrap().values["speakers"], json!({}));
+    assert_eq!(planned(three(), &fresh).unwrap().values["delegates"], json!({}));
 }
 
 #[test]
@@ -213,14 +205,14 @@ proptest! {
             let seen_live = is_live && hosts.iter().any(|host| host.in_play && host.data.is_some());
             let host_plan = &outcome.values["hosts"][HOSTS[index]];
             prop_assert_eq!(&host_plan["founds"], &json!(!host.joins));
-            prop_assert_eq!(&host_plan["starts_late"], &json!(host.joins));
+            prop_assert_eq!(host_plan["joins"]["starts"] == true, host.joins);
             if host.joins {
                 prop_assert!(seen_live, "there is a cluster to join");
                 prop_assert_eq!(&host_plan["initial_cluster_state"], &json!("existing"));
             }
             let founders = || (0..3).filter(|i| hosts[*i].in_play && hosts[*i].data.is_none() && !hosts[*i].joins);
             let is_first = founders().count() > 1 && founders().next() == Some(index);
-            prop_assert_eq!(&host_plan["starts_first"], &json!(is_first));
+            prop_assert_eq!(super::takes(&outcome, "start_first", HOSTS[index]), is_first);
             if !seen_live {
                 prop_assert!(hosts.iter().all(|host| host.in_play));
                 prop_assert!(hosts.iter().all(|host| host.data != Some(true)));

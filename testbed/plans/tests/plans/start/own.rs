@@ -68,8 +68,9 @@ fn a_former_member_never_creates_a_cluster() {
         let outcome = warned(three(), &all(seen));
         assert!(outcome.warnings.iter().any(|warning| warning.contains(what)), "{:?}", outcome.warnings);
         let host_plan = &outcome.values["hosts"][HOSTS[0]];
-        assert_eq!((&host_plan["initial_cluster_state"], &host_plan["has_place"]), (&json!("existing"), &json!(false)));
-        assert_eq!(host_plan["forgets"], false);
+        assert_eq!(host_plan["initial_cluster_state"], "existing");
+        assert!(host_plan["keeps"][0].as_str().is_some_and(|path| !path.starts_with("/etc/")), "{host_plan}");
+        assert_eq!(host_plan["deletes"], json!([]));
     }
 }
 
@@ -149,9 +150,10 @@ fn a_host_that_becomes_another_member_loses_its_record() {
     let mut inventory = three();
     inventory["hosts"][HOSTS[2]]["etcd_init"] = json!("existing");
     let host_plans = planned(inventory, &all(seen)).unwrap().values["hosts"].clone();
-    assert_eq!((&host_plans[HOSTS[2]]["forgets"], &host_plans[HOSTS[0]]["forgets"]), (&json!(true), &json!(false)));
+    assert_eq!(host_plans[HOSTS[2]]["deletes"][0]["path"], "/etc/etcd/member.json");
+    assert_eq!(host_plans[HOSTS[0]]["deletes"], json!([]));
     let founded = planned(found_all_the_same(), &all(|index| noted(fresh(), index, "absent"))).unwrap();
-    assert_eq!(founded.values["hosts"][HOSTS[0]]["forgets"], true);
+    assert_eq!(founded.values["hosts"][HOSTS[0]]["deletes"][0]["path"], "/etc/etcd/member.json");
 }
 
 proptest! {
