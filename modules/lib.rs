@@ -79,7 +79,7 @@ module!(EtcdCert, etcd_cert::SPEC, etcd_pki::Params, etcd_pki::run);
 module!(EtcdConf, etcd_conf::SPEC, etcd_files::Params, etcd_files::run);
 module!(EtcdConsumer, etcd_consumer::SPEC, etcd_access::consumers::Params, etcd_access::consumers::run);
 module!(EtcdData, etcd_data::SPEC, data::Params, data::run);
-module!(EtcdDiagnose, etcd_diagnose::SPEC, etcd_report::diagnose::Params, etcd_report::diagnose::run);
+module!(EtcdDiagnose, etcd_diagnose::SPEC, etcd_observed::diagnose::Params, etcd_observed::diagnose::run);
 module!(EtcdFirewall, etcd_firewall::SPEC, firewall::Params, firewall::run);
 module!(EtcdInfo, etcd_info::SPEC, etcd_info::InfoOptions, etcd_info::run);
 module!(EtcdInventory, etcd_inventory::SPEC, etcd_desired::Params, etcd_inventory::run);

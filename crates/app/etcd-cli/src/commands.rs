@@ -20,7 +20,7 @@ use crate::{Arguments, NAME};
 use ansible_protocol::Entry;
 use clap::{CommandFactory, Subcommand};
 use clap_complete::Shell;
-use etcd_report::text::columns;
+use etcd_facts::text::columns;
 use serde_json::json;
 pub(crate) use status::UNKNOWN;
 

@@ -1,9 +1,9 @@
 //! The history of keys and the largest deletions, as tables.
 
-use crate::text::columns;
 use etcd_errors::{Command, Setting};
 use etcd_facts::KeySelection;
 use etcd_facts::changes::{Basis, Changes, Deletion, Event, Interval, Query, Scope};
+use etcd_facts::text::columns;
 use jiff::Timestamp;
 
 /// An interval of more milliseconds is shown with both ends.

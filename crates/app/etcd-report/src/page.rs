@@ -1,10 +1,10 @@
 //! The status as a web page in one file. It loads nothing, follows the colours of the system, and fits on a phone.
 
 use crate::status::{HEADING, Status};
-use crate::text::{Finding, Urgency};
 use crate::usage::Usage;
 use etcd_errors::{Failure, Fault};
 use etcd_facts::clock;
+use etcd_facts::text::{Finding, Urgency};
 use minijinja::Environment;
 use minijinja::value::Serde;
 use serde_json::{Value, json};
@@ -93,8 +93,11 @@ mod tests {
             disk_free: None,
         };
         let members = vec![member("etcd-1", Role::Leader), member("<i>", Role::Down)];
-        let findings =
-            vec![Finding::new(crate::checks::Check::Hosts, Urgency::Warning, "see </ul> & /var/log".to_owned())];
+        let findings = vec![Finding::new(
+            etcd_planner::health::checks::Check::Hosts,
+            Urgency::Warning,
+            "see </ul> & /var/log".to_owned(),
+        )];
         BTreeMap::from([(
             "<a>".to_owned(),
             Status {

@@ -1,8 +1,7 @@
 //! The status of clusters, and how it reads as text.
 
-use crate::checks::{self, NotChecked};
-use crate::text::{Finding, Urgency, with_heading};
-use etcd_facts::size;
+use etcd_facts::text::{Finding, Urgency, size, with_heading};
+use etcd_planner::health::checks::{self, NotChecked};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

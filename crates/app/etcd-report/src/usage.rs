@@ -1,7 +1,6 @@
 //! What fills a database, as tables for the terminal and for the page.
 
-use crate::text::{Finding, columns, with_heading};
-use etcd_facts::size;
+use etcd_facts::text::{Finding, columns, size, with_heading};
 use etcd_facts::usage::{Breakdown, Group, Key};
 use serde::Serialize;
 

@@ -79,6 +79,8 @@ mod snapshot;
 mod space;
 /// Members that another tool configures.
 mod supervised;
+/// Tables and quantities, as messages and reports print them.
+pub mod text;
 /// What can be restored from recordings.
 pub mod timelines;
 /// The units of installed jobs.

@@ -1,5 +1,6 @@
 //! Observes hosts, members and clusters.
 
+pub mod diagnose;
 pub mod hashes;
 pub mod info;
 pub mod lookup;

@@ -1,11 +1,11 @@
 //! Plans `state=backup`: the steps of role `etcd_backup`. It refuses to install timers on hosts where no backup can succeed.
 
-use crate::answers::Answers;
-use crate::hosts::{self, Purpose};
-use crate::jobs;
-use crate::kubernetes::Release;
-use crate::observed::{Observed, members_seen, read, runs};
-use crate::steps::{StepList, Tag};
+use crate::common::answers::Answers;
+use crate::common::hosts::{self, Purpose};
+use crate::common::jobs;
+use crate::common::kubernetes::Release;
+use crate::common::observed::{Observed, members_seen, read, runs};
+use crate::common::steps::{StepList, Tag};
 use etcd_errors::{Failure, Findings, Playbook, Refusal, listed, refusal};
 use etcd_facts::{Cluster, Context, Job, Outcome, Part, Place};
 use serde::{Deserialize, Serialize};

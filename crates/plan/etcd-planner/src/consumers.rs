@@ -5,11 +5,11 @@ mod ending;
 /// The steps of the role.
 mod steps;
 
-use crate::answers::{Answers, Loops};
-use crate::authorities;
-use crate::observed::{LiveMember, Observed, read};
-use crate::restoring::restored_at;
-use crate::steps::StepList;
+use crate::common::answers::{Answers, Loops};
+use crate::common::authorities;
+use crate::common::observed::{LiveMember, Observed, read};
+use crate::common::restore_record::restored_at;
+use crate::common::steps::StepList;
 use ending::{Ending, Leaving, Moving};
 use etcd_errors::{Failure, Findings, Playbook, Refusal, refusal};
 use etcd_facts::consumers::{Consumers, Place};

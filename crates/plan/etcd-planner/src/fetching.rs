@@ -1,9 +1,7 @@
 //! Chooses the newest snapshot of each cluster among all its hosts, and collects its problems.
 
 use crate::backups::Action;
-use crate::steps::{StepList, Tag};
-use etcd_catalog::series::Entry;
-use etcd_catalog::{Histories, Lineage, Saved};
+use crate::common::steps::{StepList, Tag};
 use etcd_errors::{Command, Findings, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::backup::{Backup, Listing, Snapshot};
 use etcd_facts::{Cluster, clock};

@@ -5,6 +5,8 @@
 
 /// Backups, and the timers of jobs.
 mod backups;
+/// The list of checks, and their findings.
+mod checks;
 /// The leader, the members and their releases.
 mod cluster;
 /// The members' data, and its room within the quota.
@@ -26,10 +28,10 @@ pub use evidence::{Disk, Evidence, Expiry, HostFacts};
 pub(crate) use remedy::Remedy;
 pub use split::Witness;
 
+use checks::{Check, NotChecked};
+use etcd_facts::text::{Finding, Urgency};
 use etcd_facts::{Backups, Live};
-use etcd_report::checks::{Check, NotChecked};
 use etcd_report::status::Status;
-use etcd_report::text::{Finding, Urgency};
 use std::collections::BTreeMap;
 
 /// The share of the quota, in percent, from which the database needs attention.

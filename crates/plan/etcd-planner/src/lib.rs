@@ -3,102 +3,47 @@
 //! It runs on the controller, once for all hosts, and connects to nothing. Each `state` has its own planner, a pure
 //! function that reports the problems of all hosts in one message.
 
-/// Results that tasks registered on the hosts.
-mod answers;
-/// The certificate authorities of members.
-mod authorities;
 /// Whether backups can be set up.
 mod backups;
 /// The snapshots in all places.
 mod catalogue;
+/// What the planners of several playbooks share.
+mod common;
 /// Applications that use a cluster.
 mod consumers;
-/// Data that its members do not use.
-mod displaced;
 /// The newest snapshot of each cluster.
 mod fetching;
-/// Interrupted runs of force-new-cluster.
-mod force_new_cluster;
 /// The checks of health.
 pub mod health;
-/// Checks of the hosts.
-mod hosts;
-/// Differences of jobs.
-mod jobs;
-/// Hosts that join a running cluster.
-mod joining;
-/// Keys that are put back.
-mod keys;
-/// What the planners share about Kubernetes.
-mod kubernetes;
-/// Members that leave a running cluster.
-mod leaving;
-/// Queries on the view of a live cluster.
-mod live;
-/// Problems with the logins on members.
-mod logins;
 /// Maintenance.
 mod maintenance;
 /// Setting up monitoring.
 mod monitoring;
-/// Differences of monitoring hosts.
-mod monitors;
-/// Members with a new address.
-mod moved;
-/// The facts of hosts and clusters.
-mod observed;
-/// What new members would allow.
-mod openings;
-/// The member that a host is, or was.
-mod own;
 /// The parameters of each state.
 mod params;
-/// How fast clusters are.
-mod perf;
-/// Whether hosts are ready for etcd.
-mod preflight;
 /// Repairs of clusters.
 mod recovery;
-/// Releases of etcd on joining hosts.
-mod releases;
 /// Removals.
 mod removal;
 /// Restores and rollbacks.
-mod restoring;
-/// Free space for a step.
-mod room;
-/// Hosts that go down by themselves.
-mod shutdowns;
+mod restore;
 /// Starting members.
 mod start;
 /// How clusters are.
 mod status;
-/// The steps of a plan.
-mod steps;
-/// What starts a member.
-mod supervision;
 /// Members that others have installed.
 mod takeover;
 /// Upgrades.
 mod upgrade;
-/// What fills databases.
-mod usage;
-/// Keys that no snapshot holds.
-mod v2;
-/// The order of restarts.
-mod waves;
-/// The host for work that any member can do.
-mod worker;
-/// The loss of a zone.
-mod zones;
+
+pub use catalogue::places::{Answer, Places};
+pub use params::Params;
+pub use status::usage::of_database as usage_of;
 
 use etcd_errors::{Failure, Findings, Invocation, Refusal};
-use etcd_facts::{Context, Outcome, clock};
-use etcd_report::text as report;
-pub use params::Params;
+use etcd_facts::{Context, Outcome, clock, text as report};
 use params::Restored;
-use restoring::Progress;
-pub use usage::of_database as usage_of;
+use restore::Progress;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
@@ -125,12 +70,12 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Remove(request) => removal::run(&request, context, &mut findings)?,
         Params::LastSnapshot(request) => removal::last_snapshot::run(&request, context, &mut findings)?,
         Params::Restore(restore) => {
-            let plan = restoring::plan(&restore, &mut findings);
+            let plan = restore::plan(&restore, &mut findings);
             findings.report()?;
             plan.outcome(Progress::Inspected, context)
         }
         Params::RestoreReady(ready) => {
-            let (plan, refusal) = restoring::ready(ready.restore, &ready.predicted, &ready.returned, &ready.sent);
+            let (plan, refusal) = restore::ready(ready.restore, &ready.predicted, &ready.returned, &ready.sent);
             findings.warnings.extend(plan.announcement(!ready.sent.is_empty()));
             let progress = if ready.sent.is_empty() { Progress::Predicted } else { Progress::Sent };
             plan.outcome(progress, context).with("refusals", refusal.as_slice())
@@ -138,7 +83,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Restored(restored) => {
             let Restored { clusters, observed, restore, returned, emptied } = restored;
             let moved = [&returned, &emptied];
-            let proof = restoring::prove(&clusters, &restore, &observed, moved, &mut findings)?;
+            let proof = restore::prove(&clusters, &restore, &observed, moved, &mut findings)?;
             Outcome::new(false).with("proof", proof)
         }
         Params::Recover(request) => recovery::run(&request, context, &mut findings)?,

@@ -5,15 +5,15 @@ mod outage;
 /// Patches and reboots hosts.
 mod reboot;
 
-use crate::answers::Answers;
-use crate::live::Listing;
-use crate::observed::{Live, LiveMember};
-use crate::report::Row;
-use crate::room::{self, Spaces};
+use crate::common::answers::Answers;
+use crate::common::disk_space::{self, Spaces};
+use crate::common::live::Listing;
+use crate::common::observed::{Live, LiveMember};
+use crate::common::steps::{Name, StepList, Tag, Task};
 use crate::status::{ClusterStatus, MemberStatus, WORTH, size};
-use crate::steps::{Name, StepList, Tag, Task};
 use etcd_errors::{Command, Failure, Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::reboot::Inspection;
+use etcd_facts::text::Row;
 use etcd_facts::{AlarmKind, Client, Cluster, Context, Member, Outcome};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -117,7 +117,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
         .with("steps", tasks)
         .with("table", steps.table())
         .with("turns", turns)
-        .with("unmanaged", crate::hosts::unmanaged(&request.observed)))
+        .with("unmanaged", crate::common::hosts::unmanaged(&request.observed)))
 }
 
 /// Plans the maintenance of all clusters.
@@ -140,15 +140,17 @@ fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
     }
     for cluster in request.clusters.values() {
         let planner = ClusterStatus::new(cluster, &request.observed, findings);
-        if let Some(unmanaged) = crate::hosts::not_taken_over(cluster, &planner.seen).filter(|_| whole.is_some()) {
+        if let Some(unmanaged) =
+            crate::common::hosts::not_taken_over(cluster, &planner.seen).filter(|_| whole.is_some())
+        {
             findings.problems.push(unmanaged);
             continue;
         }
         if whole.is_some() {
-            findings.problems.extend(crate::hosts::paths::all_unstartable(cluster, &planner.seen));
-            findings
-                .problems
-                .extend(planner.seen.iter().filter_map(|(host, seen)| crate::hosts::replaced_release(host, seen)));
+            findings.problems.extend(crate::common::hosts::paths::all_unstartable(cluster, &planner.seen));
+            findings.problems.extend(
+                planner.seen.iter().filter_map(|(host, seen)| crate::common::hosts::replaced_release(host, seen)),
+            );
         }
         match whole {
             Some(Tag::EtcdStart) => planner.start(&mut maintenance, findings),
@@ -197,7 +199,7 @@ impl ClusterStatus<'_> {
                     }
                     findings.problems.extend(self.obstacles(live));
                     turn.defragment = true;
-                    turn.space = room::spaces(self.cluster, &self.seen, live);
+                    turn.space = disk_space::spaces(self.cluster, &self.seen, live);
                     turn.unused_above =
                         self.cluster.members.first().map_or(WORTH, |member| member.unused.0.min(WORTH)) - 1;
                     self.defragment(&member_rows, &turn, &mut rows, findings);

@@ -1,12 +1,11 @@
 //! Plans `state=monitor`: the members' timer, and the monitoring servers.
 
-use crate::answers::Answers;
-use crate::authorities;
-use crate::jobs;
-use crate::monitors::Servers;
-use crate::observed::read;
+use crate::common::answers::Answers;
+use crate::common::monitors::Servers;
+use crate::common::observed::read;
+use crate::common::steps::{StepList, Tag};
+use crate::common::{authorities, jobs};
 use crate::start::Action;
-use crate::steps::{StepList, Tag};
 use etcd_errors::{Failure, Findings, Playbook, refusal};
 use etcd_facts::{Cluster, Context, Monitored, Outcome};
 use serde::Deserialize;

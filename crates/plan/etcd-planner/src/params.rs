@@ -1,12 +1,12 @@
 //! The parameters of each `state`.
 
-use crate::answers::Answers;
-use crate::monitors::Servers;
-use crate::steps::Tag;
-use crate::{
-    backups, catalogue, consumers, fetching, jobs, keys, maintenance, monitoring, perf, preflight, recovery, removal,
-    restoring, status, takeover, upgrade, usage,
-};
+use crate::common::answers::Answers;
+use crate::common::jobs;
+use crate::common::monitors::Servers;
+use crate::common::steps::Tag;
+use crate::restore::{self, keys};
+use crate::status::{self, perf, preflight, usage};
+use crate::{backups, catalogue, consumers, fetching, maintenance, monitoring, recovery, removal, takeover, upgrade};
 use etcd_errors::Progress;
 use etcd_facts::desired::Desired;
 use etcd_facts::{Cluster, Object, Steps};
@@ -29,7 +29,7 @@ pub enum Params {
     /// Give the last snapshots of removed clusters their latest writes.
     LastSnapshot(removal::last_snapshot::Request),
     /// Restore a snapshot, or put the previous data back.
-    Restore(restoring::Request),
+    Restore(restore::Request),
     /// Check whether all hosts are ready for a restore: first by their predictions, then also by whether they have the snapshot.
     RestoreReady(RestoreReady),
     /// Check a restored cluster.
@@ -71,7 +71,7 @@ pub enum Params {
     /// Check a request to put keys back.
     Keys(keys::Request),
     /// Choose a host for work that any member can do.
-    Worker(crate::worker::Request),
+    Worker(crate::restore::worker::Request),
 }
 
 impl Params {
@@ -94,7 +94,7 @@ impl Params {
             | Self::Restart(Restart { clusters, .. })
             | Self::Remove(removal::Request { clusters, .. })
             | Self::LastSnapshot(removal::last_snapshot::Request { clusters, .. })
-            | Self::Restore(restoring::Request { clusters, .. })
+            | Self::Restore(restore::Request { clusters, .. })
             | Self::Restored(Restored { clusters, .. })
             | Self::Recover(recovery::Request { clusters, .. })
             | Self::Upgrade(upgrade::Request { clusters, .. })
@@ -111,7 +111,7 @@ impl Params {
             | Self::Catalogue(catalogue::Request { clusters, .. })
             | Self::History(catalogue::history::Scanned { clusters, .. })
             | Self::Keys(keys::Request { clusters, .. })
-            | Self::Worker(crate::worker::Request { clusters, .. })
+            | Self::Worker(crate::restore::worker::Request { clusters, .. })
             | Self::Fetch(Fetch { clusters, .. })
             | Self::Takeover(takeover::Request { clusters, .. }) => Some(clusters),
             Self::RestoreReady(_) | Self::Scanned(_) => None,
@@ -166,13 +166,13 @@ fn without_skipped<'de, D: Deserializer<'de>>(results: D) -> Result<BTreeMap<Str
 /// The parameters of `state=restore_ready`.
 #[derive(Debug, Deserialize)]
 pub struct RestoreReady {
-    pub(crate) restore: restoring::Plan,
+    pub(crate) restore: restore::Plan,
     /// The results of `etcd_snapshot` in check mode.
-    pub(crate) predicted: restoring::Replies,
+    pub(crate) predicted: restore::Replies,
     /// The results of `etcd_data` in check mode, if previous data is put back.
-    pub(crate) returned: restoring::Replies,
+    pub(crate) returned: restore::Replies,
     /// The results of `etcd_send`.
-    pub(crate) sent: restoring::Replies,
+    pub(crate) sent: restore::Replies,
 }
 
 /// The parameters of `state=restored`.
@@ -180,10 +180,10 @@ pub struct RestoreReady {
 pub struct Restored {
     pub(crate) clusters: Clusters,
     pub(crate) observed: Answers,
-    pub(crate) restore: restoring::Plan,
+    pub(crate) restore: restore::Plan,
     /// The results of `etcd_data` on hosts whose previous data was put back, and on those that had none.
-    pub(crate) returned: BTreeMap<String, restoring::Moved>,
-    pub(crate) emptied: BTreeMap<String, restoring::Moved>,
+    pub(crate) returned: BTreeMap<String, restore::Moved>,
+    pub(crate) emptied: BTreeMap<String, restore::Moved>,
 }
 
 /// The parameters of `state=fetch`.

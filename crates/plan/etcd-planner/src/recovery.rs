@@ -37,14 +37,15 @@ mod tasks;
 /// Members in containers, or of scripts.
 mod unsupervised;
 
-use crate::hosts::{self, Purpose};
-use crate::report::Row;
-use crate::restoring::under_way;
-use crate::steps::Task;
+pub(crate) use request::Request;
+
+use crate::common::hosts::{self, Purpose};
+use crate::common::restore_record::under_way;
+use crate::common::steps::Task;
 use cluster::ClusterRecovery;
 use etcd_errors::{Command, Failure, Findings, Playbook, Refusal, refusal};
+use etcd_facts::text::Row;
 use etcd_facts::{Context, Outcome};
-pub(crate) use request::Request;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use tasks::{Action, DataOwner, Recovery};
@@ -67,7 +68,7 @@ struct Planned<'a> {
 pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
     let mut recovery = plan(asked, findings);
     findings.report()?;
-    recovery.leaving = crate::leaving::in_turn(recovery.leaving, context);
+    recovery.leaving = crate::common::leaving::in_turn(recovery.leaving, context);
     let steps = &mut recovery.steps;
     for leaving in &recovery.leaving {
         steps.add(Action::Leave, &leaving.delegate).rows([Row::new(&leaving.label, "leave the cluster", "")]);

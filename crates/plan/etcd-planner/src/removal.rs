@@ -14,12 +14,12 @@ mod staying;
 /// The steps of the role.
 mod steps;
 
-use crate::answers::Answers;
-use crate::hosts::{self, Purpose};
-use crate::leaving::Leaving;
-use crate::live::Listing;
-use crate::observed::{Live, Observed, read};
-use crate::steps::{Delegation, StepList, Task};
+use crate::common::answers::Answers;
+use crate::common::hosts::{self, Purpose};
+use crate::common::leaving::Leaving;
+use crate::common::live::Listing;
+use crate::common::observed::{Live, Observed, read};
+use crate::common::steps::{Delegation, StepList, Task};
 use etcd_cluster::membership::{Peer, Roster};
 use etcd_errors::{Code, Command, Failure, Findings, Force, Refusal, refusal};
 use etcd_facts::{Cluster, Context, DataState, File, Member, Outcome, Steps};
@@ -178,7 +178,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     let mut removal = plan(request, findings);
     findings.report()?;
     findings.warnings.append(&mut removal.remarks);
-    removal.leaving = crate::leaving::in_turn(removal.leaving, context);
+    removal.leaving = crate::common::leaving::in_turn(removal.leaving, context);
     let mut summary = removal.steps.summary(|_| !context.check_mode);
     if !summary.is_empty() {
         summary.append(&mut removal.results);
@@ -205,7 +205,8 @@ fn plan(request: &Request, findings: &mut Findings) -> Removal {
     let (mut unknown, mut known) = (members.clone().unwrap_or_default(), Vec::new());
     for cluster in request.clusters.values() {
         let planner = ClusterRemoval::new(cluster, request, findings);
-        let risks = crate::zones::risks(cluster, |member| members.is_some() || !request.hosts.contains(&member.host));
+        let risks =
+            crate::common::zones::risks(cluster, |member| members.is_some() || !request.hosts.contains(&member.host));
         findings.warnings.extend(risks.iter().map(|risk| format!("after the removal, {risk}")));
         if let Some(members) = &members {
             let others = planner.take_out_named(members, &mut removal, findings);

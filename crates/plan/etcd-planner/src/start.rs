@@ -25,6 +25,8 @@ mod firewall;
 mod fresh;
 /// Scheduled jobs.
 mod jobs;
+/// Hosts that join a running cluster.
+pub(crate) mod joining;
 /// The move from http to TLS.
 mod migration;
 /// Names and addresses of members.

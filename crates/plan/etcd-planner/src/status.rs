@@ -14,17 +14,28 @@ mod evidence;
 mod fullness;
 /// What a cluster needs.
 mod needs;
+/// How fast clusters are.
+pub(crate) mod perf;
 /// Static pods.
 mod pods;
+/// Whether hosts are ready for etcd.
+pub(crate) mod preflight;
 /// Units and timers.
 mod units;
+/// What fills databases.
+pub(crate) mod usage;
 
-use crate::answers::Answers;
+pub(crate) use crate::health::{FULL, WORTH};
+pub(crate) use etcd_facts::text::size;
+pub(crate) use etcd_report::page::page;
+pub(crate) use etcd_report::status::{MemberStatus, is_critical, report};
+
+use crate::common::answers::Answers;
+use crate::common::hosts;
+use crate::common::live::{Listing, leading, together};
+use crate::common::observed::{Live, LiveMember, Observed, read, runs};
 use crate::consumers::Inspections;
 use crate::health::{self, DefragLimits};
-use crate::hosts;
-use crate::live::{Listing, leading, together};
-use crate::observed::{Live, LiveMember, Observed, read, runs};
 use etcd_cluster::guard::quorum;
 use etcd_errors::{ErrorKind, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{ClientFiles, Cluster, DataState, Member, Place};
@@ -32,11 +43,6 @@ use etcd_report::status::{Role, Status};
 use evidence::Described;
 use serde::Deserialize;
 use std::collections::BTreeMap;
-
-pub(crate) use crate::health::{FULL, WORTH};
-pub(crate) use etcd_facts::size;
-pub(crate) use etcd_report::page::page;
-pub(crate) use etcd_report::status::{MemberStatus, is_critical, report};
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
@@ -48,7 +54,7 @@ pub struct Input {
     consumers: Inspections,
     local_consumers: Inspections,
     /// The results of `etcd_monitor`.
-    servers: crate::monitors::Servers,
+    servers: crate::common::monitors::Servers,
     /// Whether to return the status as a web page too.
     pub(crate) page: bool,
 }

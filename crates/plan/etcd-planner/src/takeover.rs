@@ -3,13 +3,13 @@
 /// Compares a running member with the inventory.
 mod comparison;
 
-use crate::answers::Answers;
-use crate::hosts::{self, Purpose, WITHOUT_TAKEOVER};
-use crate::observed::{Live, Observed};
-use crate::room;
+use crate::common::answers::Answers;
+use crate::common::disk_space;
+use crate::common::hosts::{self, Purpose, WITHOUT_TAKEOVER};
+use crate::common::observed::{Live, Observed};
+use crate::common::steps::StepList;
+use crate::common::waves::interruptions;
 use crate::status::{ClusterStatus, size};
-use crate::steps::StepList;
-use crate::waves::interruptions;
 use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
 use etcd_facts::desired::{Configuration, Desired};
 use etcd_facts::{Cluster, Context, Directory, Instance, Member, Outcome, UNIT_FILE};
@@ -65,7 +65,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
             .unwrap_or("etcd-cluster");
         let mut due: Vec<_> = members.into_iter().filter(|(_, _, instance)| !instance.managed).collect();
         findings.problems.extend(comparison::problems(cluster, &due, &request.desired));
-        findings.problems.extend(crate::displaced::refusal(cluster, &status.seen).filter(|_| !due.is_empty()));
+        findings.problems.extend(crate::common::displaced::refusal(cluster, &status.seen).filter(|_| !due.is_empty()));
         let Some(live) = status.live.as_ref().filter(|_| !due.is_empty()) else {
             findings.problems.extend(status.outage().into_iter().filter(|_| !due.is_empty()));
             continue;
@@ -75,7 +75,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
         for (wave, (member, _, instance)) in due.into_iter().enumerate() {
             let host = member.host.as_str();
             if wave == 0 {
-                let saving = format!("saving a snapshot of {}", size(room::largest_database(live).unwrap_or(0)));
+                let saving = format!("saving a snapshot of {}", size(disk_space::largest_database(live).unwrap_or(0)));
                 steps
                     .add(Action::Snapshot, host)
                     .changes(format!("save cluster {}", cluster.name), "before its first member restarts")

@@ -14,17 +14,17 @@ mod route;
 /// The etcdutl for members that lack it.
 mod tools;
 
-use crate::answers::Answers;
+use crate::common::answers::Answers;
+use crate::common::force_new_cluster;
+use crate::common::hosts::{self, Purpose};
+use crate::common::live::{Listing, leading, together};
+use crate::common::observed::{Live, LiveMember, Observed, read, runs};
+use crate::common::restore_record::under_way;
+use crate::common::steps::{StepList, Task};
 use crate::consumers::Inspections;
-use crate::force_new_cluster;
-use crate::hosts::{self, Purpose};
-use crate::live::{Listing, leading, together};
-use crate::observed::{Live, LiveMember, Observed, read, runs};
-use crate::report::{Row, table};
-use crate::restoring::under_way;
-use crate::steps::{StepList, Task};
 use etcd_config::version::Version;
 use etcd_errors::{Failure, Findings, Force, Manual, Playbook, Refusal, refusal};
+use etcd_facts::text::{Row, table};
 use etcd_facts::{Cluster, Context, DataState, Member, Object, Outcome};
 use route::Route;
 use serde::{Deserialize, Serialize};
@@ -316,7 +316,7 @@ impl<'a> ClusterUpgrade<'a> {
     /// The message about a cluster of which no host knows the leader.
     fn unknown(&self) -> Refusal {
         let name = &self.cluster.name;
-        if let Some(rejection) = crate::logins::rejection(name, self.seen.values()) {
+        if let Some(rejection) = crate::common::logins::rejection(name, self.seen.values()) {
             return rejection;
         }
         let mut reasons: Vec<String> = Vec::new();

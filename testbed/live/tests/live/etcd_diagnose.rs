@@ -3,7 +3,7 @@
 use etcd_client::{Client, Compare, CompareOp, Txn, TxnOp};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Policy, Session};
-use etcd_report::diagnose::patterns::count;
+use etcd_observed::diagnose::patterns::count;
 use etcd_testbed::{Cluster, Options, Pki, Version, wait_for};
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -49,7 +49,7 @@ fn the_shared_log_has_no_stored_values_by_version() {
         let log = cluster.member(0).log();
         assert!(version == Version::V3_4 || log.contains("hunter2"), "etcd {version:?} no longer logs values");
         let journal: String = log.lines().map(|line| format!("2026-01-02T03:04:05Z a etcd[7]: {line}\n")).collect();
-        let shared = etcd_report::diagnose::shared_log(&journal, &[]);
+        let shared = etcd_observed::diagnose::shared_log(&journal, &[]);
         assert!(!shared.contains("hunter2") && shared.contains("added a user"), "{shared}");
         assert!(version <= Version::V3_5 || shared.contains("/nested"), "{shared}");
     }

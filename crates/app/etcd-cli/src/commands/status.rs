@@ -11,8 +11,8 @@ use clap::Args;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_errors::{ErrorKind, Failure};
+use etcd_facts::text::Urgency;
 use etcd_planner::health::Evidence;
-use etcd_report::text::Urgency;
 use serde_json::{Value, json};
 
 /// The exit code if the state of the cluster cannot be found out.

@@ -1,7 +1,6 @@
 //! What the user asks for, and what was listed.
 
-use crate::answers::Answers;
-use etcd_catalog::{Catalog, CatalogPurpose};
+use crate::common::answers::Answers;
 use etcd_errors::{Refusal, refusal};
 use etcd_facts::backup::{Form, Index};
 use etcd_facts::changes::Query;

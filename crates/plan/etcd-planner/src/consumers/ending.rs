@@ -1,7 +1,7 @@
 //! Before endpoints go away, because members leave or change their port: which applications are waited for, and what is refused.
 
 use super::{Inspected, Place, Plan, Request};
-use crate::observed::Observed;
+use crate::common::observed::Observed;
 use etcd_errors::{Code, ErrorKind, Force, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Member};
 use serde::Deserialize;

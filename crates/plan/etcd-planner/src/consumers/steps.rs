@@ -2,8 +2,8 @@
 
 use super::Plan;
 use super::ending::Ending;
-use crate::report::Row;
-use crate::steps::StepList;
+use crate::common::steps::StepList;
+use etcd_facts::text::Row;
 use serde::Serialize;
 
 /// What a step does, in the order in which a run does it.

@@ -1,10 +1,10 @@
 //! Backups that fail or are old, and jobs that will not run.
 
+use super::checks::Check;
 use super::{Checks, HostFacts, Remedy, SECONDS_PER_DAY};
 use etcd_errors::{grouped, listed};
+use etcd_facts::text::Urgency;
 use etcd_facts::{Backups, Job, Obstacle, Timer, clock};
-use etcd_report::checks::Check;
-use etcd_report::text::Urgency;
 use itertools::Itertools;
 
 /// From how many days on the last backup is old.

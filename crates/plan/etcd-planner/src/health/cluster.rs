@@ -1,14 +1,14 @@
 //! The leader, the alarms, the members and their releases.
 
+use super::checks::Check;
 use super::remedy::{etcdctl, usage, without_quorum};
 use super::{Checks, NOT_SERVING, Remedy};
 use etcd_cluster::guard::quorum;
 use etcd_config::upgrade::advisories;
 use etcd_config::version::Version;
 use etcd_errors::ErrorKind;
+use etcd_facts::text::Urgency;
 use etcd_facts::{AlarmKind, Live, LiveMember};
-use etcd_report::checks::Check;
-use etcd_report::text::Urgency;
 use itertools::Itertools;
 use std::collections::BTreeSet;
 
@@ -20,7 +20,7 @@ impl Checks<'_> {
         if self.evidence.serves == Some(true) || has_cause {
             return;
         }
-        if let Some(member) = self.evidence.live.as_ref().and_then(crate::live::stalled) {
+        if let Some(member) = self.evidence.live.as_ref().and_then(crate::common::live::stalled) {
             let message = format!(
                 "{} completes no write: unless its disk hangs, it was started with a log that was deleted or cut; stop it, and make a \
                  snapshot of its data with quorum-etcd salvage DATA_DIR rescued.db, which prints the steps that restore it",

@@ -1,10 +1,10 @@
 //! Certificates that expire, disks that are full, and clocks that differ.
 
+use super::checks::Check;
 use super::{Checks, Disk, Expiry, Remedy};
-use crate::room::{at_least, free};
+use crate::common::disk_space::{at_least, free};
+use etcd_facts::text::Urgency;
 use etcd_local::space::{WAL_FILE, WAL_RESERVE};
-use etcd_report::checks::Check;
-use etcd_report::text::Urgency;
 use itertools::Itertools;
 
 /// How many seconds a clock may differ from the others. Hosts are asked within some seconds of each other.

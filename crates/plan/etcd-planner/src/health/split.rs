@@ -1,9 +1,9 @@
 //! Members that form several clusters. IDs alone do not show that: `force-new-cluster` keeps the cluster ID, and members that
 //! start with etcd's default peer URL all have the same member ID too.
 
+use super::checks::Check;
 use super::{Checks, NOT_SERVING, Remedy};
-use etcd_report::checks::Check;
-use etcd_report::text::Urgency;
+use etcd_facts::text::Urgency;
 use itertools::Itertools;
 
 /// A cluster that has a leader, as one host or endpoint sees it. IDs are in hexadecimal.

@@ -1,10 +1,10 @@
 //! Stops a whole cluster for work on its hosts, and starts it again.
 
 use super::{Action, Maintenance};
-use crate::force_new_cluster::interrupted;
-use crate::observed::{hosts_unseen, in_use, runs};
-use crate::restoring::under_way;
-use crate::room;
+use crate::common::disk_space;
+use crate::common::force_new_cluster::interrupted;
+use crate::common::observed::{hosts_unseen, in_use, runs};
+use crate::common::restore_record::under_way;
 use crate::status::ClusterStatus;
 use etcd_errors::{Code, Command, Findings, Force, Playbook, refusal};
 use etcd_facts::DataState;
@@ -40,7 +40,7 @@ impl ClusterStatus<'_> {
             findings.problems.extend(in_use(Code::StopInUse, self.cluster, &self.seen, "stop it"));
             let step = maintenance.steps.add(Action::Snapshot, host);
             step.changes("save a snapshot", format!("cluster {name} will be stopped"))
-                .announce(room::saving(self.live.as_ref()));
+                .announce(disk_space::saving(self.live.as_ref()));
         } else {
             findings
                 .warnings

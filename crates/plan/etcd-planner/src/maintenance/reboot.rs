@@ -1,11 +1,11 @@
 //! Patches and reboots hosts: one of each cluster at a time, and the leader last.
 
 use super::{Action, Request};
-use crate::answers::Answers;
-use crate::observed::{Observed, read};
+use crate::common::answers::Answers;
+use crate::common::observed::{Observed, read};
+use crate::common::steps::StepList;
+use crate::common::{hosts, kubernetes, shutdowns, waves};
 use crate::status::ClusterStatus;
-use crate::steps::StepList;
-use crate::{hosts, kubernetes, shutdowns, waves};
 use etcd_errors::{Command, Findings, Force, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::Member;
 use etcd_facts::reboot::{Inspection, Progress, When};

@@ -2,9 +2,9 @@
 
 use super::request::Request;
 use super::tasks::DataOwner;
-use crate::displaced;
-use crate::live::{Listing, leading, together};
-use crate::observed::{Live, LiveMember, Observed, hosts_unseen, read};
+use crate::common::displaced;
+use crate::common::live::{Listing, leading, together};
+use crate::common::observed::{Live, LiveMember, Observed, hosts_unseen, read};
 use etcd_errors::{Command, Findings, Playbook, Refusal};
 use etcd_facts::{Cluster, DataState, Member, Tried};
 use std::cmp::Reverse;

@@ -2,9 +2,9 @@
 
 use super::cluster::ClusterRecovery;
 use super::tasks::{Action, Recovery};
-use crate::live::{Listing, tells_of};
-use crate::observed::{Live, LiveMember};
-use crate::steps::Delegation;
+use crate::common::live::{Listing, tells_of};
+use crate::common::observed::{Live, LiveMember};
+use crate::common::steps::Delegation;
 use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Hashes, Member};
 use itertools::Itertools;

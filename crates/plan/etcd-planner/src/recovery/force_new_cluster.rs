@@ -3,7 +3,7 @@
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains, with_logs};
 use super::tasks::{Action, Recovery};
-use crate::observed::Observed;
+use crate::common::observed::Observed;
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
 use etcd_facts::Member;
 use itertools::Itertools;

@@ -1,8 +1,8 @@
 //! What differs for a cluster whose members have the units of another installer.
 
 use super::cluster::ClusterRecovery;
-use crate::live::Listing;
-use crate::observed::{Live, Observed};
+use crate::common::live::Listing;
+use crate::common::observed::{Live, Observed};
 use etcd_errors::{Manual, Playbook, Refusal, listed, refusal};
 use etcd_facts::Member;
 

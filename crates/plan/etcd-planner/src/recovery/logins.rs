@@ -2,9 +2,9 @@
 
 use super::cluster::ClusterRecovery;
 use super::tasks::{Action, Recovery};
-use crate::logins::{Problem, problems, unknown_password};
-use crate::observed::{Observed, runs};
-use crate::supervision::are_supervised;
+use crate::common::logins::{Problem, problems, unknown_password};
+use crate::common::observed::{Observed, runs};
+use crate::common::supervision::are_supervised;
 use etcd_errors::{Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Fact, Member};
 use itertools::Itertools;

@@ -4,10 +4,11 @@
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains, with_logs};
 use super::tasks::Recovery;
-use crate::moved::Moved;
-use crate::observed::{Observed, hosts_unseen};
-use crate::supervision::are_supervised;
-use crate::{force_new_cluster, restoring};
+use crate::common::force_new_cluster;
+use crate::common::moved::Moved;
+use crate::common::observed::{Observed, hosts_unseen};
+use crate::common::supervision::are_supervised;
+use crate::restore;
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Command, Force, Manual, Playbook, Refusal, refusal};
 use etcd_facts::Member;

@@ -4,9 +4,9 @@
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains};
 use super::tasks::{Action, Recovery};
-use crate::live::Listing;
-use crate::moved::Moved;
-use crate::observed::Live;
+use crate::common::live::Listing;
+use crate::common::moved::Moved;
+use crate::common::observed::Live;
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Force, Refusal, refusal};

@@ -1,9 +1,9 @@
 //! Determines what each host of a running cluster needs.
 
 use super::cluster::ClusterRecovery;
-use crate::kubernetes;
-use crate::live::Listing;
-use crate::observed::{Live, LiveMember, Observed, runs};
+use crate::common::kubernetes;
+use crate::common::live::Listing;
+use crate::common::observed::{Live, LiveMember, Observed, runs};
 use etcd_errors::{Force, Manual, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member};
 
@@ -139,7 +139,7 @@ impl ClusterRecovery<'_> {
                 ),
             );
         }
-        if crate::live::stalled(live).is_some() {
+        if crate::common::live::stalled(live).is_some() {
             return Need::Left(
                 refusal!(MemberDoesNotStart, host, recover = Playbook::Recover.run().after(Manual::RepairHost);
                 "{label} on {host} completes no write: unless its disk hangs, it was started with a log that was deleted or cut; \

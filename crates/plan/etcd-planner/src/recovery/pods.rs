@@ -5,11 +5,11 @@ use super::cluster::ClusterRecovery;
 use super::need::Need;
 use super::request::Request;
 use super::tasks::{Action, Recovery};
-use crate::hosts::{self, Purpose};
-use crate::kubernetes::{self, Release};
-use crate::live::Listing;
-use crate::observed::{Live, LiveMember, Observed, read};
-use crate::restoring::{is_unchecked, under_way};
+use crate::common::hosts::{self, Purpose};
+use crate::common::kubernetes::{self, Release};
+use crate::common::live::Listing;
+use crate::common::observed::{Live, LiveMember, Observed, read};
+use crate::common::restore_record::{is_unchecked, under_way};
 use etcd_errors::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Cluster, DataState, Member};
 

@@ -1,8 +1,8 @@
 //! Finds the remaining data of a cluster, and compares how new it is.
 
 use super::cluster::ClusterRecovery;
-use crate::live::Listing;
-use crate::observed::{Live, LiveMember, Log, Observed, members_seen};
+use crate::common::live::Listing;
+use crate::common::observed::{Live, LiveMember, Log, Observed, members_seen};
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Command, Playbook, Refusal, grouped, refusal};
 use etcd_facts::{DataState, Listed, Member};

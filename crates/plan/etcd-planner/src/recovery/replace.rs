@@ -2,9 +2,9 @@
 
 use super::cluster::ClusterRecovery;
 use super::tasks::{Action, Recovery};
-use crate::leaving::Leaving;
-use crate::live::Listing;
-use crate::observed::{Live, LiveMember};
+use crate::common::leaving::Leaving;
+use crate::common::live::Listing;
+use crate::common::observed::{Live, LiveMember};
 use etcd_cluster::membership::{Roster, Standing};
 use etcd_errors::{Code, Force, Refusal, refusal};
 use etcd_facts::Member;
@@ -33,7 +33,7 @@ impl ClusterRecovery<'_> {
         }
         let ids: Vec<u64> = roster.peers.iter().map(|peer| peer.id).filter(|id| goes(&etcd_facts::hex(*id))).collect();
         let forced = self.cluster.is_forced(Force::Remove);
-        let order = crate::leaving::order(name, &roster, &ids, forced)?;
+        let order = crate::common::leaving::order(name, &roster, &ids, forced)?;
         let Some(delegate) = self.delegate(live, &|listed| !goes(&listed.id)) else {
             return Err(refusal!(NoDelegate, name;
                 "no host with a serving member of cluster {name} can be reached over SSH: bring one of these hosts back first"));

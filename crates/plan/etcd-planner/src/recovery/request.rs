@@ -1,7 +1,7 @@
 //! The request: the options of the run, the results of its tasks, and the previous plan.
 
-use crate::answers::{Answers, Loops};
-use crate::steps::Delegation;
+use crate::common::answers::{Answers, Loops};
+use crate::common::steps::Delegation;
 use etcd_errors::{Force, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Hashes, Salvaged, Tried};
 use serde::Deserialize;

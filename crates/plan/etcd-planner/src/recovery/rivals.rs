@@ -3,7 +3,7 @@
 
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, with_logs};
-use crate::observed::Live;
+use crate::common::observed::Live;
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, refusal};

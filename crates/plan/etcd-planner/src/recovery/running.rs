@@ -4,11 +4,11 @@ use super::cluster::ClusterRecovery;
 use super::compared::Compared;
 use super::need::Need;
 use super::tasks::{Action, Recovery};
-use crate::hosts::paths;
-use crate::live::Listing;
-use crate::observed::{Live, LiveMember, Observed};
-use crate::steps::Delegation;
-use crate::{openings, releases, room};
+use crate::common::hosts::paths;
+use crate::common::live::Listing;
+use crate::common::observed::{Live, LiveMember, Observed};
+use crate::common::steps::Delegation;
+use crate::common::{disk_space, openings, releases};
 use etcd_errors::{Force, Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Member, Part};
 
@@ -106,7 +106,7 @@ impl ClusterRecovery<'_> {
         let seen = self.seen(member)?;
         let no_space = || {
             // A learner has its database already.
-            let problem = room::for_joining(member, seen, live).filter(|_| !seen.serving)?;
+            let problem = disk_space::for_joining(member, seen, live).filter(|_| !seen.serving)?;
             Some(refusal!(NoSpace, member.host, recover = Playbook::Recover; "{problem}, and run {recover} again"))
         };
         if seen.is_supervised() || self.awaits_kubeadm(member) {
@@ -174,8 +174,9 @@ impl ClusterRecovery<'_> {
     /// Reports members that serve only until their next write needs room.
     fn full_disks(&self) -> Vec<Refusal> {
         let serving = self.members_seen().filter(|(_, seen)| seen.serving);
-        let disks = serving
-            .flat_map(|(member, seen)| room::nearly_full(member, seen).into_iter().map(move |disk| (member, disk)));
+        let disks = serving.flat_map(|(member, seen)| {
+            disk_space::nearly_full(member, seen).into_iter().map(move |disk| (member, disk))
+        });
         let full = disks.filter(|(_, (bytes, _))| *bytes < FULL);
         full.map(|(member, (_, message))| refusal!(NoSpace, member.host; "{message}")).collect()
     }
@@ -216,7 +217,7 @@ impl ClusterRecovery<'_> {
         recovery.intends.push(format!(
             "cluster {name}: compact to the newest revision, which deletes earlier values of keys; defragment the members one by one, the leader last; then disarm the alarm if there is enough space"
         ));
-        recovery.disks.insert(name.clone(), room::spaces(self.cluster, &self.seen, live));
+        recovery.disks.insert(name.clone(), disk_space::spaces(self.cluster, &self.seen, live));
         recovery.add(Action::FreeSpace, delegate, "compact, defragment and disarm NOSPACE");
         recovery.space.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
     }
@@ -225,14 +226,14 @@ impl ClusterRecovery<'_> {
     fn save_history(&self, live: &Live, recovery: &mut Recovery) {
         let name = &self.cluster.name;
         let serving = self.members_seen().filter(|(_, seen)| seen.serving);
-        let Some((member, dir)) = room::for_snapshot(serving, live) else {
+        let Some((member, dir)) = disk_space::for_snapshot(serving, live) else {
             recovery.found.push(format!("no host of cluster {name} has room for a snapshot before the compaction"));
             return;
         };
 
         recovery.intends.push(format!("cluster {name}: save a snapshot in {} on {}", dir.display(), member.host));
         let step = recovery.steps.add(Action::Snapshot, &member.host);
-        step.changes("save a snapshot", "").announce(room::saving(Some(live)));
+        step.changes("save a snapshot", "").announce(disk_space::saving(Some(live)));
         recovery.snapshot_dirs.insert(member.host.clone(), dir.to_owned());
     }
 }

@@ -4,8 +4,8 @@
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains};
 use super::tasks::{Action, Recovery};
-use crate::observed::hosts_unseen;
-use crate::restoring;
+use crate::common::observed::hosts_unseen;
+use crate::restore;
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
 use etcd_facts::Listed;

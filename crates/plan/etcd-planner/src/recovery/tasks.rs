@@ -2,10 +2,10 @@
 
 use super::request::Request;
 use super::unsupervised::Repaired;
-use crate::kubernetes::Release;
-use crate::leaving::Leaving;
-use crate::room::Spaces;
-use crate::steps::{Delegation, StepList, Task};
+use crate::common::disk_space::Spaces;
+use crate::common::kubernetes::Release;
+use crate::common::leaving::Leaving;
+use crate::common::steps::{Delegation, StepList, Task};
 use etcd_errors::Refusal;
 use etcd_facts::Tried;
 use itertools::Itertools;

@@ -5,7 +5,7 @@ use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains};
 use super::salvage::Accepted;
 use super::tasks::Recovery;
-use crate::hosts::{JOIN, RESTORE};
+use crate::common::hosts::{JOIN, RESTORE};
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Command, Force, Manual, Refusal, grouped, listed, quoted, refusal};
 use etcd_facts::{Listed, Member};

@@ -1,6 +1,6 @@
 //! The files and directories that a removal deletes, apart from the data and the jobs.
 
-use crate::restoring;
+use crate::restore;
 use etcd_facts::{Directory, File, Job, MEMBER_RECORD, PASSWORD_FILE, PROGRAM, State};
 use etcd_host::patching::drop_ins;
 use etcd_host::unit_file;

@@ -1,9 +1,9 @@
 //! Plans the removal of a whole cluster. Checks that no member is left behind and no client uses it, and takes a last snapshot.
 
 use super::{ClusterRemoval, Removal, labels};
-use crate::observed::{Observed, in_use, most_common};
-use crate::own;
-use crate::steps::Delegation;
+use crate::common::identity;
+use crate::common::observed::{Observed, in_use, most_common};
+use crate::common::steps::Delegation;
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::Peer;
 use etcd_errors::{Code, Command, Findings, Force, Playbook, Refusal, refusal};
@@ -15,8 +15,9 @@ impl ClusterRemoval<'_> {
         findings.problems.extend(self.unknown_members());
         findings.problems.extend(self.out_of_reach());
         findings.problems.extend(in_use(Code::RemoveInUse, self.cluster, &self.seen, "remove it"));
-        let token = own::token(self.cluster, self.seen.values(), false).unwrap_or_else(|| self.cluster.name.clone());
-        let founding = own::founding_id(self.cluster, &token);
+        let token =
+            identity::token(self.cluster, self.seen.values(), false).unwrap_or_else(|| self.cluster.name.clone());
+        let founding = identity::founding_id(self.cluster, &token);
         let id = self.id().or_else(|| most_common(&self.seen, &founding));
         findings.problems.extend(self.foreign_data(id));
         findings.problems.extend(self.save(id, removal).err());

@@ -3,9 +3,9 @@
 //! Clients can write until the members stop, which is after that snapshot. So the members' logs are read then. If the newest one has
 //! later writes, its host saves the member's data, and the earlier snapshot is deleted.
 
-use crate::answers::{Answers, Loops};
-use crate::observed::{Observed, members_seen, read};
-use crate::steps::StepList;
+use crate::common::answers::{Answers, Loops};
+use crate::common::observed::{Observed, members_seen, read};
+use crate::common::steps::StepList;
 use etcd_errors::{Command, Failure, Findings, Refusal, refusal};
 use etcd_facts::{Cluster, Context, File, Log, Outcome};
 use serde::{Deserialize, Serialize};
@@ -25,7 +25,7 @@ pub struct Request {
 /// The snapshot of a cluster that served.
 #[derive(Debug, Deserialize)]
 struct Saved {
-    item: crate::steps::Delegation,
+    item: crate::common::steps::Delegation,
     snapshot: SavedFile,
 }
 

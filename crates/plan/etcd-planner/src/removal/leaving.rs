@@ -1,7 +1,7 @@
 //! Plans the removal of some members: which ones, in which order, and through which host.
 
 use super::{ClusterRemoval, Leaving, Removal, labels};
-use crate::own;
+use crate::common::identity;
 use etcd_cluster::membership::{Peer, Roster};
 use etcd_errors::{Code, Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::Member;
@@ -80,7 +80,7 @@ impl<'a> ClusterRemoval<'a> {
         let roster = self.roster.as_ref()?;
         let last = removal.leaving.last().filter(|leaving| leaving.cluster == self.cluster.name)?;
         let peer = roster.peers.iter().find(|peer| etcd_facts::hex(peer.id) == last.id)?;
-        let token = own::token(self.cluster, self.seen.values().chain(self.outside.values()), false);
+        let token = identity::token(self.cluster, self.seen.values().chain(self.outside.values()), false);
         let founded = |peer: &Peer| {
             token.as_ref().is_some_and(|token| datadir::founding_member_id(&peer.peer_urls, token) == peer.id)
         };
@@ -127,7 +127,7 @@ impl<'a> ClusterRemoval<'a> {
             return;
         }
         let forced = self.cluster.is_forced(Force::Remove);
-        let order = match crate::leaving::order(&self.cluster.name, roster, ids, forced) {
+        let order = match crate::common::leaving::order(&self.cluster.name, roster, ids, forced) {
             Ok(order) => order,
             Err(refusal) => return findings.problems.push(refusal),
         };
@@ -163,7 +163,7 @@ impl<'a> ClusterRemoval<'a> {
 
     fn unseen(&self) -> Refusal {
         let hosts = || self.outside.iter().chain(&self.seen);
-        if let Some(rejection) = crate::logins::rejection(&self.cluster.name, hosts().map(|(_, seen)| seen)) {
+        if let Some(rejection) = crate::common::logins::rejection(&self.cluster.name, hosts().map(|(_, seen)| seen)) {
             return rejection;
         }
         let reasons =

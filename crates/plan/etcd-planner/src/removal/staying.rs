@@ -1,7 +1,7 @@
 //! Reports what a removal leaves on the hosts, and finds the scrape targets to delete.
 
 use super::{Action, ClusterRemoval, HostRemoval, Removal};
-use crate::steps::StepList;
+use crate::common::steps::StepList;
 use etcd_errors::Playbook;
 use etcd_facts::{ClientFiles, File, Member};
 use itertools::Itertools;

@@ -1,12 +1,12 @@
 //! The steps of role `etcd_remove`.
 
 use super::{ClusterRemoval, HostRemoval, Removal};
-use crate::observed::{Observed, runs};
-use crate::report::Row;
-use crate::room;
-use crate::steps::StepList;
+use crate::common::disk_space;
+use crate::common::observed::{Observed, runs};
+use crate::common::steps::StepList;
 use etcd_errors::Playbook;
 use etcd_facts::Job;
+use etcd_facts::text::Row;
 use itertools::Itertools;
 use serde::Serialize;
 
@@ -43,7 +43,7 @@ impl ClusterRemoval<'_> {
         for snapshot in snapshots.iter().filter(|snapshot| snapshot.cluster == *name) {
             let step = steps.add(Action::Snapshot, &snapshot.host);
             step.changes("save a last snapshot", format!("cluster {name} will be removed"))
-                .announce(room::saving(self.view));
+                .announce(disk_space::saving(self.view));
         }
         let is_saved = snapshots.iter().any(|snapshot| snapshot.cluster == *name);
         for (turn, host) in logs.iter().filter(|host| self.cluster.hosts.contains(host)).enumerate() {

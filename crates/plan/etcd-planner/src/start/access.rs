@@ -2,8 +2,8 @@
 //! require of each other.
 
 use super::cluster::ClusterStart;
-use crate::observed::client_watchers;
-use crate::openings;
+use crate::common::observed::client_watchers;
+use crate::common::openings;
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
 use etcd_facts::{Client, DataState, Member};
 

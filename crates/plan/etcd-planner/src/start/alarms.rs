@@ -1,7 +1,7 @@
 //! Alarms of a running cluster. They stay after their cause is gone, and the cluster rejects writes meanwhile.
 
 use super::cluster::ClusterStart;
-use crate::live::Listing;
+use crate::common::live::Listing;
 use crate::status::FULL;
 use etcd_errors::Playbook;
 use etcd_facts::{AlarmKind, Member};

@@ -2,8 +2,8 @@
 //! one by one, because members with certificates of different CAs reject each other.
 
 use super::cluster::ClusterStart;
-use crate::authorities::{ForeignCertificates, issuers};
-use crate::observed::Observed;
+use crate::common::authorities::{ForeignCertificates, issuers};
+use crate::common::observed::Observed;
 use etcd_errors::{Command, Force, Playbook, Refusal, listed, refusal};
 use etcd_facts::{DataState, Member};
 

@@ -1,10 +1,10 @@
 //! The checks of a cluster, in the order in which their problems are reported.
 
 use super::cluster::ClusterStart;
-use crate::hosts::{self, Purpose};
-use crate::observed::Observed;
-use crate::restoring::under_way;
-use crate::{authorities, force_new_cluster, jobs, room};
+use crate::common::hosts::{self, Purpose};
+use crate::common::observed::Observed;
+use crate::common::restore_record::under_way;
+use crate::common::{authorities, disk_space, force_new_cluster, jobs};
 use etcd_errors::Work::{self, Certify, Configure, Install, Start};
 use etcd_errors::{Code, Findings, Refusal, refusal};
 use etcd_facts::Member;
@@ -179,7 +179,7 @@ impl ClusterStart<'_> {
                 problems.extend(self.fresh_beside_live(live));
                 problems.extend(self.other_series(live));
                 let joining = self.members_seen().filter(|(member, _)| self.starts_late(member));
-                problems.extend(joining.filter_map(|(member, seen)| room::for_joining(member, seen, live)));
+                problems.extend(joining.filter_map(|(member, seen)| disk_space::for_joining(member, seen, live)));
             }
             None if !self.scope.starts => problems.extend(self.former_members()),
             None if others_are_in_order => problems.extend(self.fresh_without_live()),

@@ -1,7 +1,7 @@
 //! Checks `etcd_clean`, which replaces a whole cluster in one run.
 
 use super::cluster::ClusterStart;
-use crate::observed::Observed;
+use crate::common::observed::Observed;
 use etcd_errors::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member};
 

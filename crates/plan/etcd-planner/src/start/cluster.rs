@@ -1,10 +1,10 @@
 //! A cluster with the facts of its hosts, and the scope of the run: what all checks and steps begin with.
 
-use crate::answers::Answers;
-use crate::joining::Joining;
-use crate::monitors::Servers;
-use crate::observed::{Live, Observed, hosts_unseen, members_seen, read};
-use crate::own;
+use super::joining::Joining;
+use crate::common::answers::Answers;
+use crate::common::identity;
+use crate::common::monitors::Servers;
+use crate::common::observed::{Live, Observed, hosts_unseen, members_seen, read};
 use etcd_errors::{Findings, Force, Work};
 use etcd_facts::{Cluster, DataState, Member, Steps};
 use std::collections::BTreeMap;
@@ -79,13 +79,13 @@ impl<'a> ClusterStart<'a> {
 
         let forced = |member: &Member| member.is_forced(Force::Bootstrap) && seen.contains_key(member.host.as_str());
         let again = cluster.members.iter().any(forced);
-        let token = own::token(cluster, seen.values().chain(others.values()), again).unwrap_or_else(|| {
+        let token = identity::token(cluster, seen.values().chain(others.values()), again).unwrap_or_else(|| {
             let in_use = live.is_some() || seen.values().any(|seen| seen.data.state != DataState::Absent);
             let joined = cluster.members.iter().all(|member| member.joins);
             // Earlier releases used the cluster's name as its token.
             if in_use || joined { cluster.name.clone() } else { format!("{}-{}", cluster.name, scope.unique) }
         });
-        let founding = own::founding_id(cluster, &token);
+        let founding = identity::founding_id(cluster, &token);
         Self { cluster, scope, seen, others, live, listed, joining, token, founding }
     }
 

@@ -1,8 +1,8 @@
 //! Checks to which member and cluster the data of a host belongs. Data of others is never changed.
 
 use super::cluster::ClusterStart;
-use crate::live::Listing;
-use crate::observed::{Observed, most_common};
+use crate::common::live::Listing;
+use crate::common::observed::{Observed, most_common};
 use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member, Mismatch};
 

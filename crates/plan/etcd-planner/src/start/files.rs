@@ -2,7 +2,7 @@
 
 use super::action::Action;
 use super::settings::{Settings, Writes};
-use crate::steps::StepList;
+use crate::common::steps::StepList;
 use etcd_facts::desired::{Configuration, Desired};
 use etcd_facts::{Object, Policy};
 use std::path::Path;

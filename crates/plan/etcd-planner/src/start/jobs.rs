@@ -2,11 +2,11 @@
 
 use super::action::Action;
 use super::cluster::ClusterStart;
-use crate::jobs;
-use crate::observed::Observed;
-use crate::report::Row;
-use crate::steps::StepList;
+use crate::common::jobs;
+use crate::common::observed::Observed;
+use crate::common::steps::StepList;
 use etcd_errors::{Code, Playbook, Refusal, grouped};
+use etcd_facts::text::Row;
 use etcd_facts::{DataState, Difference, Job, Member};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};

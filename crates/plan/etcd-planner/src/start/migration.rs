@@ -9,10 +9,10 @@
 
 use super::action::Action;
 use super::cluster::ClusterStart;
-use crate::hosts::is_http;
-use crate::live::Listing;
-use crate::observed::Observed;
-use crate::steps::StepList;
+use crate::common::hosts::is_http;
+use crate::common::live::Listing;
+use crate::common::observed::Observed;
+use crate::common::steps::StepList;
 use etcd_errors::{Playbook, Refusal, listed, refusal};
 use etcd_facts::{DataState, Member};
 use std::collections::BTreeSet;

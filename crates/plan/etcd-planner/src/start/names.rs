@@ -1,9 +1,9 @@
 //! Checks that the names and addresses in the inventory are those in the cluster.
 
 use super::cluster::ClusterStart;
-use crate::live::{Listing, is_at};
-use crate::moved::Moved;
-use crate::observed::{Live, LiveMember, Observed};
+use crate::common::live::{Listing, is_at};
+use crate::common::moved::Moved;
+use crate::common::observed::{Live, LiveMember, Observed};
 use etcd_cluster::membership::address;
 use etcd_errors::{Force, Playbook, Refusal, refusal};
 use etcd_facts::Member;

@@ -2,7 +2,7 @@
 //! because etcd does not have them.
 
 use super::cluster::{ClusterStart, Scope};
-use crate::observed::Observed;
+use crate::common::observed::Observed;
 use etcd_cluster::series;
 use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::Fact;

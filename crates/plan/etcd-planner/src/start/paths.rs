@@ -1,8 +1,8 @@
 //! The files that role `etcd` writes on each host, and whether it may.
 
 use super::cluster::ClusterStart;
-use crate::hosts::paths;
-use crate::observed::Observed;
+use crate::common::hosts::paths;
+use crate::common::observed::Observed;
 use etcd_errors::{Force, Refusal};
 use etcd_facts::{InstallMethod, Member, Part, Policy};
 

@@ -5,9 +5,9 @@
 //! from then on, whatever a run knows about other hosts.
 
 use super::cluster::{ClusterStart, Scope};
-use crate::live::{Listing, is_at};
-use crate::observed::Observed;
-use crate::releases;
+use crate::common::live::{Listing, is_at};
+use crate::common::observed::Observed;
+use crate::common::releases;
 use etcd_config::peers::UNSUPPORTED;
 use etcd_config::upgrade::without_defect;
 use etcd_errors::{Command, Playbook, Refusal, listed, refusal};

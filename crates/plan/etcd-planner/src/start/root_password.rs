@@ -2,9 +2,9 @@
 
 use super::action::Action;
 use super::cluster::ClusterStart;
-use crate::answers::Answers;
-use crate::observed::Observed;
-use crate::steps::StepList;
+use crate::common::answers::Answers;
+use crate::common::observed::Observed;
+use crate::common::steps::StepList;
 use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Fact};
 

@@ -1,10 +1,10 @@
 //! The values that the steps on a host pass to modules.
 
 use super::cluster::ClusterStart;
+use super::joining::Entry;
 use super::{passwords, peers};
-use crate::hosts;
-use crate::joining::Entry;
-use crate::observed::Observed;
+use crate::common::hosts;
+use crate::common::observed::Observed;
 use etcd_errors::Force;
 use etcd_facts::desired::Configuration;
 use etcd_facts::{DataState, File, MEMBER_RECORD, Member, Object, PASSWORD_FILE, Policy};

@@ -3,9 +3,9 @@
 use super::action::Action;
 use super::checks::blocking;
 use super::cluster::ClusterStart;
-use crate::hosts;
-use crate::observed::Observed;
-use crate::steps::StepList;
+use crate::common::hosts;
+use crate::common::observed::Observed;
+use crate::common::steps::StepList;
 use etcd_errors::{Findings, Refusal, Work, refusal};
 use etcd_facts::DataState;
 use etcd_os::systemd::OLDEST;

@@ -2,14 +2,14 @@
 
 use super::action::Action;
 use super::cluster::ClusterStart;
-use crate::joining::Entry;
-use crate::live::Listing;
-use crate::observed::{Observed, runs};
+use super::joining::Entry;
+use crate::common::live::Listing;
+use crate::common::observed::{Observed, runs};
+use crate::common::{disk_space, hosts};
 use crate::status::size;
-use crate::{hosts, room};
 use etcd_facts::{DataState, Fact, InstallMethod, Member, Rotation};
 
-type StepList = crate::steps::StepList<Action>;
+type StepList = crate::common::steps::StepList<Action>;
 
 impl ClusterStart<'_> {
     /// Adds the steps of all its hosts. `queries` is whether the run has to query the clusters first.
@@ -240,7 +240,7 @@ impl ClusterStart<'_> {
             } else {
                 "it is not a member yet"
             };
-            let database = self.live.as_ref().and_then(room::largest_database).unwrap_or(0);
+            let database = self.live.as_ref().and_then(disk_space::largest_database).unwrap_or(0);
             step.changes(format!("join cluster {}", self.cluster.name), why)
                 .announce(format!("joining, with a copy of a database of {}", size(database)));
         } else {

@@ -1,8 +1,8 @@
 //! Checks the versions of etcd, and decides on which hosts it is installed.
 
 use super::cluster::ClusterStart;
-use crate::observed::{Live, Observed, is_wanted_version};
-use crate::{hosts, releases};
+use crate::common::observed::{Live, Observed, is_wanted_version};
+use crate::common::{hosts, releases};
 use etcd_config::upgrade::{defect, without_defect};
 use etcd_config::version::{KNOWN, Version};
 use etcd_errors::{Command, Playbook, Refusal, refusal};

@@ -2,10 +2,10 @@
 
 use crate::consumers::{Inspected, Inspections};
 use crate::health::CERTIFICATE_WARNING_DAYS;
-use crate::report::{Finding, Urgency};
+use crate::health::checks::Check;
 use etcd_errors::Playbook;
 use etcd_facts::Cluster;
-use etcd_report::checks::Check;
+use etcd_facts::text::{Finding, Urgency};
 
 /// The findings about the applications of a cluster.
 pub(super) fn findings(cluster: &Cluster, inspections: &Inspections) -> Vec<Finding> {

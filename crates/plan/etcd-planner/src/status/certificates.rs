@@ -1,9 +1,9 @@
 //! The findings about the CA and the certificates of members.
 
 use super::ClusterStatus;
-use crate::authorities::ForeignCertificates;
-use crate::kubernetes::RENEW;
-use crate::observed::Observed;
+use crate::common::authorities::ForeignCertificates;
+use crate::common::kubernetes::RENEW;
+use crate::common::observed::Observed;
 use etcd_errors::{Force, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member, Trust};
 

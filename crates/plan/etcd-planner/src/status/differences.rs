@@ -1,12 +1,12 @@
 //! What a run of role `etcd` would change or refuse. It is that role's own plan, so the status cannot miss what the role manages.
 
 use super::ClusterStatus;
-use crate::answers::Answers;
-use crate::report::{Finding, Urgency};
+use crate::common::answers::Answers;
+use crate::health::checks::Check;
 use crate::start::{self, Action, Scope};
 use etcd_errors::{Code, Findings, Playbook, grouped, listed};
 use etcd_facts::Member;
-use etcd_report::checks::Check;
+use etcd_facts::text::{Finding, Urgency};
 use std::collections::BTreeMap;
 
 /// A run without tags, in check mode.

@@ -1,8 +1,8 @@
 //! Disks that are too small for a defragmentation.
 
 use super::ClusterStatus;
-use crate::observed::members_seen;
-use crate::room::{self, at_least};
+use crate::common::disk_space::{self, at_least};
+use crate::common::observed::members_seen;
 use etcd_errors::{Playbook, Refusal};
 use etcd_facts::{DataState, Member};
 use etcd_local::space;
@@ -11,13 +11,13 @@ impl ClusterStatus<'_> {
     /// Leaves out the disks that are nearly full, which have a finding of their own.
     pub(super) fn small_disks(&self) -> Vec<String> {
         let members = members_seen(self.cluster, &self.seen).filter(|(_, seen)| seen.data.state == DataState::Member);
-        let with_room = members.filter(|(member, seen)| room::nearly_full(member, seen).is_empty());
+        let with_room = members.filter(|(member, seen)| disk_space::nearly_full(member, seen).is_empty());
         with_room.filter_map(|(member, _)| self.too_small_to_defragment(member)).map(String::from).collect()
     }
 
     /// Why the member's disk does not permit a defragmentation.
     pub(crate) fn too_small_to_defragment(&self, member: &Member) -> Option<Refusal> {
-        room::for_defragmentation(member, self.seen.get(member.host.as_str())?, self.listed(member)?)
+        disk_space::for_defragmentation(member, self.seen.get(member.host.as_str())?, self.listed(member)?)
     }
 
     /// The next step for databases with much unused space.

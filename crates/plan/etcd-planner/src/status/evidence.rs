@@ -1,11 +1,11 @@
 //! What the hosts' facts and the inventory give the checks of health: the evidence, and the words for next steps.
 
 use super::{ClusterStatus, has_process};
+use crate::common::observed::{Observed, members_seen};
+use crate::common::{disk_space, jobs};
 use crate::health::{CERTIFICATE_WARNING_DAYS, Evidence, Expiry, HostFacts, Inventory, Remedy, Witness};
-use crate::observed::{Observed, members_seen};
-use crate::report::Finding;
-use crate::{jobs, room};
 use etcd_errors::Playbook;
+use etcd_facts::text::Finding;
 use etcd_facts::{DataState, Difference, Fact, Hashes, Job, Timer};
 
 /// No run renews another tool's certificates, so the user needs time to plan that.
@@ -75,7 +75,7 @@ impl ClusterStatus<'_> {
                 .filter(|member| member.security.tls)
                 .map(|member| member.name.clone())
                 .collect(),
-            disks: with_data.filter_map(|(member, seen)| room::disk(member, seen)).collect(),
+            disks: with_data.filter_map(|(member, seen)| disk_space::disk(member, seen)).collect(),
             hosts: self.seen.iter().map(|(host, seen)| self.host_facts(host, seen)).collect(),
             has_all_hosts: self.seen.len() == self.cluster.members.len(),
             ..Evidence::default()

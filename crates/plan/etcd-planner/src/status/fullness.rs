@@ -1,7 +1,7 @@
 //! What helps a full database, as far as the sizes that members report can tell.
 
 use super::{ClusterStatus, FULL, MemberStatus, size};
-use crate::observed::Observed;
+use crate::common::observed::Observed;
 use etcd_errors::Playbook;
 
 impl ClusterStatus<'_> {

@@ -1,35 +1,31 @@
 //! The checks that need the inventory, and the causes that only it and the hosts show. Those for any cluster are in `health`.
 
-use super::{ClusterStatus, has_process, pods, runs};
-use crate::force_new_cluster;
+use super::{ClusterStatus, has_process, perf, pods, runs};
+use crate::common::hosts::{self, Purpose};
+use crate::common::live::{Listing, is_at};
+use crate::common::moved::Moved;
+use crate::common::observed::{LiveMember, Observed};
+use crate::common::restore_record::under_way;
+use crate::common::supervision::are_supervised;
+use crate::common::{force_new_cluster, jobs, kubernetes, releases};
+use crate::health::checks::Check;
 use crate::health::{alarm_cause, alarm_kinds, version_range};
-use crate::hosts::{self, Purpose};
-use crate::jobs;
-use crate::kubernetes;
-use crate::live::{Listing, is_at};
-use crate::moved::Moved;
-use crate::observed::{LiveMember, Observed};
-use crate::perf;
-use crate::releases;
-use crate::report::{Finding, Urgency};
-use crate::restoring::under_way;
-use crate::supervision::are_supervised;
 use etcd_errors::{Code, Force, Playbook, Refusal, grouped, refusal};
+use etcd_facts::text::{Finding, Urgency};
 use etcd_facts::{AlarmKind, DataState, Job, Member};
-use etcd_report::checks::Check;
 use itertools::Itertools;
 
 impl ClusterStatus<'_> {
     /// All needs, in no particular order.
     pub(super) fn needs(&self) -> Vec<Finding> {
         let mut needs = self.slow();
-        needs.extend(crate::logins::findings(self.cluster, &self.seen));
+        needs.extend(crate::common::logins::findings(self.cluster, &self.seen));
         let mut add = |code, urgency, messages: Vec<String>| {
             needs.extend(messages.into_iter().map(|message| Finding::new(code, urgency, message)));
         };
 
         // First, because it is the cause of an outage, and a cluster that started empty has no other finding.
-        let displaced = crate::displaced::refusal(self.cluster, &self.seen);
+        let displaced = crate::common::displaced::refusal(self.cluster, &self.seen);
         add(Check::Members, Urgency::Critical, Refusal::messages(displaced.as_slice()));
 
         let (outage, alarms) = (self.outage(), self.alarms());
@@ -50,9 +46,9 @@ impl ClusterStatus<'_> {
         add(Check::Hosts, Urgency::Warning, self.disabled_units());
         add(Check::Hosts, Urgency::Warning, self.pods());
         add(Check::Hosts, Urgency::Warning, self.external_control_plane().into_iter().collect());
-        add(Check::Hosts, Urgency::Note, crate::zones::risks(self.cluster, |_| true));
-        add(Check::Hosts, Urgency::Note, Refusal::messages(&crate::shutdowns::scheduled(&self.seen)));
-        add(Check::Hosts, Urgency::Note, crate::shutdowns::automatic(&self.seen).into_iter().collect());
+        add(Check::Hosts, Urgency::Note, crate::common::zones::risks(self.cluster, |_| true));
+        add(Check::Hosts, Urgency::Note, Refusal::messages(&crate::common::shutdowns::scheduled(&self.seen)));
+        add(Check::Hosts, Urgency::Note, crate::common::shutdowns::automatic(&self.seen).into_iter().collect());
         add(Check::Disks, Urgency::Warning, self.small_disks());
 
         if !self.is_hidden() && self.split_pods().is_none() {
@@ -79,7 +75,11 @@ impl ClusterStatus<'_> {
             None => add(Check::Advisories, Urgency::Warning, self.insecure().into_iter().collect()),
         }
         add(Check::Jobs, Urgency::Warning, self.differing_jobs());
-        add(Check::Backups, Urgency::Warning, crate::v2::finding(self.cluster, &self.seen).into_iter().collect());
+        add(
+            Check::Backups,
+            Urgency::Warning,
+            crate::common::v2::finding(self.cluster, &self.seen).into_iter().collect(),
+        );
         add(Check::Backups, Urgency::Note, self.without_backups().into_iter().collect());
         add(Check::Inventory, Urgency::Note, self.pending());
         needs
@@ -267,7 +267,7 @@ impl ClusterStatus<'_> {
                     installer.starting()
                 } else if let Some(unit) = seen.unmanaged().and_then(|process| process.unit.as_ref()) {
                     format!("journalctl -u {} says why", etcd_errors::quoted(unit))
-                } else if let Some(closed) = crate::hosts::paths::closed_configuration(member, seen) {
+                } else if let Some(closed) = crate::common::hosts::paths::closed_configuration(member, seen) {
                     closed.message
                 } else if starts && !seen.is_supervised() {
                     format!("start it with {converge}", converge = Playbook::Etcd)

@@ -1,9 +1,9 @@
 //! The findings about Kubernetes and its static pods, whose remedies are those of kubeadm and the kubelet.
 
 use super::ClusterStatus;
-use crate::kubernetes;
-use crate::observed::Observed;
-use crate::restoring::{under_way, unfinished};
+use crate::common::kubernetes;
+use crate::common::observed::Observed;
+use crate::common::restore_record::{under_way, unfinished};
 use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::DataState;
 

@@ -1,8 +1,8 @@
 //! Units that are not as the inventory says: the member's at boot, and those of scheduled jobs.
 
 use super::ClusterStatus;
-use crate::jobs;
-use crate::observed::Observed;
+use crate::common::jobs;
+use crate::common::observed::Observed;
 use etcd_errors::Playbook;
 use etcd_facts::{DataState, Difference, Job};
 use itertools::Itertools;

@@ -2,7 +2,7 @@
 //! same data. Only one may be down, and is upgraded first.
 
 use super::{Candidate, ClusterUpgrade};
-use crate::observed::{Live, LiveMember};
+use crate::common::observed::{Live, LiveMember};
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
 use etcd_facts::AlarmKind;
 use itertools::Itertools;

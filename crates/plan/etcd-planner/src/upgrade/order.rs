@@ -2,12 +2,12 @@
 
 use super::route::Route;
 use super::{Action, Candidate, ClusterPlan, ClusterUpgrade, HostPlan, Upgrade};
-use crate::observed::Live;
-use crate::report::Row;
-use crate::room;
-use crate::waves::awaits_consumers;
+use crate::common::disk_space;
+use crate::common::observed::Live;
+use crate::common::waves::awaits_consumers;
 use etcd_config::upgrade::{Gate, Step};
 use etcd_errors::{Findings, grouped};
+use etcd_facts::text::Row;
 use std::collections::BTreeMap;
 
 /// The turn of a member. One that is down comes first, because the others have the quorum without it, and the leader
@@ -66,7 +66,7 @@ impl ClusterUpgrade<'_> {
         let serves = candidates.iter().find(|candidate| candidate.listed.healthy && !due.is_empty());
         let saves = serves.filter(|_| self.live.is_some()).map(|candidate| &candidate.member.host);
         if let Some(host) = saves {
-            upgrade.steps.add(Action::Snapshot, host).announce(room::saving(Some(live)));
+            upgrade.steps.add(Action::Snapshot, host).announce(disk_space::saving(Some(live)));
         }
         for (wave, (turn, candidate)) in due.iter().enumerate() {
             let host = &candidate.member.host;

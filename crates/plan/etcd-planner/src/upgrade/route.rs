@@ -1,9 +1,9 @@
 //! The steps of a cluster to the version that `etcd_version` asks for, and what etcd demands for them.
 
 use super::{Candidate, ClusterUpgrade};
+use crate::common::observed::Live;
+use crate::common::releases::archive;
 use crate::consumers::Program;
-use crate::observed::Live;
-use crate::releases::archive;
 use etcd_config::upgrade::{
     Defect, Gate, NoPath, Releases, Step, advisories, defect, is_newer, path, security_floor, without_defect,
 };

@@ -2,7 +2,7 @@
 //! program out. It then comes from a release archive of that series.
 
 use super::{Candidate, ClusterUpgrade};
-use crate::releases::archive;
+use crate::common::releases::archive;
 use etcd_config::version::Version;
 use etcd_errors::{Command, Refusal, refusal};
 

@@ -1,0 +1,145 @@
+//! Compares the certificate authorities of a cluster's members.
+
+use super::observed::{Observed, hosts_unseen, members_seen};
+use etcd_errors::{Findings, Force, Playbook, Refusal, grouped, listed, refusal};
+use etcd_facts::{Cluster, Fact, Installed, Issuer, Member};
+use std::collections::BTreeMap;
+
+/// `etcd_force=renew_ca` renews a CA that expires in fewer days than this.
+const SOON: i64 = etcd_facts::Trust::SOON_DAYS;
+
+/// Members with a valid certificate of another CA than the one in their directory, and that certificate.
+pub(crate) struct ForeignCertificates<'a>(pub(crate) Vec<(&'a Member, &'a Installed)>);
+
+impl<'a> ForeignCertificates<'a> {
+    pub(crate) fn of(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> Self {
+        let stray = |(member, seen): (&'a Member, &'a Observed)| {
+            let installed = seen.installed().filter(|certificate| certificate.valid)?;
+            let is_stray = match &installed.issued_by {
+                Some(issuer) => !is_trusted(member, issuer)? && !is_renewed(member, seen, issuer),
+                // The host itself does not trust it. Only a comparison with the CA tells whether that or the certificate is wrong.
+                None => seen.certificate_request.as_ref()?.error.is_some(),
+            };
+            is_stray.then_some((member, installed))
+        };
+        Self(members_seen(cluster, seen).filter(|(member, _)| member.security.issues()).filter_map(stray).collect())
+    }
+
+    pub(crate) fn hosts(&self) -> Vec<&'a str> {
+        self.0.iter().map(|(member, _)| member.host.as_str()).collect()
+    }
+
+    /// Those whose host trusts that CA.
+    pub(crate) fn trusted_there(self) -> Self {
+        Self(self.0.into_iter().filter(|(_, installed)| installed.issued_by.is_some()).collect())
+    }
+
+    /// The CAs that issued their certificates.
+    pub(crate) fn issuers(&self) -> String {
+        let name = |installed: &'a Installed| {
+            installed.issued_by.as_ref().map_or(&installed.certificate.issuer, |issuer| &issuer.description)
+        };
+        issuers(self.0.iter().map(|(member, installed)| (member.host.as_str(), name(installed).as_str())))
+    }
+
+    /// What is wrong if they alone have to change: all hosts answer, and the members that serve have certificates of the CA that
+    /// issues new ones, so they reject these.
+    pub(crate) fn rejected(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+        let hosts = self.hosts();
+        if hosts_unseen(cluster, seen).next().is_some() {
+            return None;
+        }
+        let mut serving = members_seen(cluster, seen).filter(|(_, seen)| seen.serving).peekable();
+        serving.peek()?;
+        // The first one in ca.crt issues certificates. Others there are trusted until members have changed.
+        let fits = |(member, seen): (&Member, &Observed)| {
+            let issuer = seen.installed()?.issued_by.as_ref()?;
+            Some(member.authority.as_ref()?.trusted.first()? == &issuer.fingerprint)
+        };
+        (!hosts.is_empty() && serving.all(|member| fits(member) == Some(true))).then(|| {
+            refusal!(ForeignCa, hosts.join(","),
+                converge = Playbook::Etcd.run().limit(&cluster.name).force(Force::ForeignCa);
+                "the members that serve reject the certificate of {}, because another CA issued it, {}: replace it with {converge}",
+                listed(&hosts), self.issuers())
+        })
+    }
+}
+
+/// Refuses to certify clients with another CA than that of the members that serve, as with an old copy of the controller's files. Runs that
+/// change the CA have their own checks.
+pub(crate) fn not_of_the_members(
+    cluster: &Cluster,
+    observed: &BTreeMap<&str, Observed>,
+    clients: &str,
+) -> Option<Refusal> {
+    let forces = [Force::ForeignCa, Force::NewCa, Force::RenewCa];
+    if cluster.rotates || forces.into_iter().any(|force| cluster.is_forced(force)) {
+        return None;
+    }
+    let foreign = ForeignCertificates::of(cluster, observed).trusted_there();
+    let hosts = foreign.hosts();
+    let serving: Vec<&str> = observed.iter().filter(|(_, host)| host.serving).map(|(host, _)| *host).collect();
+    if serving.is_empty() || !serving.iter().all(|host| hosts.contains(host)) {
+        return None;
+    }
+    let (first, _) = foreign.0.first()?;
+    Some(refusal!(ForeignCa, cluster.name, converge = Playbook::Etcd;
+        "the certificates of cluster {} were issued by another CA, {}, than {} in {}, so its members would reject {clients}: put their CA there, or set etcd_pki_dir to its directory; if you are changing the CA, finish that first with {converge}",
+        cluster.name, foreign.issuers(), first.authority.as_ref()?.description, first.ca_dir))
+}
+
+/// Before a rotation of a CA that another program has created. An installer has certainly issued certificates to clients with it, so that
+/// is refused. What a user has issued with their own is unknown, so that gets a warning.
+pub(crate) fn check_rotation(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, findings: &mut Findings) {
+    let mut authorities = cluster.members.iter().filter_map(|member| member.authority.as_ref());
+    let imported = authorities.find(|authority| authority.imported && authority.rotation.is_none());
+    let Some(authority) = imported.filter(|_| cluster.rotates && !cluster.is_forced(Force::InUse)) else { return };
+    let (name, description) = (&cluster.name, &authority.description);
+    if observed.values().any(|seen| seen.host.taken_over) {
+        findings.problems.push(refusal!(RotationUnsafe, name, converge = Playbook::Etcd, force = Force::InUse;
+            "cluster {name} has the CA of its former installer, {description}, and clients with certificates from that installer would be locked out, such as Kubespray's kube-apiserver: name them in etcd_consumers, and run {converge} first; once all are there: {force}"));
+    } else {
+        findings.warnings.push(format!(
+            "another program has created the CA of cluster {name}, {description}: clients with certificates from that program need new ones after the rotation, which etcd_consumers issues"
+        ));
+    }
+}
+
+/// Whether members trust this CA by the files in the directory. `None` without a CA there, or one that cannot be used, which was
+/// reported before.
+fn is_trusted(member: &Member, issuer: &Issuer) -> Option<bool> {
+    let trusted = &member.authority.as_ref()?.trusted;
+    (!trusted.is_empty()).then(|| trusted.contains(&issuer.fingerprint))
+}
+
+/// Whether the CA in the directory is the issuer after a renewal: it has another fingerprint, but the same subject, and the host has
+/// verified its certificate against it.
+fn is_renewed(member: &Member, seen: &Observed, issuer: &Issuer) -> bool {
+    let subject = issuer.description.split(&issuer.fingerprint).next().unwrap_or_default();
+    let named = member.authority.as_ref().is_some_and(|authority| authority.description.starts_with(subject));
+    // These runs replace any certificate, so the host reports no error.
+    let renews = member.is_forced(Force::RenewCa) && days(member).is_some_and(|days| days < SOON);
+    let verified = seen.certificate_request.as_ref().is_some_and(|request| request.error.is_none());
+    named && verified && !renews && !member.is_forced(Force::ForeignCa)
+}
+
+fn days(member: &Member) -> Option<i64> {
+    member.authority.as_ref()?.remaining_days
+}
+
+impl Observed {
+    /// The host's certificate, if it can be read.
+    pub(crate) fn installed(&self) -> Option<&Installed> {
+        self.certificate.as_ref().and_then(Fact::known)
+    }
+}
+
+/// The CAs that issued certificates to these hosts, for messages: pairs of host and CA.
+pub(crate) fn issuers<'a>(issued: impl Iterator<Item = (&'a str, &'a str)>) -> String {
+    let issuers = grouped(issued.map(|(host, issuer)| (issuer, host)));
+    let one = issuers.len() == 1;
+    let texts = issuers.into_iter().map(|(description, hosts)| {
+        if one { description.to_owned() } else { format!("{description} of {}", listed(&hosts)) }
+    });
+    texts.collect::<Vec<_>>().join(" and ")
+}

@@ -1,0 +1,86 @@
+//! Clusters whose data is on their hosts, but not where their members look for it.
+
+use super::observed::{Observed, members_seen};
+use etcd_cluster::guard::quorum;
+use etcd_cluster::membership::address::same_url;
+use etcd_errors::{Manual, Playbook, Refusal, quoted, refusal};
+use etcd_facts::{Cluster, DataState, DisplacedData, Member, clock};
+use itertools::{Either, Itertools};
+use std::collections::BTreeMap;
+
+/// Names that data, and says how to put it back. `None` if the other hosts have the cluster's data anyway.
+pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+    let (found, others): (Vec<_>, Vec<_>) =
+        members_seen(cluster, seen).partition_map(|(member, facts)| match of_member(member, facts) {
+            Some(data) => Either::Left((member, facts, data)),
+            None => Either::Right(facts),
+        });
+    let others = others.into_iter().filter(|facts| facts.data.state == DataState::Member).collect_vec();
+    if found.is_empty() || others.len() >= quorum(cluster.members.len()) {
+        return None;
+    }
+
+    // A person has moved the data of another cluster away, or that of members which are to join again.
+    let knows = |data: &DisplacedData, other: &Observed| {
+        data.members.iter().any(|listed| other.data.member_id.as_ref() == Some(&listed.id))
+    };
+    let is_all_absent = found.iter().all(|(_, facts, _)| facts.data.state == DataState::Absent);
+    let is_rejected =
+        |other: &&Observed| is_all_absent && other.serving || !found.iter().any(|(.., data)| knows(data, other));
+    if others.iter().any(is_rejected) {
+        return None;
+    }
+
+    let places = found.iter().map(|(member, facts, data)| describe(member, facts, data)).join("; ");
+    let moves =
+        found.iter().map(|(member, facts, data)| format!("on {}: {}", member.host, moving_back(member, facts, data)));
+    let used = found.iter().find(|(_, facts, _)| facts.data.state != DataState::Absent);
+    let put_back = used.map(|(member, facts, _)| {
+        format!(
+            "; to add the keys that were written since, then copy the program quorum-etcd to {} if it lacks that, and run there: quorum-etcd put-back --all --from {}",
+            member.host,
+            aside(member, facts)
+        )
+    });
+    Some(refusal!(DataDisplaced, cluster.name, recover = Playbook::Recover.run().after(Manual::RepairHost);
+        "cluster {} has data that its members do not use, as after a directory was renamed or a path was changed: {places}; to use \
+         it, stop etcd on these hosts, and run {}; then {recover}{}; if it is not needed, move it to a place for backups",
+        cluster.name, moves.format("; "), put_back.unwrap_or_default()))
+}
+
+/// The data on a host that has a member with its peer URL.
+fn of_member<'a>(member: &Member, facts: &'a Observed) -> Option<&'a DisplacedData> {
+    let own = facts.listed_itself().into_iter().flat_map(|listed| &listed.peer_urls).chain([&member.peer_url]);
+    let is_own = |url: &String| own.clone().any(|own| same_url(own, url));
+    let mut all = facts.host.displaced.iter().filter(|_| facts.data.unmounted.is_none());
+    all.find(|data| data.members.iter().flat_map(|listed| &listed.peer_urls).any(is_own))
+}
+
+fn describe(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
+    let used = if facts.data.state == DataState::Absent { "has no data" } else { "has a cluster that started empty" };
+    format!(
+        "{} on {} has {} entries, written until {}, and {} {used}",
+        data.path.display(),
+        member.host,
+        data.applied,
+        data.written_at,
+        member.data_dir
+    )
+}
+
+/// The commands that put the data into the data directory, and keep what is there.
+fn moving_back(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
+    let (dir, found) = (quoted(&member.data_dir), quoted(&data.path.to_string_lossy()));
+    let make_room = if facts.data.state == DataState::Absent {
+        format!("mkdir -p -m 700 {dir} && chown --reference={found} {dir}")
+    } else {
+        format!("mv -T {dir}/member {}", aside(member, facts))
+    };
+    format!("{make_room} && mv -T {found} {dir}/member")
+}
+
+/// The place for the data that the member uses now. Its name has a time, so later runs take it for data that was replaced on purpose.
+fn aside(member: &Member, facts: &Observed) -> String {
+    let now = jiff::Timestamp::from_second(facts.clock).unwrap_or_default();
+    quoted(&format!("{}/member.{}", member.data_dir, clock::compact(now)))
+}

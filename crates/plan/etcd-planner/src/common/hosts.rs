@@ -1,0 +1,244 @@
+//! Checks the hosts: privileges, machine identity, other etcd instances, drop-ins, addresses and mounts. Problems are
+//! reported before anything is written on any host.
+
+/// Repairs of members that a script or a container runs.
+mod by_hand;
+/// Expired certificates of another installer.
+mod certificates;
+/// Drop-ins of the unit.
+mod drop_ins;
+/// The release that the unit starts.
+mod executable;
+/// Other instances of etcd.
+mod foreign;
+/// Files of others, and the directories on the way.
+pub(crate) mod paths;
+/// Addresses and directories of a member.
+mod places;
+/// Members whose directories the inventory has changed.
+mod relocated;
+/// Members with another scheme than the inventory.
+mod schemes;
+/// The member that a package starts.
+mod standalone;
+/// Members that are down, and not in the inventory.
+mod stopped;
+/// Members that another tool configures.
+mod supervised;
+
+pub(crate) use by_hand::{JOIN, RESTORE};
+pub(crate) use certificates::expired_files;
+pub(crate) use executable::{other_release, replaced_release};
+pub(crate) use foreign::replaced;
+pub(crate) use schemes::is_http;
+pub(crate) use standalone::standalone;
+pub(crate) use stopped::stopped;
+
+use super::answers::Answers;
+use super::observed::{Observed, members_seen};
+use super::{jobs, kubernetes};
+use etcd_errors::{Playbook, Refusal, listed, refusal};
+use etcd_facts::{Cluster, Host, Machine, Member, Part, Supervised};
+use std::collections::BTreeMap;
+
+/// The unit of a member.
+const UNIT: &str = "etcd.service";
+
+/// What the run does to the hosts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    /// Bring members to their desired state.
+    Converge,
+    /// Write their configuration, without starting or stopping members.
+    Configure,
+    /// Repair or restore a cluster.
+    Repair,
+    /// Give members another release.
+    Upgrade,
+    /// Remove members.
+    Remove,
+}
+
+impl Purpose {
+    /// Whether the run writes the members' configuration.
+    fn writes(self) -> bool {
+        matches!(self, Self::Converge | Self::Configure)
+    }
+}
+
+/// A host with its facts.
+struct HostCheck<'a> {
+    member: &'a Member,
+    seen: &'a Observed,
+    facts: &'a Host,
+}
+
+/// Finds the problems of a cluster's hosts.
+pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpose: Purpose) -> Vec<Refusal> {
+    let keeps_data = |check: &HostCheck<'_>| purpose.writes() && check.member.clean != Some(true);
+    let suspect = checks(cluster, seen).filter(|check| check.is_unmanaged() || keeps_data(check));
+    let mut problems = Vec::from_iter(suspect.filter_map(|check| standalone(cluster, check.member, check.seen)));
+    if !problems.is_empty() {
+        return problems;
+    }
+    let repairs = purpose == Purpose::Repair;
+    for check in checks(cluster, seen) {
+        if let Some(problem) = check.not_root() {
+            // Without root, the facts are incomplete.
+            problems.push(problem);
+            continue;
+        }
+        if let Some(own) = check.seen.supervised().filter(|_| repairs) {
+            problems.extend(check.supervised_problems(own));
+            continue;
+        }
+        problems.extend(check.without_manifest().filter(|_| repairs && kubernetes::is_kubeadm(cluster, seen)));
+        if check.is_unmanaged() {
+            continue;
+        }
+        if let Some(problem) = check.relocated().or_else(|| check.relocated_by_tool()) {
+            // All other facts are those of the wrong directory.
+            problems.push(problem);
+            continue;
+        }
+        let instances = check.foreign(purpose);
+        if purpose == Purpose::Remove && instances.is_empty() && !check.uses_http() {
+            problems.extend(paths::unwritable(check.member, check.seen, &[Part::Unit]));
+        }
+        problems.extend(instances);
+        if purpose == Purpose::Upgrade {
+            problems.extend(check.shared_executable());
+            problems.extend(paths::unwritable(check.member, check.seen, &[Part::Release]));
+        }
+        if purpose != Purpose::Remove {
+            problems.extend(paths::unstartable(check.member, check.seen));
+            problems.extend(check.changed_by_drop_ins());
+        }
+        if purpose == Purpose::Repair {
+            problems.extend(other_release(&check.member.host, check.seen));
+            problems.extend(replaced_release(&check.member.host, check.seen));
+        }
+        if matches!(purpose, Purpose::Repair | Purpose::Upgrade) {
+            problems.extend(paths::closed_configuration(check.member, check.seen));
+        }
+        if purpose.writes() {
+            problems.extend(check.places());
+        }
+        problems.extend(check.in_memory(purpose));
+    }
+    problems.extend(expired_files(&cluster.name, seen).filter(|_| repairs));
+    let others = checks(cluster, seen).filter(|check| !(repairs && check.seen.is_supervised()));
+    let unmanaged =
+        of_other_installer(&cluster.name, &Vec::from_iter(others)).map(|usual| or_repair(cluster, seen, usual));
+    let moves = purpose == Purpose::Converge && cluster.members.iter().all(|member| member.security.plain_clients);
+    problems.extend(plain(cluster, seen).filter(|_| !moves || unmanaged.is_some()).or(unmanaged));
+    problems.extend(schemes::weakened(cluster, &checks(cluster, seen).collect::<Vec<_>>()));
+    problems
+}
+
+/// The message about members that use http, with the way to TLS.
+pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+    schemes::plain(cluster, &checks(cluster, seen).collect::<Vec<_>>())
+}
+
+/// Refuses to change members that another installer has set up.
+pub(crate) fn not_taken_over(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+    of_other_installer(&cluster.name, &Vec::from_iter(checks(cluster, seen)))
+        .map(|usual| or_repair(cluster, seen, usual))
+}
+
+/// The steps for a person, if another installer's cluster needs those first. Otherwise the usual advice.
+pub(crate) fn or_repair(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, usual: Refusal) -> Refusal {
+    manual_repair(cluster, seen).unwrap_or(usual)
+}
+
+/// What only a person can repair in the cluster of another installer.
+pub(crate) fn manual_repair(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+    expired_files(&cluster.name, seen).or_else(|| by_hand::repair_by_hand(cluster, seen))
+}
+
+/// What else works if their units start etcd itself.
+const WITH_UNITS: &str = "restores, recovery, ";
+/// What works for the members of another installer.
+pub(crate) const WITHOUT_TAKEOVER: &str =
+    "status, diagnosis, backups, putting keys back, endpoints for applications, defragmentation and reboots";
+
+fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
+    let supervised =
+        Vec::from_iter(checks.iter().filter(|check| !check.seen.is_configurable() && check.is_unmanaged()));
+    if let Some(Supervised { kind, tool, .. }) = supervised.first().and_then(|check| check.seen.supervised()) {
+        let hosts: Vec<&str> = supervised.iter().map(|check| check.member.host.as_str()).collect();
+        return Some(refusal!(NotTakenOver, hosts.join(",");
+            "the members of cluster {name} on {} are {kind}s, so status, monitoring, backups, defragmentation, \
+             reboots, restores and recovery work; use {tool} to add, remove, configure or upgrade them", listed(&hosts)));
+    }
+    if let Some(refusal) = foreign::dormant(name, checks).or_else(|| foreign::other_pod(name, checks)) {
+        return Some(refusal);
+    }
+    let hosts: Vec<&str> =
+        checks.iter().filter(|check| check.is_unmanaged()).map(|check| check.member.host.as_str()).collect();
+    let repairs = if checks.iter().any(|check| check.seen.is_supervised()) { WITH_UNITS } else { "" };
+    (!hosts.is_empty()).then(|| {
+        refusal!(NotTakenOver, hosts.join(","), takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up the members of cluster {name} on {}, so only {repairs}{WITHOUT_TAKEOVER} work; all else needs a takeover: {takeover}", listed(&hosts))
+    })
+}
+
+/// The hosts of such members, which have none of the collection's files.
+pub(crate) fn unmanaged(observed: &Answers) -> Vec<&str> {
+    observed.found.iter().filter(|(_, seen)| seen.host.has_other_installer()).map(|(host, _)| host.as_str()).collect()
+}
+
+/// Warnings that every run repeats. The others are members outside of the run.
+pub(crate) fn warnings(
+    cluster: &Cluster,
+    seen: &BTreeMap<&str, Observed>,
+    others: &BTreeMap<&str, Observed>,
+) -> Vec<String> {
+    let unscheduled = jobs::unscheduled(cluster, &seen.clone().into_iter().chain(others.clone()).collect());
+    let exposed = seen.iter().filter_map(|(host, seen)| paths::exposed(host, seen));
+    checks(cluster, seen).filter_map(|check| check.drop_ins()).chain(exposed).chain(unscheduled).collect()
+}
+
+/// Warnings about drop-ins that remain after a removal.
+pub(crate) fn left_drop_ins(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<String> {
+    let left = checks(cluster, seen).filter_map(|check| Some((check.member, check.own_drop_ins()?)));
+    let warnings = left.map(|(member, paths)| {
+        format!("drop-ins of {UNIT} stay on {}, and apply to any later unit of that name: {paths}", member.host)
+    });
+    warnings.collect()
+}
+
+fn checks<'a>(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> impl Iterator<Item = HostCheck<'a>> {
+    members_seen(cluster, seen).map(|(member, seen)| HostCheck { member, seen, facts: &seen.host })
+}
+
+impl HostCheck<'_> {
+    fn not_root(&self) -> Option<Refusal> {
+        let uid = self.facts.uid;
+        (uid != 0).then(|| {
+            refusal!(NotRoot, self.member.host;
+                "{} was inspected as user {uid}, who can neither read nor change a member's files: run as root (ansible_become: true in the inventory, or become: true in a play of your own)",
+                self.member.host)
+        })
+    }
+}
+
+/// Finds hosts of the run that are the same machine.
+pub(crate) fn one_machine(observed: &Answers) -> Vec<Refusal> {
+    let machines: Vec<(&str, &Machine)> =
+        observed.found.iter().map(|(host, seen)| (host.as_str(), &seen.host.machine)).collect();
+    let mut problems = Vec::new();
+    let mut named: Vec<&str> = Vec::new();
+    for (host, machine) in &machines {
+        let same = machines.iter().filter(|(_, other)| machine.is(other) == Some(true)).map(|(name, _)| *name);
+        let names: Vec<&str> = same.collect();
+        if names.len() < 2 || named.contains(host) {
+            continue;
+        }
+        named.extend(&names);
+        problems.push(refusal!(SameMachine, names.join(",");
+            "{} are the same machine (machine-id {}), which can have only one member: correct ansible_host, or give each member its own machine",
+            names.join(" and "), machine.id.known().map_or("unknown", String::as_str)));
+    }
+    problems
+}

@@ -1,0 +1,125 @@
+//! Queries on the view of a live cluster that several planners need.
+
+use super::observed::Observed;
+use etcd_cluster::alarms;
+use etcd_cluster::membership::address;
+use etcd_errors::{ErrorKind, Playbook, Refusal, grouped, refusal};
+use etcd_facts::{AlarmKind, Cluster, Live, LiveMember, Member};
+use itertools::Itertools;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::path::Path;
+
+/// Queries on the member list.
+pub(crate) trait Listing {
+    /// The member with this peer URL.
+    fn by_url(&self, peer_url: &str) -> Option<&LiveMember>;
+    /// The member that already has the name of this member in the inventory.
+    fn named(&self, member: &Member) -> Option<&LiveMember>;
+    fn healthy(&self) -> usize;
+    /// The member with this ID.
+    fn by_id(&self, id: Option<&str>) -> Option<&LiveMember>;
+    /// The member that is at the host's address, or else the one whose data the host has.
+    fn of_host(&self, member: &Member, seen: Option<&Observed>) -> Option<&LiveMember>;
+    /// Whether an alarm of this type is active, for any member.
+    fn has_alarm(&self, kind: AlarmKind) -> bool;
+    /// Whether a `CORRUPT` alarm names this member, or no member.
+    fn accuses(&self, listed: &LiveMember) -> bool;
+}
+
+/// The only member, if it reports its status as the leader, and lets other requests time out.
+pub(crate) fn stalled(live: &Live) -> Option<&LiveMember> {
+    let [only] = live.members.as_slice() else { return None };
+    let leads = only.status.as_ref().is_some_and(|status| status.leader != 0);
+    let is_late = only.error.as_ref().is_some_and(|error| error.kind == ErrorKind::Timeout);
+    (leads && is_late).then_some(only)
+}
+
+impl Listing for Live {
+    fn by_url(&self, peer_url: &str) -> Option<&LiveMember> {
+        self.members.iter().find(|known| is_at(known, peer_url))
+    }
+
+    fn named(&self, member: &Member) -> Option<&LiveMember> {
+        self.members.iter().find(|known| known.name == member.name)
+    }
+
+    fn healthy(&self) -> usize {
+        self.members.iter().filter(|member| member.healthy).count()
+    }
+
+    fn by_id(&self, id: Option<&str>) -> Option<&LiveMember> {
+        self.members.iter().find(|member| Some(member.id.as_str()) == id)
+    }
+
+    fn of_host(&self, member: &Member, seen: Option<&Observed>) -> Option<&LiveMember> {
+        let known = self.by_url(&member.peer_url).or_else(|| self.by_id(seen?.data.member_id.as_deref()));
+        // A restore by hand gives it another ID and peer URL, and the inventory may still name the old data.
+        let relocated = seen
+            .and_then(|seen| seen.supervised_as(member))
+            .filter(|own| own.settings.data_dir != Path::new(&member.data_dir));
+        known.or_else(|| relocated.and(self.named(member)))
+    }
+
+    fn has_alarm(&self, kind: AlarmKind) -> bool {
+        self.alarms.iter().any(|alarm| alarm.kind == kind)
+    }
+
+    fn accuses(&self, listed: &LiveMember) -> bool {
+        let of_nobody = self.alarms.iter().any(|alarm| alarm.kind == AlarmKind::Corrupt && alarm.member_id.is_none());
+        listed.corrupt || of_nobody
+    }
+}
+
+/// Whether the member has this peer URL.
+pub(crate) fn is_at(known: &LiveMember, peer_url: &str) -> bool {
+    known.peer_urls.iter().any(|url| address::same_url(url, peer_url))
+}
+
+/// Whether the member reports an alarm of this type for any member. If it does, it has applied all earlier writes.
+pub(crate) fn tells_of(known: &LiveMember, kind: AlarmKind) -> bool {
+    known.status.as_ref().is_some_and(|status| alarms::among(&status.errors).iter().any(|alarm| alarm.kind == kind))
+}
+
+/// The host whose view has the most healthy members. `None` if no host knows a leader. Fails if the hosts belong to two
+/// running clusters.
+pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>) -> Result<Option<&'a str>, Refusal> {
+    let views = seen.iter().filter_map(|(host, seen)| Some((*host, seen.cluster.as_ref()?)));
+    let led = views.filter(|(_, live)| live.leader.is_some());
+    let clusters = grouped(led.map(|(host, live)| (live.id.as_str(), (host, live))));
+    let mut largest = clusters.values().max_set_by_key(|views| views.len()).into_iter();
+    let Some(views) = largest.next() else { return Ok(None) };
+    let Some((host, live)) = views.iter().min_by_key(|(_, live)| Reverse(live.healthy())) else { return Ok(None) };
+    // force-new-cluster on one member while the others have a quorum creates a second cluster with the same ID.
+    let apart =
+        |other: &Live| live.by_id(other.leader.as_deref()).is_none() || other.by_id(live.leader.as_deref()).is_none();
+    let other = largest.next().and_then(|views| views.first());
+    let other = other.or_else(|| views.iter().find(|(_, other)| apart(other)));
+    let Some((other_host, other)) = other else { return Ok(Some(host)) };
+    Err(refusal!(SplitCluster, cluster.name, recover = Playbook::Recover;
+        "the hosts of cluster {} belong to two running clusters: {host} to one (ID {}, leader {}), {other_host} to the other (ID {}, leader {}): decide which one to keep; on the hosts of the other one, stop etcd and move its data directory; then run {recover} again",
+        cluster.name, live.id, live.leader.as_deref().unwrap_or_default(), other.id,
+        other.leader.as_deref().unwrap_or_default()))
+}
+
+/// Combines the view of this host with those of the others: a member is healthy if any host can reach it, such as its own.
+pub(crate) fn together(seen: &BTreeMap<&str, Observed>, host: &str) -> Option<Live> {
+    let mut live = seen.get(host)?.cluster.clone()?;
+    let others = seen.values().filter_map(|seen| seen.cluster.as_ref());
+    for other in others.filter(|other| other.id == live.id) {
+        for known in &mut live.members {
+            let Some(same) = other.by_id(Some(&known.id)) else { continue };
+            let corrupt = known.corrupt || same.corrupt;
+            if same.healthy && !known.healthy {
+                known.clone_from(same);
+            }
+            known.corrupt = corrupt;
+        }
+        for alarm in &other.alarms {
+            if !live.alarms.contains(alarm) {
+                live.alarms.push(alarm.clone());
+            }
+        }
+    }
+    Some(live)
+}

@@ -1,0 +1,129 @@
+//! Plans `state=preflight`: whether hosts are ready for etcd.
+
+/// What etcd needs of a host.
+mod checks;
+
+use crate::common::answers::Answers;
+use checks::Measured;
+use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
+use etcd_facts::text::with_heading;
+use etcd_facts::{Cluster, Preflight};
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// The parameters.
+#[derive(Debug, Deserialize)]
+pub struct Input {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    /// The results of `etcd_preflight`.
+    pub(crate) observed: Answers<Preflight>,
+    preflight: Reaction,
+}
+
+/// What the run does about problems.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+enum Reaction {
+    /// Only return them.
+    Skip,
+    Warn,
+    Refuse,
+}
+
+/// How serious a value is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
+#[display(rename_all = "snake_case")]
+enum Verdict {
+    Ok,
+    /// Allowed, but not advisable.
+    Warning,
+    Problem,
+}
+
+/// A value of a host, compared with its limit.
+#[derive(Clone, Debug)]
+struct Check {
+    name: &'static str,
+    value: String,
+    limit: String,
+    verdict: Verdict,
+    /// The cause and the next step, if the verdict is not `Ok`.
+    message: String,
+}
+
+impl Check {
+    /// That of a value that could not be measured.
+    fn unknown(name: &'static str, verdict: Verdict, message: String) -> Self {
+        Self { name, value: "unknown".into(), limit: "-".into(), verdict, message }
+    }
+}
+
+/// The result of all checks.
+#[derive(Debug, Default)]
+pub(crate) struct Report {
+    rows: Vec<Vec<String>>,
+    pub(crate) problems: Vec<Refusal>,
+    pub(crate) advice: Vec<String>,
+}
+
+/// Checks all hosts that were measured. `now` is the controller's time, in seconds since 1970.
+pub(crate) fn check(asked: &Input, now: i64) -> Report {
+    let mut report = Report::default();
+    let Answers { found, unexpected, .. } = &asked.observed;
+    report.problems.extend(
+        unexpected
+            .iter()
+            .map(|(host, error)| refusal!(UnexpectedFacts, host; "{host} returned unexpected measurements: {error}")),
+    );
+    for cluster in asked.clusters.values() {
+        for member in &cluster.members {
+            let host = member.host.as_str();
+            if let Some(own) = found.get(host) {
+                let check = Measured { member, cluster, own, observed: &asked.observed, now };
+                check.checks().into_iter().for_each(|check| report.add(host, check));
+            } else if asked.observed.asked(host) && !unexpected.contains_key(host) {
+                report.add(host, missing(host, &asked.observed));
+            }
+        }
+    }
+    report
+}
+
+/// A host that was not measured.
+fn missing(host: &str, observed: &Answers<Preflight>) -> Check {
+    let (why, status) = (observed.why_unknown(host), Playbook::Status.run().tag("etcd_preflight"));
+    Check::unknown("all", Verdict::Problem, format!("{host} {why}: correct that, then check it again: {status}"))
+}
+
+impl Report {
+    fn add(&mut self, host: &str, check: Check) {
+        self.rows.push(vec![host.into(), check.name.into(), check.value, check.limit, check.verdict.to_string()]);
+        match check.verdict {
+            Verdict::Ok => {}
+            Verdict::Warning => self.advice.push(check.message),
+            Verdict::Problem => self.problems.push(Refusal::new(Code::PreflightFailed, host, check.message)),
+        }
+    }
+
+    /// The table, and below it a sentence for each problem and each warning.
+    pub(crate) fn lines(&self) -> Vec<String> {
+        let mut lines = with_heading(&["HOST", "CHECK", "VALUE", "LIMIT", "VERDICT"], self.rows.iter().cloned());
+        lines.extend(self.problems.iter().map(|message| format!("PROBLEM: {message}")));
+        lines.extend(self.advice.iter().map(|message| format!("WARNING: {message}")));
+        lines
+    }
+
+    /// Warns or refuses, as `etcd_preflight` says.
+    ///
+    /// # Errors
+    ///
+    /// All problems in one message.
+    pub(crate) fn react(&self, asked: &Input, findings: &mut Findings) -> Result<(), Failure> {
+        if asked.preflight == Reaction::Skip {
+            return Ok(());
+        }
+        findings.warnings.extend_from_slice(&self.advice);
+        findings.refuse_if(asked.preflight == Reaction::Refuse, self.problems.clone());
+        findings.report()
+    }
+}

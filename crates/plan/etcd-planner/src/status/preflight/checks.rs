@@ -1,0 +1,293 @@
+//! What etcd needs of a host. The limits come from etcd's hardware guide, and its guide to tuning.
+
+use super::{Check, Verdict};
+use crate::common::answers::Answers;
+use crate::status::size;
+use etcd_facts::text::milliseconds;
+use etcd_facts::{Cluster, Connection, Disk, Fact, Member, Preflight};
+use std::cmp::Reverse;
+use std::path::Path;
+
+/// The time that 99 % of the synced writes may take, in microseconds.
+const SLOW: u64 = 10_000;
+const TOO_SLOW: u64 = 50_000;
+/// The free bytes that a separate directory for the write-ahead log needs.
+const LOG: i64 = 1_000_000_000;
+/// The memory that etcd needs beside its database.
+const MEMORY: i64 = 1_000_000_000;
+/// The open files for many clients, and for a few.
+const FILES: u64 = 10_000;
+const TOO_FEW_FILES: u64 = 1024;
+/// The milliseconds between clocks. Members warn each other from the first one on. The second one also applies to the
+/// controller, which issues the certificates: with few forks, the hosts are measured long before it compares them.
+const APART: u64 = 1000;
+const FAR_APART: u64 = 600_000;
+
+/// A check of a single number.
+type NumberCheck<T> = fn(&T, u64) -> Check;
+
+/// A host, and what it is compared with.
+pub(super) struct Measured<'a> {
+    pub(super) member: &'a Member,
+    pub(super) cluster: &'a Cluster,
+    /// The measurements of this host, and those of all.
+    pub(super) own: &'a Preflight,
+    pub(super) observed: &'a Answers<Preflight>,
+    /// The controller's time, in seconds since 1970.
+    pub(super) now: i64,
+}
+
+impl Measured<'_> {
+    pub(super) fn checks(&self) -> Vec<Check> {
+        let own = self.own;
+        let mut checks = Vec::new();
+        for disk in &own.disks {
+            match disk {
+                Fact::Known(disk) => checks.extend(self.disk(disk)),
+                Fact::Unknown(reason) => {
+                    checks.push(Check { verdict: Verdict::Problem, ..self.unknown("disk", reason) });
+                }
+            }
+        }
+        let numbers: [(_, _, NumberCheck<Self>); 4] = [
+            ("memory", &own.memory, Self::memory),
+            ("swap", &own.swap, Self::swap),
+            ("open files", &own.open_files, Self::open_files),
+            ("MTU", &own.mtu, Self::mtu),
+        ];
+        for (name, fact, check) in numbers {
+            checks.push(match fact {
+                Fact::Known(number) => check(self, *number),
+                Fact::Unknown(reason) => self.unknown(name, reason),
+            });
+        }
+        checks.extend([self.clock(), self.ports()]);
+        checks.extend(self.round_trip());
+        checks
+    }
+
+    /// What a host of the cluster measured.
+    fn of(&self, host: &str) -> Option<&Preflight> {
+        self.observed.found.get(host)
+    }
+
+    fn unknown(&self, name: &'static str, reason: &str) -> Check {
+        Check::unknown(name, Verdict::Warning, format!("cannot check the {name} of {}: {reason}", self.member.host))
+    }
+
+    fn disk(&self, disk: &Disk) -> [Check; 3] {
+        let (host, path) = (&self.member.host, disk.path.display());
+        let has_database = disk.path == Path::new(&self.member.data_dir);
+        let (least, enough) = if has_database { (self.member.quota, self.member.quota * 2) } else { (LOG / 2, LOG) };
+        let free = i64::try_from(disk.free).unwrap_or(i64::MAX);
+        let (weight, fault) = weakness(&disk.kind);
+        [
+            Check {
+                name: "synced write",
+                value: milliseconds(disk.p99),
+                limit: milliseconds(SLOW),
+                verdict: above(disk.p99, SLOW, TOO_SLOW),
+                message: format!(
+                    "1 % of the synced writes to {path} on {host} take {} or more, and half of them {}, for which every change in etcd has to wait: use a local SSD that other programs do not write to",
+                    milliseconds(disk.p99),
+                    milliseconds(disk.p50),
+                ),
+            },
+            Check {
+                name: "file system",
+                value: disk.kind.clone(),
+                limit: "local disk".into(),
+                verdict: weight,
+                message: format!(
+                    "{path} on {host} is in a file system of type {}, {fault}: mount a local disk there, or set {} to a directory on one",
+                    disk.kind,
+                    if has_database { "etcd_data" } else { "wal-dir in etcd_config_extra" }
+                ),
+            },
+            Check {
+                name: "free space",
+                value: size(free),
+                limit: size(enough),
+                verdict: below(free, enough, least),
+                message: format!(
+                    "{path} on {host} has {} of free space, and etcd needs up to {}, with snapshots: enlarge the file system{}",
+                    size(free),
+                    size(enough),
+                    if has_database { ", or lower etcd_quota_backend_bytes" } else { "" }
+                ),
+            },
+        ]
+    }
+
+    fn memory(&self, total: u64) -> Check {
+        let total = i64::try_from(total).unwrap_or(i64::MAX);
+        let enough = self.member.quota + MEMORY;
+        Check {
+            name: "memory",
+            value: size(total),
+            limit: size(enough),
+            verdict: below(total, enough, MEMORY / 2),
+            message: format!(
+                "{} has {} of memory for etcd, whose database may grow to {}, and requests wait for the disk once it does not fit: add memory, or lower etcd_quota_backend_bytes",
+                self.member.host,
+                size(total),
+                size(self.member.quota)
+            ),
+        }
+    }
+
+    fn swap(&self, space: u64) -> Check {
+        Check {
+            name: "swap",
+            value: size(i64::try_from(space).unwrap_or(i64::MAX)),
+            limit: "0 kB".into(),
+            verdict: above(space, 0, u64::MAX),
+            message: format!(
+                "{} has swap space, and a member whose memory is moved there answers too late: turn it off, or set MemorySwapMax=0 in a drop-in of etcd.service",
+                self.member.host
+            ),
+        }
+    }
+
+    fn open_files(&self, count: u64) -> Check {
+        Check {
+            name: "open files",
+            value: count.to_string(),
+            limit: FILES.to_string(),
+            verdict: below(count, FILES, TOO_FEW_FILES),
+            message: format!(
+                "etcd can open only {count} files on {}, and needs one for each connection: raise LimitNOFILE in the drop-ins of etcd.service, or the limit of the container",
+                self.member.host
+            ),
+        }
+    }
+
+    /// Compares the MTU with the smallest one, because larger packets do not reach that host.
+    fn mtu(&self, mtu: u64) -> Check {
+        let others = self.cluster.hosts.iter().filter_map(|host| self.of(host)?.mtu.known());
+        let smallest = others.copied().min().unwrap_or(mtu);
+        Check {
+            name: "MTU",
+            value: mtu.to_string(),
+            limit: smallest.to_string(),
+            verdict: above(mtu, smallest, u64::MAX),
+            message: format!(
+                "the network interface of {} has the MTU {mtu}, and that of another member {smallest}, so large messages may get lost: set the same MTU on all hosts",
+                self.member.host
+            ),
+        }
+    }
+
+    /// Compares the clock with those of most other members, and with the controller's.
+    fn clock(&self) -> Check {
+        let others = self.cluster.members.iter().filter(|other| other.host != self.member.host);
+        let mut apart: Vec<i64> = others.filter_map(|other| self.ahead_of(other)).collect();
+        let compared = !apart.is_empty();
+        // The clock itself counts too: of three, the one that differs from both others is wrong.
+        apart.push(0);
+        apart.sort_unstable();
+        let of_members = apart.get(apart.len() / 2).copied().unwrap_or_default();
+        let of_controller = self.own.clock.saturating_sub(self.now).saturating_mul(1000);
+        let use_members = compared && of_controller.unsigned_abs() <= FAR_APART;
+        let (apart, limit) = if use_members { (of_members, APART) } else { (of_controller, FAR_APART) };
+        let seconds = apart.unsigned_abs() / 1000;
+        Check {
+            name: "clock",
+            value: format!("{seconds} s"),
+            limit: format!("{} s", limit / 1000),
+            verdict: above(apart.unsigned_abs(), limit, FAR_APART),
+            message: format!(
+                "the clock of {} is {seconds} s {} that of {}, and certificates are valid only at the right time: synchronize it, for example with chrony",
+                self.member.host,
+                if apart > 0 { "ahead of" } else { "behind" },
+                if use_members { "other members" } else { "the controller" }
+            ),
+        }
+    }
+
+    /// By how many milliseconds this host's clock is ahead of another one. Either of them may have measured it.
+    fn ahead_of(&self, other: &Member) -> Option<i64> {
+        let measured = |from: &Preflight, to: &Member| {
+            let to_it = |connection: &&Connection| [&to.client_url, &to.peer_url].contains(&&connection.url);
+            from.connections.iter().filter(to_it).find_map(|connection| connection.ahead)
+        };
+        let of_other = || measured(self.of(&other.host)?, self.member);
+        measured(self.own, other).map(i64::saturating_neg).or_else(of_other)
+    }
+
+    /// The ports of other members that this host cannot reach. It says nothing about hosts that are down.
+    fn ports(&self) -> Check {
+        let down = |url: &str| {
+            let at = |member: &&Member| member.client_url == url || member.peer_url == url;
+            let host = self.cluster.members.iter().find(at).map(|member| member.host.as_str());
+            host.is_some_and(|host| self.observed.unreachable.contains_key(host))
+        };
+        let connections = self.own.connections.iter().filter(|connection| !down(&connection.url));
+        let blocked = connections.filter_map(|connection| Some((&*connection.url, connection.blocked.as_deref()?)));
+        let (urls, reasons): (Vec<&str>, Vec<&str>) = blocked.unzip();
+        Check {
+            name: "blocked ports",
+            value: urls.len().to_string(),
+            limit: "0".into(),
+            verdict: if urls.is_empty() { Verdict::Ok } else { Verdict::Problem },
+            message: format!(
+                "{} cannot connect to {} ({}): start that host if it is down, or open these ports in all firewalls between the hosts",
+                self.member.host,
+                urls.join(", "),
+                reasons.first().copied().unwrap_or_default()
+            ),
+        }
+    }
+
+    /// Compares the longest round trip to another member with the heartbeat and the election timeout.
+    fn round_trip(&self) -> Option<Check> {
+        let own = longest(self.own)?;
+        let hosts = self.cluster.hosts.iter().filter_map(|host| self.of(host));
+        let of_all = hosts.filter_map(longest).max().unwrap_or(own);
+        // Both settings are the same on all members, in steps of 10 ms.
+        let heartbeat = of_all.div_ceil(10_000).max(10) * 10;
+        let limit = self.member.heartbeat.min(self.member.election / 10).unsigned_abs() * 1000;
+        Some(Check {
+            name: "round trip",
+            value: milliseconds(own),
+            limit: milliseconds(limit),
+            verdict: above(own, limit, limit.saturating_mul(5)),
+            message: format!(
+                "the round trip from {} to another member takes {}, too long for the heartbeats of the leader: set etcd_heartbeat_interval to {heartbeat} and etcd_election_timeout to {} on all members",
+                self.member.host,
+                milliseconds(own),
+                heartbeat * 10
+            ),
+        })
+    }
+}
+
+/// The longest round trip to another member, in microseconds.
+fn longest(measured: &Preflight) -> Option<u64> {
+    measured.connections.iter().filter_map(|connection| connection.round_trip).max()
+}
+
+/// Why a type of file system is not for etcd.
+fn weakness(kind: &str) -> (Verdict, &'static str) {
+    match kind {
+        "tmpfs" | "ramfs" => (Verdict::Problem, "which loses its files when the host restarts"),
+        "overlay" => (Verdict::Warning, "which is deleted with its container"),
+        "nfs" | "nfs4" | "cifs" | "smb3" | "ceph" | "9p" | "lustre" => {
+            (Verdict::Problem, "which waits for the network")
+        }
+        _ if kind.starts_with("fuse.") => (Verdict::Problem, "which another program provides"),
+        _ => (Verdict::Ok, ""),
+    }
+}
+
+fn above(value: u64, limit: u64, too_much: u64) -> Verdict {
+    below(Reverse(value), Reverse(limit), Reverse(too_much))
+}
+
+fn below<T: PartialOrd>(value: T, enough: T, least: T) -> Verdict {
+    match value {
+        _ if value < least => Verdict::Problem,
+        _ if value < enough => Verdict::Warning,
+        _ => Verdict::Ok,
+    }
+}

@@ -1,0 +1,120 @@
+//! Says what fills a database, and whether defragmentation, compaction or only deleting makes room.
+
+use crate::health::checks::Check;
+use crate::status::{FULL, WORTH};
+use etcd_errors::{Force, Invocation, Playbook};
+use etcd_facts::text::{Finding, Urgency};
+use etcd_facts::usage::Breakdown;
+use etcd_report::usage::{bytes, label};
+use itertools::Itertools;
+
+/// What makes room. Each one includes those before it.
+#[derive(Clone, Copy, Debug)]
+enum Remedy {
+    Defragment,
+    Compact,
+    Delete,
+}
+
+impl Remedy {
+    /// The mildest one that takes the database to this size, unless a compaction releases much more.
+    fn reaching(database: &Breakdown, goal: i64) -> Self {
+        let in_use = database.size - database.free;
+        if database.compacted_size >= goal {
+            Self::Delete
+        } else if in_use >= goal || in_use - database.compacted_size > database.free {
+            Self::Compact
+        } else {
+            Self::Defragment
+        }
+    }
+}
+
+pub(super) fn finding(cluster: Option<&str>, database: &Breakdown) -> Finding {
+    let limit = database.quota.filter(|quota| *quota > 0).map_or(i64::MAX, |quota| quota / 100 * FULL);
+    let (urgency, state) = match (database.nospace, database.size >= limit) {
+        (true, _) => (Urgency::Critical, "the database has the alarm NOSPACE; "),
+        (false, true) => (Urgency::Warning, "the database is nearly full; "),
+        (false, false) => (Urgency::Note, ""),
+    };
+    let remedy = Remedy::reaching(database, limit.min(database.size / 100 * (100 - WORTH)));
+    let mut message = format!("{state}{}{}", largest(database).unwrap_or_default(), effect(remedy, database));
+    // A snapshot does not tell what the cluster needs now.
+    if urgency != Urgency::Note && database.quota.is_some() {
+        let next =
+            cluster.map_or_else(|| by_hand(remedy, database), |cluster| next_step(remedy, cluster, database, limit));
+        message = format!("{message}: {next}");
+    }
+    Finding::new(Check::Usage, urgency, message)
+}
+
+fn largest(database: &Breakdown) -> Option<String> {
+    let groups = database.resources.largest.first().into_iter().chain(database.prefixes.largest.first());
+    let group = groups.max_by_key(|group| group.size())?;
+    let (name, live, history) = (label(&group.name), bytes(group.live), bytes(group.history));
+    Some(format!("the largest part is {name}, with {live} live and {history} of history; "))
+}
+
+fn effect(remedy: Remedy, database: &Breakdown) -> String {
+    let [size, in_use, compacted] = [database.size, database.size - database.free, database.compacted_size].map(bytes);
+    match remedy {
+        Remedy::Defragment => format!("defragmentation helps, and leaves about {in_use} of {size}"),
+        Remedy::Compact => format!("compaction helps, and with a defragmentation leaves about {compacted} of {size}"),
+        Remedy::Delete => {
+            format!(
+                "only deleting keys helps, because compaction and defragmentation leave about {compacted} of {size}"
+            )
+        }
+    }
+}
+
+fn by_hand(remedy: Remedy, database: &Breakdown) -> String {
+    let compact = format!("compact {} --physical", database.revision);
+    let steps = [
+        (!matches!(remedy, Remedy::Defragment)).then_some(compact.as_str()),
+        Some("defrag"),
+        database.nospace.then_some("alarm disarm"),
+    ];
+    let steps = steps.into_iter().flatten().map(|words| Invocation::current().etcdctl(words)).join(" && ");
+
+    let first = match remedy {
+        _ if database.quota.is_some_and(|quota| database.size < quota / 100 * FULL) => {
+            return format!(
+                "the quota has room again, so end the alarm with {}",
+                Invocation::current().etcdctl("alarm disarm")
+            );
+        }
+        Remedy::Defragment => "",
+        Remedy::Compact => "put back first what you need of the history, which a compaction deletes; then, ",
+        Remedy::Delete => {
+            return "raise etcd's --quota-backend-bytes, or delete what is not needed; then run this command again"
+                .into();
+        }
+    };
+    format!("{first}with all members among the endpoints, run {steps}")
+}
+
+fn next_step(remedy: Remedy, cluster: &str, database: &Breakdown, limit: i64) -> String {
+    let maintain = Playbook::Maintain.run().limit(cluster);
+    let command = match remedy {
+        _ if database.nospace => Playbook::Recover.run().limit(cluster),
+        Remedy::Defragment => maintain,
+        _ if database.resources.largest.is_empty() => maintain.tag("etcd_compact").tag("etcd_defrag"),
+        _ => maintain.tag("etcd_compact").tag("etcd_defrag").force(Force::Compact),
+    };
+    let quota = database.quota.unwrap_or_default();
+    match remedy {
+        _ if database.size < limit => format!("the quota has room again, so end the alarm with {command}"),
+        // Under the alarm, clients such as Kubernetes cannot delete.
+        Remedy::Delete if database.nospace && database.compacted_size < quota => {
+            format!(
+                "that is below the quota of {}, so end the alarm with {command}, and then delete what is not needed or raise the quota",
+                bytes(quota)
+            )
+        }
+        Remedy::Delete => {
+            format!("raise the quota of {}, or delete what is not needed and run {command}", bytes(quota))
+        }
+        Remedy::Defragment | Remedy::Compact => format!("run {command}"),
+    }
+}
