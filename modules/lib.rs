@@ -92,7 +92,7 @@ module!(EtcdMember, etcd_member::SPEC, member::Params, member::run);
 module!(EtcdMonitor, etcd_monitor::SPEC, etcd_monitoring::Params, etcd_monitoring::run);
 module!(EtcdPassword, etcd_password::SPEC, etcd_pki::password::Params, etcd_pki::password::run);
 module!(EtcdPerf, etcd_perf::SPEC, etcd_observed::perf::Params, etcd_observed::perf::run);
-module!(EtcdPlan, etcd_plan::SPEC, etcd_planner::Params, etcd_planner::run);
+module!(EtcdPlan, etcd_plan::SPEC, etcd_planner::PlanRequest, etcd_plan::run);
 module!(EtcdPreflight, etcd_preflight::SPEC, etcd_observed::preflight::Params, etcd_observed::preflight::run);
 module!(EtcdReboot, etcd_reboot::SPEC, service::reboot::Params, service::reboot::run);
 module!(EtcdRelease, etcd_release::SPEC, release::Params, release::run);

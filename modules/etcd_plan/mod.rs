@@ -1,5 +1,10 @@
 //! The Ansible module `etcd_plan`, which plans what a run does to clusters, and refuses unsafe operations.
 
+/// Calls the planner of each `state`, and renders its reports.
+mod dispatch;
+
+pub(crate) use dispatch::run;
+
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
 const INQUIRY: &[Opt] = &[

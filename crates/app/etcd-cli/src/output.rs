@@ -8,6 +8,7 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use clap::ValueEnum;
 use etcd_errors::Failure;
+use etcd_facts::key_names::escaped;
 use etcd_facts::text::with_heading;
 use progress::ProgressLine;
 use serde::Serialize;

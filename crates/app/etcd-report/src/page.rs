@@ -1,41 +1,30 @@
 //! The status as a web page in one file. It loads nothing, follows the colours of the system, and fits on a phone.
 
-use crate::status::{HEADING, Status};
-use crate::usage::Usage;
+use crate::status::HEADING;
+use crate::{status, usage};
 use etcd_errors::{Failure, Fault};
-use etcd_facts::clock;
-use etcd_facts::text::{Finding, Urgency};
+use etcd_facts::{Urgency, clock};
+use etcd_planner::health::{Finding, Status};
+use etcd_planner::status::usage::Usage;
 use minijinja::Environment;
 use minijinja::value::Serde;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-
-/// The page.
-///
-/// # Errors
-///
-/// Fails if the template has a defect.
-pub fn page(clusters: &BTreeMap<String, Status>) -> Result<String, Failure> {
-    page_with_usage(clusters, &BTreeMap::new())
-}
 
 /// The page, with charts of what fills the databases.
 ///
 /// # Errors
 ///
 /// Fails if the template has a defect.
-pub fn page_with_usage(
-    clusters: &BTreeMap<String, Status>,
-    usages: &BTreeMap<String, Usage>,
-) -> Result<String, Failure> {
+pub fn page(clusters: &BTreeMap<String, Status>, usages: &BTreeMap<String, Usage>) -> Result<String, Failure> {
     let section = |(name, status): (&String, &Status)| {
         json!({
-            "summary": status.summary(name),
+            "summary": status::summary(status, name),
             "colour": colour(status),
             "findings": labelled(&status.findings),
-            "members": Vec::from_iter(status.members.iter().map(|row| (row.role, row.cells()))),
-            "safety": status.safety(),
-            "omissions": status.omissions(),
+            "members": Vec::from_iter(status.members.iter().map(|row| (row.role, status::cells(row)))),
+            "safety": status::safety(status),
+            "omissions": status::omissions(status),
         })
     };
     let clusters = Vec::from_iter(clusters.iter().map(section));
@@ -51,11 +40,11 @@ pub fn page_with_usage(
 
 fn charts(usage: &Usage) -> Value {
     json!({
-        "summary": usage.summary(),
+        "summary": usage::summary(usage),
         "findings": labelled(&usage.findings),
-        "parts": usage.parts(),
-        "remarks": usage.remarks(),
-        "tables": usage.tables(),
+        "parts": usage::parts(usage),
+        "remarks": usage::remarks(usage),
+        "tables": usage::tables(usage),
     })
 }
 
@@ -76,7 +65,7 @@ fn colour(status: &Status) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::status::{MemberStatus, Role};
+    use etcd_planner::health::{MemberStatus, Role};
 
     fn clusters() -> BTreeMap<String, Status> {
         let member = |name: &str, role| MemberStatus {
@@ -93,11 +82,8 @@ mod tests {
             disk_free: None,
         };
         let members = vec![member("etcd-1", Role::Leader), member("<i>", Role::Down)];
-        let findings = vec![Finding::new(
-            etcd_planner::health::checks::Check::Hosts,
-            Urgency::Warning,
-            "see </ul> & /var/log".to_owned(),
-        )];
+        let findings =
+            vec![Finding::new(etcd_planner::health::Check::Hosts, Urgency::Warning, "see </ul> & /var/log".to_owned())];
         BTreeMap::from([(
             "<a>".to_owned(),
             Status {
@@ -114,7 +100,7 @@ mod tests {
 
     #[test]
     fn names_and_messages_are_escaped() {
-        let page = page(&clusters()).unwrap();
+        let page = page(&clusters(), &BTreeMap::new()).unwrap();
         for wanted in [
             "<h2 class=\"warn\">cluster &lt;a&gt; serves, with 1 of 2 members</h2>",
             "<li class=\"warning\"><b>WARNING</b> see &lt;/ul&gt; &amp; /var/log\n",

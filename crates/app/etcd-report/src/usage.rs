@@ -1,56 +1,9 @@
 //! What fills a database, as tables for the terminal and for the page.
 
-use etcd_facts::text::{Finding, columns, size, with_heading};
+use etcd_facts::text::{columns, with_heading};
 use etcd_facts::usage::{Breakdown, Group, Key};
+use etcd_planner::status::usage::{Change, Growth, Usage, bytes, label};
 use serde::Serialize;
-
-/// How many characters of a name a table shows.
-const NAME: usize = 160;
-
-/// What fills one database.
-#[derive(Debug, Serialize)]
-pub struct Usage {
-    /// Its contents.
-    #[serde(flatten)]
-    pub database: Breakdown,
-    /// The difference from an earlier snapshot.
-    pub growth: Option<Growth>,
-    /// What would make room.
-    pub findings: Vec<Finding>,
-}
-
-/// The difference between two databases. Sizes are in bytes.
-#[derive(Debug, Serialize)]
-pub struct Growth {
-    /// The earlier snapshot.
-    pub since: String,
-    /// Of the revision.
-    pub revisions: i64,
-    /// Of the whole database.
-    pub size: i64,
-    /// Of the current revisions.
-    pub live: i64,
-    /// Of the other revisions.
-    pub history: i64,
-    /// Of the number of keys.
-    pub total_keys: i64,
-    /// The prefixes that have changed most.
-    pub prefixes: Vec<Change>,
-    /// The same for resources.
-    pub resources: Vec<Change>,
-    /// The same for namespaces.
-    pub namespaces: Vec<Change>,
-}
-
-/// The difference of one group.
-#[derive(Debug, Serialize)]
-pub struct Change {
-    /// The later numbers minus the earlier ones.
-    #[serde(flatten)]
-    pub by: Group,
-    /// By how many bytes it may be wrong, because the group was too small to be listed on one side.
-    pub uncertainty: i64,
-}
 
 /// Numbers, and a name in the last column, where it may be long.
 #[derive(Debug, Serialize)]
@@ -78,93 +31,86 @@ pub(crate) struct Part {
     meaning: &'static str,
 }
 
-impl Usage {
-    /// The whole report as text.
-    #[must_use]
-    pub fn report(&self) -> Vec<String> {
-        let parts = self
-            .parts()
-            .map(|part| vec![part.name.to_owned(), part.size, format!("{} %", part.percent), part.meaning.to_owned()]);
-        let mut lines = [vec![self.summary()], columns(&parts), self.remarks()].concat();
-        for Table { headings, rows, .. } in self.tables() {
-            lines.push(String::new());
-            lines.extend(with_heading(&headings, rows.into_iter().map(|row| row.cells)));
-        }
+/// The whole report as text.
+#[must_use]
+pub fn report(usage: &Usage) -> Vec<String> {
+    let parts = parts(usage)
+        .map(|part| vec![part.name.to_owned(), part.size, format!("{} %", part.percent), part.meaning.to_owned()]);
+    let mut lines = [vec![summary(usage)], columns(&parts), remarks(usage)].concat();
+    for Table { headings, rows, .. } in tables(usage) {
         lines.push(String::new());
-        lines.extend(self.findings.iter().map(ToString::to_string));
-        lines
+        lines.extend(with_heading(&headings, rows.into_iter().map(|row| row.cells)));
     }
+    lines.push(String::new());
+    lines.extend(usage.findings.iter().map(ToString::to_string));
+    lines
+}
 
-    pub(crate) fn summary(&self) -> String {
-        let Breakdown { source, size, total_keys, revision, quota, .. } = &self.database;
-        let share = quota.filter(|quota| *quota > 0).map(|quota| format!(", {} % of the quota", size * 100 / quota));
-        format!(
-            "{source}: {}{}, with {total_keys} keys at revision {revision}",
-            bytes(*size),
-            share.unwrap_or_default()
-        )
-    }
+pub(crate) fn summary(usage: &Usage) -> String {
+    let Breakdown { source, size, total_keys, revision, quota, .. } = &usage.database;
+    let share = quota.filter(|quota| *quota > 0).map(|quota| format!(", {} % of the quota", size * 100 / quota));
+    format!("{source}: {}{}, with {total_keys} keys at revision {revision}", bytes(*size), share.unwrap_or_default())
+}
 
-    pub(crate) fn parts(&self) -> [Part; 4] {
-        let Breakdown { size, live, history, overhead, free, .. } = self.database;
-        [
-            ("live", live, "the current revision of each key"),
-            ("history", history, "older revisions and deleted keys, until a compaction"),
-            ("overhead", overhead, "unfilled parts of pages, leases and users"),
-            ("free", free, "free pages, until a defragmentation"),
-        ]
-        .map(|(name, part, meaning)| Part {
-            name,
-            bytes: part,
-            size: bytes(part),
-            percent: (part * 100 + size / 2) / size.max(1),
-            meaning,
-        })
-    }
+pub(crate) fn parts(usage: &Usage) -> [Part; 4] {
+    let Breakdown { size, live, history, overhead, free, .. } = usage.database;
+    [
+        ("live", live, "the current revision of each key"),
+        ("history", history, "older revisions and deleted keys, until a compaction"),
+        ("overhead", overhead, "unfilled parts of pages, leases and users"),
+        ("free", free, "free pages, until a defragmentation"),
+    ]
+    .map(|(name, part, meaning)| Part {
+        name,
+        bytes: part,
+        size: bytes(part),
+        percent: (part * 100 + size / 2) / size.max(1),
+        meaning,
+    })
+}
 
-    /// The totals of the leases and of the growth.
-    pub(crate) fn remarks(&self) -> Vec<String> {
-        let leases = &self.database.leases;
-        let mut lines = vec![format!(
-            "leases: {}, of which {} have no key; keys with a lease: {}, with {}",
-            leases.total,
-            leases.without_keys,
-            leases.total_keys,
-            bytes(leases.live)
-        )];
-        if let Some(Growth { since, revisions, size, live, history, total_keys, .. }) = &self.growth {
-            let [size, live, history] = [*size, *live, *history].map(signed);
-            lines.push(format!(
-                "growth since {since}: {size}; live {live}, history {history}, keys {total_keys:+}, revisions {revisions:+}"
-            ));
-        }
-        lines
+/// The totals of the leases and of the growth.
+pub(crate) fn remarks(usage: &Usage) -> Vec<String> {
+    let leases = &usage.database.leases;
+    let mut lines = vec![format!(
+        "leases: {}, of which {} have no key; keys with a lease: {}, with {}",
+        leases.total,
+        leases.without_keys,
+        leases.total_keys,
+        bytes(leases.live)
+    )];
+    if let Some(Growth { since, revisions, size, live, history, total_keys, .. }) = &usage.growth {
+        let [size, live, history] = [*size, *live, *history].map(signed);
+        lines.push(format!(
+            "growth since {since}: {size}; live {live}, history {history}, keys {total_keys:+}, revisions {revisions:+}"
+        ));
     }
+    lines
+}
 
-    /// The tables that have rows.
-    pub(crate) fn tables(&self) -> Vec<Table> {
-        let Breakdown { resources, namespaces, prefixes, largest_keys, most_revisions, leases, .. } = &self.database;
-        let mut tables = Vec::new();
-        for (kind, groups) in [("RESOURCE", resources), ("NAMESPACE", namespaces), ("PREFIX", prefixes)] {
-            tables.push(table(&["LIVE", "HISTORY", "KEYS", kind], groups.largest.iter().map(group_row)));
-        }
-        if let Some(Growth { resources, namespaces, prefixes, .. }) = &self.growth {
-            for (kind, changes) in [("RESOURCE", resources), ("NAMESPACE", namespaces), ("PREFIX", prefixes)] {
-                let kind = format!("GROWTH BY {kind}");
-                tables.push(table(&["LIVE", "HISTORY", "KEYS", &kind], changes.iter().map(change_row)));
-            }
-        }
-        for (kind, keys) in [("LARGEST KEYS", largest_keys), ("KEYS WITH MOST REVISIONS", most_revisions)] {
-            tables.push(table(&["LIVE", "HISTORY", "REVISIONS", kind], keys.iter().map(key_row)));
-        }
-        let leases = leases.largest.iter().map(|lease| Row {
-            cells: vec![bytes(lease.live), format!("{} s", lease.ttl), lease.total_keys.to_string(), lease.id.clone()],
-            bar: None,
-        });
-        tables.push(table(&["LIVE", "TTL", "KEYS", "LEASE"], leases));
-        tables.retain(|table| !table.rows.is_empty());
-        tables
+/// The tables that have rows.
+pub(crate) fn tables(usage: &Usage) -> Vec<Table> {
+    let Breakdown { resources, namespaces, prefixes, largest_keys, most_revisions, leases, .. } = &usage.database;
+    let mut tables = Vec::new();
+    for (kind, groups) in [("RESOURCE", resources), ("NAMESPACE", namespaces), ("PREFIX", prefixes)] {
+        tables.push(table(&["LIVE", "HISTORY", "KEYS", kind], groups.largest.iter().map(group_row)));
     }
+    if let Some(Growth { resources, namespaces, prefixes, .. }) = &usage.growth {
+        for (kind, changes) in [("RESOURCE", resources), ("NAMESPACE", namespaces), ("PREFIX", prefixes)] {
+            let kind = format!("GROWTH BY {kind}");
+            tables.push(table(&["LIVE", "HISTORY", "KEYS", &kind], changes.iter().map(change_row)));
+        }
+    }
+    for (kind, keys) in [("LARGEST KEYS", largest_keys), ("KEYS WITH MOST REVISIONS", most_revisions)] {
+        tables.push(table(&["LIVE", "HISTORY", "REVISIONS", kind], keys.iter().map(key_row)));
+    }
+    let leases = leases.largest.iter().map(|lease| Row {
+        cells: vec![bytes(lease.live), format!("{} s", lease.ttl), lease.total_keys.to_string(), lease.id.clone()],
+        bar: None,
+    });
+    tables.push(table(&["LIVE", "TTL", "KEYS", "LEASE"], leases));
+    tables.retain(|table| !table.rows.is_empty());
+    tables
 }
 
 fn table(headings: &[&str], rows: impl Iterator<Item = Row>) -> Table {
@@ -188,26 +134,6 @@ fn change_row(Change { by, uncertainty }: &Change) -> Row {
     let within = if *uncertainty > 0 { format!(" (within {})", bytes(*uncertainty)) } else { String::new() };
     let cells = vec![signed(by.live), signed(by.history), format!("{:+}", by.total_keys), label(&by.name) + &within];
     Row { cells, bar: None }
-}
-
-/// The name of a key or a group for people.
-#[must_use]
-pub fn label(name: &str) -> String {
-    match name.char_indices().nth(NAME) {
-        Some((end, _)) => format!("{}...", &name[..end]),
-        None if name.is_empty() => "(no prefix)".to_owned(),
-        None => name.to_owned(),
-    }
-}
-
-/// A size with at least two digits, because single keys are small.
-#[must_use]
-pub fn bytes(count: i64) -> String {
-    match count {
-        ..10_000 => format!("{count} B"),
-        10_000..10_000_000 => format!("{} kB", count / 1000),
-        _ => size(count),
-    }
 }
 
 fn signed(count: i64) -> String {

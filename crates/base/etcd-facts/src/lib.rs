@@ -89,6 +89,8 @@ mod timer;
 mod unit;
 /// The refusal of variables that Ansible has not loaded.
 mod unloaded;
+/// How urgent a finding of the status or of a diagnosis is.
+mod urgency;
 /// What fills a database.
 pub mod usage;
 /// Values as an inventory has them.
@@ -132,4 +134,5 @@ pub use space::{SnapshotRoom, Space, WalSize};
 pub use supervised::{ExpiredCertificate, ForeignUnit, Supervised};
 pub use timer::{Obstacle, Timer};
 pub use unit::Unit;
+pub use urgency::Urgency;
 pub use value::{Object, boolean};

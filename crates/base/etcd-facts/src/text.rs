@@ -1,36 +1,4 @@
-//! What people read: tables, such as the plan that check mode prints, and findings.
-
-use etcd_planner::health::checks::Check;
-use serde::{Deserialize, Serialize};
-
-/// A step on a host, and its reason.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
-    /// The host.
-    pub host: String,
-    /// What is done there.
-    pub step: String,
-    /// The reason.
-    pub why: String,
-}
-
-impl Row {
-    /// A row with these cells.
-    #[must_use]
-    pub fn new(host: &str, step: impl Into<String>, why: impl Into<String>) -> Self {
-        Self { host: host.to_owned(), step: step.into(), why: why.into() }
-    }
-}
-
-/// Formats the rows as columns with a heading. Empty if there are no rows.
-#[must_use]
-pub fn table(rows: &[Row]) -> Vec<String> {
-    if rows.is_empty() {
-        return Vec::new();
-    }
-    let cells = rows.iter().map(|Row { host, step, why }| vec![host.clone(), step.clone(), why.clone()]);
-    with_heading(&["HOST", "STEP", "WHY"], cells)
-}
+//! Tables and quantities, as messages and reports print them.
 
 /// Aligns a heading and the rows below it.
 pub fn with_heading(heading: &[impl ToString], rows: impl Iterator<Item = Vec<String>>) -> Vec<String> {
@@ -63,49 +31,15 @@ pub fn milliseconds(microseconds: u64) -> String {
     }
 }
 
-/// How urgent a finding is.
-#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
-#[serde(rename_all = "snake_case")]
-#[display(rename_all = "UPPERCASE")]
-pub enum Urgency {
-    /// Clients suffer, or data may be lost.
-    Critical,
-    /// It may become critical.
-    Warning,
-    /// It can wait.
-    Note,
-}
-
-/// Something that a cluster needs: what, why, and the next step.
-#[derive(Clone, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
-#[display("{urgency}: {message}")]
-pub struct Finding {
-    /// How urgent it is.
-    pub urgency: Urgency,
-    /// The whole sentence.
-    pub message: String,
-    /// The check that has found it.
-    pub code: Check,
-}
-
-impl Finding {
-    /// A finding of this check.
-    #[must_use]
-    pub fn new(code: Check, urgency: Urgency, message: String) -> Self {
-        Self { urgency, message, code }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn columns_are_aligned() {
-        assert_eq!(table(&[]), Vec::<String>::new());
-        let rows = [Row::new("10.0.0.1", "start", "it is stopped"), Row::new("b", "join etcd", "it is new")];
+        let rows = [["10.0.0.1", "start", "it is stopped"], ["b", "join etcd", "it is new"]];
         assert_eq!(
-            table(&rows),
+            with_heading(&["HOST", "STEP", "WHY"], rows.into_iter().map(|row| row.map(String::from).to_vec())),
             ["HOST      STEP       WHY", "10.0.0.1  start      it is stopped", "b         join etcd  it is new",]
         );
     }

@@ -1,20 +1,20 @@
 //! Plans `state=backup`: the steps of role `etcd_backup`. It refuses to install timers on hosts where no backup can succeed.
 
-use crate::common::answers::Answers;
+use crate::common::answers::{Answers, read};
 use crate::common::hosts::{self, Purpose};
 use crate::common::jobs;
 use crate::common::kubernetes::Release;
-use crate::common::observed::{Observed, members_seen, read, runs};
-use crate::common::steps::{StepList, Tag};
+use crate::common::observed::{Observed, members_seen, runs};
+use crate::common::steps::{RoleSteps, StepList, Tag};
 use etcd_errors::{Failure, Findings, Playbook, Refusal, listed, refusal};
-use etcd_facts::{Cluster, Context, Job, Outcome, Part, Place};
+use etcd_facts::{Cluster, Context, Job, Part, Place};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct BackupPlanRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
     pub(crate) observed: Answers,
@@ -48,17 +48,32 @@ pub(crate) enum Action {
     GiveUp,
 }
 
-pub(crate) fn run(mut request: Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+/// The result of `state=backup`.
+#[derive(Debug, Serialize)]
+pub struct BackupPlan<'a> {
+    #[serde(flatten)]
+    steps: RoleSteps<Action>,
+    /// The hosts whose members another installer has set up.
+    unmanaged: Vec<&'a str>,
+    replacements: BTreeMap<&'a str, BTreeMap<PathBuf, String>>,
+}
+
+/// Plans `state=backup`.
+pub fn plan<'a>(
+    request: &'a BackupPlanRequest,
+    context: &Context,
+    findings: &mut Findings,
+) -> Result<BackupPlan<'a>, Failure> {
     let [installs, takes, lists, fetches, drills] =
         [Tag::EtcdBackupConf, Tag::EtcdBackupRun, Tag::EtcdList, Tag::EtcdFetch, Tag::EtcdDrill]
             .map(|tag| request.tags.contains(&tag));
-    request.starts |= takes && !context.check_mode;
+    let starts = request.starts || takes && !context.check_mode;
     let mut steps = StepList::default();
     if installs {
         steps = jobs::plan(Action::ApplyJobs, &request.clusters, &request.observed, findings);
     }
     if findings.problems.is_empty() && (installs || request.tags.is_empty()) {
-        check(&request, findings);
+        check(request, starts, findings);
     }
     findings.report()?;
     let unscheduled = request.clusters.values().filter(|cluster| takes && cluster.turns_off(Job::Backup));
@@ -79,12 +94,15 @@ pub(crate) fn run(mut request: Request, context: &Context, findings: &mut Findin
         let release = request.observed.found.get(&member.host).and_then(|facts| Release::of(member, facts));
         steps.add_due(release.map(|release| (Action::UnpackPrograms { release }, installs || drills)), &member.host);
     }
-    let outcome = steps.outcome(context, Vec::new()).with("unmanaged", hosts::unmanaged(&request.observed));
-    Ok(outcome.with("replacements", replacements(&request)))
+    Ok(BackupPlan {
+        steps: steps.for_role(context, Vec::new()),
+        unmanaged: hosts::unmanaged(&request.observed),
+        replacements: replacements(request),
+    })
 }
 
 /// For each host, the files of other members that stand in for those that it has lost.
-fn replacements(request: &Request) -> BTreeMap<&str, BTreeMap<PathBuf, String>> {
+fn replacements(request: &BackupPlanRequest) -> BTreeMap<&str, BTreeMap<PathBuf, String>> {
     let mut by_host = BTreeMap::new();
     for cluster in request.clusters.values() {
         let members = read(cluster, &request.observed, &mut Findings::default());
@@ -94,7 +112,7 @@ fn replacements(request: &Request) -> BTreeMap<&str, BTreeMap<PathBuf, String>> 
 }
 
 /// Checks the hosts that have no backups yet. On the others, a failed backup is reported by its timer too.
-fn check(request: &Request, findings: &mut Findings) {
+fn check(request: &BackupPlanRequest, starts: bool, findings: &mut Findings) {
     for cluster in request.clusters.values().filter(|cluster| !cluster.turns_off(Job::Backup)) {
         let name = &cluster.name;
         let seen = read(cluster, &request.observed, findings);
@@ -129,7 +147,7 @@ fn check(request: &Request, findings: &mut Findings) {
         } else if !foreign.is_empty() {
             refusal!(BackupImpossible, name; "{cannot} {}", Refusal::join(&foreign))
                 .suggesting(foreign.into_iter().flat_map(|problem| problem.remedies))
-        } else if !request.starts {
+        } else if !starts {
             continue;
         } else if !bare.is_empty() {
             let hosts: Vec<&str> = bare.into_keys().collect();

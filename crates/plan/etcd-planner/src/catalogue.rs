@@ -2,11 +2,11 @@
 //! a revision stands for.
 
 /// What `-t etcd_history` reads and shows.
-pub(crate) mod history;
+pub mod history;
 /// What the user asks for, and what was listed.
 mod request;
 /// What follows the reading of a period.
-pub(crate) mod scanned;
+pub mod scanned;
 
 use etcd_catalog::Catalog;
 use etcd_errors::{Command, Failure, Findings, refusal};
@@ -14,9 +14,10 @@ use etcd_facts::Outcome;
 use etcd_facts::location::Location;
 use history::Reads;
 use request::Inquiry;
-pub(crate) use request::Request;
+pub use request::Request;
 
-pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failure> {
+/// Plans `state=catalogue`.
+pub fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failure> {
     let mut outcome = Outcome::new(false);
     let mut table = Vec::new();
     let names: Vec<&str> = request.clusters.keys().map(String::as_str).collect();

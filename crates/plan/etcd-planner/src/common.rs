@@ -3,6 +3,8 @@
 
 /// Results that tasks registered on the hosts.
 pub(crate) mod answers;
+/// What the hosts of applications have reported.
+pub(crate) mod applications;
 /// The certificate authorities of members.
 pub(crate) mod authorities;
 /// Free space for a step.

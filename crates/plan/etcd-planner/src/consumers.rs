@@ -2,150 +2,45 @@
 
 /// Endpoints that go away.
 mod ending;
+/// The request of `state=consumers`.
+mod request;
 /// The steps of the role.
 mod steps;
+/// What a run does for the applications of one cluster.
+mod updates;
 
-use crate::common::answers::{Answers, Loops};
+pub use request::ConsumersRequest;
+
+use crate::common::answers::read;
+use crate::common::applications::Inspected;
 use crate::common::authorities;
-use crate::common::observed::{LiveMember, Observed, read};
+use crate::common::observed::{LiveMember, Observed};
 use crate::common::restore_record::restored_at;
-use crate::common::steps::StepList;
-use ending::{Ending, Leaving, Moving};
-use etcd_errors::{Failure, Findings, Playbook, Refusal, refusal};
-use etcd_facts::consumers::{Consumers, Place};
-use etcd_facts::{AuthState, Cluster, Context, Outcome};
+use crate::common::steps::{RoleSteps, StepList};
+use ending::Ending;
+use etcd_errors::{Failure, Findings, Refusal};
+use etcd_facts::{AuthState, Context};
 use itertools::Itertools;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
+use steps::Action;
+use updates::{Due, Plan};
 
-/// The request, with the facts.
-#[derive(Debug, Deserialize)]
-pub struct Request {
-    pub(crate) clusters: BTreeMap<String, Cluster>,
-    /// The applications of each cluster that has any, as `etcd_inventory` returned them.
-    applications: BTreeMap<String, Consumers>,
-    /// The results of `etcd_info` on any members.
-    observed: Answers,
-    /// Whether the applications are inspected, and the results.
-    inspected: bool,
-    consumers: Inspections,
-    /// Empty until the run has waited for them.
-    waited: Inspections,
-    /// The hosts of the run, and those of its current batch that have not failed.
-    hosts: Vec<String>,
-    batch: Vec<String>,
-    /// The directories in which a certificate authority would be created.
-    missing_authorities: Vec<String>,
-    /// Empty unless members are about to restart with other client URLs.
-    moving: BTreeMap<String, Moving>,
-    /// Empty unless members are about to leave.
-    leaving: Vec<Leaving>,
-}
-
-/// The results for applications, by a host of their cluster.
-pub(crate) type Inspections = Loops<Inspected>;
-
-/// The result of `etcd_consumer` in check mode. Failures have only a message.
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-pub(crate) struct Inspected {
-    pub(crate) item: Place,
-    pub(crate) failed: bool,
-    pub(crate) unreachable: bool,
-    pub(crate) msg: String,
-    pub(crate) certify: bool,
-    pub(crate) certificate_days: Option<i64>,
-    pub(crate) actions: Vec<String>,
-    pub(crate) outdated: bool,
-    pub(crate) application: Option<Program>,
-}
-
-/// The program of an application.
-#[derive(Debug, Deserialize)]
-pub(crate) struct Program {
-    pub(crate) name: String,
-    pub(crate) version: String,
-}
-
-/// The plan for the applications of a cluster.
+/// The result of `state=consumers`.
 #[derive(Debug, Serialize)]
-pub(crate) struct Plan<'a> {
-    /// The inventory's voters that the cluster has; all of them if it does not answer.
-    endpoints: Vec<String>,
-    /// The client URLs of the voters that serve.
-    serving: Vec<String>,
-    /// When the cluster was restored. Empty if it was not.
-    restored_at: String,
-    /// The newest release of the members. Empty if none is known.
-    etcd_version: String,
-    /// Whether their users are created, and whether those of old passwords are deleted.
-    creates_users: bool,
-    deletes_users: bool,
-    /// The applications with something to do.
-    due: Vec<Due<'a>>,
-    /// The applications whose files are written on the controller.
-    controller: &'a [Place],
-    /// The applications that have to know one of the remaining endpoints before the others go away.
-    waits: Vec<&'a Place>,
-    remaining: Vec<String>,
-    /// The applications that may still use an old password on one of their hosts, and so keep its user.
-    behind: BTreeSet<&'a str>,
-    /// The hosts on which the inspection has failed; and those together with the unreachable ones.
-    failed: BTreeSet<&'a str>,
-    missed: BTreeSet<&'a str>,
-    /// What a refresh leaves to the user. It fails only a host of this cluster, and only after the updates.
-    #[serde(rename = "remains", serialize_with = "Refusal::serialize_messages")]
-    pub(crate) refusals: Vec<Refusal>,
+pub struct ConsumersPlan<'a> {
+    #[serde(flatten)]
+    steps: RoleSteps<Action>,
+    refusals: Vec<Refusal>,
+    consumers: BTreeMap<&'a str, Plan<'a>>,
 }
 
-impl Plan<'_> {
-    /// Leaves all applications as they are.
-    fn update_none(&mut self) {
-        self.due.clear();
-        self.controller = &[];
-        self.deletes_users = false;
-    }
-
-    fn certifies(&self) -> bool {
-        self.due.iter().any(|due| due.certify) || self.controller.iter().any(|place| place.certified)
-    }
-
-    /// The refusal to certify applications with a new authority.
-    fn without_authority(&self, name: &str, missing: &[String]) -> Option<Refusal> {
-        (self.certifies() && !missing.is_empty()).then(|| {
-            refusal!(CaMissing, name;
-                "{} has no certificate authority, and the applications of cluster {name} need certificates of the one that the members have: copy its ca.key and ca.crt there, and run the same command again",
-                missing.join(", "))
-        })
-    }
-
-    /// The refusal for applications whose inspection has failed.
-    fn left_out(&self, cluster: &Cluster) -> Option<Refusal> {
-        let name = &cluster.name;
-        if cluster.rotates && !self.missed.is_empty() {
-            let hosts = self.missed.iter().join(", ");
-            return Some(
-                refusal!(RotationUnsafe, name; "the applications on {hosts} were left as they are, for the reasons above, so the rotation of the CA pauses: correct that, and run the same command again"),
-            );
-        }
-        let hosts = self.failed.iter().join(", ");
-        (!hosts.is_empty()).then(|| {
-            refusal!(ConsumerLeftOut, name, refresh = Playbook::Consumers.run().limit(name);
-                "the applications on {hosts} were left as they are, for the reasons above; all others are up to date: correct that, and run {refresh}")
-        })
-    }
-}
-
-#[derive(Debug, Serialize)]
-struct Due<'a> {
-    item: &'a Place,
-    certify: bool,
-    #[serde(skip)]
-    actions: &'a [String],
-}
-
-/// Plans each cluster.
-pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+/// Plans `state=consumers`.
+pub fn plan<'a>(
+    request: &'a ConsumersRequest,
+    context: &Context,
+    findings: &mut Findings,
+) -> Result<ConsumersPlan<'a>, Failure> {
     let (mut plans, mut steps, check_mode) = (BTreeMap::new(), StepList::default(), context.check_mode);
     for (name, cluster) in &request.clusters {
         let seen = read(cluster, &request.observed, findings);
@@ -197,8 +92,8 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
         plans.insert(name.as_str(), plan);
     }
     findings.report()?;
-    let refusals: Vec<&Refusal> = plans.values().flat_map(|plan| &plan.refusals).collect();
-    Ok(steps.outcome(context, Vec::new()).with("refusals", refusals).with("consumers", &plans))
+    let refusals = plans.values().flat_map(|plan| plan.refusals.clone()).collect();
+    Ok(ConsumersPlan { steps: steps.for_role(context, Vec::new()), refusals, consumers: plans })
 }
 
 /// Completes the plan for what the run is about to do. Returns the refusal that ends the run on all hosts.

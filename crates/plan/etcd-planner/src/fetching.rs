@@ -1,12 +1,31 @@
 //! Chooses the newest snapshot of each cluster among all its hosts, and collects its problems.
 
 use crate::backups::Action;
-use crate::common::steps::{StepList, Tag};
-use etcd_errors::{Command, Findings, Playbook, Refusal, grouped, listed, refusal};
+use crate::common::steps::{RoleSteps, StepList, Tag};
+use etcd_catalog::series::Entry;
+use etcd_catalog::{Histories, Lineage, Saved};
+use etcd_errors::{Command, Failure, Findings, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::backup::{Backup, Listing, Snapshot};
-use etcd_facts::{Cluster, clock};
+use etcd_facts::{Cluster, Context, clock};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+
+/// The result of `state=fetch`.
+#[derive(Debug, Serialize)]
+pub struct FetchPlan {
+    #[serde(flatten)]
+    steps: RoleSteps<Action>,
+    fetch: Plan,
+}
+
+/// Plans `state=fetch`.
+pub fn plan(request: &FetchRequest, context: &Context, findings: &mut Findings) -> Result<FetchPlan, Failure> {
+    let fetch = choose(&request.clusters, &request.listed, context.check_mode, findings);
+    findings.problems.extend(fetch.is_not_of(request.cluster_id.trim()));
+    findings.report()?;
+    let steps = fetch.steps(&request.tags, request.listed.keys()).for_role(context, Vec::new());
+    Ok(FetchPlan { steps, fetch })
+}
 
 /// The result of `etcd_backup` on a host: its snapshots, or the error.
 #[derive(Clone, Debug, Deserialize)]
@@ -60,7 +79,7 @@ struct Newest {
 
 impl Plan {
     /// A cluster without a backup fails these hosts last, so that it does not stop the others.
-    pub(crate) fn steps<'a>(&self, tags: &[Tag], hosts: impl Iterator<Item = &'a String>) -> StepList<Action> {
+    fn steps<'a>(&self, tags: &[Tag], hosts: impl Iterator<Item = &'a String>) -> StepList<Action> {
         let (mut steps, drills) = (StepList::default(), tags.contains(&Tag::EtcdDrill));
         steps.add_all(Action::Fetch, self.snapshots.keys().filter(|_| tags.contains(&Tag::EtcdFetch)));
         steps.add_all(Action::Drill, self.snapshots.keys().filter(|_| drills));
@@ -73,7 +92,7 @@ impl Plan {
     }
 
     /// Refuses a snapshot of another cluster ID than the one that the user has named.
-    pub(crate) fn is_not_of(&self, named: &str) -> Option<Refusal> {
+    fn is_not_of(&self, named: &str) -> Option<Refusal> {
         let is_other = |newest: &&Newest| !named.is_empty() && !Lineage::named(named).has(&newest.cluster_id);
         let Newest { cluster, cluster_id, .. } = self.snapshots.values().find(is_other)?;
         Some(refusal!(ForeignSnapshot, cluster, latest = Command::again().set("etcd_snapshot", "latest");
@@ -83,7 +102,7 @@ impl Plan {
 
 /// Chooses the snapshots. If no cluster has one, that is a problem, and in check mode a warning, because an earlier
 /// task may only have predicted a backup.
-pub(crate) fn choose(
+fn choose(
     clusters: &BTreeMap<String, Cluster>,
     listed: &BTreeMap<String, Answer>,
     check_mode: bool,
@@ -245,4 +264,15 @@ impl<'a> Backups<'a> {
         };
         others.into_iter().map(sentence).collect()
     }
+}
+
+/// The parameters of `state=fetch`.
+#[derive(Debug, Deserialize)]
+pub struct FetchRequest {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    /// The results of `etcd_backup`, by host.
+    pub(crate) listed: BTreeMap<String, Answer>,
+    /// `etcd_snapshot_cluster_id`.
+    pub(crate) cluster_id: String,
+    pub(crate) tags: Vec<Tag>,
 }

@@ -1,110 +1,48 @@
 //! Plans `state=maintain`: what the tags ask for, wherever that is safe.
 
+/// Plans `state=jobs`: installs, updates and removes the autopilot.
+pub mod jobs;
 /// Stops and starts whole clusters.
 mod outage;
 /// Patches and reboots hosts.
 mod reboot;
+/// The request of `state=maintain`.
+mod request;
+/// The steps of role `etcd_maintain`.
+mod steps;
 
-use crate::common::answers::Answers;
-use crate::common::disk_space::{self, Spaces};
+pub use request::MaintenanceRequest;
+
+use crate::common::disk_space;
+use crate::common::hosts;
 use crate::common::live::Listing;
 use crate::common::observed::{Live, LiveMember};
-use crate::common::steps::{Name, StepList, Tag, Task};
-use crate::status::{ClusterStatus, MemberStatus, WORTH, size};
+use crate::common::steps::{Name, Row, Tag, Task};
+use crate::health::{MemberStatus, WORTH};
+use crate::status::ClusterStatus;
 use etcd_errors::{Command, Failure, Findings, Force, Playbook, Refusal, refusal};
-use etcd_facts::reboot::Inspection;
-use etcd_facts::text::Row;
-use etcd_facts::{AlarmKind, Client, Cluster, Context, Member, Outcome};
+use etcd_facts::{AlarmKind, Client, Context, Member, size};
 use itertools::Itertools;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use serde::Serialize;
+use steps::{Action, Maintenance, Turn};
 
-/// The request, with the facts.
-#[derive(Debug, Deserialize)]
-pub struct Request {
-    pub(crate) clusters: BTreeMap<String, Cluster>,
-    /// The results of `etcd_info`.
-    pub(crate) observed: Answers,
-    /// The same from members that are not in the run.
-    outside: Answers,
-    /// The hosts of the run.
-    hosts: Vec<String>,
-    /// The tags of the run.
-    tags: Vec<Tag>,
-    /// The results of `etcd_reboot`, once the plan has asked for them.
-    reboots: Option<Answers<Inspection>>,
-}
-
-/// The tags that ask for an operation, in the order of these.
-const OPERATIONS: [Tag; 7] = [
-    Tag::EtcdCompact,
-    Tag::EtcdDefrag,
-    Tag::EtcdDisarm,
-    Tag::EtcdMoveLeader,
-    Tag::EtcdReboot,
-    Tag::EtcdStop,
-    Tag::EtcdStart,
-];
-
-/// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
-#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
-#[serde(tag = "name", rename_all = "snake_case")]
-enum Action {
-    /// Do the [`Turn`] of a cluster that serves.
-    Maintain,
-    Snapshot,
-    Stop,
-    Start,
-    /// Ask the hosts that are not in the run whether they are going to shut down.
-    InspectOthers,
-    /// Inspect the hosts, and plan again.
-    PlanReboots,
-    AwaitConsumers,
-    /// Run the user's tasks, and reboot.
-    MaintainHost {
-        wave: usize,
-    },
-    /// Delete the records, so that the next run starts from the beginning.
-    FinishReboots,
-}
-
-/// The plan.
-#[derive(Debug, Default)]
-struct Maintenance {
-    steps: StepList<Action>,
-    /// Clusters that one of their hosts maintains.
+/// The result of `state=maintain`.
+#[derive(Debug, Serialize)]
+pub struct MaintenancePlan<'a> {
+    steps: Vec<Task<Action>>,
+    table: Vec<String>,
     turns: Vec<Turn>,
-}
-
-/// The work on a cluster, in the words of module `etcd_maintenance`.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct Turn {
-    cluster: String,
-    /// The host that does it.
-    host: String,
-    compact: bool,
-    defragment: bool,
-    /// A member is left alone if not more than this percentage of its database is unused.
-    unused_above: i64,
-    /// The free space of the members whose hosts were inspected. The others are not defragmented.
-    space: Spaces,
-    disarm: Vec<AlarmKind>,
-    /// The ID of the member that becomes the leader; empty if the leader stays.
-    leader: String,
-    quota: i64,
-}
-
-impl Request {
-    /// What the tags ask for: without any, defragmentation.
-    fn operations(&self) -> Vec<Tag> {
-        let named: Vec<Tag> = OPERATIONS.into_iter().filter(|tag| self.tags.contains(tag)).collect();
-        if named.is_empty() { vec![Tag::EtcdDefrag] } else { named }
-    }
+    /// The hosts whose members another installer has set up.
+    unmanaged: Vec<&'a str>,
 }
 
 /// Plans `state=maintain`.
-pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
-    let Maintenance { steps, turns } = plan(request, findings);
+pub fn plan<'a>(
+    request: &'a MaintenanceRequest,
+    context: &Context,
+    findings: &mut Findings,
+) -> Result<MaintenancePlan<'a>, Failure> {
+    let Maintenance { steps, turns } = plan_clusters(request, findings);
     findings.report()?;
     let mut tasks = Vec::from_iter(Task::printing(Name::Show, steps.table()));
     tasks.extend(steps.tasks(context.check_mode));
@@ -113,15 +51,11 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
         (request.reboots.is_some() && steps.rows().is_empty()).then(|| "no host has anything to do".to_owned()),
     );
     tasks.extend(Task::printing(Name::Summarize, summary));
-    Ok(Outcome::new(false)
-        .with("steps", tasks)
-        .with("table", steps.table())
-        .with("turns", turns)
-        .with("unmanaged", crate::common::hosts::unmanaged(&request.observed)))
+    Ok(MaintenancePlan { steps: tasks, table: steps.table(), turns, unmanaged: hosts::unmanaged(&request.observed) })
 }
 
 /// Plans the maintenance of all clusters.
-fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
+fn plan_clusters(request: &MaintenanceRequest, findings: &mut Findings) -> Maintenance {
     let mut maintenance = Maintenance::default();
     let operations = request.operations();
     if operations.contains(&Tag::EtcdReboot) {
@@ -140,17 +74,15 @@ fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
     }
     for cluster in request.clusters.values() {
         let planner = ClusterStatus::new(cluster, &request.observed, findings);
-        if let Some(unmanaged) =
-            crate::common::hosts::not_taken_over(cluster, &planner.seen).filter(|_| whole.is_some())
-        {
+        if let Some(unmanaged) = hosts::not_taken_over(cluster, &planner.seen).filter(|_| whole.is_some()) {
             findings.problems.push(unmanaged);
             continue;
         }
         if whole.is_some() {
-            findings.problems.extend(crate::common::hosts::paths::all_unstartable(cluster, &planner.seen));
-            findings.problems.extend(
-                planner.seen.iter().filter_map(|(host, seen)| crate::common::hosts::replaced_release(host, seen)),
-            );
+            findings.problems.extend(hosts::paths::all_unstartable(cluster, &planner.seen));
+            findings
+                .problems
+                .extend(planner.seen.iter().filter_map(|(host, seen)| hosts::replaced_release(host, seen)));
         }
         match whole {
             Some(Tag::EtcdStart) => planner.start(&mut maintenance, findings),

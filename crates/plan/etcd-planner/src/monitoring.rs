@@ -1,19 +1,17 @@
 //! Plans `state=monitor`: the members' timer, and the monitoring servers.
 
-use crate::common::answers::Answers;
-use crate::common::monitors::Servers;
-use crate::common::observed::read;
-use crate::common::steps::{StepList, Tag};
+use crate::common::answers::{Answers, read};
+use crate::common::monitors::{Servers, Update};
+use crate::common::steps::{RoleSteps, StepList, Tag};
 use crate::common::{authorities, jobs};
-use crate::start::Action;
 use etcd_errors::{Failure, Findings, Playbook, refusal};
-use etcd_facts::{Cluster, Context, Monitored, Outcome};
-use serde::Deserialize;
+use etcd_facts::{Cluster, Context, Monitored};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct MonitoringRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
     observed: Answers,
@@ -23,7 +21,29 @@ pub struct Request {
     tags: Vec<Tag>,
 }
 
-pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+/// What a step does, in the order in which a run does it.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+enum Action {
+    ApplyJobs,
+    /// Write the files and certificates of the monitoring servers.
+    Register,
+}
+
+/// The result of `state=monitor`.
+#[derive(Debug, Serialize)]
+pub struct MonitoringPlan<'a> {
+    #[serde(flatten)]
+    steps: RoleSteps<Action>,
+    monitors: Vec<Update<'a>>,
+}
+
+/// Plans `state=monitor`.
+pub fn plan<'a>(
+    request: &'a MonitoringRequest,
+    context: &Context,
+    findings: &mut Findings,
+) -> Result<MonitoringPlan<'a>, Failure> {
     let configures = request.tags.contains(&Tag::EtcdMonitorConf);
     if configures || request.tags.is_empty() {
         check(request, findings);
@@ -37,11 +57,11 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     if let Some(host) = request.clusters.values().find_map(|cluster| cluster.hosts.first()).filter(|_| configures) {
         steps.add(Action::Register, host).rows(request.servers.rows());
     }
-    Ok(steps.outcome(context, Vec::new()).with("monitors", request.servers.updates(true)))
+    Ok(MonitoringPlan { steps: steps.for_role(context, Vec::new()), monitors: request.servers.updates(true) })
 }
 
 /// Refuses to give the servers certificates that the members would reject.
-fn check(request: &Request, findings: &mut Findings) {
+fn check(request: &MonitoringRequest, findings: &mut Findings) {
     for (name, cluster) in &request.clusters {
         if !request.monitored.get(name).is_some_and(is_certified_by_runs) {
             continue;

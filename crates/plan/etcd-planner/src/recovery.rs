@@ -37,15 +37,14 @@ mod tasks;
 /// Members in containers, or of scripts.
 mod unsupervised;
 
-pub(crate) use request::Request;
+pub use request::RecoveryRequest;
 
 use crate::common::hosts::{self, Purpose};
 use crate::common::restore_record::under_way;
-use crate::common::steps::Task;
+use crate::common::steps::{Row, Task};
 use cluster::ClusterRecovery;
 use etcd_errors::{Command, Failure, Findings, Playbook, Refusal, refusal};
-use etcd_facts::text::Row;
-use etcd_facts::{Context, Outcome};
+use etcd_facts::Context;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use tasks::{Action, DataOwner, Recovery};
@@ -54,19 +53,19 @@ use tasks::{Action, DataOwner, Recovery};
 const PASSES: u32 = 5;
 
 /// The result of `state=recover`.
-#[derive(Serialize)]
-struct Planned<'a> {
+#[derive(Debug, Serialize)]
+pub struct RecoveryPlan {
     steps: Vec<Task<Action>>,
-    hosts: BTreeMap<&'a str, Host<'a>>,
+    hosts: BTreeMap<String, Host>,
     report: Vec<String>,
     remains: String,
-    refusals: &'a [Refusal],
-    recovery: &'a Recovery,
+    refusals: Vec<Refusal>,
+    recovery: Recovery,
 }
 
 /// Plans `state=recover`.
-pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
-    let mut recovery = plan(asked, findings);
+pub fn plan(asked: &RecoveryRequest, context: &Context, findings: &mut Findings) -> Result<RecoveryPlan, Failure> {
+    let mut recovery = plan_clusters(asked, findings);
     findings.report()?;
     recovery.leaving = crate::common::leaving::in_turn(recovery.leaving, context);
     let steps = &mut recovery.steps;
@@ -85,27 +84,26 @@ pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -
     }
     recovery.start = recovery.steps.hosts_with(|action| action == Action::Start);
     recovery.join = recovery.steps.hosts_with(|action| action.joins() || action == Action::PredictJoin);
-    let hosts = &asked.hosts;
-    let planned = Planned {
+    let hosts = asked.hosts.iter().map(|host| (host.clone(), Host { data: recovery.aside.get(host).cloned() }));
+    Ok(RecoveryPlan {
         steps: recovery.tasks(context.check_mode),
-        hosts: hosts.iter().map(|host| (host.as_str(), Host { data: recovery.aside.get(host) })).collect(),
+        hosts: hosts.collect(),
         report: recovery.report(asked),
         remains: Refusal::join(&recovery.left),
-        refusals: &recovery.left,
-        recovery: &recovery,
-    };
-    Ok(Outcome::new(false).with_fields(planned))
+        refusals: recovery.left.clone(),
+        recovery,
+    })
 }
 
 /// The plan for one host.
 #[derive(Debug, Serialize)]
-struct Host<'a> {
+struct Host {
     /// The owner of the data that is renamed.
-    data: Option<&'a DataOwner>,
+    data: Option<DataOwner>,
 }
 
 /// Plans the repair of all clusters in the run.
-fn plan(request: &Request, findings: &mut Findings) -> Recovery {
+fn plan_clusters(request: &RecoveryRequest, findings: &mut Findings) -> Recovery {
     let mut recovery = diagnose(request, findings);
     if request.passes() >= PASSES && !recovery.steps.is_empty() {
         recovery = recovery.given_up();
@@ -114,8 +112,8 @@ fn plan(request: &Request, findings: &mut Findings) -> Recovery {
     Recovery { passes: request.passes(), tried, ..recovery }
 }
 
-fn diagnose(request: &Request, findings: &mut Findings) -> Recovery {
-    let Request { clusters, observed, .. } = request;
+fn diagnose(request: &RecoveryRequest, findings: &mut Findings) -> Recovery {
+    let RecoveryRequest { clusters, observed, .. } = request;
     let mut recovery = Recovery {
         complete: clusters.values().flat_map(|cluster| &cluster.hosts).all(|host| observed.found.contains_key(host)),
         logins_tried: request.recovery.iter().flat_map(|last| last.logins_tried.clone()).collect(),
@@ -150,7 +148,7 @@ fn diagnose(request: &Request, findings: &mut Findings) -> Recovery {
 }
 
 /// What is wrong with the request, whatever state the clusters are in.
-fn invalid(request: &Request) -> Vec<Refusal> {
+fn invalid(request: &RecoveryRequest) -> Vec<Refusal> {
     let hosts = request.clusters.values().flat_map(|cluster| &cluster.hosts);
     let mut problems = Vec::new();
     if !request.from.is_empty() && hosts.clone().all(|host| *host != request.from) {
@@ -174,7 +172,7 @@ fn invalid(request: &Request) -> Vec<Refusal> {
 /// Checks one cluster, and adds the steps of this pass. Returns what blocks its repair.
 fn repair(
     cluster: &etcd_facts::Cluster,
-    request: &Request,
+    request: &RecoveryRequest,
     recovery: &mut Recovery,
     findings: &mut Findings,
 ) -> Vec<Refusal> {

@@ -7,6 +7,8 @@
 mod back;
 /// Checks of hosts, cluster and snapshot.
 mod checks;
+/// A cluster with the facts and the restore records of its hosts.
+mod cluster;
 /// The control plane of Kubernetes.
 mod control_plane;
 /// Restoring a snapshot.
@@ -14,9 +16,11 @@ mod forward;
 /// Interrupted restores of earlier runs.
 mod interrupted;
 /// Keys that are put back.
-pub(crate) mod keys;
+pub mod keys;
 /// Writes after the snapshot.
 mod later;
+/// The plan of a restore, which the role passes from one call to the next.
+mod plan;
 /// The check of a restored cluster.
 mod proof;
 /// The check of all hosts before the first member stops.
@@ -26,102 +30,28 @@ mod request;
 /// The steps on each host.
 mod tasks;
 /// The host for work that any member can do.
-pub(crate) mod worker;
+pub mod worker;
 
 pub(crate) use checks::without;
-pub(crate) use proof::{Moved, prove};
-pub(crate) use ready::{Replies, ready};
-pub(crate) use request::Request;
-pub(crate) use tasks::{FENCE, NOTE, Progress};
+pub use request::RestoreRequest;
+pub use tasks::RestorePlan;
 
+use crate::common::answers::{Answers, read};
 use crate::common::hosts::{self, Purpose};
-use crate::common::observed::{Live, Observed, read};
-use crate::common::restore_record::{self, Note};
-use etcd_errors::{Findings, Playbook, refusal};
-use etcd_facts::{Cluster, DataState, Listed, Snapshot};
-use itertools::Itertools;
+use crate::common::restore_record;
+use cluster::ClusterRestore;
+use etcd_errors::{Failure, Findings, Playbook, refusal};
+use etcd_facts::{Cluster, Context};
+use plan::Plan;
+use proof::{Moved, Proof, prove};
+use ready::{Replies, ready};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::path::PathBuf;
-
-/// The members of the saved cluster, for messages.
-fn saved_members(snapshot: &Snapshot) -> String {
-    let label = |member: &Listed| {
-        let name = if member.name.is_empty() { &member.id } else { &member.name };
-        format!("{name} at {}", member.peer_urls.join(","))
-    };
-    snapshot.members.iter().map(label).join(", ")
-}
-
-/// The plan. The role passes it back to the module for the next steps.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Plan {
-    cluster: String,
-    rollback: bool,
-    /// Whether members are stopped and data is moved. If not, an earlier run has done that.
-    moves: bool,
-    /// Whether the restored cluster had served before this run.
-    served: bool,
-    /// Whether the snapshot is sent to the hosts.
-    sends: bool,
-    /// Why the restore is refused. Empty if all hosts are ready.
-    refused: String,
-    /// All hosts of the cluster.
-    hosts: Vec<String>,
-    /// The identity of the restored cluster.
-    token: String,
-    cluster_id: String,
-    initial_cluster: String,
-    /// How far revisions are raised, and the revision that the restored cluster starts with.
-    bump: u64,
-    revision: Option<i64>,
-    /// The start time of the restore.
-    time: String,
-    /// The record for each host.
-    notes: BTreeMap<String, Note>,
-    /// Hosts that had no data before the restore, and must have none after a rollback.
-    empty: Vec<String>,
-    /// Hosts without data that are configured to create a cluster.
-    #[serde(default)]
-    prepared: Vec<String>,
-    /// Whether the inventory has a previous password of root, which the snapshot may have.
-    #[serde(default)]
-    changes_password: bool,
-    /// Whether the cluster keeps its generated root password, if the snapshot has another one.
-    #[serde(default)]
-    keeps_password: bool,
-    /// Hosts whose members another tool configures.
-    #[serde(default)]
-    supervised: Vec<String>,
-    /// The static pods and the control plane.
-    #[serde(default)]
-    kubernetes: control_plane::Kubernetes,
-    /// The new paths of the previous data.
-    asides: Vec<String>,
-    snapshot: Option<Snapshot>,
-    /// The file on the controller, and the directory for snapshots that are fetched from a host.
-    source: PathBuf,
-    fetched: PathBuf,
-    /// The digest in the name of the copies on the hosts.
-    digest: String,
-    /// The announcement, which the user can react to by aborting the run.
-    prompt: String,
-    /// The state of the cluster if the run stops before it moves data, and the next step if it fails after that.
-    otherwise: String,
-    next: String,
-}
-
-/// A cluster with the facts and the restore records of its hosts.
-struct ClusterRestore<'a> {
-    cluster: &'a Cluster,
-    request: &'a Request,
-    seen: BTreeMap<&'a str, Observed>,
-    notes: BTreeMap<&'a str, Note>,
-}
+use tasks::Progress;
 
 /// Plans the restore or the rollback.
-pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Plan {
-    let Request { clusters, observed, .. } = request;
+fn plan_cluster(request: &RestoreRequest, findings: &mut Findings) -> Plan {
+    let RestoreRequest { clusters, observed, .. } = request;
     let names: Vec<&str> = clusters.keys().map(String::as_str).collect();
     let [cluster] = clusters.values().collect::<Vec<_>>()[..] else {
         findings.problems.push(refusal!(InvalidRestore, names.join(","),
@@ -151,49 +81,56 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Plan {
     if request.rollback { planner.roll_back(findings) } else { planner.restore(findings) }
 }
 
-impl ClusterRestore<'_> {
-    fn name(&self) -> &str {
-        &self.cluster.name
-    }
+/// The parameters of `state=restore_ready`.
+#[derive(Debug, Deserialize)]
+pub struct ReadinessRequest {
+    pub(crate) restore: Plan,
+    /// The results of `etcd_snapshot` in check mode.
+    pub(crate) predicted: Replies,
+    /// The results of `etcd_data` in check mode, if previous data is put back.
+    pub(crate) returned: Replies,
+    /// The results of `etcd_send`.
+    pub(crate) sent: Replies,
+}
 
-    /// What the plans of a restore and of a rollback have in common.
-    fn common_plan(&self) -> Plan {
-        let is_prepared = |seen: &Observed| {
-            let state = seen.configured.as_ref().and_then(|file| file.known()?.initial_cluster_state.as_deref());
-            !seen.is_supervised() && seen.data.state != DataState::Member && state == Some("new")
-        };
-        let prepared = self.seen.iter().filter(|(_, seen)| is_prepared(seen));
-        Plan {
-            cluster: self.name().to_owned(),
-            hosts: self.cluster.hosts.clone(),
-            prepared: prepared.map(|(host, _)| (*host).to_owned()).collect(),
-            changes_password: self.cluster.changes_password,
-            keeps_password: self.cluster.generated_password.is_some() && !self.cluster.changes_password,
-            supervised: self.seen.iter().filter_map(|(host, seen)| seen.supervised().map(|_| (*host).into())).collect(),
-            kubernetes: self.kubernetes(),
-            otherwise: self.otherwise(),
-            ..Plan::default()
-        }
-    }
+/// The parameters of `state=restored`.
+#[derive(Debug, Deserialize)]
+pub struct RestoreCheckRequest {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    pub(crate) observed: Answers,
+    pub(crate) restore: Plan,
+    /// The results of `etcd_data` on hosts whose previous data was put back, and on those that had none.
+    pub(crate) returned: BTreeMap<String, Moved>,
+    pub(crate) emptied: BTreeMap<String, Moved>,
+}
 
-    /// The view of a host that knows the leader.
-    fn live(&self) -> Option<&Live> {
-        self.seen.values().filter_map(|seen| seen.cluster.as_ref()).find(|live| live.leader.is_some())
-    }
+/// Plans `state=restore`.
+pub fn plan(request: &RestoreRequest, context: &Context, findings: &mut Findings) -> Result<RestorePlan, Failure> {
+    let plan = plan_cluster(request, findings);
+    findings.report()?;
+    Ok(plan.for_role(Progress::Inspected, context))
+}
 
-    /// Whether the host has data of this cluster.
-    fn holds(&self, host: &str, cluster_id: &str) -> bool {
-        self.seen.get(host).is_some_and(|seen| seen.data.cluster_id.as_deref() == Some(cluster_id))
-    }
+/// Plans `state=restore_ready`: whether all hosts can take the snapshot, and the steps that follow.
+pub fn check_hosts(request: ReadinessRequest, context: &Context, findings: &mut Findings) -> RestorePlan {
+    let ReadinessRequest { restore, predicted, returned, sent } = request;
+    let (plan, refusal) = ready(restore, &predicted, &returned, &sent);
+    findings.warnings.extend(plan.announcement(!sent.is_empty()));
 
-    fn all_hold(&self, cluster_id: &str) -> bool {
-        self.cluster.hosts.iter().all(|host| self.holds(host, cluster_id))
-    }
+    let progress = if sent.is_empty() { Progress::Predicted } else { Progress::Sent };
+    let mut plan = plan.for_role(progress, context);
+    plan.refusals = Some(Vec::from_iter(refusal));
+    plan
+}
 
-    /// Whether a restored cluster has been started. The restore itself creates a log in term 1.
-    fn was_started(&self, cluster_id: &str) -> bool {
-        let live = self.live().is_some_and(|live| live.id == cluster_id);
-        let later = |seen: &Observed| seen.data.log.is_some_and(|log| log.term > 1);
-        live || self.seen.iter().any(|(host, seen)| self.holds(host, cluster_id) && later(seen))
-    }
+/// The result of `state=restored`.
+#[derive(Debug, Serialize)]
+pub struct RestoreResult {
+    proof: Proof,
+}
+
+/// Checks that a restored cluster has reached the requested state.
+pub fn check_result(request: &RestoreCheckRequest, findings: &mut Findings) -> Result<RestoreResult, Failure> {
+    let RestoreCheckRequest { clusters, observed, restore, returned, emptied } = request;
+    Ok(RestoreResult { proof: prove(clusters, restore, observed, [returned, emptied], findings)? })
 }

@@ -39,6 +39,10 @@ mod paths;
 mod peers;
 /// The plan of all clusters.
 mod plan;
+/// The request of `state=start`.
+mod request;
+/// Plans `state=restart`: the order in which members get their new files.
+pub mod restart;
 /// The result of the module.
 mod result;
 /// The generated root password.
@@ -54,5 +58,6 @@ mod versions;
 
 pub(crate) use action::Action;
 pub(crate) use cluster::Scope;
-pub(crate) use plan::plan;
-pub(crate) use result::run;
+pub(crate) use plan::plan_clusters;
+pub use request::StartRequest;
+pub use result::{StartPlan, plan};

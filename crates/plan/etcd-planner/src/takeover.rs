@@ -6,13 +6,14 @@ mod comparison;
 use crate::common::answers::Answers;
 use crate::common::disk_space;
 use crate::common::hosts::{self, Purpose, WITHOUT_TAKEOVER};
-use crate::common::observed::{Live, Observed};
-use crate::common::steps::StepList;
+use crate::common::observed::Live;
+use crate::common::steps::{RoleSteps, StepList};
 use crate::common::waves::interruptions;
-use crate::status::{ClusterStatus, size};
+use crate::status::ClusterStatus;
+use comparison::Running;
 use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
 use etcd_facts::desired::{Configuration, Desired};
-use etcd_facts::{Cluster, Context, Directory, Instance, Member, Outcome, UNIT_FILE};
+use etcd_facts::{Cluster, Context, Directory, Instance, UNIT_FILE, size};
 use etcd_host::unit_file::TAKEOVER;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -20,7 +21,7 @@ use std::path::Path;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct TakeoverRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
     observed: Answers,
@@ -39,7 +40,22 @@ enum Action {
     ApplyJobs,
 }
 
-pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+/// The result of `state=takeover`.
+#[derive(Debug, Serialize)]
+pub struct TakeoverPlan<'a> {
+    #[serde(flatten)]
+    steps: RoleSteps<Action>,
+    /// The files and the `initial-cluster-token` of each host that is taken over.
+    configurations: BTreeMap<&'a str, Configuration>,
+    tokens: BTreeMap<&'a str, &'a str>,
+}
+
+/// Plans `state=takeover`.
+pub fn plan<'a>(
+    request: &'a TakeoverRequest,
+    context: &Context,
+    findings: &mut Findings,
+) -> Result<TakeoverPlan<'a>, Failure> {
     let (mut steps, mut tokens, mut waves) = (StepList::default(), BTreeMap::new(), BTreeMap::new());
     findings.problems.extend(hosts::one_machine(&request.observed));
     for cluster in request.clusters.values() {
@@ -106,8 +122,8 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
             ),
         ]
     };
-    let staged = tokens.iter().filter_map(|(host, token)| Some((host, staged(request.desired.get(*host)?, token))));
-    Ok(steps.outcome(context, closing).with("configurations", BTreeMap::from_iter(staged)).with("tokens", tokens))
+    let staged = tokens.iter().filter_map(|(host, token)| Some((*host, staged(request.desired.get(*host)?, token))));
+    Ok(TakeoverPlan { steps: steps.for_role(context, closing), configurations: staged.collect(), tokens })
 }
 
 /// The files for a member that still runs: its data keeps its owner, and the new unit waits beside the old files.
@@ -137,45 +153,49 @@ fn down(status: &ClusterStatus<'_>) -> Option<Refusal> {
     })
 }
 
-/// A member with the facts of its host, and its process.
-type Running<'a, 'b> = (&'a Member, &'b Observed, &'a Instance);
-
 /// All members, or why some cannot be taken over.
-fn members<'a, 'b>(request: &'a Request, status: &'b ClusterStatus<'a>) -> Result<Vec<Running<'a, 'b>>, Vec<Refusal>> {
+fn members<'a, 'b>(
+    request: &'a TakeoverRequest,
+    status: &'b ClusterStatus<'a>,
+) -> Result<Vec<Running<'a, 'b>>, Vec<Refusal>> {
     let name = &status.cluster.name;
-    let mut causes: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    // By the cause, and whether an adoption helps.
+    let mut causes: BTreeMap<(String, bool), Vec<&str>> = BTreeMap::new();
     let mut members = Vec::new();
     for member in &status.cluster.members {
         let host = member.host.as_str();
-        let mut refuse = |cause: String| causes.entry(cause).or_default().push(host);
+        let mut refuse = |cause: String, is_undescribed| causes.entry((cause, is_undescribed)).or_default().push(host);
         let Some((seen, instances)) = status.seen.get(host).zip(request.instances.found.get(host)) else {
             let why = if request.instances.asked(host) {
                 request.instances.why_unknown(host)
             } else {
                 "is left out by -l".to_owned()
             };
-            refuse(format!("the host {why}: run it for all hosts of the cluster"));
+            refuse(format!("the host {why}: run it for all hosts of the cluster"), false);
             continue;
         };
         let Some(instance) =
             instances.iter().find(|instance| seen.data.member_id.as_ref() == Some(&instance.member_id))
         else {
-            refuse(format!(
-                "no etcd runs with the data in {}: start the member, or have an inventory written that describes it: {}",
-                member.data_dir,
-                Playbook::Adopt
-            ));
+            refuse(
+                format!(
+                    "no etcd runs with the data in {}: start the member, or have an inventory written that describes it: {}",
+                    member.data_dir,
+                    Playbook::Adopt
+                ),
+                true,
+            );
             continue;
         };
         for why in instance.obstacles().into_iter().filter(|_| !instance.managed) {
-            refuse(format!("{why}; {WITHOUT_TAKEOVER} work without a takeover"));
+            refuse(format!("{why}; {WITHOUT_TAKEOVER} work without a takeover"), false);
         }
         members.push((member, seen, instance));
     }
-    let refusal = |(cause, hosts): (String, Vec<&str>)| {
+    let refusal = |((cause, is_undescribed), hosts): ((String, bool), Vec<&str>)| {
         let refusal = refusal!(TakeoverImpossible, hosts.join(",");
             "the member of cluster {name} on {} cannot be taken over: {cause}", etcd_errors::listed(&hosts));
-        refusal.suggesting(cause.ends_with(&Playbook::Adopt.to_string()).then_some(Playbook::Adopt))
+        refusal.suggesting(is_undescribed.then_some(Playbook::Adopt))
     };
     if causes.is_empty() { Ok(members) } else { Err(causes.into_iter().map(refusal).collect()) }
 }

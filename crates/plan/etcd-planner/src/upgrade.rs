@@ -1,6 +1,8 @@
 //! Plans `state=upgrade`: the next version of each cluster, and the order in which its members get it. A run that takes
 //! several steps plans each of them again, so that all conditions are checked right before they matter.
 
+/// A cluster with the facts of its hosts, and its members.
+mod cluster;
 /// What has to be in order before any member is upgraded.
 mod health;
 /// Interrupted upgrades of clusters that have no leader without the member.
@@ -9,170 +11,48 @@ mod interrupted;
 mod keys;
 /// The order of the members, and their steps.
 mod order;
+/// The steps of an upgrade, and the versions of each cluster and host.
+mod plan;
+/// The request of `state=upgrade`.
+mod request;
 /// The steps to the requested version, and their conditions.
 mod route;
 /// The etcdutl for members that lack it.
 mod tools;
 
-use crate::common::answers::Answers;
+pub use request::UpgradeRequest;
+
+use crate::common::answers::read;
 use crate::common::force_new_cluster;
 use crate::common::hosts::{self, Purpose};
 use crate::common::live::{Listing, leading, together};
-use crate::common::observed::{Live, LiveMember, Observed, read, runs};
+use crate::common::observed::{Live, Observed, runs};
 use crate::common::restore_record::under_way;
-use crate::common::steps::{StepList, Task};
-use crate::consumers::Inspections;
-use etcd_config::version::Version;
+use crate::common::steps::{Task, table};
+use cluster::{Candidate, ClusterUpgrade};
 use etcd_errors::{Failure, Findings, Force, Manual, Playbook, Refusal, refusal};
-use etcd_facts::text::{Row, table};
-use etcd_facts::{Cluster, Context, DataState, Member, Object, Outcome};
+use etcd_facts::{Cluster, Context, DataState, Member};
+use plan::{Action, ClusterPlan, HostPlan, Upgrade};
 use route::Route;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// The request, with the facts.
-#[derive(Debug, Deserialize)]
-pub struct Request {
-    pub(crate) clusters: BTreeMap<String, Cluster>,
-    /// The results of `etcd_info`, with the hashes of the members' data.
-    observed: Answers,
-    /// `etcd_upgrade_path`: whether one run may take several steps.
-    path: bool,
-    /// `etcd_upgrade_pause_after`: how many members of each cluster a run upgrades. 0 means all.
-    pause_after: usize,
-    /// The releases that can be installed. Empty if these are the newest ones that are known.
-    releases: Vec<String>,
-    /// The configuration of each host, as for `etcd_conf`. Without it, its keys are not checked.
-    configurations: BTreeMap<String, Object>,
-    /// What `etcd_consumer` returned for each application of each cluster.
-    applications: Inspections,
-    /// The last plan of this run. `None` in the first call.
-    previous: Option<Previous>,
-}
-
-impl Request {
-    /// Whether the run is past its first step.
-    pub(crate) fn has_begun(&self) -> bool {
-        self.previous.is_some()
-    }
-}
-
-/// What a plan says about the next call.
-#[derive(Clone, Copy, Debug, Deserialize)]
-struct Previous {
-    again: bool,
-}
-
-/// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
-#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
-#[serde(tag = "name", rename_all = "snake_case")]
-enum Action {
-    /// Unpack the release. Nothing stops before all hosts have it, and each cluster is saved.
-    Install,
-    /// Unpack a release of the present series too, for its etcdutl.
-    InstallTools,
-    Snapshot,
-    /// For members that must not run with different versions: stop all, save their databases if there is no snapshot, check their
-    /// data, and start all with the new release.
-    StopAll,
-    SaveDatabase,
-    CheckData,
-    StartAll,
-    /// Wait until Patroni knows a second member.
-    AwaitConsumers,
-    /// At most one member of each cluster is in a wave.
-    Upgrade {
-        wave: usize,
-    },
-    /// Check the result, and plan the next version.
-    PlanAgain,
-}
-
-/// The plan.
-#[derive(Debug, Default)]
-struct Upgrade {
-    steps: StepList<Action>,
-    /// What later plans or runs do, for the table.
-    later: Vec<Row>,
-    /// The plan for each host of the inventory.
-    hosts: BTreeMap<String, HostPlan>,
-    clusters: BTreeMap<String, ClusterPlan>,
-    /// How many clusters of a single member have waves.
-    singles: usize,
-    /// Whether an interrupted upgrade is continued, after which the cluster has to be planned again.
-    resumes: bool,
-}
-
 /// The result of `state=upgrade`.
-#[derive(Serialize)]
-struct Planned<'a> {
+#[derive(Debug, Serialize)]
+pub struct UpgradePlan {
     steps: Vec<Task<Action>>,
     /// The table or, if the run does not carry the plan out, the versions of the clusters.
     report: Vec<String>,
     table: Vec<String>,
-    hosts: &'a BTreeMap<String, HostPlan>,
-    clusters: &'a BTreeMap<String, ClusterPlan>,
+    hosts: BTreeMap<String, HostPlan>,
+    clusters: BTreeMap<String, ClusterPlan>,
     /// Whether the run goes on with another plan after this one.
     again: bool,
 }
 
-/// The plan for one host.
-#[derive(Clone, Debug, Default, Serialize)]
-pub(crate) struct HostPlan {
-    /// Whether a downgrade of its cluster ends that was not carried out.
-    ends_downgrade: bool,
-    /// Whether it is restarted without a check of the other members: there is no leader to ask or, in check mode, a real
-    /// run would have started the member that is down.
-    unguarded: bool,
-    /// The version that runs, or the installed one if the member is down.
-    from: Option<String>,
-    /// The version after this step. `None` if the host has no member.
-    to: Option<String>,
-    /// Whether its data has to be checked for content of the v2 store, once its member is stopped.
-    checks_v2_store: bool,
-    /// The release whose etcdutl does that, if the host has none.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    tools: Option<String>,
-    /// How keys of its configuration change, one message for each.
-    translated: Vec<String>,
-}
-
-/// The plan for one cluster.
-#[derive(Clone, Debug, Serialize)]
-pub(crate) struct ClusterPlan {
-    /// The hosts with each version.
-    versions: BTreeMap<String, Vec<String>>,
-    /// The version that its members get in this step. `None` if there is nothing to do.
-    next: Option<String>,
-    /// The versions that follow, each in a step of its own.
-    remaining: Vec<String>,
-    /// Hosts that are upgraded in the next run, because of `etcd_upgrade_pause_after`.
-    waiting: Vec<String>,
-}
-
-/// A host of the inventory and its member in the cluster.
-struct Candidate<'a> {
-    member: &'a Member,
-    listed: &'a LiveMember,
-    /// The facts of the host. `None` if it is not in the run, or does not answer.
-    seen: Option<&'a Observed>,
-    /// The version that runs, or the installed one if the member does not answer.
-    version: Option<Version>,
-}
-
-/// A cluster with the facts of its hosts.
-struct ClusterUpgrade<'a> {
-    cluster: &'a Cluster,
-    request: &'a Request,
-    seen: BTreeMap<&'a str, Observed>,
-    /// The combined view of all hosts that know a leader. `None` if there is none.
-    live: Option<Live>,
-    check_mode: bool,
-}
-
 /// Plans `state=upgrade`.
-pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
-    let upgrade = plan(request, context.check_mode, findings);
+pub fn plan(request: &UpgradeRequest, context: &Context, findings: &mut Findings) -> Result<UpgradePlan, Failure> {
+    let upgrade = plan_clusters(request, context.check_mode, findings);
     findings.report()?;
     // After its last step, a run only checks the clusters.
     let acts = request.previous.is_none_or(|previous| previous.again) && !upgrade.steps.is_empty();
@@ -184,20 +64,19 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     if !acts && !upgrade.steps.is_empty() && request.pause_after > 0 {
         report.push("the run pauses here, because of etcd_upgrade_pause_after: the same command goes on".to_owned());
     }
-    let planned = Planned {
+    Ok(UpgradePlan {
         steps: if acts { tasks } else { Vec::new() },
         report,
         table,
-        hosts: &upgrade.hosts,
-        clusters: &upgrade.clusters,
+        hosts: upgrade.hosts,
+        clusters: upgrade.clusters,
         // In check mode, the next plan would be the same.
         again: !context.check_mode && request.pause_after == 0 && remains,
-    };
-    Ok(Outcome::new(false).with_fields(planned))
+    })
 }
 
 /// Plans the next step of all clusters.
-fn plan(request: &Request, check_mode: bool, findings: &mut Findings) -> Upgrade {
+fn plan_clusters(request: &UpgradeRequest, check_mode: bool, findings: &mut Findings) -> Upgrade {
     let mut upgrade = Upgrade::default();
     findings.problems.extend(hosts::one_machine(&request.observed));
     for cluster in request.clusters.values() {
@@ -209,31 +88,11 @@ fn plan(request: &Request, check_mode: bool, findings: &mut Findings) -> Upgrade
     upgrade
 }
 
-impl Upgrade {
-    /// The first wave of a cluster. One with a single member does not serve meanwhile, so these take turns.
-    fn first_wave(&mut self, members: usize) -> usize {
-        if members != 1 {
-            return 0;
-        }
-        self.singles += 1;
-        self.singles - 1
-    }
-
-    /// The versions of the clusters.
-    fn versions(&self) -> Vec<String> {
-        let line = |(name, cluster): (&String, &ClusterPlan)| {
-            let versions = cluster.versions.iter().map(|(version, hosts)| format!("{version} on {}", hosts.join(", ")));
-            format!("cluster {name} has etcd {}", versions.collect::<Vec<_>>().join("; "))
-        };
-        self.clusters.iter().map(line).collect()
-    }
-}
-
 impl<'a> ClusterUpgrade<'a> {
     /// Fails if the hosts belong to two clusters.
     fn new(
         cluster: &'a Cluster,
-        request: &'a Request,
+        request: &'a UpgradeRequest,
         check_mode: bool,
         findings: &mut Findings,
     ) -> Result<Self, Refusal> {

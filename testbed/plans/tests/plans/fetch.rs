@@ -204,7 +204,7 @@ fn other_results_are_refused() {
             .cloned()
             .unwrap(),
     );
-    let params = serde_json::from_value::<etcd_planner::Params>(read.unwrap().options.into());
+    let params = serde_json::from_value::<etcd_planner::PlanRequest>(read.unwrap().options.into());
     assert!(params.unwrap_err().to_string().contains("neither snapshots nor msg"));
 }
 

@@ -6,7 +6,7 @@ use crate::run::Run;
 use clap::{Args, value_parser};
 use etcd_backup_program::direct::Given;
 use etcd_errors::Failure;
-use etcd_facts::text::size;
+use etcd_facts::size;
 use serde_json::json;
 
 const EXAMPLES: &str = "\

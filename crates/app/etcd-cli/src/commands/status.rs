@@ -11,8 +11,9 @@ use clap::Args;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_errors::{ErrorKind, Failure};
-use etcd_facts::text::Urgency;
+use etcd_facts::Urgency;
 use etcd_planner::health::Evidence;
+use etcd_report::status::{omissions, safety, summary, table};
 use serde_json::{Value, json};
 
 /// The exit code if the state of the cluster cannot be found out.
@@ -76,12 +77,12 @@ fn report(evidence: Evidence) -> (u8, Value, Vec<String>) {
     let mut lines = Vec::from_iter(error.clone());
     if let Some(id) = &id {
         let cause = worst.map(|finding| format!("; {}", finding.message.split(": ").next().unwrap_or_default()));
-        lines.push(status.summary(id) + &cause.unwrap_or_default());
-        lines.extend(status.table());
+        lines.push(summary(&status, id) + &cause.unwrap_or_default());
+        lines.extend(table(&status));
     }
-    lines.extend(has_backups.then(|| status.safety()));
+    lines.extend(has_backups.then(|| safety(&status)));
     lines.extend(status.findings.iter().map(ToString::to_string));
-    lines.extend(status.omissions());
+    lines.extend(omissions(&status));
 
     let mut json = json!(status);
     json["cluster_id"] = id.into();

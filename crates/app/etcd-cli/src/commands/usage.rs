@@ -34,7 +34,12 @@ impl Usage {
     pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
         let mut opened = origin::open(run, &self.source.or_from(self.named.as_deref()), self.at.target())?;
         let scratch = if opened.is_live || self.at.is_given() { run.scratch.path()? } else { &opened.scratch };
-        let usage = etcd_planner::usage_of(None, opened.source.usage(self.top.get(), scratch)?, None, self.top.get());
-        run.output.result(&usage, usage.report())
+        let usage = etcd_planner::status::usage::of_database(
+            None,
+            opened.source.usage(self.top.get(), scratch)?,
+            None,
+            self.top.get(),
+        );
+        run.output.result(&usage, etcd_report::usage::report(&usage))
     }
 }

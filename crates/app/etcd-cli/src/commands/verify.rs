@@ -9,7 +9,7 @@ use crate::run::Run;
 use clap::Args;
 use etcd_database::{Contents, Snapshot};
 use etcd_errors::{Failure, refused};
-use etcd_facts::text::size;
+use etcd_facts::size;
 use etcd_salvage::Directory;
 use serde_json::{Value, json};
 

@@ -2,11 +2,8 @@
 
 use crate::metrics::memory::Memory;
 use crate::metrics::settings::Settings;
-use etcd_facts::Facts;
-use etcd_facts::text::Urgency;
-use etcd_planner::health::checks::Check;
-use etcd_planner::health::{Disk, Evidence, Expiry, HostFacts};
-use etcd_report::status::Status;
+use etcd_facts::{Facts, Urgency};
+use etcd_planner::health::{Check, Disk, Evidence, Expiry, HostFacts, Status};
 use std::collections::BTreeMap;
 
 /// The level of each check's worst finding: 0 for none, 1 for a note, 2 for a warning, and 3 if it is critical. A check without a

@@ -7,7 +7,7 @@ use super::listed::Catalog;
 use super::listing::{Listing, address, location};
 use super::source::ChosenSource;
 use super::timelines::Recorded;
-use crate::common::answers::Answers;
+use crate::recording::Target;
 use etcd_errors::{Failure, Findings, Refusal, Setting, refusal};
 use etcd_facts::backup::Form;
 use etcd_facts::changes::Query;

@@ -1,7 +1,7 @@
 //! Known problems in the log of etcd 3.4 to 3.7. Up to 3.4, the log may be plain text, with other words.
 
 use etcd_errors::{Playbook, grouped};
-use etcd_facts::text::Urgency::{self, Critical, Note, Warning};
+use etcd_facts::Urgency::{self, Critical, Note, Warning};
 use etcd_host::startup;
 use serde::Serialize;
 

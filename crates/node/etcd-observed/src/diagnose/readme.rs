@@ -4,7 +4,7 @@ use crate::diagnose::Params;
 use crate::diagnose::log::{BEFORE, SINCE};
 use crate::diagnose::parts::PARTS;
 use crate::diagnose::patterns::PATTERNS;
-use etcd_facts::text::Urgency;
+use etcd_facts::Urgency;
 use itertools::Itertools;
 use serde_json::Value;
 

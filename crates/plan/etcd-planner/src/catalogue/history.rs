@@ -1,9 +1,9 @@
 //! `-t etcd_history`: where the parts of a period are read, and `state=history`, which shows them.
 
-use etcd_errors::Playbook;
+use etcd_errors::{Command, Playbook};
+use etcd_facts::Cluster;
 use etcd_facts::changes::{Changes, Query};
 use etcd_facts::location::Location;
-use etcd_facts::{Cluster, Outcome};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -35,7 +35,7 @@ impl<'a> Reads<'a> {
 
 /// The request of `state=history`.
 #[derive(Debug, Deserialize)]
-pub struct Scanned {
+pub struct HistoryRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     query: Query,
     /// What each part has, oldest first.
@@ -49,8 +49,21 @@ pub struct Scanned {
     renamed: bool,
 }
 
-pub(crate) fn report(scanned: Scanned) -> Outcome {
-    let Scanned { clusters, query, parts, cluster_id, timeline, identity_file, renamed } = scanned;
+/// The changes of all parts.
+#[derive(Debug)]
+pub struct MergedChanges {
+    /// The changes, oldest first.
+    pub changes: Changes,
+    /// What was asked for.
+    pub query: Query,
+    /// The command that restores from the same recording.
+    pub restore: Command,
+}
+
+/// Merges the changes that were read from the parts of timelines.
+#[must_use]
+pub fn merge(request: HistoryRequest) -> MergedChanges {
+    let HistoryRequest { clusters, query, parts, cluster_id, timeline, identity_file, renamed } = request;
     let mut restore = Playbook::Restore.run().limit(clusters.keys().join(","));
     if renamed {
         restore = restore.set("etcd_cluster", clusters.keys().join(","));
@@ -63,8 +76,5 @@ pub(crate) fn report(scanned: Scanned) -> Outcome {
     for (name, value) in variables.into_iter().filter(|(_, value)| !value.is_empty()) {
         restore = restore.set(name, value);
     }
-    let changes = Changes::merge(parts, query.limit);
-    let mut table = etcd_report::changes::lines(&changes, &query, &restore);
-    table.extend(etcd_report::changes::more(&changes));
-    Outcome::new(false).with("table", table)
+    MergedChanges { changes: Changes::merge(parts, query.limit), query, restore }
 }

@@ -1,6 +1,7 @@
 //! What the user asks for, and what was listed.
 
 use crate::common::answers::Answers;
+use etcd_catalog::{Catalog, CatalogPurpose};
 use etcd_errors::{Refusal, refusal};
 use etcd_facts::backup::{Form, Index};
 use etcd_facts::changes::Query;

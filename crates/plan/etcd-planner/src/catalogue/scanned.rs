@@ -29,7 +29,8 @@ struct Item {
 }
 
 /// Each further round leaves out more files, so there is a last one.
-pub(crate) fn run(Request { mut scanned, mut damaged }: Request) -> Outcome {
+#[must_use]
+pub fn run(Request { mut scanned, mut damaged }: Request) -> Outcome {
     scanned.sort_by_key(|answer| answer.item.index);
     damaged.extend(scanned.iter().flat_map(|answer| answer.damaged.clone()));
 

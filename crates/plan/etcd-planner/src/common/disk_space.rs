@@ -2,11 +2,9 @@
 
 use super::live::Listing;
 use super::observed::{Live, LiveMember, Observed, members_seen};
-use crate::health::Disk;
-use crate::status::size;
 use etcd_errors::{Refusal, refusal};
-use etcd_facts::{Cluster, Member, Space};
-use etcd_local::space::{self, WAL_RESERVE};
+use etcd_facts::{Cluster, Member, Space, WalSize, size};
+use etcd_local::space::{self, WAL_FILE, WAL_RESERVE};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -99,4 +97,50 @@ pub(crate) fn for_snapshot<'a>(
 /// The announcement of a snapshot.
 pub(crate) fn saving(live: Option<&Live>) -> String {
     format!("saving a snapshot of a database of {}", size(live.and_then(largest_database).unwrap_or(0)))
+}
+
+/// The file systems of a member.
+#[derive(Clone, Debug)]
+pub struct Disk {
+    /// The member's name.
+    pub member: String,
+    /// Its host.
+    pub host: String,
+    /// Its data directory.
+    pub data_dir: String,
+    /// Its WAL directory, if that is separate.
+    pub wal_dir: Option<String>,
+    /// The free bytes.
+    pub space: Space,
+    /// The size of its WAL, if that takes most of the space of its data.
+    pub large_wal: Option<WalSize>,
+}
+
+impl Disk {
+    /// The file systems on which etcd cannot go on for long: the free bytes of each, and a message.
+    pub(crate) fn nearly_full(&self) -> Vec<(u64, String)> {
+        let wal = format!("its next WAL file of {}", free(WAL_FILE));
+        let mut disks = match self.space.wal {
+            None => vec![(&self.data_dir, self.space.data, wal.as_str())],
+            Some(bytes) => vec![
+                (&self.data_dir, self.space.data, "its database"),
+                (self.wal_dir.as_ref().unwrap_or(&self.data_dir), bytes, wal.as_str()),
+            ],
+        };
+        disks.retain(|(_, bytes, _)| *bytes < WAL_RESERVE);
+        disks.into_iter().map(|(directory, bytes, file)| (bytes, self.describe(directory, bytes, file))).collect()
+    }
+
+    fn describe(&self, directory: &str, bytes: u64, file: &str) -> String {
+        let has_wal = self.space.wal.is_none() || directory != self.data_dir;
+        let cause = self.large_wal.filter(|_| has_wal).map(|wal| format!("; {}", wal.explanation()));
+        format!(
+            "the disk of {directory} on {} has only {} free, and {} exits when it has no space for {file}: free at least {} there, or enlarge the disk{}",
+            self.host,
+            free(bytes),
+            self.member,
+            at_least(WAL_RESERVE - bytes),
+            cause.unwrap_or_default()
+        )
+    }
 }

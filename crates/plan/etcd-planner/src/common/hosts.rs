@@ -5,6 +5,8 @@
 mod by_hand;
 /// Expired certificates of another installer.
 mod certificates;
+/// What all checks of a host begin with.
+mod check;
 /// Drop-ins of the unit.
 mod drop_ins;
 /// The release that the unit starts.
@@ -28,6 +30,7 @@ mod supervised;
 
 pub(crate) use by_hand::{JOIN, RESTORE};
 pub(crate) use certificates::expired_files;
+pub(crate) use check::{Purpose, WITHOUT_TAKEOVER};
 pub(crate) use executable::{other_release, replaced_release};
 pub(crate) use foreign::replaced;
 pub(crate) use schemes::is_http;
@@ -35,43 +38,12 @@ pub(crate) use standalone::standalone;
 pub(crate) use stopped::stopped;
 
 use super::answers::Answers;
+use super::kubernetes;
 use super::observed::{Observed, members_seen};
-use super::{jobs, kubernetes};
+use check::{HostCheck, UNIT};
 use etcd_errors::{Playbook, Refusal, listed, refusal};
-use etcd_facts::{Cluster, Host, Machine, Member, Part, Supervised};
+use etcd_facts::{Cluster, Machine, Part, Supervised};
 use std::collections::BTreeMap;
-
-/// The unit of a member.
-const UNIT: &str = "etcd.service";
-
-/// What the run does to the hosts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Purpose {
-    /// Bring members to their desired state.
-    Converge,
-    /// Write their configuration, without starting or stopping members.
-    Configure,
-    /// Repair or restore a cluster.
-    Repair,
-    /// Give members another release.
-    Upgrade,
-    /// Remove members.
-    Remove,
-}
-
-impl Purpose {
-    /// Whether the run writes the members' configuration.
-    fn writes(self) -> bool {
-        matches!(self, Self::Converge | Self::Configure)
-    }
-}
-
-/// A host with its facts.
-struct HostCheck<'a> {
-    member: &'a Member,
-    seen: &'a Observed,
-    facts: &'a Host,
-}
 
 /// Finds the problems of a cluster's hosts.
 pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpose: Purpose) -> Vec<Refusal> {
@@ -159,9 +131,6 @@ pub(crate) fn manual_repair(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) 
 
 /// What else works if their units start etcd itself.
 const WITH_UNITS: &str = "restores, recovery, ";
-/// What works for the members of another installer.
-pub(crate) const WITHOUT_TAKEOVER: &str =
-    "status, diagnosis, backups, putting keys back, endpoints for applications, defragmentation and reboots";
 
 fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     let supervised =
@@ -188,15 +157,10 @@ pub(crate) fn unmanaged(observed: &Answers) -> Vec<&str> {
     observed.found.iter().filter(|(_, seen)| seen.host.has_other_installer()).map(|(host, _)| host.as_str()).collect()
 }
 
-/// Warnings that every run repeats. The others are members outside of the run.
-pub(crate) fn warnings(
-    cluster: &Cluster,
-    seen: &BTreeMap<&str, Observed>,
-    others: &BTreeMap<&str, Observed>,
-) -> Vec<String> {
-    let unscheduled = jobs::unscheduled(cluster, &seen.clone().into_iter().chain(others.clone()).collect());
+/// Warnings that every run repeats.
+pub(crate) fn warnings(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<String> {
     let exposed = seen.iter().filter_map(|(host, seen)| paths::exposed(host, seen));
-    checks(cluster, seen).filter_map(|check| check.drop_ins()).chain(exposed).chain(unscheduled).collect()
+    checks(cluster, seen).filter_map(|check| check.drop_ins()).chain(exposed).collect()
 }
 
 /// Warnings about drop-ins that remain after a removal.

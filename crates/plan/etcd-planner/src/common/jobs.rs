@@ -1,32 +1,15 @@
 //! The differences of jobs that hosts have reported, as the steps and refusals of a run, and as findings.
 
-use super::answers::Answers;
+use super::answers::{Answers, read};
 use super::hosts::paths;
-use super::observed::{Observed, job_files, members_seen, read};
-use super::steps::StepList;
-use crate::start::Action;
-use etcd_errors::{Code, Command, Failure, Findings, Playbook, Refusal, grouped, listed};
-use etcd_facts::text::Row;
-use etcd_facts::{Cluster, Context, DataState, Difference, Job, JobRole, Outcome, Part};
+use super::observed::{Observed, job_files, members_seen};
+use super::steps::{Row, StepList};
+use etcd_errors::{Code, Command, Findings, Playbook, Refusal, grouped, listed};
+use etcd_facts::{Cluster, DataState, Difference, Job, JobRole, Part};
 use serde::Deserialize;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-
-/// The parameters of `state=jobs`.
-#[derive(Debug, Deserialize)]
-pub struct Request {
-    pub(crate) clusters: BTreeMap<String, Cluster>,
-    /// The results of `etcd_info`.
-    observed: Answers,
-}
-
-/// Plans `state=jobs`.
-pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
-    let steps = plan(Action::ApplyJobs, &request.clusters, &request.observed, findings);
-    findings.report()?;
-    Ok(steps.outcome(context, Vec::new()))
-}
 
 /// For a job's own role, in which `apply` is that step. Each host has it, because it also shows that the job works.
 pub(crate) fn plan<A: Copy + Ord>(

@@ -1,10 +1,8 @@
 //! Problems with the logins on the members of a cluster, for the status, for recoveries and for refusals.
 
 use super::observed::Observed;
-use crate::health::checks::Check;
 use etcd_errors::{ErrorKind, Force, Playbook, Refusal, refusal};
-use etcd_facts::text::{Finding, Urgency};
-use etcd_facts::{Cluster, Fact, Logins};
+use etcd_facts::{Cluster, Fact, Logins, Urgency};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -81,21 +79,8 @@ pub(crate) fn rejection<'a>(cluster: &str, mut seen: impl Iterator<Item = &'a Ob
         error.reason))
 }
 
-/// The problems for the status.
-pub(crate) fn findings(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<Finding> {
-    let finding =
-        |problem: Problem| Finding::new(Check::Logins, problem.urgency(), problem.refusal(&cluster.name).message);
-    // The comparison has logged in with the previous password, and reports the change.
-    let is_changing = cluster.changes_password && seen.values().any(|seen| seen.authentication_effects.sets_password);
-    problems(cluster, seen)
-        .into_iter()
-        .filter(|problem| !(is_changing && *problem == Problem::Rejected))
-        .map(finding)
-        .collect()
-}
-
 impl Problem {
-    fn urgency(&self) -> Urgency {
+    pub(crate) fn urgency(&self) -> Urgency {
         match self {
             Self::Disabled | Self::PartlyDisabled(_) | Self::Empty { .. } | Self::PartlyRejected(_) => {
                 Urgency::Critical

@@ -1,11 +1,10 @@
 //! How monitoring hosts differ from the inventory, as the rows and refusals of a run, and as findings.
 
 use super::answers::Loops;
-use crate::health::checks::Check;
-use etcd_errors::{Command, Playbook, Refusal, refusal};
+use super::steps::Row;
+use etcd_errors::{Command, Refusal, refusal};
 use etcd_facts::Monitor;
 use etcd_facts::desired::Certificate;
-use etcd_facts::text::{Finding, Row, Urgency};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -16,15 +15,15 @@ pub(crate) type Servers = Loops<Inspected>;
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct Inspected {
-    item: Monitor,
-    changes: Vec<String>,
+    pub(crate) item: Monitor,
+    pub(crate) changes: Vec<String>,
     certificates: Vec<Certificate>,
-    scrapes: bool,
-    evaluates: bool,
-    missing: Vec<String>,
+    pub(crate) scrapes: bool,
+    pub(crate) evaluates: bool,
+    pub(crate) missing: Vec<String>,
     unreachable: bool,
     /// Why the host was not inspected.
-    msg: Option<String>,
+    pub(crate) msg: Option<String>,
 }
 
 /// A monitoring host in the step `register`.
@@ -46,10 +45,6 @@ impl Servers {
         let changed = self.all().filter(|one| !one.changes.is_empty());
         changed
             .map(|one| Row::new(&one.item.host, "update monitoring", format!("changes in {}", one.changes.join(", "))))
-    }
-
-    pub(crate) fn findings(&self) -> impl Iterator<Item = Finding> {
-        self.all().filter_map(finding)
     }
 
     /// Refuses servers with which no alert could fire.
@@ -76,17 +71,4 @@ impl Servers {
              controller", hosts.join(", ")),
         )
     }
-}
-
-fn finding(Inspected { item, changes, msg, scrapes, evaluates, missing, .. }: &Inspected) -> Option<Finding> {
-    let run = Playbook::Etcd.run().tag("etcd_register");
-    let (urgency, rest) = match msg {
-        Some(cause) => (Urgency::Note, format!("cannot be inspected ({})", cause.trim())),
-        None if !(*scrapes || *evaluates || missing.is_empty()) => {
-            (Urgency::Warning, format!("watches nothing: {}", missing.join("; ")))
-        }
-        None if changes.is_empty() => return None,
-        None => (Urgency::Warning, format!("differs from the inventory in {}: {run}", changes.join(", "))),
-    };
-    Some(Finding::new(Check::Monitoring, urgency, format!("the monitoring host {} {rest}", item.host)))
 }

@@ -2,14 +2,11 @@
 
 pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log};
 
-use super::answers::Answers;
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
-use etcd_errors::{Code, ErrorKind, Findings, Force, Refusal, refusal};
+use etcd_errors::{Code, ErrorKind, Force, Refusal, refusal};
 use etcd_facts::recorder::RecorderStatus;
-use etcd_facts::{
-    Cluster, Difference, EtcdProcess, Fact, Facts, Job, Listed, Member, Mismatch, Object, Place, Settings, Usage,
-};
+use etcd_facts::{Cluster, EtcdProcess, Fact, Facts, Job, Listed, Member, Mismatch, Object, Place, Settings, Usage};
 use itertools::Itertools;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -19,7 +16,7 @@ use std::path::PathBuf;
 /// The facts that `etcd_info` returned for a host.
 #[derive(Clone, Debug, Deserialize, derive_more::Deref)]
 #[serde(transparent)]
-pub(crate) struct Observed(Facts);
+pub(crate) struct Observed(pub(super) Facts);
 
 impl Observed {
     /// Whether the member serves with its current configuration, starts at boot, and is a voter unless it should stay a learner.
@@ -90,7 +87,7 @@ impl Observed {
     }
 
     /// Corrects the member list of a database whose member has moved to TLS. etcd before 3.5.20 does not write a changed peer URL there.
-    fn with_present_scheme(mut self) -> Self {
+    pub(super) fn with_present_scheme(mut self) -> Self {
         let secure = |url: &String| url.replacen("http://", "https://", 1);
         let has_got_tls =
             self.listed_itself().is_some_and(|own| own.peer_urls.iter().any(|url| self.is_at(&secure(url))));
@@ -183,31 +180,6 @@ pub(crate) fn runs(seen: &Observed) -> bool {
 /// Whether the installed version is the requested one, or belongs to the requested series.
 pub(crate) fn is_wanted_version(installed: &str, wanted: &str) -> bool {
     installed == wanted || installed.strip_prefix(wanted).is_some_and(|rest| rest.starts_with('.'))
-}
-
-/// The facts of a cluster's hosts. Hosts without facts are left out.
-pub(crate) fn read<'a>(
-    cluster: &'a Cluster,
-    observed: &Answers,
-    findings: &mut Findings,
-) -> BTreeMap<&'a str, Observed> {
-    let hosts = || cluster.members.iter().map(|member| member.host.as_str());
-    findings.problems.extend(hosts().filter_map(|host| {
-        Some(refusal!(UnexpectedFacts, host; "{host} returned unexpected facts: {}", observed.unexpected.get(host)?))
-    }));
-    let mut all: BTreeMap<&str, Observed> =
-        hosts().filter_map(|host| Some((host, observed.found.get(host)?.clone().with_present_scheme()))).collect();
-    // What another member has, a run puts back.
-    let sources: BTreeMap<PathBuf, &str> =
-        job_files(&all).into_iter().map(|(file, (host, _))| (file.clone(), host)).collect();
-    for (_, difference) in all.values_mut().flat_map(|seen| &mut seen.0.job_differences) {
-        if let Difference::Blocked { lost: Some(file), .. } = difference
-            && let Some(source) = sources.get(file)
-        {
-            *difference = Difference::Outdated(vec![format!("{} (the values of {source})", file.display())]);
-        }
-    }
-    all
 }
 
 /// Each file of a job with the first host on which it is intact, and its content there.

@@ -1,6 +1,7 @@
 //! The record of a restore on a host, in `/var/lib/etcd-restore/restore.json`.
 
 use super::observed::Observed;
+use etcd_catalog::Lineage;
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
 use etcd_facts::timelines::Recipe;
@@ -188,6 +189,12 @@ pub(crate) fn under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> O
 pub(crate) fn or_put_back(rollback: Option<&Command>) -> String {
     rollback.map(|rollback| format!(", or put the previous data back: {rollback}")).unwrap_or_default()
 }
+
+/// The record of a restore. It is kept after the restore, because it contains the location of the previous data.
+pub(crate) const NOTE: &str = "/var/lib/etcd-restore/restore.json";
+
+/// While this drop-in exists, the unit does not start, neither at boot nor manually nor by another run.
+pub(crate) const FENCE: &str = "/etc/systemd/system/etcd.service.d/restore.conf";
 
 #[cfg(test)]
 mod tests {

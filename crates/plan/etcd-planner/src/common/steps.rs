@@ -3,8 +3,8 @@
 //! Each role has its own enum of actions, `A`, in the order in which a run takes them.
 
 use etcd_errors::{Refusal, grouped};
-use etcd_facts::text::{self, Row};
-use etcd_facts::{Context, Outcome};
+use etcd_facts::Context;
+use etcd_facts::text::with_heading;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -72,6 +72,13 @@ pub(crate) enum Name<A> {
 pub(crate) struct Delegation {
     pub(crate) cluster: String,
     pub(crate) host: String,
+}
+
+/// The steps as a role gets them: its tasks, and the table for people.
+#[derive(Debug, Serialize)]
+pub(crate) struct RoleSteps<A> {
+    steps: Vec<Task<A>>,
+    table: Vec<String>,
 }
 
 /// The steps of a run.
@@ -167,7 +174,7 @@ impl<A: Copy + Ord> StepList<A> {
 
     /// The changes as a table. Empty if there are none.
     pub(crate) fn table(&self) -> Vec<String> {
-        report::table(&self.rows())
+        table(&self.rows())
     }
 
     /// A line for each kind of change by the hosts that `counts` selects, in the order of the run.
@@ -200,14 +207,12 @@ impl<A: Copy + Ord> StepList<A> {
         let table = Task::printing(Name::Show, self.table()).filter(|_| check_mode);
         table.into_iter().chain(self.tasks(check_mode)).collect()
     }
-}
 
-impl<A: Copy + Ord + Serialize> StepList<A> {
-    /// The result with the table and the tasks, which end with the summary and these lines.
-    pub(crate) fn outcome(&self, context: &Context, closing: Vec<String>) -> Outcome {
-        let mut tasks = self.tasks_with_table(context.check_mode);
-        tasks.extend(Task::printing(Name::Summarize, [self.summary(|_| !context.check_mode), closing].concat()));
-        Outcome::new(false).with("steps", tasks).with("table", self.table())
+    /// The table and the tasks, which end with the summary and these lines.
+    pub(crate) fn for_role(&self, context: &Context, closing: Vec<String>) -> RoleSteps<A> {
+        let mut steps = self.tasks_with_table(context.check_mode);
+        steps.extend(Task::printing(Name::Summarize, [self.summary(|_| !context.check_mode), closing].concat()));
+        RoleSteps { steps, table: self.table() }
     }
 }
 
@@ -221,4 +226,31 @@ impl<A> Task<A> {
     pub(crate) fn printing(name: Name<A>, lines: Vec<String>) -> Option<Self> {
         (!lines.is_empty()).then(|| Self { name, hosts: Vec::new(), refusals: BTreeMap::new(), lines })
     }
+}
+
+/// A step on a host, and its reason.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Row {
+    /// The host.
+    pub(crate) host: String,
+    /// What is done there.
+    pub(crate) step: String,
+    /// The reason.
+    pub(crate) why: String,
+}
+
+impl Row {
+    /// A row with these cells.
+    pub(crate) fn new(host: &str, step: impl Into<String>, why: impl Into<String>) -> Self {
+        Self { host: host.to_owned(), step: step.into(), why: why.into() }
+    }
+}
+
+/// Formats the rows as columns with a heading. Empty if there are no rows.
+pub(crate) fn table(rows: &[Row]) -> Vec<String> {
+    if rows.is_empty() {
+        return Vec::new();
+    }
+    let cells = rows.iter().map(|Row { host, step, why }| vec![host.clone(), step.clone(), why.clone()]);
+    with_heading(&["HOST", "STEP", "WHY"], cells)
 }

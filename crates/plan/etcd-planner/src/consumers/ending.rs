@@ -1,28 +1,17 @@
 //! Before endpoints go away, because members leave or change their port: which applications are waited for, and what is refused.
 
-use super::{Inspected, Place, Plan, Request};
+use super::request::ConsumersRequest;
+use super::updates::Plan;
+use crate::common::applications::Inspected;
 use crate::common::observed::Observed;
 use etcd_errors::{Code, ErrorKind, Force, Playbook, Refusal, refusal};
+use etcd_facts::consumers::Place;
 use etcd_facts::{Cluster, Member};
-use serde::Deserialize;
 use std::collections::BTreeMap;
-
-/// A host in the plan of `state=start`.
-#[derive(Debug, Deserialize)]
-pub(super) struct Moving {
-    /// The client URLs on which members of its cluster listen until they restart.
-    ending_urls: Vec<String>,
-}
-
-/// A member in the plan of `state=remove`.
-#[derive(Debug, Deserialize)]
-pub(super) struct Leaving {
-    cluster: String,
-}
 
 /// A cluster that has applications, and hosts in the batch.
 pub(super) struct Ending<'a> {
-    pub(super) request: &'a Request,
+    pub(super) request: &'a ConsumersRequest,
     pub(super) cluster: &'a Cluster,
     /// The first of these hosts. It looks after the applications, so its `etcd_force` counts.
     pub(super) first: &'a Member,

@@ -1,9 +1,8 @@
 //! The steps of role `etcd_consumers`. The first host of each cluster takes them, because the applications' hosts need not be in the run.
 
-use super::Plan;
 use super::ending::Ending;
-use crate::common::steps::StepList;
-use etcd_facts::text::Row;
+use super::updates::Plan;
+use crate::common::steps::{Row, StepList};
 use serde::Serialize;
 
 /// What a step does, in the order in which a run does it.

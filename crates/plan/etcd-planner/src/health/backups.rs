@@ -1,10 +1,11 @@
 //! Backups that fail or are old, and jobs that will not run.
 
-use super::checks::Check;
-use super::{Checks, HostFacts, Remedy, SECONDS_PER_DAY};
+use super::checks::{Check, Checks};
+use super::evidence::HostFacts;
+use super::limits::SECONDS_PER_DAY;
+use super::remedy::Remedy;
 use etcd_errors::{grouped, listed};
-use etcd_facts::text::Urgency;
-use etcd_facts::{Backups, Job, Obstacle, Timer, clock};
+use etcd_facts::{Backups, Job, Obstacle, Timer, Urgency, clock};
 use itertools::Itertools;
 
 /// From how many days on the last backup is old.

@@ -1,7 +1,9 @@
-//! The names of the checks of health. They are the codes of findings, so a released variant keeps its name.
+//! The list of the checks of health, and their findings. The names of checks are the codes of findings, so a released variant keeps
+//! its name.
 
-use etcd_errors::grouped;
-use itertools::Itertools;
+use super::evidence::Evidence;
+use super::remedy::Remedy;
+use etcd_facts::{Live, Urgency};
 use serde::{Deserialize, Serialize};
 
 /// A check of health.
@@ -92,10 +94,95 @@ pub struct NotChecked {
     pub reason: String,
 }
 
-/// One line for all of these checks. `None` if every check was made.
-pub(crate) fn line(checks: &[NotChecked]) -> Option<String> {
-    let by_reason = grouped(checks.iter().map(|check| (&check.reason, check.code)));
-    let groups = by_reason.into_iter().sorted_by_key(|(_, codes)| codes.first().copied());
-    let text = groups.map(|(reason, codes)| format!("{} ({reason})", codes.iter().join(", "))).join("; ");
-    (!text.is_empty()).then(|| format!("not checked: {text}"))
+/// Something that a cluster needs: what, why, and the next step.
+#[derive(Clone, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+#[display("{urgency}: {message}")]
+pub struct Finding {
+    /// How urgent it is.
+    pub urgency: Urgency,
+    /// The whole sentence.
+    pub message: String,
+    /// The check that has found it.
+    pub code: Check,
+}
+
+impl Finding {
+    /// A finding of this check.
+    #[must_use]
+    pub fn new(code: Check, urgency: Urgency, message: String) -> Self {
+        Self { urgency, message, code }
+    }
+}
+
+/// Why a check that needs the current member list was not made.
+pub(super) const NOT_SERVING: &str = "the cluster is not known to serve";
+
+/// What an inventory adds to the checks.
+pub(crate) trait Inventory {
+    /// The findings of the checks that need it. They include the causes of an outage, an alarm or a member that is down, as far as
+    /// the inventory and the hosts explain those.
+    fn findings(&self) -> Vec<Finding>;
+    /// A next step, with playbooks and variables.
+    fn next_step(&self, remedy: Remedy<'_>) -> String;
+}
+
+/// The checks of one cluster, and their results so far.
+pub(super) struct Checks<'a> {
+    pub(super) evidence: &'a Evidence,
+    pub(super) inventory: Option<&'a dyn Inventory>,
+    pub(super) findings: Vec<Finding>,
+    pub(super) not_checked: Vec<NotChecked>,
+}
+
+impl<'a> Checks<'a> {
+    pub(super) fn make_all(&mut self) {
+        self.split();
+        self.leader();
+        self.alarms();
+        self.data();
+        self.quorum();
+        self.members();
+        self.quota();
+        self.fragmentation();
+        self.versions();
+        self.advisories();
+        self.certificates();
+        self.disks();
+        self.clocks();
+        self.backups();
+        self.jobs();
+        self.recording();
+
+        if self.inventory.is_none() {
+            for code in Check::OF_INVENTORY {
+                self.skip(code, "no inventory");
+            }
+        }
+    }
+
+    pub(super) fn add(&mut self, code: Check, urgency: Urgency, messages: impl IntoIterator<Item = String>) {
+        self.findings.extend(messages.into_iter().map(|message| Finding::new(code, urgency, message)));
+    }
+
+    pub(super) fn skip(&mut self, code: Check, reason: impl Into<String>) {
+        self.not_checked.push(NotChecked { code, reason: reason.into() });
+    }
+
+    /// Whether a check has a finding already, which the inventory has worded with its cause.
+    pub(super) fn has_finding(&self, code: Check) -> bool {
+        self.findings.iter().any(|finding| finding.code == code)
+    }
+
+    /// The current member list, for a check that cannot be made without it.
+    pub(super) fn serving_cluster(&mut self, code: Check) -> Option<&'a Live> {
+        let live = self.evidence.live.as_ref().filter(|_| self.evidence.serves == Some(true));
+        if live.is_none() {
+            self.skip(code, NOT_SERVING);
+        }
+        live
+    }
+
+    pub(super) fn next_step(&self, remedy: Remedy<'_>) -> String {
+        self.inventory.map_or_else(|| remedy.by_hand(), |inventory| inventory.next_step(remedy))
+    }
 }

@@ -1,14 +1,12 @@
 //! The leader, the alarms, the members and their releases.
 
-use super::checks::Check;
-use super::remedy::{etcdctl, usage, without_quorum};
-use super::{Checks, NOT_SERVING, Remedy};
+use super::checks::{Check, Checks, NOT_SERVING};
+use super::remedy::{Remedy, etcdctl, usage, without_quorum};
 use etcd_cluster::guard::quorum;
 use etcd_config::upgrade::advisories;
 use etcd_config::version::Version;
 use etcd_errors::ErrorKind;
-use etcd_facts::text::Urgency;
-use etcd_facts::{AlarmKind, Live, LiveMember};
+use etcd_facts::{AlarmKind, Live, LiveMember, Urgency};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 

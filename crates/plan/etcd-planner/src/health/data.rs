@@ -1,11 +1,11 @@
 //! Whether the members have the same data, and whether it has room within the quota.
 
-use super::checks::Check;
-use super::{Checks, FULL, Remedy};
+use super::checks::{Check, Checks};
+use super::limits::FULL;
+use super::remedy::Remedy;
 use crate::common::live::Listing;
 use etcd_errors::grouped;
-use etcd_facts::text::Urgency;
-use etcd_facts::{AlarmKind, Fact, Hashes, LiveMember};
+use etcd_facts::{AlarmKind, Fact, Hashes, LiveMember, Urgency};
 use itertools::Itertools;
 
 impl Checks<'_> {

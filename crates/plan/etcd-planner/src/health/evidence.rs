@@ -1,8 +1,9 @@
 //! The facts that the checks read. Each collector fills in what it can get.
 
-use super::{CERTIFICATE_WARNING_DAYS, FULL, SECONDS_PER_DAY, WORTH, Witness};
-use etcd_facts::{Backups, Fact, Facts, Hashes, Live, LiveMember, Space, Timer, WalSize};
-use etcd_report::status::{MemberStatus, Role};
+use super::limits::{CERTIFICATE_WARNING_DAYS, DefragLimits, SECONDS_PER_DAY};
+use super::members::{MemberStatus, row};
+use crate::common::disk_space::Disk;
+use etcd_facts::{Backups, Fact, Facts, Hashes, Live, Timer};
 use std::collections::BTreeMap;
 
 /// What is known of a cluster.
@@ -79,23 +80,6 @@ impl Expiry {
     }
 }
 
-/// The file systems of a member.
-#[derive(Clone, Debug)]
-pub struct Disk {
-    /// The member's name.
-    pub member: String,
-    /// Its host.
-    pub host: String,
-    /// Its data directory.
-    pub data_dir: String,
-    /// Its WAL directory, if that is separate.
-    pub wal_dir: Option<String>,
-    /// The free bytes.
-    pub space: Space,
-    /// The size of its WAL, if that takes most of the space of its data.
-    pub large_wal: Option<WalSize>,
-}
-
 /// The jobs and the clock of a host.
 #[derive(Clone, Debug, Default)]
 pub struct HostFacts {
@@ -125,58 +109,19 @@ impl HostFacts {
     }
 }
 
-/// From how much unused space a database that has room needs a defragmentation.
-#[derive(Clone, Copy)]
-pub(crate) struct DefragLimits {
-    pub(crate) percent: i64,
-    pub(crate) bytes: i64,
-}
-
-impl DefragLimits {
-    pub(crate) const DEFAULT: Self = Self { percent: 50, bytes: 100_000_000 };
-
-    fn are_exceeded(self, size: i64, used: i64, quota: Option<i64>) -> bool {
-        let unused = size - used;
-        let is_wasteful = percent(unused, size) >= self.percent && unused >= self.bytes;
-        let is_full = quota.is_some_and(|quota| quota > 0 && percent(size, quota) >= FULL);
-        is_wasteful || is_full && percent(unused, size) >= WORTH
-    }
-}
-
-fn percent(part: i64, whole: i64) -> i64 {
-    part.saturating_mul(100) / whole.max(1)
-}
-
-/// The row of a member, as far as the member list has it.
-pub(crate) fn row(
-    live: Option<&Live>,
-    listed: Option<&LiveMember>,
-    quota: Option<i64>,
-    limits: DefragLimits,
-) -> MemberStatus {
-    let status = listed.and_then(|listed| listed.status.as_ref());
-    let leader = live.and_then(|live| live.leader.as_deref());
-    let role = match listed {
-        Some(listed) if !listed.healthy => Role::Down,
-        Some(listed) if listed.is_learner => Role::Learner,
-        Some(listed) if leader == Some(&listed.id) => Role::Leader,
-        Some(_) => Role::Follower,
-        None => Role::Unknown,
-    };
-    let statuses = live.iter().flat_map(|live| &live.members).filter_map(|member| member.status.as_ref());
-    let newest = statuses.map(|status| status.raft_index).max();
-    let name = listed.map(|listed| if listed.name.is_empty() { listed.label() } else { listed.name.clone() });
-    MemberStatus {
-        name: name.unwrap_or_default(),
-        host: status.map(|status| status.endpoint.clone()).filter(|endpoint| !endpoint.is_empty()),
-        role,
-        version: status.map(|status| status.version.clone()),
-        behind: status.zip(newest).map(|(status, newest)| newest.saturating_sub(status.raft_applied_index)),
-        db_size: status.map(|status| status.db_size),
-        db_size_in_use: status.map(|status| status.db_size_in_use),
-        quota,
-        fragmented: status.is_some_and(|status| limits.are_exceeded(status.db_size, status.db_size_in_use, quota)),
-        certificate_days: None,
-        disk_free: None,
-    }
+/// A cluster that has a leader, as one host or endpoint sees it. IDs are in hexadecimal.
+#[derive(Clone, Debug)]
+pub struct Witness {
+    /// The host or the endpoint.
+    pub source: String,
+    /// The cluster ID.
+    pub cluster_id: String,
+    /// The ID of the leader.
+    pub leader: String,
+    /// The IDs in its member list.
+    pub members: Vec<String>,
+    /// The ID of the member that runs there, if one does.
+    pub member_id: Option<String>,
+    /// A value that all witnesses share if they reach the same process.
+    pub process: String,
 }

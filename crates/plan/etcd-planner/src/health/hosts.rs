@@ -1,10 +1,11 @@
 //! Certificates that expire, disks that are full, and clocks that differ.
 
-use super::checks::Check;
-use super::{Checks, Disk, Expiry, Remedy};
-use crate::common::disk_space::{at_least, free};
-use etcd_facts::text::Urgency;
-use etcd_local::space::{WAL_FILE, WAL_RESERVE};
+use super::Disk;
+use super::checks::{Check, Checks};
+use super::evidence::Expiry;
+use super::remedy::Remedy;
+use etcd_facts::Urgency;
+use etcd_local::space::WAL_FILE;
 use itertools::Itertools;
 
 /// How many seconds a clock may differ from the others. Hosts are asked within some seconds of each other.
@@ -59,34 +60,5 @@ impl Checks<'_> {
             );
             self.add(Check::Clocks, Urgency::Warning, [message]);
         }
-    }
-}
-
-impl Disk {
-    /// The file systems on which etcd cannot go on for long: the free bytes of each, and a message.
-    pub(crate) fn nearly_full(&self) -> Vec<(u64, String)> {
-        let wal = format!("its next WAL file of {}", free(WAL_FILE));
-        let mut disks = match self.space.wal {
-            None => vec![(&self.data_dir, self.space.data, wal.as_str())],
-            Some(bytes) => vec![
-                (&self.data_dir, self.space.data, "its database"),
-                (self.wal_dir.as_ref().unwrap_or(&self.data_dir), bytes, wal.as_str()),
-            ],
-        };
-        disks.retain(|(_, bytes, _)| *bytes < WAL_RESERVE);
-        disks.into_iter().map(|(directory, bytes, file)| (bytes, self.describe(directory, bytes, file))).collect()
-    }
-
-    fn describe(&self, directory: &str, bytes: u64, file: &str) -> String {
-        let has_wal = self.space.wal.is_none() || directory != self.data_dir;
-        let cause = self.large_wal.filter(|_| has_wal).map(|wal| format!("; {}", wal.explanation()));
-        format!(
-            "the disk of {directory} on {} has only {} free, and {} exits when it has no space for {file}: free at least {} there, or enlarge the disk{}",
-            self.host,
-            free(bytes),
-            self.member,
-            at_least(WAL_RESERVE - bytes),
-            cause.unwrap_or_default()
-        )
     }
 }

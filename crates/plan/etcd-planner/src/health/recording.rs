@@ -1,12 +1,12 @@
 //! What the recorders report. Whether they are installed and run is among the findings about jobs.
 
 use super::backups::NO_JOBS_READ;
-use super::checks::Check;
-use super::{Checks, HostFacts, Remedy};
+use super::checks::{Check, Checks, Finding};
+use super::evidence::HostFacts;
+use super::remedy::Remedy;
 use etcd_errors::Playbook;
 use etcd_facts::recorder::{RecorderStatus, STALE_SECONDS, Shipped, shared_with};
-use etcd_facts::text::{Finding, Urgency};
-use etcd_facts::{Job, clock};
+use etcd_facts::{Job, Urgency, clock};
 use jiff::Timestamp;
 use std::collections::BTreeSet;
 

@@ -1,27 +1,11 @@
 //! Members that form several clusters. IDs alone do not show that: `force-new-cluster` keeps the cluster ID, and members that
 //! start with etcd's default peer URL all have the same member ID too.
 
-use super::checks::Check;
-use super::{Checks, NOT_SERVING, Remedy};
-use etcd_facts::text::Urgency;
+use super::checks::{Check, Checks, NOT_SERVING};
+use super::evidence::Witness;
+use super::remedy::Remedy;
+use etcd_facts::Urgency;
 use itertools::Itertools;
-
-/// A cluster that has a leader, as one host or endpoint sees it. IDs are in hexadecimal.
-#[derive(Clone, Debug)]
-pub struct Witness {
-    /// The host or the endpoint.
-    pub source: String,
-    /// The cluster ID.
-    pub cluster_id: String,
-    /// The ID of the leader.
-    pub leader: String,
-    /// The IDs in its member list.
-    pub members: Vec<String>,
-    /// The ID of the member that runs there, if one does.
-    pub member_id: Option<String>,
-    /// A value that all witnesses share if they reach the same process.
-    pub process: String,
-}
 
 impl Witness {
     fn contradicts(&self, other: &Self) -> bool {

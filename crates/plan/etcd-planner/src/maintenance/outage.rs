@@ -1,6 +1,6 @@
 //! Stops a whole cluster for work on its hosts, and starts it again.
 
-use super::{Action, Maintenance};
+use super::steps::{Action, Maintenance};
 use crate::common::disk_space;
 use crate::common::force_new_cluster::interrupted;
 use crate::common::observed::{hosts_unseen, in_use, runs};

@@ -1,8 +1,9 @@
 //! Patches and reboots hosts: one of each cluster at a time, and the leader last.
 
-use super::{Action, Request};
-use crate::common::answers::Answers;
-use crate::common::observed::{Observed, read};
+use super::request::MaintenanceRequest;
+use super::steps::Action;
+use crate::common::answers::{Answers, read};
+use crate::common::observed::Observed;
 use crate::common::steps::StepList;
 use crate::common::{hosts, kubernetes, shutdowns, waves};
 use crate::status::ClusterStatus;
@@ -11,7 +12,7 @@ use etcd_facts::Member;
 use etcd_facts::reboot::{Inspection, Progress, When};
 use etcd_host::patching;
 
-pub(super) fn steps(request: &Request, findings: &mut Findings) -> StepList<Action> {
+pub(super) fn steps(request: &MaintenanceRequest, findings: &mut Findings) -> StepList<Action> {
     let mut steps = StepList::default();
     for cluster in request.clusters.values() {
         let planner = ClusterStatus::new(cluster, &request.observed, findings);

@@ -1,10 +1,11 @@
 //! A cluster with the facts of its hosts.
 
-use super::request::Request;
+use super::request::RecoveryRequest;
 use super::tasks::DataOwner;
+use crate::common::answers::read;
 use crate::common::displaced;
 use crate::common::live::{Listing, leading, together};
-use crate::common::observed::{Live, LiveMember, Observed, hosts_unseen, read};
+use crate::common::observed::{Live, LiveMember, Observed, hosts_unseen};
 use etcd_errors::{Command, Findings, Playbook, Refusal};
 use etcd_facts::{Cluster, DataState, Member, Tried};
 use std::cmp::Reverse;
@@ -13,7 +14,7 @@ use std::collections::BTreeMap;
 /// A cluster of the run.
 pub(super) struct ClusterRecovery<'a> {
     pub(super) cluster: &'a Cluster,
-    pub(super) request: &'a Request,
+    pub(super) request: &'a RecoveryRequest,
     /// The facts of hosts that answered.
     pub(super) seen: BTreeMap<&'a str, Observed>,
     /// The combined view of all hosts that know a leader. `None` if there is none.
@@ -24,7 +25,11 @@ pub(super) struct ClusterRecovery<'a> {
 
 impl<'a> ClusterRecovery<'a> {
     /// Fails if the hosts belong to two clusters.
-    pub(super) fn new(cluster: &'a Cluster, request: &'a Request, findings: &mut Findings) -> Result<Self, Refusal> {
+    pub(super) fn new(
+        cluster: &'a Cluster,
+        request: &'a RecoveryRequest,
+        findings: &mut Findings,
+    ) -> Result<Self, Refusal> {
         let seen = read(cluster, &request.observed, findings);
         let leading = leading(cluster, &seen)?;
         let view = leading.and_then(|host| request.observed.found.get(host)?.cluster.as_ref());

@@ -53,7 +53,7 @@ impl ClusterRecovery<'_> {
             // Members that cannot reach a quorum take minutes to fail, and then hosts that are away prevent the restore.
             let absent: Vec<&str> = hosts_unseen(self.cluster, &self.seen).collect();
             let restores = hopeless && !self.request.snapshot.is_empty();
-            if let Some(problem) = restoring::without(&absent).filter(|_| restores) {
+            if let Some(problem) = restore::without(&absent).filter(|_| restores) {
                 return vec![problem];
             }
             self.bring_up(&remains, &idle, recovery);

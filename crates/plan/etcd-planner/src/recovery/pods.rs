@@ -3,18 +3,19 @@
 
 use super::cluster::ClusterRecovery;
 use super::need::Need;
-use super::request::Request;
+use super::request::RecoveryRequest;
 use super::tasks::{Action, Recovery};
+use crate::common::answers::read;
 use crate::common::hosts::{self, Purpose};
 use crate::common::kubernetes::{self, Release};
 use crate::common::live::Listing;
-use crate::common::observed::{Live, LiveMember, Observed, read};
+use crate::common::observed::{Live, LiveMember, Observed};
 use crate::common::restore_record::{is_unchecked, under_way};
 use etcd_errors::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Cluster, DataState, Member};
 
 /// Deals with what would falsify the views of the cluster. Returns the problems, or `None` if this pass can plan other repairs.
-pub(super) fn first(cluster: &Cluster, request: &Request, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
+pub(super) fn first(cluster: &Cluster, request: &RecoveryRequest, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
     let seen = read(cluster, &request.observed, &mut Findings::default());
     if let Some(expired) = kubernetes::expired(&seen) {
         return Some(vec![expired]);

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The options of the run, the facts, and the results of earlier steps.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct RecoveryRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     pub(super) observed: Answers,
     /// The host whose data a cluster without quorum continues with. Empty if it is not set.
@@ -37,7 +37,7 @@ pub struct Request {
 const FOR_ONE: [Force; 6] =
     [Force::Replace, Force::Unreachable, Force::Remove, Force::Damaged, Force::Salvage, Force::RootPassword];
 
-impl Request {
+impl RecoveryRequest {
     /// Refuses options that conflict, or may apply to only one cluster.
     pub(super) fn ambiguous(&self) -> Option<Refusal> {
         let names: Vec<&str> = self.clusters.keys().map(String::as_str).collect();

@@ -3,17 +3,17 @@
 
 use super::cluster::ClusterRecovery;
 use super::remains::Found;
-use super::request::Request;
+use super::request::RecoveryRequest;
 use super::tasks::Recovery;
+use crate::common::answers::read;
 use crate::common::hosts::{self, Purpose};
-use crate::common::observed::read;
 use crate::common::restore_record::under_way;
 use etcd_errors::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
 use itertools::Itertools;
 
 /// Leaves one of these clusters, which the other hosts join in the next pass. Returns the problems, or `None` if there is no such split.
-pub(super) fn first(cluster: &Cluster, request: &Request, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
+pub(super) fn first(cluster: &Cluster, request: &RecoveryRequest, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
     let seen = read(cluster, &request.observed, &mut Findings::default());
     let planner = ClusterRecovery { cluster, request, seen, live: None, view: None };
     let (single, others): (Vec<_>, Vec<_>) = planner.members_seen().partition(|found| is_single(*found));

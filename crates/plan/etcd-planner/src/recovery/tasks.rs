@@ -1,7 +1,6 @@
 //! The steps of role `etcd_recover`, and the report.
 
-use super::request::Request;
-use super::unsupervised::Repaired;
+use super::request::RecoveryRequest;
 use crate::common::disk_space::Spaces;
 use crate::common::kubernetes::Release;
 use crate::common::leaving::Leaving;
@@ -117,7 +116,7 @@ pub(crate) struct Recovery {
 }
 
 /// The owner of data. Unknown if the data cannot be read.
-#[derive(Debug, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 pub(super) struct DataOwner {
     pub(super) member_id: Option<String>,
     pub(super) cluster_id: Option<String>,
@@ -158,7 +157,7 @@ impl Recovery {
     }
 
     /// The report before each pass, and after the last one. Problems that only the user can solve are reported at the end.
-    pub(super) fn report(&self, asked: &Request) -> Vec<String> {
+    pub(super) fn report(&self, asked: &RecoveryRequest) -> Vec<String> {
         if !self.compare.is_empty() {
             return Vec::new();
         }
@@ -174,4 +173,13 @@ impl Recovery {
         let fine = self.left.is_empty().then(|| format!("no problems found in {clusters}"));
         self.done.iter().cloned().chain(fine).collect()
     }
+}
+
+/// The options with which `etcd_snapshot` makes the data of one member.
+#[derive(Debug, Serialize)]
+pub(super) struct Repaired {
+    pub(super) data_dir: String,
+    pub(super) name: String,
+    pub(super) initial_cluster: String,
+    pub(super) initial_cluster_token: String,
 }

@@ -4,25 +4,15 @@
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains};
 use super::salvage::Accepted;
-use super::tasks::Recovery;
+use super::tasks::{Recovery, Repaired};
 use crate::common::hosts::{JOIN, RESTORE};
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Command, Force, Manual, Refusal, grouped, listed, quoted, refusal};
 use etcd_facts::{Listed, Member};
 use itertools::Itertools;
-use serde::Serialize;
 
 /// Where the advice puts the programs of an image.
 const PROGRAMS: &str = "/root/etcd-programs";
-
-/// The options with which `etcd_snapshot` makes the data of one member.
-#[derive(Debug, Serialize)]
-pub(super) struct Repaired {
-    data_dir: String,
-    name: String,
-    initial_cluster: String,
-    initial_cluster_token: String,
-}
 
 impl ClusterRecovery<'_> {
     /// Returns the problems that prevent any action, or the steps that are left to a person.

@@ -1,6 +1,6 @@
 //! The files and directories that a removal deletes, apart from the data and the jobs.
 
-use crate::restore;
+use crate::common::restore_record::{FENCE, NOTE};
 use etcd_facts::{Directory, File, Job, MEMBER_RECORD, PASSWORD_FILE, PROGRAM, State};
 use etcd_host::patching::drop_ins;
 use etcd_host::unit_file;
@@ -16,8 +16,8 @@ const FILES: &[&str] = &[
     // The counters of etcd-status.yml.
     "/var/lib/etcd-status/perf.prom",
     // The data that a restore has moved is kept.
-    restoring::FENCE,
-    restoring::NOTE,
+    FENCE,
+    NOTE,
     etcd_facts::timelines::ROLLBACK_RECORD,
     "/etc/etcd/ca.crt",
     "/etc/etcd/server.crt",
@@ -30,7 +30,7 @@ const FILES: &[&str] = &[
 ];
 
 /// Options of `etcd_conf`.
-#[derive(Serialize)]
+#[derive(Debug, Serialize)]
 pub(super) struct Cleanup {
     config_state: State,
     files: Vec<File>,

@@ -1,6 +1,7 @@
 //! Plans the removal of a whole cluster. Checks that no member is left behind and no client uses it, and takes a last snapshot.
 
-use super::{ClusterRemoval, Removal, labels};
+use super::cluster::{ClusterRemoval, labels};
+use super::plan::Removal;
 use crate::common::identity;
 use crate::common::observed::{Observed, in_use, most_common};
 use crate::common::steps::Delegation;

@@ -3,18 +3,18 @@
 //! Clients can write until the members stop, which is after that snapshot. So the members' logs are read then. If the newest one has
 //! later writes, its host saves the member's data, and the earlier snapshot is deleted.
 
-use crate::common::answers::{Answers, Loops};
-use crate::common::observed::{Observed, members_seen, read};
-use crate::common::steps::StepList;
+use crate::common::answers::{Answers, Loops, read};
+use crate::common::observed::{Observed, members_seen};
+use crate::common::steps::{StepList, Task};
 use etcd_errors::{Command, Failure, Findings, Refusal, refusal};
-use etcd_facts::{Cluster, Context, File, Log, Outcome};
+use etcd_facts::{Cluster, Context, File, Log};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// The parameters of `state=last_snapshot`.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct LastSnapshotRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info` on the hosts whose members were stopped.
     observed: Answers,
@@ -44,8 +44,21 @@ enum Action {
     DeleteSnapshot,
 }
 
+/// The result of `state=last_snapshot`.
+#[derive(Debug, Serialize)]
+pub struct LastSnapshotPlan {
+    steps: Vec<Task<Action>>,
+    report: Vec<String>,
+    /// The snapshot to delete on each host.
+    outdated: BTreeMap<String, File>,
+}
+
 /// Plans `state=last_snapshot`.
-pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+pub fn plan(
+    request: &LastSnapshotRequest,
+    context: &Context,
+    findings: &mut Findings,
+) -> Result<LastSnapshotPlan, Failure> {
     let (mut steps, mut report, mut outdated) = (StepList::default(), Vec::new(), BTreeMap::new());
     for (name, cluster) in &request.clusters {
         let seen = read(cluster, &request.observed, findings);
@@ -58,7 +71,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
             (Some((host, facts)), Some(saved)) if has_later_writes(facts) => {
                 steps.add(Action::SaveData, host);
                 steps.add(Action::DeleteSnapshot, &saved.item.host);
-                outdated.insert(&saved.item.host, File::absent(&saved.snapshot.path));
+                outdated.insert(saved.item.host.clone(), File::absent(&saved.snapshot.path));
             }
             (_, Some(Saved { item, snapshot })) => {
                 report.push(format!("cluster {name} is saved in {} on {}", snapshot.path.display(), item.host));
@@ -68,10 +81,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     }
 
     findings.report()?;
-    Ok(Outcome::new(false)
-        .with("steps", steps.tasks(context.check_mode))
-        .with("report", report)
-        .with("outdated", outdated))
+    Ok(LastSnapshotPlan { steps: steps.tasks(context.check_mode), report, outdated })
 }
 
 /// The stopped member with the latest last entry, by term and then by index. Among a majority, its log has every acknowledged

@@ -1,7 +1,9 @@
 //! Plans the removal of some members: which ones, in which order, and through which host.
 
-use super::{ClusterRemoval, Leaving, Removal, labels};
+use super::cluster::{ClusterRemoval, labels};
+use super::plan::Removal;
 use crate::common::identity;
+use crate::common::leaving::Leaving;
 use etcd_cluster::membership::{Peer, Roster};
 use etcd_errors::{Code, Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::Member;

@@ -1,6 +1,8 @@
 //! Reports what a removal leaves on the hosts, and finds the scrape targets to delete.
 
-use super::{Action, ClusterRemoval, HostRemoval, Removal};
+use super::Action;
+use super::cluster::ClusterRemoval;
+use super::plan::{HostRemoval, Removal};
 use crate::common::steps::StepList;
 use etcd_errors::Playbook;
 use etcd_facts::{ClientFiles, File, Member};

@@ -1,38 +1,15 @@
 //! The steps of role `etcd_remove`.
 
-use super::{ClusterRemoval, HostRemoval, Removal};
+use super::cluster::ClusterRemoval;
+use super::plan::{Action, HostRemoval, Removal};
 use crate::common::disk_space;
 use crate::common::observed::{Observed, runs};
-use crate::common::steps::StepList;
+use crate::common::steps::{Row, StepList};
 use etcd_errors::Playbook;
 use etcd_facts::Job;
-use etcd_facts::text::Row;
 use itertools::Itertools;
-use serde::Serialize;
 
 const SHRINKS: &str = "its cluster goes on without it";
-
-/// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
-#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
-#[serde(tag = "name", rename_all = "snake_case")]
-pub(super) enum Action {
-    /// Delete scrape targets.
-    Deregister,
-    /// Save a cluster that is removed as a whole.
-    Snapshot,
-    /// Take the members out of the files of applications.
-    UpdateConsumers,
-    /// Restart the last one that leaves, so that its clients look for the remaining members.
-    Restart,
-    Leave,
-    Stop,
-    /// Read the logs of the stopped members, and plan how the last snapshot gets their latest writes.
-    CompleteSnapshot,
-    DeleteData,
-    /// Delete configuration, certificates and units.
-    Clean,
-    RemovePackages,
-}
 
 impl ClusterRemoval<'_> {
     /// Adds the steps for what was decided about the cluster and its hosts.
@@ -68,7 +45,7 @@ impl ClusterRemoval<'_> {
         }
         if let Some(roster) = self.roster.as_ref().filter(|_| !leaving.is_empty()) {
             let stays = roster.peers.iter().filter(|peer| leaving.iter().all(|leaving| leaving.label != peer.label));
-            results.push(format!("cluster {name} has the members {}", super::labels(stays)));
+            results.push(format!("cluster {name} has the members {}", super::cluster::labels(stays)));
             let mut converge = Playbook::Etcd.run().limit(name).tag("etcd_conf");
             // Without monitoring hosts, the targets are on the controller.
             if self.request.monitors.is_empty()

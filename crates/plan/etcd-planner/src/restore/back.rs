@@ -1,6 +1,7 @@
 //! Plans to put the previous data back.
 
-use super::{ClusterRestore, Plan};
+use super::cluster::ClusterRestore;
+use super::plan::Plan;
 use crate::common::restore_record::Note;
 use etcd_errors::{Command, Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Phase};

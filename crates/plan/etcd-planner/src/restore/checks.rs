@@ -1,13 +1,14 @@
 //! Checks whether the hosts, the cluster and the snapshot are ready for a restore. There is one function for each kind of risk.
 
-use super::{ClusterRestore, Snapshot, saved_members};
+use super::cluster::{ClusterRestore, saved_members};
 use crate::common::observed::{hosts_unseen, in_use, members_seen};
 use crate::common::restore_record::Note;
 use crate::common::{hosts, kubernetes};
+use etcd_catalog::Lineage;
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
 use etcd_errors::{Code, Command, Force, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Listed};
+use etcd_facts::{DataState, Listed, Snapshot};
 
 /// Refuses a restore without hosts that have no facts.
 pub(crate) fn without(hosts: &[&str]) -> Option<Refusal> {

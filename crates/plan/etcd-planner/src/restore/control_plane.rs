@@ -1,26 +1,14 @@
 //! The control plane of Kubernetes in a restore. It stops before the members, and starts once they are checked.
 
-use super::{ClusterRestore, Snapshot};
+use super::cluster::ClusterRestore;
+use super::plan::Kubernetes;
 use crate::common::kubernetes::{self, Release};
 use crate::common::observed::members_seen;
 use etcd_errors::{Command, Findings, Force, Refusal, grouped, listed, refusal};
+use etcd_facts::Snapshot;
 use etcd_facts::kubernetes::{ControlPlane, Keys};
 use itertools::Itertools;
-use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
-
-/// The part of a plan that is about Kubernetes.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(super) struct Kubernetes {
-    /// The hosts whose members are static pods, each with the release that it gets from an archive.
-    pub(super) pods: BTreeMap<String, Option<Release>>,
-    /// The hosts with an API server.
-    pub(super) control_plane: Vec<String>,
-    /// The other nodes.
-    pub(super) workers: Vec<String>,
-    /// The hosts of API servers that the run does without, each with the server's unit.
-    skipped: BTreeMap<String, String>,
-}
+use std::collections::BTreeSet;
 
 impl Kubernetes {
     /// The sentence for the announcement.

@@ -1,12 +1,13 @@
 //! Plans to restore a snapshot.
 
+use super::cluster::{ClusterRestore, saved_members};
 use super::interrupted::Continuation;
-use super::{ClusterRestore, Plan, Snapshot, saved_members};
+use super::plan::Plan;
 use crate::common::observed::{Observed, members_seen};
 use crate::common::restore_record::{Note, or_put_back};
 use crate::common::{identity, kubernetes, moved};
 use etcd_errors::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Data, DataState, MAX_BUMP, Phase, clock};
+use etcd_facts::{Data, DataState, MAX_BUMP, Phase, Snapshot, clock};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -1,9 +1,9 @@
 //! Finds interrupted restores of earlier runs, and decides how this run continues.
 
-use super::{ClusterRestore, Snapshot};
+use super::cluster::ClusterRestore;
 use crate::common::restore_record::{Note, or_put_back};
 use etcd_errors::{Command, Findings, Force, Playbook, Refusal, refusal};
-use etcd_facts::Phase;
+use etcd_facts::{Phase, Snapshot};
 
 /// How a restore deals with earlier ones.
 #[derive(Debug)]

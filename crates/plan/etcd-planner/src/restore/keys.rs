@@ -2,13 +2,13 @@
 
 use etcd_errors::{Command, Failure, Findings, Force, Refusal, refusal};
 use etcd_facts::backup::Form;
-use etcd_facts::{Cluster, KeySelection, Outcome};
-use serde::Deserialize;
+use etcd_facts::{Cluster, KeySelection};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The request.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct KeysCheckRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     #[serde(flatten)]
     selection: KeySelection,
@@ -26,16 +26,24 @@ struct Named {
     form: Form,
 }
 
-pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failure> {
+/// The result of `state=keys`.
+#[derive(Debug, Serialize)]
+pub struct KeysPlan {
+    /// Whether the snapshot has to belong to the cluster's history.
+    same_history: bool,
+}
+
+/// Plans `state=keys`.
+pub fn plan(request: &KeysCheckRequest, findings: &mut Findings) -> Result<KeysPlan, Failure> {
     findings.problems.extend(refusals(request));
     findings.report()?;
     // `latest` and times are chosen by their history.
     let is_chosen = request.file.as_ref().is_some_and(|file| matches!(file.form, Form::Time | Form::Recorded));
     let is_forced = request.clusters.values().any(|cluster| cluster.is_forced(Force::OtherCluster));
-    Ok(Outcome::new(false).with("same_history", !is_chosen && !is_forced))
+    Ok(KeysPlan { same_history: !is_chosen && !is_forced })
 }
 
-fn refusals(request: &Request) -> Vec<Refusal> {
+fn refusals(request: &KeysCheckRequest) -> Vec<Refusal> {
     let names: Vec<&str> = request.clusters.keys().map(String::as_str).collect();
     let subject = names.join(",");
     let mut refusals = Vec::new();

@@ -1,8 +1,10 @@
 //! The writes in the hosts' logs that a snapshot lacks.
 
-use super::{ClusterRestore, Snapshot};
+use super::cluster::ClusterRestore;
 use crate::common::observed::Observed;
+use etcd_catalog::recording::Piece;
 use etcd_errors::{Force, Playbook};
+use etcd_facts::Snapshot;
 
 impl ClusterRestore<'_> {
     /// Says how many there are, and how to get them. Positions in a log mean something only for a snapshot of its own

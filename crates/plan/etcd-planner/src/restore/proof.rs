@@ -1,13 +1,13 @@
 //! Checks whether the cluster has reached the requested state, after all its members were started.
 
-use super::{Plan, Snapshot};
-use crate::common::answers::Answers;
+use super::plan::Plan;
+use crate::common::answers::{Answers, read};
 use crate::common::jobs;
 use crate::common::logins::unknown_password;
-use crate::common::observed::{Contents, Live, Observed, read};
+use crate::common::observed::{Contents, Live, Observed};
 use crate::common::supervision::are_supervised;
 use etcd_errors::{ErrorKind, Failure, Findings, Force, Playbook, refusal};
-use etcd_facts::{AuthState, Cluster, Job, Member};
+use etcd_facts::{AuthState, Cluster, Job, Member, Snapshot};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

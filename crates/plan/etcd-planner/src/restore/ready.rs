@@ -1,7 +1,7 @@
 //! Checks that all hosts are ready before the first member stops: whether their predictions succeeded, and whether they
 //! have the snapshot.
 
-use super::Plan;
+use super::plan::Plan;
 use etcd_errors::{Refusal, refusal};
 use etcd_facts::Restored;
 use itertools::Itertools;

@@ -1,11 +1,10 @@
 //! The request: the options of the run, and the result of verifying the snapshot.
 
-use super::Snapshot;
 use crate::common::answers::Answers;
 use etcd_errors::{ErrorKind, Force, Refusal, refusal};
 use etcd_facts::kubernetes::ControlPlane;
 use etcd_facts::timelines::Recipe;
-use etcd_facts::{Cluster, KeySelection, Location};
+use etcd_facts::{Cluster, KeySelection, Location, Snapshot};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -13,7 +12,7 @@ use std::path::PathBuf;
 
 /// A request with the facts.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct RestoreRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     pub(super) observed: Answers,
     /// The results of `etcd_kubernetes`.
@@ -70,7 +69,7 @@ struct Kind {
     kind: Option<ErrorKind>,
 }
 
-impl Request {
+impl RestoreRequest {
     /// `etcd_restore_bump`: how far to raise revisions above the highest known one. With 0, they are not raised.
     pub(super) fn bump(&self) -> String {
         self.bump.as_str().map_or_else(|| self.bump.to_string(), |bump| bump.trim().to_owned())

@@ -1,19 +1,15 @@
 //! The steps on each host in the format of the role, and the messages for failures.
 
 use self::Step::{Preparing, Replacing, Starting};
-use super::Plan;
+use super::plan::Plan;
 use crate::common::kubernetes::Release;
-use crate::common::restore_record::Note;
+use crate::common::restore_record::{FENCE, NOTE, Note};
 use crate::common::steps::{StepList, Task};
+use etcd_errors::Refusal;
 use etcd_facts::timelines::ROLLBACK_RECORD;
-use etcd_facts::{Context, Directory, File, MEMBER_RECORD, Outcome, Phase};
+use etcd_facts::{Context, Directory, File, MEMBER_RECORD, Phase};
 use serde::Serialize;
 use std::collections::BTreeMap;
-
-/// The record of a restore. It is kept after the restore, because it contains the location of the previous data.
-pub(crate) const NOTE: &str = "/var/lib/etcd-restore/restore.json";
-/// While this drop-in exists, the unit does not start, neither at boot nor manually nor by another run.
-pub(crate) const FENCE: &str = "/etc/systemd/system/etcd.service.d/restore.conf";
 
 /// A step in its phase. The advice after a failure depends on the phase.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
@@ -76,30 +72,33 @@ pub(crate) enum Progress {
 }
 
 /// The result of `state=restore` and `state=restore_ready`.
-#[derive(Serialize)]
-pub(super) struct Planned<'a> {
+#[derive(Debug, Serialize)]
+pub struct RestorePlan {
     steps: Vec<Task<Step>>,
-    pub(super) restore: &'a Plan,
-    hosts: BTreeMap<&'a str, Host<'a>>,
+    restore: Plan,
+    hosts: BTreeMap<String, Host>,
     failing: Failing,
     /// The directories of the [`Files`].
     directories: Vec<Directory>,
     /// For `finish_bootstrap`.
-    serving_config: BTreeMap<&'a str, &'a str>,
+    serving_config: BTreeMap<&'static str, &'static str>,
+    /// Why the restore does not begin. `None` before the hosts were asked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) refusals: Option<Vec<Refusal>>,
 }
 
 /// The plan for one host.
 #[derive(Debug, Serialize)]
-pub(crate) struct Host<'a> {
+struct Host {
     /// Whether the snapshot replaces its data.
     restores: bool,
     /// Whether its previous data is put back.
     returns: bool,
     /// What the host's record contains about the previous data.
-    time: Option<&'a str>,
-    former_member_id: Option<&'a str>,
+    time: Option<String>,
+    former_member_id: Option<String>,
     /// The user and the group of the restored data. That of a static pod keeps its owner.
-    owner: Option<&'a str>,
+    owner: Option<&'static str>,
     /// The queries to the cluster at the end, which one host makes for all.
     hash: bool,
     contents_at: Option<i64>,
@@ -122,19 +121,19 @@ pub(crate) struct Failing {
 }
 
 impl Plan {
-    pub(crate) fn outcome(&self, progress: Progress, context: &Context) -> Outcome {
+    pub(super) fn for_role(self, progress: Progress, context: &Context) -> RestorePlan {
         let steps = self.steps(progress, context.check_mode);
         let delegate = self.hosts.iter().find(|host| steps.has(Starting(Action::Start), host));
-        let hosts = self.hosts.iter().map(|host| (host.as_str(), self.host(host, &steps, delegate == Some(host))));
-        let planned = Planned {
+        let hosts = self.hosts.iter().map(|host| (host.clone(), self.host(host, &steps, delegate == Some(host))));
+        RestorePlan {
             steps: steps.tasks(context.check_mode),
-            restore: self,
             hosts: hosts.collect(),
             failing: self.failing(context.check_mode),
             directories: self.directories(),
             serving_config: [("initial-cluster-state", "existing")].into(),
-        };
-        Outcome::new(false).with_fields(planned)
+            refusals: None,
+            restore: self,
+        }
     }
 
     fn has_unit(&self, host: &str) -> bool {
@@ -201,13 +200,13 @@ impl Plan {
         steps
     }
 
-    fn host(&self, host: &str, steps: &StepList<Step>, is_delegate: bool) -> Host<'_> {
+    fn host(&self, host: &str, steps: &StepList<Step>, is_delegate: bool) -> Host {
         let note = self.notes.get(host);
         Host {
             restores: steps.has(Replacing(Action::Restore), host),
             returns: steps.has(Replacing(Action::RollBack), host),
-            time: note.map(|note| note.time.as_str()),
-            former_member_id: note.and_then(|note| note.former_member_id.as_deref()),
+            time: note.map(|note| note.time.clone()),
+            former_member_id: note.and_then(|note| note.former_member_id.clone()),
             owner: self.has_unit(host).then_some("etcd"),
             hash: is_delegate,
             contents_at: self.revision.filter(|_| is_delegate && !self.rollback),

@@ -2,21 +2,30 @@
 
 use crate::common::answers::Answers;
 use etcd_errors::{Failure, Fault};
+use etcd_facts::Cluster;
 use etcd_facts::backup::Index;
-use etcd_facts::{Cluster, Outcome};
 use itertools::Itertools;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The request.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct WorkerRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     indexed: Answers<Index>,
 }
 
-pub(crate) fn run(request: &Request) -> Result<Outcome, Failure> {
-    let Request { clusters, indexed } = request;
+/// The result of `state=worker`.
+#[derive(Debug, Serialize)]
+pub struct WorkerChoice {
+    host: String,
+    /// All hosts that have answered.
+    reachable: Vec<String>,
+}
+
+/// Plans `state=worker`.
+pub fn plan(request: &WorkerRequest) -> Result<WorkerChoice, Failure> {
+    let WorkerRequest { clusters, indexed } = request;
     let hosts = clusters.values().flat_map(|cluster| &cluster.hosts).filter(|host| indexed.asked(host));
     let rooms = Vec::from_iter(hosts.clone().filter_map(|host| Some((host, indexed.found.get(host)?.room?))));
 
@@ -29,5 +38,5 @@ pub(crate) fn run(request: &Request) -> Result<Outcome, Failure> {
             format!("no host of this run answers ({causes}): bring one back"),
         ));
     };
-    Ok(Outcome::new(false).with("host", host).with("reachable", Vec::from_iter(indexed.found.keys())))
+    Ok(WorkerChoice { host: (*host).clone(), reachable: indexed.found.keys().cloned().collect() })
 }

@@ -2,7 +2,7 @@
 
 use super::cluster::ClusterStart;
 use crate::common::live::Listing;
-use crate::status::FULL;
+use crate::health::FULL;
 use etcd_errors::Playbook;
 use etcd_facts::{AlarmKind, Member};
 

@@ -199,7 +199,9 @@ impl ClusterStart<'_> {
         // Hosts that join get the cluster's scheduled backups.
         let mut members = self.seen.clone();
         members.retain(|host, _| !self.joining.entries.contains_key(*host));
-        warnings.extend(hosts::warnings(self.cluster, &members, &self.others));
+        warnings.extend(hosts::warnings(self.cluster, &members));
+        members.extend(self.others.clone());
+        warnings.extend(jobs::unscheduled(self.cluster, &members));
     }
 }
 

@@ -1,10 +1,10 @@
 //! A cluster with the facts of its hosts, and the scope of the run: what all checks and steps begin with.
 
 use super::joining::Joining;
-use crate::common::answers::Answers;
+use crate::common::answers::{Answers, read};
 use crate::common::identity;
 use crate::common::monitors::Servers;
-use crate::common::observed::{Live, Observed, hosts_unseen, members_seen, read};
+use crate::common::observed::{Live, Observed, hosts_unseen, members_seen};
 use etcd_errors::{Findings, Force, Work};
 use etcd_facts::{Cluster, DataState, Member, Steps};
 use std::collections::BTreeMap;

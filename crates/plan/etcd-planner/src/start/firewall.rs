@@ -2,10 +2,9 @@
 
 use super::action::Action;
 use super::cluster::{ClusterStart, Scope};
-use crate::common::steps::StepList;
+use crate::common::steps::{Row, StepList};
 use etcd_cluster::membership::address;
 use etcd_errors::{Command, Findings, Refusal, refusal};
-use etcd_facts::text::Row;
 use etcd_facts::{DataState, Firewall, FirewallRule, Member};
 use etcd_host::firewall;
 use serde::Serialize;

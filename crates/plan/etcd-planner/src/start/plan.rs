@@ -43,7 +43,7 @@ pub(crate) struct Round {
 }
 
 /// Plans all clusters. They only have to be queried if the run starts members, and not all members serve as configured.
-pub(crate) fn plan(
+pub(crate) fn plan_clusters(
     clusters: &BTreeMap<String, Cluster>,
     observed: &Answers,
     outside: &Answers,

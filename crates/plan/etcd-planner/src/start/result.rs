@@ -2,20 +2,51 @@
 
 use super::action::Action;
 use super::cluster::Scope;
-use super::plan::Plan;
-use super::settings::Writes;
-use super::{files, root_password};
-use crate::common::steps::{Name, Task};
-use crate::params::Start;
+use super::plan::{Plan, Round, plan_clusters};
+use super::request::StartRequest;
+use super::settings::{Settings, Writes};
+use super::{files, firewall, root_password};
+use crate::common::monitors::Update;
+use crate::common::steps::{Delegation, Name, Task};
+use crate::common::zones;
 use etcd_errors::{Failure, Findings, Refusal};
-use etcd_facts::{Context, Job, Outcome};
+use etcd_facts::desired::Configuration;
+use etcd_facts::{Context, Job};
+use serde::Serialize;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher, RandomState};
 
+/// The result of `state=start`.
+#[derive(Debug, Serialize)]
+pub struct StartPlan<'a> {
+    steps: Vec<Task<Action>>,
+    /// `None` if the only step asks for the root password.
+    #[serde(flatten)]
+    values: Option<StepValues<'a>>,
+}
+
+/// What the steps of role `etcd` pass to modules, and what they print.
+#[derive(Debug, Serialize)]
+struct StepValues<'a> {
+    table: Vec<String>,
+    summary: Vec<String>,
+    summary_of_jobs: BTreeMap<Job, Vec<String>>,
+    closing: Vec<String>,
+    hosts: BTreeMap<String, Settings>,
+    next_round: Option<Round>,
+    other_members: Vec<Delegation>,
+    /// The files of those other members.
+    configurations: BTreeMap<&'a str, Configuration>,
+    monitors: Vec<Update<'a>>,
+    firewalls: Vec<firewall::Change>,
+    delegates: BTreeMap<String, String>,
+}
+
 /// Plans `state=start`.
-pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+pub fn plan<'a>(start: &'a StartRequest, context: &Context, findings: &mut Findings) -> Result<StartPlan<'a>, Failure> {
+    findings.warnings.extend(start.clusters.values().flat_map(|cluster| zones::risks(cluster, |_| true)));
     if start.clusters.values().any(|cluster| root_password::is_presumed_wrongly(cluster, &start.observed)) {
-        return Ok(Outcome::new(false).with("steps", [Task::of_run(Action::AskPassword)]));
+        return Ok(StartPlan { steps: vec![Task::of_run(Action::AskPassword)], values: None });
     }
 
     let steps = start.steps;
@@ -30,7 +61,7 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         round: start.round,
         check_mode: context.check_mode,
     };
-    let mut plan = super::plan::plan(&start.clusters, &start.observed, &start.outside, scope, findings);
+    let mut plan = plan_clusters(&start.clusters, &start.observed, &start.outside, scope, findings);
     refuse_unloaded(start, &plan, findings)?;
 
     findings.report_for(|work| scope.does(work))?;
@@ -44,8 +75,7 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
     }
     plan.summary.splice(..0, start.done.clone());
     let lines = [&plan.summary[..], &plan.closing].concat();
-    // These are not true if a host cannot apply the job.
-    let of_jobs = Job::ALL.map(|job| (job, Vec::from_iter(lines.iter().filter(|line| line.contains(&job.unit())))));
+    let summary_of_jobs = Job::ALL.map(|job| (job, lines_about(job, &lines))).into();
     let mut tasks = plan.steps.tasks_with_table(context.check_mode);
     if plan.next_round.is_some() {
         tasks.push(Task::of_run(Action::NextRound));
@@ -54,23 +84,29 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         tasks.extend(Task::printing(Name::Summarize, lines.clone()));
     }
     let others = start.desired.iter().filter(|(host, _)| plan.steps.has(Action::UpdateOthers, host));
-    Ok(Outcome::new(false)
-        .with("steps", tasks)
-        .with("table", plan.steps.table())
-        .with("summary", &plan.summary)
-        .with("summary_of_jobs", BTreeMap::from(of_jobs))
-        .with("closing", &plan.closing)
-        .with("hosts", &plan.hosts)
-        .with("next_round", &plan.next_round)
-        .with("other_members", &plan.other_members)
-        .with("configurations", BTreeMap::from_iter(others.map(|(host, desired)| (host, files::of_other(desired)))))
-        .with("monitors", start.servers.updates(false))
-        .with("firewalls", &plan.firewalls)
-        .with("delegates", &plan.serving_hosts))
+    let values = StepValues {
+        table: plan.steps.table(),
+        configurations: others.map(|(host, desired)| (host.as_str(), files::of_other(desired))).collect(),
+        summary: plan.summary,
+        summary_of_jobs,
+        closing: plan.closing,
+        hosts: plan.hosts,
+        next_round: plan.next_round,
+        other_members: plan.other_members,
+        monitors: start.servers.updates(false),
+        firewalls: plan.firewalls,
+        delegates: plan.serving_hosts,
+    };
+    Ok(StartPlan { steps: tasks, values: Some(values) })
+}
+
+/// The lines that name the unit of a job. The role leaves them out if a host cannot apply the job.
+fn lines_about(job: Job, lines: &[String]) -> Vec<String> {
+    lines.iter().filter(|line| line.contains(&job.unit())).cloned().collect()
 }
 
 /// Variables that were not loaded do no harm in a run that changes nothing. They may be the cause of other problems.
-fn refuse_unloaded(start: &Start, plan: &Plan, findings: &Findings) -> Result<(), Failure> {
+fn refuse_unloaded(start: &StartRequest, plan: &Plan, findings: &Findings) -> Result<(), Failure> {
     let changes = plan.steps.iter().any(|(action, _)| !action.only_reads()) || !findings.problems.is_empty();
     let unloaded = start.clusters.values().take(1).flat_map(|cluster| &cluster.unloaded).filter(|_| changes);
     Findings { problems: unloaded.map(Refusal::from).collect(), ..Findings::new(findings.progress) }.report()

@@ -6,8 +6,7 @@ use super::joining::Entry;
 use crate::common::live::Listing;
 use crate::common::observed::{Observed, runs};
 use crate::common::{disk_space, hosts};
-use crate::status::size;
-use etcd_facts::{DataState, Fact, InstallMethod, Member, Rotation};
+use etcd_facts::{DataState, Fact, InstallMethod, Member, Rotation, size};
 
 type StepList = crate::common::steps::StepList<Action>;
 

@@ -1,11 +1,9 @@
 //! The applications of `etcd_consumers`: their certificates and their files.
 
-use crate::consumers::{Inspected, Inspections};
-use crate::health::CERTIFICATE_WARNING_DAYS;
-use crate::health::checks::Check;
+use crate::common::applications::{Inspected, Inspections};
+use crate::health::{CERTIFICATE_WARNING_DAYS, Check, Finding};
 use etcd_errors::Playbook;
-use etcd_facts::Cluster;
-use etcd_facts::text::{Finding, Urgency};
+use etcd_facts::{Cluster, Urgency};
 
 /// The findings about the applications of a cluster.
 pub(super) fn findings(cluster: &Cluster, inspections: &Inspections) -> Vec<Finding> {

@@ -1,6 +1,6 @@
 //! The findings about the CA and the certificates of members.
 
-use super::ClusterStatus;
+use super::cluster::ClusterStatus;
 use crate::common::authorities::ForeignCertificates;
 use crate::common::kubernetes::RENEW;
 use crate::common::observed::Observed;

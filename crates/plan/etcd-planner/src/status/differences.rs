@@ -1,12 +1,11 @@
 //! What a run of role `etcd` would change or refuse. It is that role's own plan, so the status cannot miss what the role manages.
 
-use super::ClusterStatus;
+use super::cluster::ClusterStatus;
 use crate::common::answers::Answers;
-use crate::health::checks::Check;
+use crate::health::{Check, Finding};
 use crate::start::{self, Action, Scope};
 use etcd_errors::{Code, Findings, Playbook, grouped, listed};
-use etcd_facts::Member;
-use etcd_facts::text::{Finding, Urgency};
+use etcd_facts::{Member, Urgency};
 use std::collections::BTreeMap;
 
 /// A run without tags, in check mode.
@@ -24,7 +23,8 @@ impl ClusterStatus<'_> {
         let clusters = [(self.cluster.name.clone(), self.cluster.clone())].into();
         let (mut findings, converge) = (Findings::default(), Playbook::Etcd.run().limit(&self.cluster.name));
         let mut steps =
-            start::plan(&clusters, self.observed, &Answers::from(BTreeMap::new()), whole_run(), &mut findings).steps;
+            start::plan_clusters(&clusters, self.observed, &Answers::from(BTreeMap::new()), whole_run(), &mut findings)
+                .steps;
         steps.retain(|action| !has_own_finding(action));
         let rows = steps.rows();
         let due = rows.iter().filter(|row| self.is_ours_and_serves(&row.host));

@@ -1,6 +1,6 @@
 //! Disks that are too small for a defragmentation.
 
-use super::ClusterStatus;
+use super::cluster::ClusterStatus;
 use crate::common::disk_space::{self, at_least};
 use crate::common::observed::members_seen;
 use etcd_errors::{Playbook, Refusal};

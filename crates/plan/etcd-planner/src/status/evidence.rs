@@ -1,11 +1,10 @@
 //! What the hosts' facts and the inventory give the checks of health: the evidence, and the words for next steps.
 
-use super::{ClusterStatus, has_process};
+use super::cluster::{ClusterStatus, has_process};
 use crate::common::observed::{Observed, members_seen};
 use crate::common::{disk_space, jobs};
-use crate::health::{CERTIFICATE_WARNING_DAYS, Evidence, Expiry, HostFacts, Inventory, Remedy, Witness};
+use crate::health::{CERTIFICATE_WARNING_DAYS, Evidence, Expiry, Finding, HostFacts, Inventory, Remedy, Witness};
 use etcd_errors::Playbook;
-use etcd_facts::text::Finding;
 use etcd_facts::{DataState, Difference, Fact, Hashes, Job, Timer};
 
 /// No run renews another tool's certificates, so the user needs time to plan that.

@@ -1,8 +1,10 @@
 //! What helps a full database, as far as the sizes that members report can tell.
 
-use super::{ClusterStatus, FULL, MemberStatus, size};
+use super::cluster::ClusterStatus;
 use crate::common::observed::Observed;
+use crate::health::{FULL, MemberStatus};
 use etcd_errors::Playbook;
+use etcd_facts::size;
 
 impl ClusterStatus<'_> {
     pub(super) fn usage_command(&self) -> etcd_errors::Command {

@@ -1,25 +1,24 @@
 //! The checks that need the inventory, and the causes that only it and the hosts show. Those for any cluster are in `health`.
 
-use super::{ClusterStatus, has_process, perf, pods, runs};
+use super::cluster::{ClusterStatus, has_process};
+use super::{perf, pods};
 use crate::common::hosts::{self, Purpose};
 use crate::common::live::{Listing, is_at};
 use crate::common::moved::Moved;
-use crate::common::observed::{LiveMember, Observed};
+use crate::common::observed::{LiveMember, Observed, runs};
 use crate::common::restore_record::under_way;
 use crate::common::supervision::are_supervised;
 use crate::common::{force_new_cluster, jobs, kubernetes, releases};
-use crate::health::checks::Check;
-use crate::health::{alarm_cause, alarm_kinds, version_range};
+use crate::health::{Check, Finding, alarm_cause, alarm_kinds, version_range};
 use etcd_errors::{Code, Force, Playbook, Refusal, grouped, refusal};
-use etcd_facts::text::{Finding, Urgency};
-use etcd_facts::{AlarmKind, DataState, Job, Member};
+use etcd_facts::{AlarmKind, DataState, Job, Member, Urgency};
 use itertools::Itertools;
 
 impl ClusterStatus<'_> {
     /// All needs, in no particular order.
     pub(super) fn needs(&self) -> Vec<Finding> {
         let mut needs = self.slow();
-        needs.extend(crate::common::logins::findings(self.cluster, &self.seen));
+        needs.extend(super::logins::findings(self.cluster, &self.seen));
         let mut add = |code, urgency, messages: Vec<String>| {
             needs.extend(messages.into_iter().map(|message| Finding::new(code, urgency, message)));
         };

@@ -1,12 +1,12 @@
 //! How fast clusters are: a table of their members, and what is slow or has become slow, with the cause and the next step.
 
-use crate::health::checks::Check;
+use crate::health::{Check, Finding};
 use etcd_errors::Playbook;
 use etcd_facts::perf::{Load, Operation, Perf, Timing};
-use etcd_facts::text::{Finding, Urgency, milliseconds, with_heading};
-use etcd_facts::{Cluster, Context, Member, Object};
+use etcd_facts::text::{milliseconds, with_heading};
+use etcd_facts::{Cluster, Context, Member, Object, Urgency};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// How often an operation must have been measured. With fewer values, the 99th percentile means nothing.
@@ -14,7 +14,7 @@ const ENOUGH: u64 = 100;
 
 /// The request, with the results of `etcd_perf`.
 #[derive(Debug, Deserialize)]
-pub struct Input {
+pub struct SpeedRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// What it has measured on each host.
     measured: BTreeMap<String, Value>,
@@ -24,13 +24,21 @@ pub struct Input {
 
 /// The result for all clusters.
 #[derive(Debug, Default, Serialize)]
-pub(crate) struct Speeds {
+pub struct Speeds {
     /// Each one's members as they were measured, its load and the findings.
     #[serde(rename = "perf")]
-    pub(crate) clusters: Object,
+    clusters: BTreeMap<String, ClusterSpeed>,
     pub(crate) report: Vec<String>,
     /// Why clusters were not written to, or not to the end.
     pub(crate) stopped: Vec<String>,
+}
+
+/// The measurements of one cluster.
+#[derive(Debug, Serialize)]
+struct ClusterSpeed {
+    members: Object,
+    load: Option<Value>,
+    findings: Vec<Finding>,
 }
 
 /// A duration that is too long.
@@ -52,7 +60,8 @@ pub(crate) struct Measurements<'a> {
 }
 
 /// Compares all clusters.
-pub(crate) fn of(asked: &Input, context: &Context) -> Speeds {
+#[must_use]
+pub fn of_clusters(asked: &SpeedRequest, context: &Context) -> Speeds {
     let mut speeds = Speeds::default();
     for (name, cluster) in &asked.clusters {
         let written = || cluster.hosts.iter().filter_map(|host| asked.written.get(host));
@@ -100,9 +109,9 @@ pub(crate) fn of(asked: &Input, context: &Context) -> Speeds {
             let result = asked.measured.get(&member.host).map(|result| result["perf"].clone());
             (member.name.clone(), result.unwrap_or_default())
         });
-        let members: Object = members.collect();
-        let speed = json!({ "members": members, "load": load, "findings": findings });
-        speeds.clusters.insert(name.clone(), speed);
+        speeds
+            .clusters
+            .insert(name.clone(), ClusterSpeed { members: members.collect(), load: load.cloned(), findings });
     }
     speeds
 }

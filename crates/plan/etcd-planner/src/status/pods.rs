@@ -1,6 +1,6 @@
 //! The findings about Kubernetes and its static pods, whose remedies are those of kubeadm and the kubelet.
 
-use super::ClusterStatus;
+use super::cluster::ClusterStatus;
 use crate::common::kubernetes;
 use crate::common::observed::Observed;
 use crate::common::restore_record::{under_way, unfinished};

@@ -2,18 +2,21 @@
 
 /// What etcd needs of a host.
 mod checks;
+/// The result of comparing a value of a host with its limit.
+mod verdict;
 
 use crate::common::answers::Answers;
 use checks::Measured;
 use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
 use etcd_facts::text::with_heading;
-use etcd_facts::{Cluster, Preflight};
-use serde::Deserialize;
+use etcd_facts::{Cluster, Preflight, clock};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use verdict::{Comparison, Verdict};
 
 /// The parameters.
 #[derive(Debug, Deserialize)]
-pub struct Input {
+pub struct PreflightCheckRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_preflight`.
     pub(crate) observed: Answers<Preflight>,
@@ -30,44 +33,32 @@ enum Reaction {
     Refuse,
 }
 
-/// How serious a value is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
-#[display(rename_all = "snake_case")]
-enum Verdict {
-    Ok,
-    /// Allowed, but not advisable.
-    Warning,
-    Problem,
-}
-
-/// A value of a host, compared with its limit.
-#[derive(Clone, Debug)]
-struct Check {
-    name: &'static str,
-    value: String,
-    limit: String,
-    verdict: Verdict,
-    /// The cause and the next step, if the verdict is not `Ok`.
-    message: String,
-}
-
-impl Check {
-    /// That of a value that could not be measured.
-    fn unknown(name: &'static str, verdict: Verdict, message: String) -> Self {
-        Self { name, value: "unknown".into(), limit: "-".into(), verdict, message }
-    }
-}
-
 /// The result of all checks.
 #[derive(Debug, Default)]
-pub(crate) struct Report {
+struct Report {
     rows: Vec<Vec<String>>,
     pub(crate) problems: Vec<Refusal>,
     pub(crate) advice: Vec<String>,
 }
 
+/// The result of `state=preflight`.
+#[derive(Debug, Serialize)]
+pub struct PreflightReport {
+    report: Vec<String>,
+    problems: Vec<String>,
+    advice: Vec<String>,
+}
+
+/// Checks the hosts, and warns or refuses as the request says.
+pub fn check(request: &PreflightCheckRequest, findings: &mut Findings) -> Result<PreflightReport, Failure> {
+    let report = compare_hosts(request, clock::now().as_second());
+    report.react(request, findings)?;
+    let problems = report.problems.iter().map(|problem| problem.message.clone()).collect();
+    Ok(PreflightReport { report: report.lines(), problems, advice: report.advice })
+}
+
 /// Checks all hosts that were measured. `now` is the controller's time, in seconds since 1970.
-pub(crate) fn check(asked: &Input, now: i64) -> Report {
+fn compare_hosts(asked: &PreflightCheckRequest, now: i64) -> Report {
     let mut report = Report::default();
     let Answers { found, unexpected, .. } = &asked.observed;
     report.problems.extend(
@@ -90,13 +81,13 @@ pub(crate) fn check(asked: &Input, now: i64) -> Report {
 }
 
 /// A host that was not measured.
-fn missing(host: &str, observed: &Answers<Preflight>) -> Check {
+fn missing(host: &str, observed: &Answers<Preflight>) -> Comparison {
     let (why, status) = (observed.why_unknown(host), Playbook::Status.run().tag("etcd_preflight"));
-    Check::unknown("all", Verdict::Problem, format!("{host} {why}: correct that, then check it again: {status}"))
+    Comparison::unknown("all", Verdict::Problem, format!("{host} {why}: correct that, then check it again: {status}"))
 }
 
 impl Report {
-    fn add(&mut self, host: &str, check: Check) {
+    fn add(&mut self, host: &str, check: Comparison) {
         self.rows.push(vec![host.into(), check.name.into(), check.value, check.limit, check.verdict.to_string()]);
         match check.verdict {
             Verdict::Ok => {}
@@ -114,11 +105,7 @@ impl Report {
     }
 
     /// Warns or refuses, as `etcd_preflight` says.
-    ///
-    /// # Errors
-    ///
-    /// All problems in one message.
-    pub(crate) fn react(&self, asked: &Input, findings: &mut Findings) -> Result<(), Failure> {
+    pub(crate) fn react(&self, asked: &PreflightCheckRequest, findings: &mut Findings) -> Result<(), Failure> {
         if asked.preflight == Reaction::Skip {
             return Ok(());
         }

@@ -1,6 +1,6 @@
 //! Units that are not as the inventory says: the member's at boot, and those of scheduled jobs.
 
-use super::ClusterStatus;
+use super::cluster::ClusterStatus;
 use crate::common::jobs;
 use crate::common::observed::Observed;
 use etcd_errors::Playbook;

@@ -4,36 +4,41 @@
 mod advice;
 /// The difference between two databases.
 mod growth;
+/// The names and sizes of keys, as the report of usage prints them.
+mod names;
 
-use super::{ClusterStatus, FULL};
+pub use growth::{Change, Growth};
+pub use names::{bytes, label};
+
+use super::cluster::ClusterStatus;
 use crate::common::answers::Answers;
-use etcd_errors::{Command, Failure, Findings, Playbook};
-use etcd_facts::usage::{Breakdown, Group};
-use etcd_facts::{Cluster, Outcome};
-use etcd_report::page::page_with_usage;
-use etcd_report::status::{Role, Status};
-use etcd_report::usage::Usage;
-use serde::Deserialize;
+use crate::health::{FULL, Finding, Role, Status};
+use etcd_errors::{Command, Findings, Playbook};
+use etcd_facts::Cluster;
+use etcd_facts::usage::Breakdown;
+use growth::repeats;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The clusters, with the results of `etcd_info`.
 #[derive(Debug, Deserialize)]
-pub struct Readers {
+pub struct ReadersRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     observed: Answers,
 }
 
 /// The request, with the results of `etcd_usage`.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct UsageReportRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// Those of members.
     measured: Answers<Breakdown>,
     databases: Box<Snapshots>,
     top: usize,
-    page: bool,
+    /// Whether to return the report as a web page too.
+    pub page: bool,
     /// The status, if the run has reported it too.
-    status: BTreeMap<String, Status>,
+    pub status: BTreeMap<String, Status>,
 }
 
 /// The snapshots that the user has named.
@@ -44,9 +49,10 @@ struct Snapshots {
     earlier_file: Option<Breakdown>,
 }
 
-pub(crate) fn readers(request: &Readers) -> Outcome {
-    let hosts = request.clusters.values().filter_map(|cluster| reader(cluster, &request.observed));
-    Outcome::new(false).with("readers", Vec::from_iter(hosts))
+/// The hosts that read a database, one of each cluster.
+#[must_use]
+pub fn readers(request: &ReadersRequest) -> Vec<String> {
+    request.clusters.values().filter_map(|cluster| reader(cluster, &request.observed)).collect()
 }
 
 /// The host of the largest database among the followers. The leader is spared unless only its database is full.
@@ -58,7 +64,18 @@ fn reader(cluster: &Cluster, observed: &Answers) -> Option<String> {
     best?.host
 }
 
-pub(crate) fn run(request: &Request) -> Result<Outcome, Failure> {
+/// What fills the database of each cluster.
+#[derive(Debug)]
+pub struct UsageReport {
+    /// The databases that were read, by cluster.
+    pub clusters: BTreeMap<String, Usage>,
+    /// Why the databases of the other clusters were not read.
+    pub unread: Vec<String>,
+}
+
+/// Reports on the databases of all clusters.
+#[must_use]
+pub fn of_clusters(request: &UsageReportRequest) -> UsageReport {
     let (mut usages, mut unread) = (BTreeMap::new(), Vec::new());
     for (name, cluster) in &request.clusters {
         match request.database(cluster) {
@@ -66,15 +83,10 @@ pub(crate) fn run(request: &Request) -> Result<Outcome, Failure> {
             Err(cause) => unread.push(format!("cannot read the database of cluster {name}: {cause}")),
         }
     }
-    let page = request.page.then(|| page_with_usage(&request.status, &usages)).transpose()?;
-    Ok(Outcome::new(false)
-        .with("page", page)
-        .with("report", Vec::from_iter(usages.values().flat_map(Usage::report)))
-        .with("unread", unread)
-        .with("usage", usages))
+    UsageReport { clusters: usages, unread }
 }
 
-impl Request {
+impl UsageReportRequest {
     /// The named snapshot, or else the database of the member that was read.
     fn database(&self, cluster: &Cluster) -> Result<Breakdown, String> {
         if let Some(file) = &self.databases.file {
@@ -113,9 +125,14 @@ pub fn of_database(cluster: Option<&str>, mut database: Breakdown, earlier: Opti
     Usage { database, growth, findings }
 }
 
-/// Whether a prefix has nothing but what a longer one has.
-fn repeats(prefix: &Group, longer: &Group) -> bool {
-    (prefix.live, prefix.history) == (longer.live, longer.history)
-        && (1..longer.name.len()).contains(&prefix.name.len())
-        && longer.name.starts_with(&prefix.name)
+/// What fills one database.
+#[derive(Debug, Serialize)]
+pub struct Usage {
+    /// Its contents.
+    #[serde(flatten)]
+    pub database: Breakdown,
+    /// The difference from an earlier snapshot.
+    pub growth: Option<Growth>,
+    /// What would make room.
+    pub findings: Vec<Finding>,
 }

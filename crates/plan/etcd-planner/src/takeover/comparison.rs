@@ -1,12 +1,12 @@
 //! Checks that a takeover changes only how a member is started.
 
-use super::Running;
+use crate::common::observed::Observed;
 use etcd_cluster::membership::address::same_url;
 use etcd_config::version::{KNOWN, Version};
 use etcd_config::{catalogue, file, flags};
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
 use etcd_facts::desired::{Desired, ProvidedCertificate, Source};
-use etcd_facts::{CertMethod, Cluster, Instance};
+use etcd_facts::{CertMethod, Cluster, Instance, Member};
 use etcd_host::access::named;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -119,3 +119,6 @@ fn keeps_files(instance: &Instance, section: &str, copy: Option<&ProvidedCertifi
         .zip([certificate_src, key_src, ca_src])
         .all(|(used, source)| used.is_none_or(|used| source == Path::new(used)))
 }
+
+/// A member with the facts of its host, and its process.
+pub(super) type Running<'a, 'b> = (&'a Member, &'b Observed, &'a Instance);

@@ -1,7 +1,7 @@
 //! What has to be in order before any member is upgraded: all members are known and in the run, serve, and have the
 //! same data. Only one may be down, and is upgraded first.
 
-use super::{Candidate, ClusterUpgrade};
+use super::cluster::{Candidate, ClusterUpgrade};
 use crate::common::observed::{Live, LiveMember};
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
 use etcd_facts::AlarmKind;

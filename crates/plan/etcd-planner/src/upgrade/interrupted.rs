@@ -3,7 +3,9 @@
 //! The member is started with the release that it has. If it does not serve, its host puts the old one back. Only then
 //! can the rest of the upgrade be planned.
 
-use super::{Action, ClusterPlan, ClusterUpgrade, HostPlan, Upgrade, runs};
+use super::cluster::ClusterUpgrade;
+use super::plan::{Action, ClusterPlan, HostPlan, Upgrade};
+use crate::common::observed::runs;
 use etcd_facts::{DataState, Member};
 use std::collections::BTreeMap;
 

@@ -1,6 +1,6 @@
 //! Keys of etcd's configuration that another version has under another name, or does not have.
 
-use super::ClusterUpgrade;
+use super::cluster::ClusterUpgrade;
 use etcd_config::catalogue::{Severity, check, translate};
 use etcd_config::version::Version;
 use etcd_errors::{Refusal, refusal};

@@ -1,13 +1,14 @@
 //! The order in which the members of a cluster are upgraded, and the steps on each host.
 
+use super::cluster::{Candidate, ClusterUpgrade};
+use super::plan::{Action, ClusterPlan, HostPlan, Upgrade};
 use super::route::Route;
-use super::{Action, Candidate, ClusterPlan, ClusterUpgrade, HostPlan, Upgrade};
 use crate::common::disk_space;
 use crate::common::observed::Live;
+use crate::common::steps::Row;
 use crate::common::waves::awaits_consumers;
 use etcd_config::upgrade::{Gate, Step};
 use etcd_errors::{Findings, grouped};
-use etcd_facts::text::Row;
 use std::collections::BTreeMap;
 
 /// The turn of a member. One that is down comes first, because the others have the quorum without it, and the leader

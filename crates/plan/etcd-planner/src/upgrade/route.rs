@@ -1,9 +1,9 @@
 //! The steps of a cluster to the version that `etcd_version` asks for, and what etcd demands for them.
 
-use super::{Candidate, ClusterUpgrade};
+use super::cluster::{Candidate, ClusterUpgrade};
+use crate::common::applications::Program;
 use crate::common::observed::Live;
 use crate::common::releases::archive;
-use crate::consumers::Program;
 use etcd_config::upgrade::{
     Defect, Gate, NoPath, Releases, Step, advisories, defect, is_newer, path, security_floor, without_defect,
 };

@@ -1,7 +1,7 @@
 //! The etcdutl that checks a member's data for content of the v2 store. Only etcd 3.5 has that command, and some installers leave the
 //! program out. It then comes from a release archive of that series.
 
-use super::{Candidate, ClusterUpgrade};
+use super::cluster::{Candidate, ClusterUpgrade};
 use crate::common::releases::archive;
 use etcd_config::version::Version;
 use etcd_errors::{Command, Refusal, refusal};

@@ -7,8 +7,7 @@ use etcd_cluster::connection::{Session, has_tls};
 use etcd_cluster::view::{self, ClusterView, Health, MemberView};
 use etcd_errors::{ErrorKind, Failure, refused};
 use etcd_facts::{Backups, clock, hex};
-use etcd_planner::health::{Evidence, Expiry, HostFacts, Witness};
-use etcd_report::status::Role;
+use etcd_planner::health::{Evidence, Expiry, HostFacts, Role, Witness};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 

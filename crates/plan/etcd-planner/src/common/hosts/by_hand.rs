@@ -1,7 +1,7 @@
 //! How a person repairs members that another installer runs in a container or from a script. No run knows their settings while they are
 //! down, and a takeover needs a cluster that serves, so advice that names a repair or a takeover would go in a circle.
 
-use super::HostCheck;
+use super::check::HostCheck;
 use crate::common::observed::{Observed, members_seen};
 use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, quoted, refusal};
 use etcd_facts::{AlarmKind, Cluster, DataState, Member};

@@ -1,6 +1,6 @@
 //! Checks drop-ins of the unit. Those that change the command, the user or the environment are refused. Others are kept and reported.
 
-use super::{HostCheck, UNIT};
+use super::check::{HostCheck, UNIT};
 use etcd_errors::{Refusal, refusal};
 use etcd_facts::{DropIn, Fact};
 use std::path::Path;

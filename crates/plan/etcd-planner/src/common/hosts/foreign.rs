@@ -1,6 +1,7 @@
 //! Other instances of etcd on a host: another process, or another member configured for the member's unit.
 
-use super::{HostCheck, Purpose, UNIT, WITHOUT_TAKEOVER, by_hand};
+use super::by_hand;
+use super::check::{HostCheck, Purpose, UNIT, WITHOUT_TAKEOVER};
 use crate::common::observed::Observed;
 use etcd_cluster::membership::address;
 use etcd_errors::{Command, Force, Manual, Playbook, Refusal, listed, refusal};

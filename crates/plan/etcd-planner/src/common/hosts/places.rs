@@ -1,6 +1,6 @@
 //! Checks the addresses and the directories of a member.
 
-use super::{HostCheck, Purpose};
+use super::check::{HostCheck, Purpose};
 use etcd_cluster::membership::address::{self, is_link_local};
 use etcd_errors::{Refusal, refusal};
 use etcd_facts::{DataState, Fact};

@@ -1,6 +1,6 @@
 //! Recognizes the inventory's own member if the inventory has another directory for its data or its log.
 
-use super::HostCheck;
+use super::check::HostCheck;
 use super::foreign::is_in_unit;
 use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Holds, Place, Settings};

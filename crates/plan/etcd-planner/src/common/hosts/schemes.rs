@@ -1,6 +1,6 @@
 //! Members that use http while the inventory asks for TLS, and the reverse.
 
-use super::HostCheck;
+use super::check::HostCheck;
 use super::foreign::shown;
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
 use etcd_facts::{Cluster, DataState, EtcdProcess, Opening, Place};

@@ -1,6 +1,6 @@
 //! Checks that a member which another tool configures is the one that the inventory describes.
 
-use super::HostCheck;
+use super::check::HostCheck;
 use crate::common::kubernetes;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Playbook, Refusal, refusal};

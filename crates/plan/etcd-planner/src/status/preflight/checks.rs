@@ -1,10 +1,9 @@
 //! What etcd needs of a host. The limits come from etcd's hardware guide, and its guide to tuning.
 
-use super::{Check, Verdict};
+use super::verdict::{Comparison, Verdict};
 use crate::common::answers::Answers;
-use crate::status::size;
 use etcd_facts::text::milliseconds;
-use etcd_facts::{Cluster, Connection, Disk, Fact, Member, Preflight};
+use etcd_facts::{Cluster, Connection, Disk, Fact, Member, Preflight, size};
 use std::cmp::Reverse;
 use std::path::Path;
 
@@ -24,7 +23,7 @@ const APART: u64 = 1000;
 const FAR_APART: u64 = 600_000;
 
 /// A check of a single number.
-type NumberCheck<T> = fn(&T, u64) -> Check;
+type NumberCheck<T> = fn(&T, u64) -> Comparison;
 
 /// A host, and what it is compared with.
 pub(super) struct Measured<'a> {
@@ -38,14 +37,14 @@ pub(super) struct Measured<'a> {
 }
 
 impl Measured<'_> {
-    pub(super) fn checks(&self) -> Vec<Check> {
+    pub(super) fn checks(&self) -> Vec<Comparison> {
         let own = self.own;
         let mut checks = Vec::new();
         for disk in &own.disks {
             match disk {
                 Fact::Known(disk) => checks.extend(self.disk(disk)),
                 Fact::Unknown(reason) => {
-                    checks.push(Check { verdict: Verdict::Problem, ..self.unknown("disk", reason) });
+                    checks.push(Comparison { verdict: Verdict::Problem, ..self.unknown("disk", reason) });
                 }
             }
         }
@@ -71,18 +70,22 @@ impl Measured<'_> {
         self.observed.found.get(host)
     }
 
-    fn unknown(&self, name: &'static str, reason: &str) -> Check {
-        Check::unknown(name, Verdict::Warning, format!("cannot check the {name} of {}: {reason}", self.member.host))
+    fn unknown(&self, name: &'static str, reason: &str) -> Comparison {
+        Comparison::unknown(
+            name,
+            Verdict::Warning,
+            format!("cannot check the {name} of {}: {reason}", self.member.host),
+        )
     }
 
-    fn disk(&self, disk: &Disk) -> [Check; 3] {
+    fn disk(&self, disk: &Disk) -> [Comparison; 3] {
         let (host, path) = (&self.member.host, disk.path.display());
         let has_database = disk.path == Path::new(&self.member.data_dir);
         let (least, enough) = if has_database { (self.member.quota, self.member.quota * 2) } else { (LOG / 2, LOG) };
         let free = i64::try_from(disk.free).unwrap_or(i64::MAX);
         let (weight, fault) = weakness(&disk.kind);
         [
-            Check {
+            Comparison {
                 name: "synced write",
                 value: milliseconds(disk.p99),
                 limit: milliseconds(SLOW),
@@ -93,7 +96,7 @@ impl Measured<'_> {
                     milliseconds(disk.p50),
                 ),
             },
-            Check {
+            Comparison {
                 name: "file system",
                 value: disk.kind.clone(),
                 limit: "local disk".into(),
@@ -104,7 +107,7 @@ impl Measured<'_> {
                     if has_database { "etcd_data" } else { "wal-dir in etcd_config_extra" }
                 ),
             },
-            Check {
+            Comparison {
                 name: "free space",
                 value: size(free),
                 limit: size(enough),
@@ -119,10 +122,10 @@ impl Measured<'_> {
         ]
     }
 
-    fn memory(&self, total: u64) -> Check {
+    fn memory(&self, total: u64) -> Comparison {
         let total = i64::try_from(total).unwrap_or(i64::MAX);
         let enough = self.member.quota + MEMORY;
-        Check {
+        Comparison {
             name: "memory",
             value: size(total),
             limit: size(enough),
@@ -136,8 +139,8 @@ impl Measured<'_> {
         }
     }
 
-    fn swap(&self, space: u64) -> Check {
-        Check {
+    fn swap(&self, space: u64) -> Comparison {
+        Comparison {
             name: "swap",
             value: size(i64::try_from(space).unwrap_or(i64::MAX)),
             limit: "0 kB".into(),
@@ -149,8 +152,8 @@ impl Measured<'_> {
         }
     }
 
-    fn open_files(&self, count: u64) -> Check {
-        Check {
+    fn open_files(&self, count: u64) -> Comparison {
+        Comparison {
             name: "open files",
             value: count.to_string(),
             limit: FILES.to_string(),
@@ -163,10 +166,10 @@ impl Measured<'_> {
     }
 
     /// Compares the MTU with the smallest one, because larger packets do not reach that host.
-    fn mtu(&self, mtu: u64) -> Check {
+    fn mtu(&self, mtu: u64) -> Comparison {
         let others = self.cluster.hosts.iter().filter_map(|host| self.of(host)?.mtu.known());
         let smallest = others.copied().min().unwrap_or(mtu);
-        Check {
+        Comparison {
             name: "MTU",
             value: mtu.to_string(),
             limit: smallest.to_string(),
@@ -179,7 +182,7 @@ impl Measured<'_> {
     }
 
     /// Compares the clock with those of most other members, and with the controller's.
-    fn clock(&self) -> Check {
+    fn clock(&self) -> Comparison {
         let others = self.cluster.members.iter().filter(|other| other.host != self.member.host);
         let mut apart: Vec<i64> = others.filter_map(|other| self.ahead_of(other)).collect();
         let compared = !apart.is_empty();
@@ -191,7 +194,7 @@ impl Measured<'_> {
         let use_members = compared && of_controller.unsigned_abs() <= FAR_APART;
         let (apart, limit) = if use_members { (of_members, APART) } else { (of_controller, FAR_APART) };
         let seconds = apart.unsigned_abs() / 1000;
-        Check {
+        Comparison {
             name: "clock",
             value: format!("{seconds} s"),
             limit: format!("{} s", limit / 1000),
@@ -216,7 +219,7 @@ impl Measured<'_> {
     }
 
     /// The ports of other members that this host cannot reach. It says nothing about hosts that are down.
-    fn ports(&self) -> Check {
+    fn ports(&self) -> Comparison {
         let down = |url: &str| {
             let at = |member: &&Member| member.client_url == url || member.peer_url == url;
             let host = self.cluster.members.iter().find(at).map(|member| member.host.as_str());
@@ -225,7 +228,7 @@ impl Measured<'_> {
         let connections = self.own.connections.iter().filter(|connection| !down(&connection.url));
         let blocked = connections.filter_map(|connection| Some((&*connection.url, connection.blocked.as_deref()?)));
         let (urls, reasons): (Vec<&str>, Vec<&str>) = blocked.unzip();
-        Check {
+        Comparison {
             name: "blocked ports",
             value: urls.len().to_string(),
             limit: "0".into(),
@@ -240,14 +243,14 @@ impl Measured<'_> {
     }
 
     /// Compares the longest round trip to another member with the heartbeat and the election timeout.
-    fn round_trip(&self) -> Option<Check> {
+    fn round_trip(&self) -> Option<Comparison> {
         let own = longest(self.own)?;
         let hosts = self.cluster.hosts.iter().filter_map(|host| self.of(host));
         let of_all = hosts.filter_map(longest).max().unwrap_or(own);
         // Both settings are the same on all members, in steps of 10 ms.
         let heartbeat = of_all.div_ceil(10_000).max(10) * 10;
         let limit = self.member.heartbeat.min(self.member.election / 10).unsigned_abs() * 1000;
-        Some(Check {
+        Some(Comparison {
             name: "round trip",
             value: milliseconds(own),
             limit: milliseconds(limit),

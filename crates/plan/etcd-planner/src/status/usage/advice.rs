@@ -1,11 +1,10 @@
 //! Says what fills a database, and whether defragmentation, compaction or only deleting makes room.
 
-use crate::health::checks::Check;
-use crate::status::{FULL, WORTH};
+use super::names::{bytes, label};
+use crate::health::{Check, FULL, Finding, WORTH};
 use etcd_errors::{Force, Invocation, Playbook};
-use etcd_facts::text::{Finding, Urgency};
+use etcd_facts::Urgency;
 use etcd_facts::usage::Breakdown;
-use etcd_report::usage::{bytes, label};
 use itertools::Itertools;
 
 /// What makes room. Each one includes those before it.

@@ -1,10 +1,9 @@
 //! The difference between two databases.
 
-use super::repeats;
-use crate::health::checks::Check;
-use etcd_facts::text::{Finding, Urgency};
+use crate::health::{Check, Finding};
+use etcd_facts::Urgency;
 use etcd_facts::usage::{Breakdown, Group, Groups};
-use etcd_report::usage::{Change, Growth};
+use serde::Serialize;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -60,4 +59,44 @@ fn largest(mut changes: Vec<Change>, top: usize) -> Vec<Change> {
     changes.sort_by_key(|change| Reverse(extent(change)));
     changes.truncate(top);
     changes
+}
+
+/// The difference between two databases. Sizes are in bytes.
+#[derive(Debug, Serialize)]
+pub struct Growth {
+    /// The earlier snapshot.
+    pub since: String,
+    /// Of the revision.
+    pub revisions: i64,
+    /// Of the whole database.
+    pub size: i64,
+    /// Of the current revisions.
+    pub live: i64,
+    /// Of the other revisions.
+    pub history: i64,
+    /// Of the number of keys.
+    pub total_keys: i64,
+    /// The prefixes that have changed most.
+    pub prefixes: Vec<Change>,
+    /// The same for resources.
+    pub resources: Vec<Change>,
+    /// The same for namespaces.
+    pub namespaces: Vec<Change>,
+}
+
+/// The difference of one group.
+#[derive(Debug, Serialize)]
+pub struct Change {
+    /// The later numbers minus the earlier ones.
+    #[serde(flatten)]
+    pub by: Group,
+    /// By how many bytes it may be wrong, because the group was too small to be listed on one side.
+    pub uncertainty: i64,
+}
+
+/// Whether a prefix has nothing but what a longer one has.
+pub(super) fn repeats(prefix: &Group, longer: &Group) -> bool {
+    (prefix.live, prefix.history) == (longer.live, longer.history)
+        && (1..longer.name.len()).contains(&prefix.name.len())
+        && longer.name.starts_with(&prefix.name)
 }

@@ -1,0 +1,38 @@
+//! Plans `state=jobs`: installs, updates and removes the autopilot.
+
+use crate::common::answers::Answers;
+use crate::common::jobs;
+use crate::common::steps::RoleSteps;
+use etcd_errors::{Failure, Findings};
+use etcd_facts::{Cluster, Context};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The parameters of `state=jobs`.
+#[derive(Debug, Deserialize)]
+pub struct JobsRequest {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    /// The results of `etcd_info`.
+    pub(super) observed: Answers,
+}
+
+/// What a step does, in the order in which a run does it.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+enum Action {
+    ApplyJobs,
+}
+
+/// The result of `state=jobs`.
+#[derive(Debug, Serialize)]
+pub struct JobsPlan {
+    #[serde(flatten)]
+    steps: RoleSteps<Action>,
+}
+
+/// Plans `state=jobs`.
+pub fn plan(request: &JobsRequest, context: &Context, findings: &mut Findings) -> Result<JobsPlan, Failure> {
+    let steps = jobs::plan(Action::ApplyJobs, &request.clusters, &request.observed, findings);
+    findings.report()?;
+    Ok(JobsPlan { steps: steps.for_role(context, Vec::new()) })
+}
