@@ -1,5 +1,8 @@
 //! The Ansible module `etcd_member`: a member of a cluster as desired state.
 
+/// The result.
+pub(crate) mod run;
+
 use crate::fragments::CONNECTION;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 

@@ -8,16 +8,16 @@ use etcd_facts::{Context, Diff, Outcome, clock, hex, parse_id};
 use etcd_local::datadir::DataDir;
 use etcd_local::storage::{self, Asked, Former, Guard, Plan, Seen, State};
 use etcd_os::systemd;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use std::path::PathBuf;
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct DataParams {
     data_dir: PathBuf,
     wal_dir: Option<PathBuf>,
-    state: Become,
+    state: DataState,
     rename_time: Option<String>,
     member_id: Option<String>,
     cluster_id: Option<String>,
@@ -30,14 +30,30 @@ pub struct Params {
 /// The option `state`.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-enum Become {
+enum DataState {
     Absent,
     Renamed,
     Restored,
 }
 
+/// The result of a change to a data directory.
+#[derive(Debug, Serialize)]
+pub struct DataReport {
+    data: DataFate,
+}
+
+/// What has become of the data, and whose it was.
+#[derive(Debug, Serialize)]
+struct DataFate {
+    state: &'static str,
+    member_id: Option<String>,
+    cluster_id: Option<String>,
+    moved_to: Option<PathBuf>,
+    wal_moved_to: Option<PathBuf>,
+}
+
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: DataParams, context: &Context) -> Result<Outcome<DataReport>, Failure> {
     let member_id = id("member_id", params.member_id.as_deref())?;
     let cluster_id = id("cluster_id", params.cluster_id.as_deref())?;
     let seen = Seen::observe(&params.data_dir, params.wal_dir.as_deref())?;
@@ -45,9 +61,9 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let planned = |seen: &Seen| {
         let asked = |state| Asked { state, member_id, cluster_id, force: params.force };
         match params.state {
-            Become::Absent => storage::plan(&asked(State::Absent), seen, &now),
-            Become::Renamed => storage::plan(&asked(State::Renamed), seen, &now),
-            Become::Restored => {
+            DataState::Absent => storage::plan(&asked(State::Absent), seen, &now),
+            DataState::Renamed => storage::plan(&asked(State::Renamed), seen, &now),
+            DataState::Restored => {
                 let time = params.rename_time.clone().unwrap_or_default();
                 storage::restore(&Former { member_id, time }, seen, &now)
             }
@@ -89,7 +105,7 @@ fn id(option: &str, text: Option<&str>) -> Result<Option<u64>, Failure> {
 }
 
 /// Verifies that no process uses the data, and locks it.
-fn unused(params: &Params, seen: &Seen) -> Result<Guard, Failure> {
+fn unused(params: &DataParams, seen: &Seen) -> Result<Guard, Failure> {
     let data_dir = seen.data.path.display();
     // Beside the unit of another installer, the usual one may run another member.
     let foreign = etcd_host::supervisor::of_data(&params.data_dir).supervised().and_then(|member| member.unit);
@@ -106,24 +122,22 @@ fn unused(params: &Params, seen: &Seen) -> Result<Guard, Failure> {
     Guard::take(seen)
 }
 
-fn outcome(state: Become, seen: &Seen, plan: &Plan) -> Outcome {
+fn outcome(state: DataState, seen: &Seen, plan: &Plan) -> Outcome<DataReport> {
     let identity = seen.identity.identity();
     let (state, after) = match (plan.has_data, state) {
-        (_, Become::Restored) => ("back", "the data that was renamed before\n"),
+        (_, DataState::Restored) => ("back", "the data that was renamed before\n"),
         (false, _) => ("absent", ""),
-        (true, Become::Absent) => ("removed", ""),
-        (true, Become::Renamed) => ("aside", "renamed\n"),
+        (true, DataState::Absent) => ("removed", ""),
+        (true, DataState::Renamed) => ("aside", "renamed\n"),
     };
-    let mut outcome = Outcome::new(!plan.steps.is_empty()).with(
-        "data",
-        json!({
-            "state": state,
-            "member_id": identity.map(|identity| hex(identity.member_id)),
-            "cluster_id": identity.map(|identity| hex(identity.cluster_id)),
-            "moved_to": plan.moved_to,
-            "wal_moved_to": plan.wal_moved_to,
-        }),
-    );
+    let data = DataFate {
+        state,
+        member_id: identity.map(|identity| hex(identity.member_id)),
+        cluster_id: identity.map(|identity| hex(identity.cluster_id)),
+        moved_to: plan.moved_to.clone(),
+        wal_moved_to: plan.wal_moved_to.clone(),
+    };
+    let mut outcome = Outcome::of(!plan.steps.is_empty(), DataReport { data });
     if !plan.steps.is_empty() {
         let before = match &seen.identity {
             DataDir::Member(identity) => format!("the data of {identity}\n"),

@@ -3,13 +3,13 @@
 use etcd_errors::Failure;
 use etcd_facts::{Context, Diff, FirewallRule, Outcome};
 use etcd_host::firewall;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct FirewallParams {
     state: State,
     address: Option<IpAddr>,
     client_port: u16,
@@ -26,9 +26,16 @@ enum State {
     Absent,
 }
 
+/// The result of a change to the firewall.
+#[derive(Debug, Serialize)]
+pub struct FirewallReport {
+    /// The commands that were run.
+    actions: Vec<String>,
+}
+
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let Params { state, address, client_port, peer_port, peers } = params;
+pub fn run(params: FirewallParams, context: &Context) -> Result<Outcome<FirewallReport>, Failure> {
+    let FirewallParams { state, address, client_port, peer_port, peers } = params;
     let rules = FirewallRule::of_member(client_port, peer_port, &peers);
     let calls = firewall::active()?.map_or_else(Vec::new, |active| match state {
         State::Present => active.adding(address, &rules),
@@ -42,9 +49,9 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         actions.push(call.to_string());
     }
-    let mut outcome = Outcome::new(!actions.is_empty());
+    let mut outcome = Outcome::of(!actions.is_empty(), FirewallReport { actions });
     if outcome.changed {
-        outcome.diff.push(Diff::of("firewall", String::new(), actions.join("\n") + "\n"));
+        outcome.diff.push(Diff::of("firewall", String::new(), outcome.values.actions.join("\n") + "\n"));
     }
-    Ok(outcome.with("actions", actions))
+    Ok(outcome)
 }

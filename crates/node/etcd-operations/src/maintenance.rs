@@ -24,24 +24,40 @@ use etcd_errors::{Failure, Playbook};
 use etcd_facts::{Context, Outcome, hex};
 use itertools::Itertools;
 use metrics::Metrics;
-use plan::Wanted;
-use serde::Deserialize;
-use serde_json::json;
+use plan::Operations;
+use serde::{Deserialize, Serialize};
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct MaintenanceParams {
     #[serde(flatten)]
     connection: Connection,
     #[serde(flatten)]
-    wanted: Wanted,
+    requested: Operations,
     #[serde(flatten)]
     metrics: Metrics,
 }
 
+/// The result of the maintenance of a cluster.
+#[derive(Serialize)]
+pub struct MaintenanceReport {
+    actions: Vec<&'static str>,
+    /// The members that were defragmented.
+    members: Vec<apply::DatabaseSizes>,
+    /// The compacted revision.
+    revision: Option<i64>,
+    disarmed: Vec<DisarmedAlarm>,
+}
+
+#[derive(Serialize)]
+struct DisarmedAlarm {
+    alarm: plan::Alarm,
+    member_id: String,
+}
+
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
-    if params.wanted.only_local {
+pub fn run(mut params: MaintenanceParams, context: &Context) -> Result<Outcome<MaintenanceReport>, Failure> {
+    if params.requested.only_local {
         etcd_host::running::prefer_running(&params.metrics.member, &mut params.connection.endpoints);
     }
     let mut result = maintain(&params, context);
@@ -56,10 +72,10 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     result.map(outcome)
 }
 
-fn maintain(params: &Params, context: &Context) -> Result<apply::Done, Failure> {
+fn maintain(params: &MaintenanceParams, context: &Context) -> Result<apply::Completed, Failure> {
     let session = Session::new(&params.connection)?;
     block_on(async {
-        let mut work = apply::Work::begin(&session, &params.wanted).await?;
+        let mut work = apply::Maintenance::begin(&session, &params.requested).await?;
         if context.check_mode {
             work.predict().await?;
         } else {
@@ -76,14 +92,10 @@ fn maintain(params: &Params, context: &Context) -> Result<apply::Done, Failure> 
     })
 }
 
-fn outcome(done: apply::Done) -> Outcome {
-    let disarmed = done.disarmed.iter().map(|(id, alarm)| json!({ "alarm": alarm, "member_id": hex(*id) }));
-    let outcome = Outcome::new(!done.actions().is_empty())
-        .with("actions", done.actions())
-        .with("members", done.sizes)
-        .with("revision", done.compacted)
-        .with("disarmed", Vec::from_iter(disarmed));
-    Outcome { warnings: done.warnings, ..outcome }
+fn outcome(done: apply::Completed) -> Outcome<MaintenanceReport> {
+    let disarmed = done.disarmed.iter().map(|&(id, alarm)| DisarmedAlarm { alarm, member_id: hex(id) }).collect();
+    let report = MaintenanceReport { actions: done.actions(), members: done.sizes, revision: done.compacted, disarmed };
+    Outcome { warnings: done.warnings, ..Outcome::of(!report.actions.is_empty(), report) }
 }
 
 /// The current view of the cluster, and a client for its leader.

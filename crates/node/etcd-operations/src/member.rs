@@ -20,9 +20,10 @@ pub mod rejection;
 /// The result.
 mod report;
 
-pub use params::Params;
+pub use params::MemberParams;
+pub use report::MembershipReport;
 
-use crate::member::apply::{Work, leaderless};
+use crate::member::apply::{Convergence, leaderless};
 use crate::member::params::{Desired, State};
 use crate::member::plan::Step;
 use etcd_cluster::connection::Session;
@@ -35,12 +36,16 @@ use etcd_facts::{Context, Outcome, hex};
 use tokio::time::Instant;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: MemberParams, context: &Context) -> Result<Outcome<MembershipReport>, Failure> {
     let desired = params.desired()?;
     block_on(async { connect_and_converge(&Session::new(&params.connection)?, &desired, context).await })
 }
 
-async fn connect_and_converge(session: &Session, desired: &Desired, context: &Context) -> Result<Outcome, Failure> {
+async fn connect_and_converge(
+    session: &Session,
+    desired: &Desired,
+    context: &Context,
+) -> Result<Outcome<MembershipReport>, Failure> {
     let led = Box::pin(leader::find(session)).await.map_err(|failure| unknown(failure, desired))?;
     check_cluster(&led.view, desired)?;
     let before = led.view.clone();
@@ -65,8 +70,13 @@ async fn connect_and_converge(session: &Session, desired: &Desired, context: &Co
     Ok(outcome)
 }
 
-async fn converge(session: &Session, desired: &Desired, before: &ClusterView, led: Led) -> Result<Outcome, Failure> {
-    let mut work = Work::new(session, desired);
+async fn converge(
+    session: &Session,
+    desired: &Desired,
+    before: &ClusterView,
+    led: Led,
+) -> Result<Outcome<MembershipReport>, Failure> {
+    let mut work = Convergence::new(session, desired);
     match Box::pin(work.converge(led)).await {
         Ok(after) => Ok(report::outcome(before, &after, desired, &work.actions)),
         Err(failure) => Err(partly_applied(failure, &work.actions)),

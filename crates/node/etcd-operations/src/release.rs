@@ -8,8 +8,6 @@
 mod apply;
 /// Unpacks and verifies release archives.
 mod archive;
-/// The failures of package managers.
-mod complaint;
 /// The packages of each distribution.
 mod distribution;
 /// The machine that an executable was built for.
@@ -18,28 +16,31 @@ mod elf;
 mod home;
 /// The releases on the host.
 mod observe;
+/// The failures of package managers.
+mod package_error;
 /// The distribution's packages.
 mod packages;
 /// The options.
 mod params;
 /// Plans the steps.
 mod plan;
-/// The module's result.
+/// What was installed.
 mod report;
 /// The steps of a plan.
 mod steps;
 /// The system user that etcd runs as.
 pub(crate) mod user;
 
-pub use params::Params;
+pub use params::ReleaseParams;
+pub use report::ReleaseReport;
 
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
-use home::Home;
+use home::ReleaseDirectory;
 use std::io;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: ReleaseParams, context: &Context) -> Result<Outcome<ReleaseReport>, Failure> {
     params.check()?;
     if let Some(names) = &params.packages {
         let outcome = packages::run(names, &params, context)?;
@@ -61,9 +62,9 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 }
 
 /// Changes the host, while no other run does.
-fn change(params: &Params) -> Result<Outcome, Failure> {
+fn change(params: &ReleaseParams) -> Result<Outcome<ReleaseReport>, Failure> {
     let failed = |error: io::Error| Failure::io(format_args!("write to {}", params.directory.display()), error);
-    let home = Home::claim(&params.directory).map_err(failed)?;
+    let home = ReleaseDirectory::claim(&params.directory).map_err(failed)?;
     let stage = home.stage().map_err(failed)?;
     let observed = observe::observe(params);
     let mut plan = plan::plan(params, &observed, None)?;

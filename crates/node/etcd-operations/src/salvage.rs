@@ -13,7 +13,7 @@ use etcd_local::scratch::Scratch;
 use etcd_os::files::{self, unwritten};
 use etcd_salvage::{Backup, Directory, Report, Salvage, Verdict};
 use itertools::Itertools;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -22,7 +22,7 @@ const OWN_BACKUPS: usize = 3;
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct SalvageParams {
     state: State,
     data_dir: PathBuf,
     wal_dir: Option<PathBuf>,
@@ -42,26 +42,48 @@ enum State {
     Salvaged,
 }
 
+/// What a step of a salvage has written.
+#[derive(Serialize)]
+#[serde(untagged)]
+pub enum SalvageOutput {
+    /// Nothing, in check mode.
+    Predicted,
+    /// The archive of a member's data.
+    Archive {
+        /// Its size in bytes.
+        size: u64,
+        /// Its SHA-256 in hexadecimal.
+        sha256: String,
+    },
+    /// The salvaged snapshot.
+    Snapshot {
+        /// What a restore needs to know of it.
+        etcd: Salvaged,
+        /// How it was made, and what it lacks.
+        salvage: Box<Report>,
+    },
+}
+
 /// Does what the parameters ask for. Check mode reads nothing.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: SalvageParams, context: &Context) -> Result<Outcome<SalvageOutput>, Failure> {
     let own =
         Directory { data_dir: params.data_dir.clone(), wal_dir: params.wal_dir.clone(), host: params.host.clone() };
     match params.state {
-        _ if context.check_mode => Ok(Outcome::new(true)),
+        _ if context.check_mode => Ok(Outcome::of(true, SalvageOutput::Predicted)),
         State::Exported => export(&params, &own),
         State::Salvaged => salvage(&params, own),
     }
 }
 
-fn export(params: &Params, own: &Directory) -> Result<Outcome, Failure> {
+fn export(params: &SalvageParams, own: &Directory) -> Result<Outcome<SalvageOutput>, Failure> {
     let dest = &params.dest;
     archive::write(own, params.newest_backups(cluster_id(own)).first(), dest)?;
     let found =
         etcd_stores::digest(dest).map_err(|error| Failure::io(format_args!("read {}", dest.display()), error))?;
-    Ok(Outcome::new(true).with("size", found.size).with("sha256", found.sha256))
+    Ok(Outcome::of(true, SalvageOutput::Archive { size: found.size, sha256: found.sha256 }))
 }
 
-fn salvage(params: &Params, own: Directory) -> Result<Outcome, Failure> {
+fn salvage(params: &SalvageParams, own: Directory) -> Result<Outcome<SalvageOutput>, Failure> {
     let etcd = etcd_host::supervisor::of_data(&params.data_dir).etcd(&params.binary)?.ok_or_else(|| {
         let msg = format!(
             "this host has no {} to apply the log with: install the release that its member had",
@@ -90,7 +112,7 @@ fn salvage(params: &Params, own: Directory) -> Result<Outcome, Failure> {
     let members = etcd_database::read_file(&path, etcd_database::read_members)?.iter().map(Listed::from).collect();
     let (revision, is_complete) = (report.revision, report.verdict == Verdict::Complete);
     let salvaged = Salvaged { path, revision, members, is_complete, lines };
-    Ok(Outcome::new(true).with("etcd", salvaged).with("salvage", report))
+    Ok(Outcome::of(true, SalvageOutput::Snapshot { etcd: salvaged, salvage: Box::new(report) }))
 }
 
 /// Packed backups take time and room, so they are used only if the result is not complete without them.
@@ -131,7 +153,7 @@ fn cluster_id(directory: &Directory) -> Option<u64> {
     Some(datadir::observe(&directory.data_dir, directory.wal_dir.as_deref()).identity()?.cluster_id)
 }
 
-impl Params {
+impl SalvageParams {
     fn newest_backups(&self, cluster_id: Option<u64>) -> Vec<PathBuf> {
         self.backup_dir.iter().flat_map(|dir| backups::newest(dir, cluster_id)).collect()
     }

@@ -30,6 +30,8 @@ pub mod quorum;
 pub mod reboot;
 /// The record of the member that serves.
 mod record;
+/// The result.
+mod report;
 /// The steps of a plan.
 mod step;
 /// The states of a takeover.
@@ -43,7 +45,8 @@ mod upgrade;
 pub mod wait;
 
 pub use local::LocalMember;
-pub use params::Params;
+pub use params::ServiceParams;
+pub use report::ServiceReport;
 
 use etcd_cluster::block_on;
 use etcd_errors::{Failure, Fault, Playbook};
@@ -57,7 +60,7 @@ use plan::{Plan, plan};
 use std::path::Path;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: ServiceParams, context: &Context) -> Result<Outcome<ServiceReport>, Failure> {
     let supervisor = if params.keep_unit {
         etcd_host::supervisor::of_data(&params.data_dir)
     } else {
@@ -75,7 +78,11 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 }
 
 /// Brings the member of this supervisor to the desired state.
-pub fn converge(params: &Params, supervisor: &dyn Supervisor, context: &Context) -> Result<Outcome, Failure> {
+pub fn converge(
+    params: &ServiceParams,
+    supervisor: &dyn Supervisor,
+    context: &Context,
+) -> Result<Outcome<ServiceReport>, Failure> {
     let observe = || observe(params, supervisor, context);
     match params.state {
         Desired::Started => start(params, supervisor, observe()?, context),
@@ -98,10 +105,10 @@ pub fn converge(params: &Params, supervisor: &dyn Supervisor, context: &Context)
 }
 
 /// The member's state. In check mode, it is the one that the earlier tasks would have left.
-fn observe(params: &Params, supervisor: &dyn Supervisor, context: &Context) -> Result<State, Failure> {
+fn observe(params: &ServiceParams, supervisor: &dyn Supervisor, context: &Context) -> Result<State, Failure> {
     let state = supervisor.state()?;
     if context.check_mode {
-        let is_stopped = params.predicted.iter().any(predicted::Written::stops);
+        let is_stopped = params.predicted.iter().any(predicted::EarlierResult::stops);
         return Ok(if is_stopped { State { phase: Phase::Stopped, pid: None, ..state } } else { state });
     }
 
@@ -114,7 +121,12 @@ fn observe(params: &Params, supervisor: &dyn Supervisor, context: &Context) -> R
 }
 
 /// Starts the member, with the settings that only its first start needs.
-fn start(params: &Params, supervisor: &dyn Supervisor, state: State, context: &Context) -> Result<Outcome, Failure> {
+fn start(
+    params: &ServiceParams,
+    supervisor: &dyn Supervisor,
+    state: State,
+    context: &Context,
+) -> Result<Outcome<ServiceReport>, Failure> {
     if context.check_mode || state.configurable().is_err() {
         if !context.check_mode && params.data() == DataDir::Absent {
             block_on(Box::pin(join::run(params, supervisor, &state)))?;
@@ -122,7 +134,7 @@ fn start(params: &Params, supervisor: &dyn Supervisor, state: State, context: &C
         return block_on(launch(params, supervisor, state, context));
     }
 
-    let mut listed = Outcome::new(false);
+    let mut listed = Outcome::default();
     if let Some(members) = params.initial_cluster.as_deref() {
         let keys = [("initial-cluster".into(), members.into())];
         listed = etcd_files::set_keys(&params.files.config_file, keys.into_iter().collect(), &params.binary)?;
@@ -139,11 +151,11 @@ fn start(params: &Params, supervisor: &dyn Supervisor, state: State, context: &C
 }
 
 async fn launch(
-    params: &Params,
+    params: &ServiceParams,
     supervisor: &dyn Supervisor,
     state: State,
     context: &Context,
-) -> Result<Outcome, Failure> {
+) -> Result<Outcome<ServiceReport>, Failure> {
     let plan = Box::pin(plan(params, state, context)).await?;
     match plan.state.configurable() {
         Ok(unit) if unit.load_state != "loaded" => missing_unit(unit, &plan, context),
@@ -152,7 +164,7 @@ async fn launch(
 }
 
 /// Fails because the unit is missing, unless in check mode an earlier task would write it.
-fn missing_unit(unit: &Unit, plan: &Plan, context: &Context) -> Result<Outcome, Failure> {
+fn missing_unit(unit: &Unit, plan: &Plan, context: &Context) -> Result<Outcome<ServiceReport>, Failure> {
     // Our unit overrides the mask in /run with which the packages were installed.
     if context.check_mode && (unit.load_state == "not-found" || unit.unit_file_state == "masked-runtime") {
         return Ok(plan.outcome());
@@ -166,7 +178,11 @@ fn missing_unit(unit: &Unit, plan: &Plan, context: &Context) -> Result<Outcome, 
     Err(Failure::new(Fault::Io, msg))
 }
 
-fn change_release(params: &Params, supervisor: &dyn Supervisor, context: &Context) -> Result<Outcome, Failure> {
+fn change_release(
+    params: &ServiceParams,
+    supervisor: &dyn Supervisor,
+    context: &Context,
+) -> Result<Outcome<ServiceReport>, Failure> {
     let mut result = block_on(upgrade::run(params, supervisor, context));
     if context.check_mode {
         let mut outcome = result?;

@@ -14,13 +14,13 @@ use etcd_facts::{Context, Outcome};
 use etcd_host::supervisor::{Exit, Log, State, Supervisor, Systemd};
 use etcd_modules::EtcdService;
 use etcd_operations::service::guard;
-use etcd_operations::service::{Params, converge};
+use etcd_operations::service::{ServiceParams, converge};
 use etcd_os::systemd::Unit;
 use etcd_testbed::{Cluster, Member};
 use serde_json::{Value, json};
 
 /// The options that the role would pass for a member: its own endpoint first.
-fn params(cluster: &Cluster, member: usize, changes: &Value) -> Params {
+fn params(cluster: &Cluster, member: usize, changes: &Value) -> ServiceParams {
     let mut endpoints = cluster.endpoints();
     endpoints.rotate_left(member);
     let mut options = json!({
@@ -104,6 +104,7 @@ impl<F: Fn() -> Unit> Supervisor for Watched<F> {
 fn run(cluster: &Cluster, member: usize, changes: &Value, check_mode: bool) -> Result<Outcome, Failure> {
     let context = Context { check_mode, ..Context::default() };
     converge(&params(cluster, member, changes), &Watched(|| unit(cluster.member(member))), &context)
+        .map(Outcome::untyped)
 }
 
 #[track_caller]

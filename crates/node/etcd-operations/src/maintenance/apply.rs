@@ -1,6 +1,6 @@
 //! Runs the operations. Before each one, it checks the current state of the cluster.
 
-use crate::maintenance::plan::{self, Alarm, Wanted};
+use crate::maintenance::plan::{self, Alarm, Operations};
 use crate::maintenance::room::Disks;
 use crate::maintenance::{backups, compaction, find_leader, recount};
 use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions};
@@ -20,7 +20,7 @@ use tokio::time::Instant;
 
 /// A member's database before and after, in bytes.
 #[derive(Serialize)]
-pub(crate) struct Sizes {
+pub(crate) struct DatabaseSizes {
     pub(crate) id: String,
     pub(crate) name: String,
     pub(crate) before: i64,
@@ -30,10 +30,10 @@ pub(crate) struct Sizes {
 
 /// What was done.
 #[derive(Default)]
-pub(crate) struct Done {
+pub(crate) struct Completed {
     /// The compacted revision.
     pub(crate) compacted: Option<i64>,
-    pub(crate) sizes: Vec<Sizes>,
+    pub(crate) sizes: Vec<DatabaseSizes>,
     pub(crate) disarmed: Vec<(u64, Alarm)>,
     pub(crate) moved_leader: bool,
     /// The names of members that were defragmented although their free space was unknown.
@@ -42,7 +42,7 @@ pub(crate) struct Done {
     pub(crate) warnings: Vec<String>,
 }
 
-impl Done {
+impl Completed {
     pub(crate) fn actions(&self) -> Vec<&'static str> {
         let all = [
             (self.compacted.is_some(), "compacted"),
@@ -55,29 +55,30 @@ impl Done {
 }
 
 /// A cluster and the operations on it.
-pub(crate) struct Work<'a> {
+pub(crate) struct Maintenance<'a> {
     session: &'a Session,
-    wanted: &'a Wanted,
+    requested: &'a Operations,
     view: ClusterView,
     client: MemberClient,
     disks: Disks<'a>,
-    /// That is warned of once.
-    has_missed_a_turn: bool,
-    pub(crate) done: Done,
+    /// A lock that cannot be acquired causes only one warning.
+    has_warned_of_lock: bool,
+    pub(crate) done: Completed,
 }
 
-impl<'a> Work<'a> {
-    pub(crate) async fn begin(session: &'a Session, wanted: &'a Wanted) -> Result<Self, Failure> {
+impl<'a> Maintenance<'a> {
+    pub(crate) async fn begin(session: &'a Session, requested: &'a Operations) -> Result<Self, Failure> {
         // To end an alarm, a cluster is defragmented in any state.
-        let (view, client) = if wanted.defragment && !wanted.compact && wanted.disarm.is_empty() {
-            backups::until_none_runs(session, wanted).await?
+        let (view, client) = if requested.defragment && !requested.compact && requested.disarm.is_empty() {
+            backups::until_none_runs(session, requested).await?
         } else {
             find_leader(session).await?
         };
-        let disks = Disks::of(wanted, &view)?;
-        let work = Self { session, wanted, view, client, disks, has_missed_a_turn: false, done: Done::default() };
+        let disks = Disks::of(requested, &view)?;
+        let work =
+            Self { session, requested, view, client, disks, has_warned_of_lock: false, done: Completed::default() };
         // Before the first member pauses. What a compaction leaves in use is known only afterwards.
-        if wanted.defragment && !wanted.compact {
+        if requested.defragment && !requested.compact {
             let mut due = work.view.members.iter().filter(|member| work.is_due(member));
             due.try_for_each(|member| work.disks.check(member))?;
         }
@@ -86,10 +87,10 @@ impl<'a> Work<'a> {
 
     /// Predicts the changes. How much space a compaction frees is unknown before it runs.
     pub(crate) async fn predict(&mut self) -> Result<(), Failure> {
-        if self.wanted.compact {
+        if self.requested.compact {
             self.done.compacted = self.revision().await?;
         }
-        if self.wanted.defragment {
+        if self.requested.defragment {
             for member in &self.view.members {
                 plan::may_pause(&self.view, member.id)?;
                 if self.is_due(member) {
@@ -98,7 +99,10 @@ impl<'a> Work<'a> {
             }
         }
         let raised = self.raised().await?;
-        if raised.iter().any(|(_, alarm)| *alarm == Alarm::Nospace) && !self.wanted.compact && !self.wanted.defragment {
+        if raised.iter().any(|(_, alarm)| *alarm == Alarm::Nospace)
+            && !self.requested.compact
+            && !self.requested.defragment
+        {
             plan::has_room(&self.view, &self.quotas().await)?;
         }
         self.done.disarmed = raised;
@@ -107,15 +111,15 @@ impl<'a> Work<'a> {
     }
 
     pub(crate) async fn run(&mut self) -> Result<(), Failure> {
-        if self.wanted.compact {
+        if self.requested.compact {
             self.compact().await?;
         }
-        if self.wanted.defragment {
+        if self.requested.defragment {
             for id in plan::turns(&self.view) {
                 self.defragment(id, false).await?;
             }
         }
-        if self.wanted.defragment && self.wanted.compact {
+        if self.requested.defragment && self.requested.compact {
             self.defragment_again().await?;
         }
         self.disarm().await?;
@@ -127,20 +131,20 @@ impl<'a> Work<'a> {
 
     /// The member to which the leadership is transferred.
     fn next_leader(&self) -> Result<Option<u64>, Failure> {
-        if self.wanted.leader.is_empty() {
+        if self.requested.leader.is_empty() {
             return Ok(None);
         }
-        let member = self.view.members.iter().find(|member| hex(member.id) == self.wanted.leader);
+        let member = self.view.members.iter().find(|member| hex(member.id) == self.requested.leader);
         let Some(member) = member.filter(|member| !member.is_learner && member.health.is_healthy()) else {
             return Err(refused!(LeaderUnavailable;
-                "{} cannot lead, because it is no voting member that serves", self.wanted.leader));
+                "{} cannot lead, because it is no voting member that serves", self.requested.leader));
         };
         Ok(Some(member.id).filter(|id| self.view.leader != Some(*id)))
     }
 
     fn is_due(&self, member: &MemberView) -> bool {
-        let wasteful = plan::needs_defragmentation(member, self.wanted.unused_above, self.wanted.unused_bytes);
-        self.disks.selects(member) && (self.wanted.compact || wasteful)
+        let wasteful = plan::needs_defragmentation(member, self.requested.unused_above, self.requested.unused_bytes);
+        self.disks.selects(member) && (self.requested.compact || wasteful)
     }
 
     /// The revision to compact at. `None` if there is nothing to compact.
@@ -185,7 +189,7 @@ impl<'a> Work<'a> {
         self.until_room(member).await.map_err(|failure| self.with_completed(failure))?;
         let lock = self.lock(member).await?;
         if let Acquired::Unavailable { reason, .. } = &lock
-            && !std::mem::replace(&mut self.has_missed_a_turn, true)
+            && !std::mem::replace(&mut self.has_warned_of_lock, true)
         {
             self.done.warnings.push(lock::unavailable_warning(reason));
         }
@@ -206,7 +210,7 @@ impl<'a> Work<'a> {
         let after = self.view.member(id).and_then(|member| member.status.as_ref()).map(|status| status.db_size);
         match self.done.sizes.iter_mut().find(|sizes| sizes.id == before.id) {
             Some(sizes) => sizes.after = after,
-            None => self.done.sizes.push(Sizes { after, ..before }),
+            None => self.done.sizes.push(DatabaseSizes { after, ..before }),
         }
         Ok(())
     }
@@ -214,7 +218,7 @@ impl<'a> Work<'a> {
     /// Checks that the member's disk has room for the copy. After a compaction, a member counts the deleted revisions as in
     /// use until it has compacted too, and has counted again.
     async fn until_room(&self, member: &MemberView) -> Result<(), Failure> {
-        if !self.wanted.compact || self.disks.check(member).is_ok() {
+        if !self.requested.compact || self.disks.check(member).is_ok() {
             return self.disks.check(member);
         }
 
@@ -255,8 +259,8 @@ impl<'a> Work<'a> {
     async fn raised(&self) -> Result<Vec<(u64, Alarm)>, Failure> {
         let all = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
         let answer = self.client.call("list the alarms", all).await?;
-        let wanted = |kind| self.wanted.disarm.iter().copied().find(|alarm| alarm.kind() == kind);
-        Ok(answer.alarms().iter().filter_map(|raised| Some((raised.member_id(), wanted(raised.alarm())?))).collect())
+        let requested = |kind| self.requested.disarm.iter().copied().find(|alarm| alarm.kind() == kind);
+        Ok(answer.alarms().iter().filter_map(|raised| Some((raised.member_id(), requested(raised.alarm())?))).collect())
     }
 
     async fn disarm(&mut self) -> Result<(), Failure> {
@@ -275,7 +279,7 @@ impl<'a> Work<'a> {
                 self.done.warnings.extend(plan::nearly_full(&self.view, &self.quotas().await));
             }
         }
-        if self.wanted.disarm.is_empty() || self.raised().await?.is_empty() {
+        if self.requested.disarm.is_empty() || self.raised().await?.is_empty() {
             return Ok(());
         }
         Err(refused!(VerificationFailed, recover = Playbook::Recover;
@@ -283,7 +287,7 @@ impl<'a> Work<'a> {
     }
 
     async fn quotas(&self) -> Quotas {
-        Quotas::observe(self.session, &self.view, self.wanted.quota).await
+        Quotas::observe(self.session, &self.view, self.requested.quota).await
     }
 
     /// Adds the completed operations to the failure.
@@ -292,7 +296,7 @@ impl<'a> Work<'a> {
     }
 }
 
-fn sizes(member: &MemberView) -> Sizes {
+fn sizes(member: &MemberView) -> DatabaseSizes {
     let before = member.status.as_ref().map_or(0, |status| status.db_size);
-    Sizes { id: hex(member.id), name: member.name.clone(), before, after: None }
+    DatabaseSizes { id: hex(member.id), name: member.name.clone(), before, after: None }
 }

@@ -1,7 +1,7 @@
 //! Keeps a defragmentation from beginning during a backup.
 
 use crate::maintenance::find_leader;
-use crate::maintenance::plan::{self, Wanted};
+use crate::maintenance::plan::{self, Operations};
 use etcd_client::Client;
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
@@ -17,10 +17,11 @@ use tokio::time::Instant;
 /// may meet every time. It keeps half of its time for the defragmentation.
 pub(crate) async fn until_none_runs(
     session: &Session,
-    wanted: &Wanted,
+    requested: &Operations,
 ) -> Result<(ClusterView, MemberClient), Failure> {
     let left = session.deadline().saturating_duration_since(Instant::now());
-    let wait = Wait::timeout(if wanted.only_local { left / 2 } else { Duration::ZERO }).every(Duration::from_secs(2));
+    let wait =
+        Wait::timeout(if requested.only_local { left / 2 } else { Duration::ZERO }).every(Duration::from_secs(2));
     let ask = async || {
         let (view, client) = find_leader(session).await?;
         Ok::<_, Failure>((claimant(&client).await?, view, client))

@@ -1,6 +1,6 @@
 //! The result of the last run as metrics, so that scheduled runs that fail cause an alert.
 
-use super::apply::Sizes;
+use super::apply::DatabaseSizes;
 use etcd_errors::Failure;
 use etcd_facts::clock;
 use etcd_os::exposition::exposition;
@@ -25,12 +25,12 @@ impl Metrics {
     /// # Errors
     ///
     /// Kind `io`, with the file.
-    pub(crate) fn write(&self, result: Result<&[Sizes], &Failure>) -> Result<(), Failure> {
+    pub(crate) fn write(&self, result: Result<&[DatabaseSizes], &Failure>) -> Result<(), Failure> {
         let Some(dir) = self.metrics_dir.as_ref().filter(|dir| !dir.as_os_str().is_empty()) else { return Ok(()) };
         write_public(&dir.join(FILE), self.text(result, clock::now().as_second()))
     }
 
-    fn text(&self, result: Result<&[Sizes], &Failure>, now: i64) -> String {
+    fn text(&self, result: Result<&[DatabaseSizes], &Failure>, now: i64) -> String {
         let released = result.unwrap_or_default().iter().map(|sizes| sizes.before - sizes.after.unwrap_or(0));
         let values = [
             ("last_attempt_timestamp_seconds", "When this member last ran.", now.to_string()),
@@ -48,7 +48,7 @@ mod tests {
     use super::*;
     use etcd_errors::Fault;
 
-    fn lines(result: Result<&[Sizes], &Failure>) -> Vec<String> {
+    fn lines(result: Result<&[DatabaseSizes], &Failure>) -> Vec<String> {
         let metrics = Metrics { metrics_dir: None, cluster: "main".into(), member: "etcd-1".into() };
         let text = metrics.text(result, 7);
         text.lines().filter(|line| !line.starts_with('#')).map(ToOwned::to_owned).collect()
@@ -56,7 +56,8 @@ mod tests {
 
     #[test]
     fn a_run_tells_what_it_released_or_why_it_failed() {
-        let sizes = |before, after| Sizes { id: String::new(), name: String::new(), before, after: Some(after) };
+        let sizes =
+            |before, after| DatabaseSizes { id: String::new(), name: String::new(), before, after: Some(after) };
         let done = lines(Ok(&[sizes(900, 100), sizes(500, 400)]));
         assert_eq!(
             done[1..3],

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 
 /// The requested operations.
 #[derive(Clone, Debug, Deserialize)]
-pub(crate) struct Wanted {
+pub(crate) struct Operations {
     pub(crate) compact: bool,
     pub(crate) defragment: bool,
     /// The percentage of a database that must be unused, and the bytes.

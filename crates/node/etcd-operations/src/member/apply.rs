@@ -1,7 +1,7 @@
 //! Applies the steps. The cluster is read again before each one, so a step that another run has completed, or whose
 //! answer was lost, is recognized as completed.
 
-use crate::member::calls::{self, Answer};
+use crate::member::calls::{self, MembershipAnswer};
 use crate::member::params::Desired;
 use crate::member::plan::{self, Step};
 use crate::member::rejection::Rejection;
@@ -26,7 +26,7 @@ const RESERVE: Duration = Duration::from_secs(5);
 const ANSWER: Duration = Duration::from_secs(5);
 
 /// Applies steps until the desired state is reached.
-pub(crate) struct Work<'a> {
+pub(crate) struct Convergence<'a> {
     session: &'a Session,
     /// The same session with an earlier deadline, which leaves the reserve.
     waiting: Session,
@@ -37,7 +37,7 @@ pub(crate) struct Work<'a> {
 }
 
 /// Why a step is not completed yet.
-enum Trouble {
+enum Delay {
     /// It depends on other tasks, or on time.
     Awaited,
     /// etcd refused it, maybe only for now.
@@ -46,7 +46,7 @@ enum Trouble {
     Lost(Failure),
 }
 
-impl<'a> Work<'a> {
+impl<'a> Convergence<'a> {
     pub(crate) fn new(session: &'a Session, desired: &'a Desired) -> Self {
         let started = Instant::now();
         let time = session.deadline().saturating_duration_since(started);
@@ -60,10 +60,10 @@ impl<'a> Work<'a> {
     ///
     /// Returns why a step failed or was refused, or what was missing at the deadline.
     pub(crate) async fn converge(&mut self, mut led: Led) -> Result<ClusterView, Failure> {
-        let mut last: Option<(Step, Trouble)> = None;
+        let mut last: Option<(Step, Delay)> = None;
         loop {
             let step = plan::next(&led.view, self.desired)?;
-            if let Some((lost, Trouble::Lost(_))) = &last
+            if let Some((lost, Delay::Lost(_))) = &last
                 && *lost != step
             {
                 self.actions.extend(lost.action());
@@ -81,7 +81,7 @@ impl<'a> Work<'a> {
                     last = None;
                 }
                 Err(trouble) => {
-                    if let (Trouble::Refused(rejection, endpoint), Some((before, Trouble::Refused(again, _)))) =
+                    if let (Delay::Refused(rejection, endpoint), Some((before, Delay::Refused(again, _)))) =
                         (&trouble, &last)
                         && (step, rejection) == (*before, again)
                         && !is_temporary(step, *rejection)
@@ -107,17 +107,17 @@ impl<'a> Work<'a> {
         }
     }
 
-    async fn apply_step(&self, led: &Led, client: &MemberClient, step: Step) -> Result<Result<(), Trouble>, Failure> {
+    async fn apply_step(&self, led: &Led, client: &MemberClient, step: Step) -> Result<Result<(), Delay>, Failure> {
         let what = what(&led.view, step, self.desired);
         let urls = &self.desired.peer_urls;
         let client = &client.with_deadline(self.waiting.deadline().min(Instant::now() + ANSWER));
-        let answer: Answer = match step {
-            Step::Done | Step::AwaitStart(_) => return Ok(Err(Trouble::Awaited)),
+        let answer: MembershipAnswer = match step {
+            Step::Done | Step::AwaitStart(_) => return Ok(Err(Delay::Awaited)),
             Step::AwaitServing(id) => {
                 if led.view.member(id).is_some_and(wants_new_login) {
                     client.log_in().await?;
                 }
-                return Ok(Err(Trouble::Awaited));
+                return Ok(Err(Delay::Awaited));
             }
             Step::Announce | Step::AnnounceVoter => {
                 // During a downgrade, etcd only lets members with the older release join.
@@ -131,12 +131,12 @@ impl<'a> Work<'a> {
         };
         match answer {
             Ok(Ok(())) => Ok(Ok(())),
-            Ok(Err(rejection)) => Ok(Err(Trouble::Refused(rejection, client.endpoint().to_owned()))),
+            Ok(Err(rejection)) => Ok(Err(Delay::Refused(rejection, client.endpoint().to_owned()))),
             // The leader has changed without our request.
             Err(failure) if Rejection::of(&failure.msg) == Some(Rejection::NotLeader) => {
-                Ok(Err(Trouble::Refused(Rejection::NotLeader, client.endpoint().to_owned())))
+                Ok(Err(Delay::Refused(Rejection::NotLeader, client.endpoint().to_owned())))
             }
-            Err(failure) if failure.is_passing() => Ok(Err(Trouble::Lost(failure))),
+            Err(failure) if failure.is_passing() => Ok(Err(Delay::Lost(failure))),
             Err(failure) => Err(failure),
         }
     }
@@ -152,7 +152,7 @@ impl<'a> Work<'a> {
     }
 
     /// At the deadline, removes a learner that has never started, and returns what was missing.
-    async fn give_up(&mut self, view: &ClusterView, step: Step, trouble: Trouble) -> Failure {
+    async fn give_up(&mut self, view: &ClusterView, step: Step, trouble: Delay) -> Failure {
         let seconds = self.started.elapsed().as_secs();
         match (step, trouble) {
             (Step::AwaitStart(id), _) if view.member(id).is_some_and(|member| member.is_learner) => {
@@ -167,13 +167,13 @@ impl<'a> Work<'a> {
                 );
                 Failure::new(Fault::Timeout, msg)
             }
-            (Step::Promote(id), Trouble::Refused(Rejection::NotInSync, _)) => behind(view, id, seconds),
-            (_, Trouble::Refused(rejection, endpoint)) => {
+            (Step::Promote(id), Delay::Refused(Rejection::NotInSync, _)) => behind(view, id, seconds),
+            (_, Delay::Refused(rejection, endpoint)) => {
                 rejection.explain(&what(view, step, self.desired), &endpoint).context(format!("after {seconds} s"))
             }
-            (_, Trouble::Lost(failure)) => failure,
-            (Step::AwaitServing(id), Trouble::Awaited) => not_serving(view, id, seconds),
-            (_, Trouble::Awaited) => {
+            (_, Delay::Lost(failure)) => failure,
+            (Step::AwaitServing(id), Delay::Awaited) => not_serving(view, id, seconds),
+            (_, Delay::Awaited) => {
                 let msg = format!("{} did not reach the requested state within {seconds} s", self.desired.label());
                 Failure::new(Fault::Timeout, msg)
             }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct MemberParams {
     #[serde(flatten)]
     pub(crate) connection: Connection,
     state: State,
@@ -60,7 +60,7 @@ impl Desired {
     }
 }
 
-impl Params {
+impl MemberParams {
     /// The desired state.
     ///
     /// # Errors

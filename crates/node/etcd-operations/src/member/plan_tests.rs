@@ -291,7 +291,7 @@ fn the_diff_shows_the_member_list() {
     let outcome = outcome(&three(), &end, &wanted, &["announced", "promoted"]);
     let diff = &outcome.diff[0];
     assert_eq!(diff.after, format!("{}etcd-4 https://10.0.0.4:2380 voter\n", diff.before));
-    assert_eq!(outcome.values["member"]["id"], serde_json::Value::Null);
+    assert_eq!(outcome.values.member.as_ref().unwrap().id, etcd_facts::hex(0));
     assert!(outcome.changed && outcome.warnings.is_empty());
     let voter = Desired { learner: true, ..desired(State::Present, 3) };
     assert_eq!(

@@ -1,23 +1,44 @@
-//! The module's result.
+//! The member list after a change, and its diff.
 
 use crate::member::params::{Desired, State};
 use crate::member::plan::target;
 use etcd_cluster::membership::address;
 use etcd_cluster::view::{ClusterView, MemberView};
-use etcd_facts::{Diff, Outcome, hex};
-use serde_json::{Value, json};
+use etcd_facts::{Diff, LiveMember, Outcome, hex};
 use std::cmp::Ordering;
 
-/// The result of the module, from the cluster before and after the changes.
-pub(crate) fn outcome(before: &ClusterView, after: &ClusterView, desired: &Desired, actions: &[&str]) -> Outcome {
+/// The cluster after a change of its membership.
+#[derive(Debug)]
+pub struct MembershipReport {
+    /// The requested member; as it was before, if it was removed. One whose addition is only predicted has the ID 0.
+    pub member: Option<LiveMember>,
+    /// All members.
+    pub members: Vec<LiveMember>,
+    /// The value of `initial-cluster` for a member that joins.
+    pub initial_cluster: String,
+    /// The ID of the cluster.
+    pub cluster_id: u64,
+    /// The changes, in their order.
+    pub actions: Vec<&'static str>,
+}
+
+/// The report, from the cluster before and after the changes.
+pub(crate) fn outcome(
+    before: &ClusterView,
+    after: &ClusterView,
+    desired: &Desired,
+    actions: &[&'static str],
+) -> Outcome<MembershipReport> {
     let shown = if desired.state == State::Absent { before } else { after };
     let member = target(shown, desired).ok().flatten();
-    let mut outcome = Outcome::new(!actions.is_empty())
-        .with("member", member.map(|member| value(shown, member)))
-        .with("members", after.members.iter().map(|member| value(after, member)).collect::<Vec<_>>())
-        .with("initial_cluster", initial_cluster(after, desired))
-        .with("cluster_id", hex(after.id))
-        .with("actions", actions);
+    let report = MembershipReport {
+        member: member.map(|member| member.facts(shown.is_corrupt(member.id))),
+        members: after.facts().members,
+        initial_cluster: initial_cluster(after, desired),
+        cluster_id: after.id,
+        actions: actions.to_vec(),
+    };
+    let mut outcome = Outcome::of(!actions.is_empty(), report);
     outcome.diff.push(Diff::of("members", text(before, desired), text(after, desired)));
     if let Some(voter) = member.filter(|member| desired.learner && desired.state != State::Absent && member.is_voter())
     {
@@ -25,15 +46,6 @@ pub(crate) fn outcome(before: &ClusterView, after: &ClusterView, desired: &Desir
             .warn(format!("{} is already a voter and stays one: etcd cannot make it a learner again", voter.label()));
     }
     outcome
-}
-
-fn value(view: &ClusterView, member: &MemberView) -> Value {
-    let mut value = json!(member.facts(view.is_corrupt(member.id)));
-    // Only in a prediction.
-    if member.id == 0 {
-        value["id"] = Value::Null;
-    }
-    value
 }
 
 /// `name=url,…` of all members.

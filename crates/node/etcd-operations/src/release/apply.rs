@@ -1,7 +1,7 @@
 //! Applies the steps of a plan.
 
 use crate::release::observe::Entry;
-use crate::release::params::Params;
+use crate::release::params::ReleaseParams;
 use crate::release::steps::Step;
 use crate::release::user;
 use etcd_config::version::Version;
@@ -24,11 +24,11 @@ const FORMER: &str = "former";
 /// # Errors
 ///
 /// Fails if a step fails. The message also has the completed steps.
-pub(crate) fn apply(steps: &[Step], params: &Params, stage: &Path) -> Result<(), Failure> {
+pub(crate) fn apply(steps: &[Step], params: &ReleaseParams, stage: &Path) -> Result<(), Failure> {
     in_order(steps, |step| carry_out(step, params, stage), "correct that and run again, which continues from there")
 }
 
-fn carry_out(step: &Step, params: &Params, stage: &Path) -> io::Result<()> {
+fn carry_out(step: &Step, params: &ReleaseParams, stage: &Path) -> io::Result<()> {
     let directory = &params.directory;
     match step {
         Step::CreateUser(user) => user::create(user),

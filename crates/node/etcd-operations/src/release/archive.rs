@@ -1,8 +1,7 @@
 //! Unpacks the executables of a release archive, such as `etcd-v3.6.14-linux-amd64.tar.gz`, and verifies them.
 
 use crate::release::elf;
-use crate::release::observe::Executables;
-use crate::release::params::Asked;
+use crate::release::params::RequestedVersion;
 use etcd_config::version::Version;
 use etcd_errors::{Code, Failure, Refusal, Setting};
 use etcd_host::release::{MODE, PROGRAMS};
@@ -17,6 +16,9 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Component, Path};
 use std::process::Command;
 use tar::Archive;
+
+/// The names of a release's executables.
+pub(crate) type Executables = Vec<&'static str>;
 
 /// A release: its version, and its executables.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,7 +35,7 @@ pub(crate) fn named_version(path: &Path) -> Option<Version> {
     let path = entry.path().ok()?.into_owned();
     let directory = parts(&path).next()?.to_str()?;
     let version = directory.strip_prefix("etcd-v")?.split('-').next()?;
-    Asked::try_from(version.to_owned()).ok()?.version()
+    RequestedVersion::try_from(version.to_owned()).ok()?.version()
 }
 
 /// Opens the archive, and verifies its SHA-256.

@@ -14,14 +14,14 @@ const START: &str = ".new.quorum-";
 
 /// The directory, locked. What this run has created of it is removed again, unless it holds anything.
 #[derive(Debug)]
-pub(crate) struct Home {
+pub(crate) struct ReleaseDirectory {
     path: PathBuf,
     /// The directory and its parents that were missing, parents first.
     created: Vec<PathBuf>,
     _lock: File,
 }
 
-impl Home {
+impl ReleaseDirectory {
     /// Creates the directory if it is missing, and waits until no other run changes it.
     pub(crate) fn claim(path: &Path) -> io::Result<Self> {
         let mut created = create(path)?;
@@ -42,7 +42,7 @@ impl Home {
     }
 }
 
-impl Drop for Home {
+impl Drop for ReleaseDirectory {
     fn drop(&mut self) {
         // If this fails, a power cut may bring a temporary directory back, which the next run removes.
         let _ = sync_dir(&self.path);
@@ -72,9 +72,9 @@ mod tests {
     fn a_new_directory_stays_only_with_a_release() {
         let scratch = tempfile::tempdir().unwrap();
         let path = scratch.path().join("opt/etcd");
-        drop(Home::claim(&path).unwrap());
+        drop(ReleaseDirectory::claim(&path).unwrap());
         assert!(!path.exists() && !scratch.path().join("opt").exists());
-        let home = Home::claim(&path).unwrap();
+        let home = ReleaseDirectory::claim(&path).unwrap();
         assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, MODE);
         std::fs::create_dir(path.join("3.6.14")).unwrap();
         drop(home);
@@ -87,7 +87,7 @@ mod tests {
         let left = scratch.path().join(format!("{START}abcdef{END}"));
         std::fs::create_dir_all(left.join("new")).unwrap();
         std::fs::create_dir(scratch.path().join("3.6.14")).unwrap();
-        let home = Home::claim(scratch.path()).unwrap();
+        let home = ReleaseDirectory::claim(scratch.path()).unwrap();
         assert!(!left.exists() && scratch.path().join("3.6.14").exists());
         let stage = home.stage().unwrap();
         assert!(stage.path().exists());

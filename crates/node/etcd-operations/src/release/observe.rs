@@ -1,6 +1,7 @@
 //! Observes the releases on the host.
 
-use crate::release::params::{Asked, Params, State};
+use crate::release::archive::Executables;
+use crate::release::params::{ReleaseParams, RequestedVersion, State};
 use crate::release::{archive, user};
 use etcd_config::version::Version;
 use etcd_facts::Obstruction;
@@ -9,9 +10,6 @@ use etcd_host::release::{CURRENT, PROGRAMS};
 use etcd_os::{files, process};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-
-/// The names of a release's executables.
-pub(crate) type Executables = Vec<&'static str>;
 
 /// The host.
 #[derive(Clone, Debug, Default)]
@@ -57,7 +55,7 @@ impl Entry {
 }
 
 /// Observes the host. This reads at most the beginning of the archive.
-pub(crate) fn observe(params: &Params) -> Observed {
+pub(crate) fn observe(params: &ReleaseParams) -> Observed {
     let directory = &params.directory;
     let releases = releases(directory);
     let at_current = Entry::at(&directory.join(CURRENT));
@@ -78,7 +76,7 @@ pub(crate) fn observe(params: &Params) -> Observed {
         exposed: access::exposed_releases(&params.releases()),
         has_user: user::exists(&params.user),
         named: params.archive.as_deref().filter(|_| params.version.is_none()).and_then(archive::named_version),
-        users: removed.and_then(Asked::version).map(|version| users(params, version)).unwrap_or_default(),
+        users: removed.and_then(RequestedVersion::version).map(|version| users(params, version)).unwrap_or_default(),
     }
 }
 
@@ -95,7 +93,7 @@ fn releases(directory: &Path) -> BTreeMap<Version, Executables> {
 }
 
 /// What needs a release: processes, and an upgrade that may return to it.
-fn users(params: &Params, version: Version) -> Vec<String> {
+fn users(params: &ReleaseParams, version: Version) -> Vec<String> {
     let releases = params.releases();
     let unfinished = releases.previous().filter(|previous| *previous == version);
     let upgrade = unfinished.map(|_| "an unfinished upgrade".to_owned());

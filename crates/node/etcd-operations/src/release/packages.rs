@@ -1,8 +1,8 @@
 //! Installs the distribution's packages with its package manager.
 
-use crate::release::complaint::{Cause, Complaint};
-use crate::release::params::{Asked, Params};
-use crate::release::report::{Installed, outcome};
+use crate::release::package_error::{Cause, PackageError};
+use crate::release::params::{ReleaseParams, RequestedVersion};
+use crate::release::report::{Installed, ReleaseReport, outcome};
 use crate::release::steps::Step;
 use crate::release::{distribution, user};
 use etcd_config::version::Version;
@@ -35,7 +35,11 @@ const ENVIRONMENT: [(&str, &str); 4] = [
 ];
 
 /// Installs those of the packages that are missing.
-pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(
+    names: &[String],
+    params: &ReleaseParams,
+    context: &Context,
+) -> Result<Outcome<ReleaseReport>, Failure> {
     let manager = Manager::find().ok_or_else(|| {
         let msg = format!(
             "this host has none of apt-get, dnf and zypper: set {} to a release archive",
@@ -76,11 +80,11 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
     }
     let executables = PROGRAMS.into_iter().filter_map(|name| Some((name, programs::find(name)?))).collect();
     let version = version.map(|version| version.to_string());
-    Ok(outcome(actions, change, &Installed { version, executables, ..Installed::default() }))
+    Ok(outcome(actions, change, Installed { version, executables, ..Installed::default() }))
 }
 
 /// Refuses packages without etcd, with one that is too old, or with another version than the requested one.
-fn check(etcd: Option<&Path>, version: Option<Version>, params: &Params) -> Result<(), Failure> {
+fn check(etcd: Option<&Path>, version: Option<Version>, params: &ReleaseParams) -> Result<(), Failure> {
     distribution::refuse_old("the packages have", version)?;
     refuse_series("remove the packages again: they have", version, params)?;
     match (etcd.zip(version), params.version) {
@@ -96,7 +100,7 @@ fn check(etcd: Option<&Path>, version: Option<Version>, params: &Params) -> Resu
 }
 
 /// Refuses a release of another series than the cluster has. `subject` is the start of the message.
-fn refuse_series(subject: &str, version: Option<Version>, params: &Params) -> Result<(), Failure> {
+fn refuse_series(subject: &str, version: Option<Version>, params: &ReleaseParams) -> Result<(), Failure> {
     let Some((version, series)) = params.other_series(version) else {
         return Ok(());
     };
@@ -106,7 +110,7 @@ fn refuse_series(subject: &str, version: Option<Version>, params: &Params) -> Re
 }
 
 /// `subject` is the start of the message.
-fn not_as_asked(subject: &str, found: Version, asked: Asked) -> Failure {
+fn not_as_asked(subject: &str, found: Version, asked: RequestedVersion) -> Failure {
     refused!(ReleaseMissing;
         "{subject} etcd {found}, and {} asks for {asked}: set {} to packages of that version, or set {}",
         Setting::Version, Setting::Packages, Setting::ArchiveMethod)
@@ -162,9 +166,9 @@ impl Manager {
     }
 
     /// Fails as the installation would. That would first update apt's lists, if they are old.
-    fn predict(self, request: Request, params: &Params) -> Result<(), Failure> {
+    fn predict(self, request: Request, params: &ReleaseParams) -> Result<(), Failure> {
         let simulation = self.simulate(request);
-        let complaint = Complaint::of(&simulation.replace(['<', '>'], "\n").replace("&apos;", "'"));
+        let complaint = PackageError::of(&simulation.replace(['<', '>'], "\n").replace("&apos;", "'"));
         if complaint.cause == Cause::Unknown
             && !(self == Self::Apt && is_outdated(Path::new(LISTS)))
             && self.offered(&simulation).is_none()
@@ -184,7 +188,7 @@ impl Manager {
     }
 
     /// Refuses packages before they are installed, if their etcd is too old, as in Ubuntu 22.04, or of another series.
-    fn refuse_offered(self, simulation: &str, params: &Params) -> Result<(), Failure> {
+    fn refuse_offered(self, simulation: &str, params: &ReleaseParams) -> Result<(), Failure> {
         let (subject, offered) = ("nothing was installed: the packages have", self.offered(simulation));
         distribution::refuse_old(subject, offered)?;
         refuse_series(subject, offered, params)?;
@@ -223,7 +227,7 @@ impl Manager {
         })
     }
 
-    fn install(self, request: Request, params: &Params) -> Result<(), Failure> {
+    fn install(self, request: Request, params: &ReleaseParams) -> Result<(), Failure> {
         let outdated = self.update();
         self.refuse_offered(&self.simulate(request), params)?;
         mask::add()?;
@@ -240,30 +244,31 @@ impl Manager {
 
     /// Updates apt's package lists, if they are missing or old. Returns why some could not be updated. The other
     /// package managers do that by themselves.
-    fn update(self) -> Option<Complaint> {
+    fn update(self) -> Option<PackageError> {
         if self != Self::Apt || !is_outdated(Path::new(LISTS)) {
             return None;
         }
         // For unreachable sources, apt-get only prints warnings.
-        let warnings = |output: String| Some(Complaint::of(&output)).filter(|warning| warning.cause == Cause::Network);
+        let warnings =
+            |output: String| Some(PackageError::of(&output)).filter(|warning| warning.cause == Cause::Network);
         self.run(&["--quiet", "update"], Request::default()).map_or_else(Some, warnings)
     }
 
     /// Runs the package manager, and waits if another process uses it. Returns its output.
-    fn run(self, arguments: &[&str], request: Request) -> Result<String, Complaint> {
+    fn run(self, arguments: &[&str], request: Request) -> Result<String, PackageError> {
         let mut command = programs::command(self.program());
         if let Some(directory) = request.preferences.filter(|_| self == Self::Apt) {
             command.arg(format!("--option=Dir::Etc::PreferencesParts={}", directory.display()));
         }
         command.args(arguments).args(request.packages).envs(ENVIRONMENT);
         let attempt = || {
-            let output = command.output().map_err(|error| Complaint::of(&error.to_string()))?;
+            let output = command.output().map_err(|error| PackageError::of(&error.to_string()))?;
             let text = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text)).join("\n");
-            if output.status.success() { Ok(text) } else { Err(Complaint::of(&text)) }
+            if output.status.success() { Ok(text) } else { Err(PackageError::of(&text)) }
         };
         Wait::timeout(PATIENCE)
             .every(POLL)
-            .block_until(attempt, |result| !matches!(result, Err(Complaint { cause: Cause::Locked, .. })))
+            .block_until(attempt, |result| !matches!(result, Err(PackageError { cause: Cause::Locked, .. })))
     }
 }
 

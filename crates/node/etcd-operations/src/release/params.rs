@@ -9,13 +9,13 @@ use std::path::PathBuf;
 
 /// The options.
 #[derive(Clone, Debug, Deserialize)]
-pub struct Params {
+pub struct ReleaseParams {
     pub(crate) state: State,
     pub(crate) archive: Option<PathBuf>,
     pub(crate) packages: Option<Vec<String>>,
-    pub(crate) version: Option<Asked>,
+    pub(crate) version: Option<RequestedVersion>,
     #[serde(default)]
-    pub(crate) series: Vec<Asked>,
+    pub(crate) series: Vec<RequestedVersion>,
     #[serde(default)]
     pub(crate) new_cluster: bool,
     pub(crate) sha256: Option<String>,
@@ -39,7 +39,7 @@ pub(crate) enum State {
 /// The option `version`.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, derive_more::Display)]
 #[serde(try_from = "String")]
-pub(crate) enum Asked {
+pub(crate) enum RequestedVersion {
     /// One version, such as 3.6.14.
     Version(Version),
     /// Any version of a series, such as 3.6.
@@ -47,7 +47,7 @@ pub(crate) enum Asked {
     Series(Version),
 }
 
-impl Asked {
+impl RequestedVersion {
     pub(crate) fn fits(self, found: Version) -> bool {
         match self {
             Self::Version(version) => version == found,
@@ -69,7 +69,7 @@ impl Asked {
     }
 }
 
-impl TryFrom<String> for Asked {
+impl TryFrom<String> for RequestedVersion {
     type Error = NotAVersion;
 
     fn try_from(text: String) -> Result<Self, NotAVersion> {
@@ -80,9 +80,9 @@ impl TryFrom<String> for Asked {
     }
 }
 
-impl Params {
+impl ReleaseParams {
     /// This version and the newest series of the cluster, if it is known and belongs to none of them.
-    pub(crate) fn other_series(&self, found: Option<Version>) -> Option<(Version, Asked)> {
+    pub(crate) fn other_series(&self, found: Option<Version>) -> Option<(Version, RequestedVersion)> {
         found.filter(|found| !self.series.iter().any(|series| series.fits(*found))).zip(self.series.last().copied())
     }
 
@@ -113,7 +113,7 @@ impl Params {
             return Err(Failure::invalid_option("packages can only be installed: set state to present"));
         }
         match self.version {
-            Some(Asked::Series(_)) if self.state == State::Absent => {
+            Some(RequestedVersion::Series(_)) if self.state == State::Absent => {
                 let msg = "to remove a release, set version to all three numbers, such as 3.6.14";
                 Err(Failure::invalid_option(msg))
             }
@@ -133,15 +133,15 @@ mod tests {
     #[test_case("3.6.1", "3.6.14", false)]
     #[test_case("3.7.0-rc.0", "3.7.0", true)]
     fn a_version_or_a_series_is_asked_for(asked: &str, found: &str, fits: bool) {
-        let asked = Asked::try_from(asked.to_owned()).unwrap();
+        let asked = RequestedVersion::try_from(asked.to_owned()).unwrap();
         assert_eq!(asked.fits(found.parse().unwrap()), fits);
     }
 
     #[test]
     fn is_shown_as_it_was_written() {
         for text in ["3.6", "3.6.14"] {
-            assert_eq!(Asked::try_from(text.to_owned()).unwrap().to_string(), text);
+            assert_eq!(RequestedVersion::try_from(text.to_owned()).unwrap().to_string(), text);
         }
-        assert!(Asked::try_from("latest".to_owned()).is_err());
+        assert!(RequestedVersion::try_from("latest".to_owned()).is_err());
     }
 }

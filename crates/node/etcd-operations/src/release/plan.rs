@@ -1,8 +1,8 @@
 //! Plans the steps from the releases on the host to the requested one. Pure.
 
-use crate::release::archive::Release;
-use crate::release::observe::{Entry, Executables, Observed};
-use crate::release::params::{Asked, Params, State};
+use crate::release::archive::{Executables, Release};
+use crate::release::observe::{Entry, Observed};
+use crate::release::params::{ReleaseParams, RequestedVersion, State};
 use crate::release::steps::Step;
 use etcd_config::version::Version;
 use etcd_errors::{Failure, Setting, refused};
@@ -33,7 +33,7 @@ impl Plan {
 /// # Errors
 ///
 /// Refuses another version than the requested one, a release that members would not use, and removing one in use.
-pub(crate) fn plan(params: &Params, observed: &Observed, unpacked: Option<&Release>) -> Result<Plan, Failure> {
+pub(crate) fn plan(params: &ReleaseParams, observed: &Observed, unpacked: Option<&Release>) -> Result<Plan, Failure> {
     if let Some((asked, release)) = params.version.zip(unpacked)
         && !asked.fits(release.version)
     {
@@ -63,7 +63,12 @@ pub(crate) fn plan(params: &Params, observed: &Observed, unpacked: Option<&Relea
 
 impl Plan {
     /// Selects an unpacked release, or else that of the archive.
-    fn unpack(&mut self, params: &Params, observed: &Observed, unpacked: Option<&Release>) -> Result<(), Failure> {
+    fn unpack(
+        &mut self,
+        params: &ReleaseParams,
+        observed: &Observed,
+        unpacked: Option<&Release>,
+    ) -> Result<(), Failure> {
         let existing =
             existing(params, observed, unpacked).filter(|version| !completes(params, observed, *version, unpacked));
         if let Some((version, executables)) = existing.and_then(|version| observed.releases.get_key_value(&version)) {
@@ -73,7 +78,7 @@ impl Plan {
         if let Some(release) = unpacked {
             (self.version, self.executables) = (Some(release.version), release.executables.clone());
         } else if params.archive.is_some() {
-            self.version = params.version.and_then(Asked::version).or(observed.named);
+            self.version = params.version.and_then(RequestedVersion::version).or(observed.named);
             self.executables = expected(self.version);
         } else {
             let asked = params.version.map(|asked| asked.to_string()).unwrap_or_default();
@@ -86,7 +91,7 @@ impl Plan {
     }
 
     /// Makes the release the current one, and links its executables.
-    fn switch(&mut self, params: &Params, observed: &Observed) {
+    fn switch(&mut self, params: &ReleaseParams, observed: &Observed) {
         if self.version.is_none() || self.version != observed.current {
             self.steps.push(Step::Switch { from: observed.current, to: self.version });
         }
@@ -101,7 +106,7 @@ impl Plan {
 }
 
 /// The unpacked release that fits: preferably the current one, otherwise the newest.
-fn existing(params: &Params, observed: &Observed, unpacked: Option<&Release>) -> Option<Version> {
+fn existing(params: &ReleaseParams, observed: &Observed, unpacked: Option<&Release>) -> Option<Version> {
     let fits = |version: &Version| match (unpacked, params.version, observed.named) {
         (Some(release), ..) => *version == release.version,
         (None, Some(asked), _) => asked.fits(*version),
@@ -111,7 +116,7 @@ fn existing(params: &Params, observed: &Observed, unpacked: Option<&Release>) ->
 }
 
 /// Whether the archive adds etcdutl to a release that an upgrade has copied from an installation without it.
-fn completes(params: &Params, observed: &Observed, version: Version, unpacked: Option<&Release>) -> bool {
+fn completes(params: &ReleaseParams, observed: &Observed, version: Version, unpacked: Option<&Release>) -> bool {
     let offered = unpacked.map_or_else(|| expected(Some(version)), |release| release.executables.clone());
     let lacks = observed.releases.get(&version).is_some_and(|has| !has.contains(&"etcdutl"));
     params.state == State::Staged && params.archive.is_some() && lacks && offered.contains(&"etcdutl")
@@ -124,7 +129,7 @@ fn expected(version: Option<Version>) -> Executables {
 }
 
 /// Refuses a release of another series than the cluster has.
-fn check_series(params: &Params, version: Option<Version>) -> Result<(), Failure> {
+fn check_series(params: &ReleaseParams, version: Option<Version>) -> Result<(), Failure> {
     let Some((version, series)) = params.other_series(version) else {
         return Ok(());
     };
@@ -134,7 +139,7 @@ fn check_series(params: &Params, version: Option<Version>) -> Result<(), Failure
 }
 
 /// Refuses to install a release that members would not use, and to replace what is no file.
-fn check_places(params: &Params, observed: &Observed) -> Result<(), Failure> {
+fn check_places(params: &ReleaseParams, observed: &Observed) -> Result<(), Failure> {
     let current = params.directory.join(CURRENT);
     if matches!(observed.at_current, Entry::File | Entry::Other) {
         return Err(refused!(UnusablePath; "{} must be a symbolic link: move what is there away", current.display()));
@@ -153,8 +158,8 @@ fn check_places(params: &Params, observed: &Observed) -> Result<(), Failure> {
     Ok(())
 }
 
-fn remove(params: &Params, observed: &Observed) -> Result<Plan, Failure> {
-    let mut plan = Plan { version: params.version.and_then(Asked::version), ..Plan::default() };
+fn remove(params: &ReleaseParams, observed: &Observed) -> Result<Plan, Failure> {
+    let mut plan = Plan { version: params.version.and_then(RequestedVersion::version), ..Plan::default() };
     let Some(version) = plan.version.filter(|version| observed.releases.contains_key(version)) else {
         return Ok(plan);
     };

@@ -8,7 +8,7 @@ use serde_json::json;
 const VERSIONS: [Version; 4] =
     [Version::new(3, 4, 37), Version::new(3, 5, 21), Version::new(3, 6, 14), Version::new(3, 6, 16)];
 
-fn params(changes: serde_json::Value) -> Params {
+fn params(changes: serde_json::Value) -> ReleaseParams {
     let mut options = json!({
         "state": "present", "archive": "/a.tar.gz", "directory": "/opt/etcd", "bin_dir": "/usr/local/bin",
         "binary": "etcd", "user": "etcd",

@@ -1,12 +1,19 @@
-//! The module's result.
+//! What was installed, and the diff.
 
-use crate::release::params::{Params, State};
+use crate::release::params::{ReleaseParams, State};
 use crate::release::plan::Plan;
 use crate::release::steps::Step;
 use etcd_facts::{Diff, Outcome};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+
+/// The result of installing or removing a release.
+#[derive(Debug, Serialize)]
+pub struct ReleaseReport {
+    actions: Vec<String>,
+    release: Installed,
+}
 
 /// The installed release.
 #[derive(Debug, Default, Serialize)]
@@ -23,7 +30,7 @@ pub(crate) struct Installed {
 }
 
 /// The result of a plan.
-pub(crate) fn of_plan(params: &Params, plan: &Plan) -> Outcome {
+pub(crate) fn of_plan(params: &ReleaseParams, plan: &Plan) -> Outcome<ReleaseReport> {
     let unpacked = plan.version.filter(|_| params.state != State::Absent);
     let directory = unpacked.map(|version| params.directory.join(version.to_string()));
     let place = if params.state == State::Present { Some(&params.bin_dir) } else { directory.as_ref() };
@@ -40,14 +47,18 @@ pub(crate) fn of_plan(params: &Params, plan: &Plan) -> Outcome {
         directory,
     };
     let actions = plan.steps.iter().map(ToString::to_string).collect();
-    outcome(actions, plan.steps.iter().map(Step::change).unzip(), &installed)
+    outcome(actions, plan.steps.iter().map(Step::change).unzip(), installed)
 }
 
 /// The result of these changes, with the texts of the diff.
-pub(crate) fn outcome(actions: Vec<String>, (before, after): (String, String), installed: &Installed) -> Outcome {
-    let mut outcome = Outcome::new(!actions.is_empty());
+pub(crate) fn outcome(
+    actions: Vec<String>,
+    (before, after): (String, String),
+    release: Installed,
+) -> Outcome<ReleaseReport> {
+    let mut outcome = Outcome::of(!actions.is_empty(), ReleaseReport { actions, release });
     if outcome.changed {
         outcome.diff.push(Diff::of("etcd", before, after));
     }
-    outcome.with("actions", actions).with("release", installed)
+    outcome
 }

@@ -1,9 +1,10 @@
 //! Carries out the plan of the states `started`, `restarted` and `stopped`.
 
-use super::params::Params;
+use super::params::ServiceParams;
 use super::plan::{Plan, plan};
+use super::report::ServiceReport;
 use super::step::Step;
-use super::wait::{self, Run, Trouble};
+use super::wait::{self, AwaitedRun, StartFailure};
 use super::{guard, record, upgrade};
 use etcd_cluster::connection::Session;
 use etcd_cluster::lock::{Acquired, Lock, reserved};
@@ -15,11 +16,11 @@ use etcd_local::datadir;
 
 /// With `force`, the cluster is not asked, because it may not exist any more, or need a certificate that is gone.
 pub(super) async fn stop(
-    params: &Params,
+    params: &ServiceParams,
     supervisor: &dyn Supervisor,
     plan: &Plan,
     context: &Context,
-) -> Result<Outcome, Failure> {
+) -> Result<Outcome<ServiceReport>, Failure> {
     let mut outcome = plan.outcome();
     if plan.has(Step::Stop) {
         outcome.warnings.extend(supervisor.stop_warning(&params.host)?);
@@ -51,11 +52,11 @@ pub(super) async fn stop(
 
 /// Starts or restarts the member. A lock is held until it serves.
 pub(super) async fn start(
-    params: &Params,
+    params: &ServiceParams,
     supervisor: &dyn Supervisor,
     mut planned: Plan,
     context: &Context,
-) -> Result<Outcome, Failure> {
+) -> Result<Outcome<ServiceReport>, Failure> {
     if context.check_mode {
         if planned.has(Step::Restart) {
             guard::check(params, &params.session()?).await?;
@@ -100,7 +101,7 @@ pub(super) async fn start(
 }
 
 /// The reboot after which the member does not serve may still have reserved the lock.
-async fn lock_for_repair(params: &Params, session: &mut Session) -> Result<Acquired<Lock>, Failure> {
+async fn lock_for_repair(params: &ServiceParams, session: &mut Session) -> Result<Acquired<Lock>, Failure> {
     if let Some(id) = params.stored_id() {
         reserved::cancel(session, id, &params.own_urls()).await;
     }
@@ -109,11 +110,11 @@ async fn lock_for_repair(params: &Params, session: &mut Session) -> Result<Acqui
 
 /// Waits until the member serves, and ends what has waited for that.
 async fn finish(
-    params: &Params,
+    params: &ServiceParams,
     supervisor: &dyn Supervisor,
     plan: &Plan,
     session: &Session,
-) -> Result<Outcome, Failure> {
+) -> Result<Outcome<ServiceReport>, Failure> {
     let (view, id) = await_start(params, supervisor, plan, session).await.map_err(|mut failure| {
         // A member that rejects the login does serve, as after a restore of a snapshot with another password.
         if failure.kind == ErrorKind::Auth {
@@ -128,36 +129,36 @@ async fn finish(
     }
     upgrade::finish(params, view.member(id));
 
-    Ok(Outcome { warnings: record_and_resume(params, supervisor, plan), ..plan.outcome() }
-        .with("member", view.member_facts(id))
-        .with_fields(plan.restart(view.leader == Some(id)))
-        .with("cluster_id", etcd_facts::hex(view.id)))
+    let mut outcome = Outcome { warnings: record_and_resume(params, supervisor, plan), ..plan.outcome() };
+    outcome.values.add_serving(&view, id);
+    outcome.values.restart.is_leader = view.leader == Some(id);
+    Ok(outcome)
 }
 
 /// Records the member that serves, and starts the services that were stopped with it. Returns warnings.
-fn record_and_resume(params: &Params, supervisor: &dyn Supervisor, plan: &Plan) -> Vec<String> {
+fn record_and_resume(params: &ServiceParams, supervisor: &dyn Supervisor, plan: &Plan) -> Vec<String> {
     let unrecorded = plan.state.configurable().ok().and_then(|_| record::write(params));
     unrecorded.into_iter().chain(supervisor.resume_dependents(&params.host)).collect()
 }
 
 /// If a process that was started before this call exits, it may have read an old configuration, so the member is started once more.
 async fn await_start(
-    params: &Params,
+    params: &ServiceParams,
     supervisor: &dyn Supervisor,
     plan: &Plan,
     session: &Session,
 ) -> Result<(ClusterView, u64), Failure> {
     let run = match plan.state.phase {
-        _ if plan.starts() => Run::Replaced(&plan.state.run),
-        Phase::Ready => Run::Any,
-        _ => Run::Earlier(&plan.state.run),
+        _ if plan.starts() => AwaitedRun::Replaced(&plan.state.run),
+        Phase::Ready => AwaitedRun::Any,
+        _ => AwaitedRun::Earlier(&plan.state.run),
     };
 
     match wait::until_serving(params, supervisor, session, run).await {
-        Err(Trouble::EarlierRunEnded(_)) => {
+        Err(StartFailure::EarlierRunEnded(_)) => {
             let state = supervisor.state()?;
             supervisor.restart(&state, Exit::Urgent).await?;
-            Ok(wait::until_serving(params, supervisor, session, Run::Replaced(&state.run)).await?)
+            Ok(wait::until_serving(params, supervisor, session, AwaitedRun::Replaced(&state.run)).await?)
         }
         Err(trouble) if !plan.starts() => Err(held_back(plan, trouble.into())),
         result => Ok(result?),

@@ -8,10 +8,10 @@
 /// Checks whether `force-new-cluster` would lose data.
 mod checks;
 
-use crate::service::params::Params;
-use crate::service::plan::outcome_of;
+use crate::service::params::ServiceParams;
 use crate::service::predicted;
-use crate::service::transient::{self, Transient};
+use crate::service::report::{ServiceReport, outcome_of};
+use crate::service::transient::{self, TemporaryEtcd};
 use etcd_client::{AlarmAction, AlarmType, Client, Member};
 use etcd_cluster::connection::Session;
 use etcd_cluster::{block_on, view};
@@ -28,11 +28,11 @@ use serde_json::json;
 /// Kind `conflict` if it runs, has no data, a restore is in progress, or etcd would lose data; otherwise etcd's own
 /// message if it does not start.
 pub(crate) fn run(
-    params: &Params,
+    params: &ServiceParams,
     supervisor: &dyn Supervisor,
     state: &State,
     context: &Context,
-) -> Result<Outcome, Failure> {
+) -> Result<Outcome<ServiceReport>, Failure> {
     let DataDir::Member(identity) = params.data() else {
         return Err(refused!(SurvivorUnusable;
             "{} contains no data of a member: choose another host with -e etcd_recover_from",
@@ -41,7 +41,7 @@ pub(crate) fn run(
     checks::no_restore(&params.name)?;
     let etcd = params.etcd(supervisor)?;
     // Of a running process, the log on disk is always behind, so the check is possible only after it was stopped.
-    let to_be_stopped = context.check_mode && params.predicted.iter().any(predicted::Written::stops);
+    let to_be_stopped = context.check_mode && params.predicted.iter().any(predicted::EarlierResult::stops);
     if !state.may_run() && !to_be_stopped {
         checks::no_loss(params, &etcd)?;
     }
@@ -55,12 +55,17 @@ pub(crate) fn run(
     transient::refuse_running(state)?;
     let marking = |error| Failure::io(format!("mark {}", params.data_dir.display()), error);
     datadir::mark_force_new_cluster(&params.data_dir).map_err(marking)?;
-    let mut member = Transient::start(params, supervisor, &etcd, "alone", isolate)?;
+    let mut member = TemporaryEtcd::start(params, supervisor, &etcd, "alone", isolate)?;
     block_on(until_only_member(&mut member, params, &identity))?;
-    Ok(outcome.with("cluster_id", hex(identity.cluster_id)))
+    outcome.values.cluster_id = Some(hex(identity.cluster_id));
+    Ok(outcome)
 }
 
-async fn until_only_member(member: &mut Transient, params: &Params, identity: &Identity) -> Result<(), Failure> {
+async fn until_only_member(
+    member: &mut TemporaryEtcd,
+    params: &ServiceParams,
+    identity: &Identity,
+) -> Result<(), Failure> {
     let session = Session::new(&member.connection(params))?;
     let checked = member.until_ok(&session, async || match attempt(&session, identity).await {
         Ok(true) => Ok(Ok(())),

@@ -1,8 +1,8 @@
 //! The first start of a member whose `initial-cluster` no run can change. That lists the members of the day on which its host joined:
 //! with those, etcd would fail, or create an empty cluster. Once it has data, it ignores them.
 
-use super::params::Params;
-use super::transient::Transient;
+use super::params::ServiceParams;
+use super::transient::TemporaryEtcd;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view;
 use etcd_errors::{Command, Failure, Playbook, refused};
@@ -12,7 +12,7 @@ use etcd_os::files;
 use std::os::unix::fs::chown;
 
 /// Gives the member its data, in one run with the present members.
-pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, state: &State) -> Result<(), Failure> {
+pub(super) async fn run(params: &ServiceParams, supervisor: &dyn Supervisor, state: &State) -> Result<(), Failure> {
     let Some(members) = params.initial_cluster.as_deref().filter(|_| !state.may_run()) else {
         return Err(refused!(DataLost, recover = Playbook::Recover;
             "{} has no data, and {} could create an empty cluster: {recover}",
@@ -24,7 +24,7 @@ pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, state: &St
     disk::make_dir(&params.data_dir, 0o700)?;
     chown(&params.data_dir, user, group).map_err(|error| files::unwritten(&params.data_dir, error))?;
 
-    let mut member = Transient::start(params, supervisor, &etcd, "join", |config, _| {
+    let mut member = TemporaryEtcd::start(params, supervisor, &etcd, "join", |config, _| {
         config.insert("initial-cluster".into(), members.into());
         config.insert("initial-cluster-state".into(), "existing".into());
     })?;

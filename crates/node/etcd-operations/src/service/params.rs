@@ -29,7 +29,7 @@ pub(super) enum RestartWhen {
 
 /// The options.
 #[derive(Debug, Deserialize, derive_more::Deref)]
-pub struct Params {
+pub struct ServiceParams {
     #[serde(flatten)]
     #[deref]
     pub(super) member: LocalMember,
@@ -43,7 +43,7 @@ pub struct Params {
     pub(super) keep_unit: bool,
     pub(super) initial_cluster: Option<String>,
     pub(super) serving_config: Option<Object>,
-    pub(super) predicted: Vec<predicted::Written>,
+    pub(super) predicted: Vec<predicted::EarlierResult>,
     /// The release of etcd for the state `upgraded`, and where it is.
     pub(super) version: Option<String>,
     pub(super) release_dir: PathBuf,
@@ -66,6 +66,6 @@ mod tests {
             "force": false, "kill": false, "predicted": [], "wait": true, "release_dir": "/x", "bin_dir": "/x",
             "check_v2_store": false, "delete_v2_store": false, "downgrade": false,
         });
-        assert_eq!(serde_json::from_value::<Params>(params).unwrap().stored_id(), None);
+        assert_eq!(serde_json::from_value::<ServiceParams>(params).unwrap().stored_id(), None);
     }
 }

@@ -4,9 +4,9 @@
 //! once with a temporary configuration: it takes part in its cluster as usual, but serves clients only on loopback, and
 //! only with a certificate for root that this module has just created. Authentication stays enabled on all members.
 
-use crate::service::params::Params;
-use crate::service::plan::outcome_of;
-use crate::service::transient::{self, Transient};
+use crate::service::params::ServiceParams;
+use crate::service::report::{ServiceReport, outcome_of};
+use crate::service::transient::{self, TemporaryEtcd};
 use etcd_client::Client;
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Session};
@@ -25,11 +25,11 @@ const ROOT: &str = "root";
 ///
 /// Kind `conflict` if the member runs or has no data; otherwise etcd's own message if it does not serve.
 pub(crate) fn run(
-    params: &Params,
+    params: &ServiceParams,
     supervisor: &dyn Supervisor,
     state: &State,
     context: &Context,
-) -> Result<Outcome, Failure> {
+) -> Result<Outcome<ServiceReport>, Failure> {
     let password = params.connection.login_password.as_ref().filter(|password| !password.expose_secret().is_empty());
     let password = password.ok_or_else(|| Failure::invalid_option("state password_reset needs login_password"))?;
     if let Some(problem) = password::problem(password.expose_secret()) {
@@ -45,7 +45,7 @@ pub(crate) fn run(
     }
 
     transient::refuse_running(state)?;
-    let mut transient = Transient::start(params, supervisor, &etcd, "reset", |_, _| ())?;
+    let mut transient = TemporaryEtcd::start(params, supervisor, &etcd, "reset", |_, _| ())?;
     block_on(async {
         let session =
             Session::new(&Connection { login_user: None, login_password: None, ..transient.connection(params) })?;
@@ -55,7 +55,7 @@ pub(crate) fn run(
     Ok(outcome)
 }
 
-async fn connect(transient: &mut Transient, session: &Session) -> Result<MemberClient, Failure> {
+async fn connect(transient: &mut TemporaryEtcd, session: &Session) -> Result<MemberClient, Failure> {
     let served = transient.until_ok(session, async || {
         let client = session.connect_any().await?;
         client.with_deadline(session.soon()).read_linearizable().await?;
@@ -64,7 +64,7 @@ async fn connect(transient: &mut Transient, session: &Session) -> Result<MemberC
     served.await.map_err(|failure| failure.context("root's password was not reset, because the member does not serve"))
 }
 
-async fn set_password(params: &Params, client: &MemberClient, password: &SecretString) -> Result<(), Failure> {
+async fn set_password(params: &ServiceParams, client: &MemberClient, password: &SecretString) -> Result<(), Failure> {
     // A member with 3.4 sends the password in a form that all releases understand.
     if let Some(mixed) = series::mixed(&params.session()?, client).await?
         && !client.version().await?.parse().is_ok_and(series::loses_passwords)

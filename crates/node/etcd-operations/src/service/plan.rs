@@ -1,8 +1,9 @@
 //! Plans the states `started`, `restarted` and `stopped`.
 
-use super::params::{Desired, Params, RestartWhen};
+use super::params::{Desired, RestartWhen, ServiceParams};
 use super::quorum::{self, QuorumRole};
 use super::record;
+use super::report::ServiceReport;
 use super::step::{self, Request, Step};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Diff, Outcome, Restart};
@@ -21,15 +22,14 @@ pub(super) struct Plan {
 
 impl Plan {
     /// The result of the plan.
-    pub(super) fn outcome(&self) -> Outcome {
-        let mut outcome = Outcome::new(!self.steps.is_empty());
-        outcome.diff.extend(diff(self));
-        outcome.with("actions", &self.steps).with_fields(self.restart(false))
-    }
-
-    /// What decides about restarts, once this is carried out.
-    pub(super) fn restart(&self, is_leader: bool) -> Restart {
-        Restart { restart_needed: if self.restarts() { vec![] } else { self.pending.clone() }, is_leader }
+    pub(super) fn outcome(&self) -> Outcome<ServiceReport> {
+        let restart_needed = if self.restarts() { vec![] } else { self.pending.clone() };
+        let report = ServiceReport {
+            actions: self.steps.iter().map(Into::into).collect(),
+            restart: Restart { restart_needed, is_leader: false },
+            ..ServiceReport::default()
+        };
+        Outcome { diff: Vec::from_iter(diff(self)), ..Outcome::of(!self.steps.is_empty(), report) }
     }
 
     pub(super) fn has(&self, step: Step) -> bool {
@@ -52,7 +52,7 @@ impl Plan {
 
 /// Plans the steps. It compares the configuration files with those that the process was started with, and if they
 /// differ, checks whether the member has a leader.
-pub(super) async fn plan(params: &Params, state: State, context: &Context) -> Result<Plan, Failure> {
+pub(super) async fn plan(params: &ServiceParams, state: State, context: &Context) -> Result<Plan, Failure> {
     let pending = pending(params, &state, context);
     if params.state == Desired::Stopped {
         let steps = step::to_stop(params.enabled, params.force, &state);
@@ -78,15 +78,10 @@ pub(super) async fn plan(params: &Params, state: State, context: &Context) -> Re
 }
 
 /// The changes that a restart would apply.
-fn pending(params: &Params, state: &State, context: &Context) -> Vec<String> {
+fn pending(params: &ServiceParams, state: &State, context: &Context) -> Vec<String> {
     let Some(unit) = state.configurable().ok().filter(|_| state.may_run()) else { return Vec::new() };
     let predicted = params.predicted.iter().filter(|_| context.check_mode).flat_map(|written| written.pending(unit));
     running::pending(&params.files, unit).into_iter().chain(predicted).unique().collect()
-}
-
-/// The result of a state that has no plan, and at most one action.
-pub(super) fn outcome_of(action: Option<&str>) -> Outcome {
-    Outcome::new(action.is_some()).with("actions", Vec::from_iter(action)).with_fields(Restart::default())
 }
 
 fn diff(plan: &Plan) -> Option<Diff> {

@@ -6,12 +6,12 @@ use serde::Deserialize;
 /// The parts of results that matter for a restart.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-pub(crate) struct Written {
+pub(crate) struct EarlierResult {
     config: Config,
     files: Vec<File>,
     needed: Vec<String>,
     /// From a loop.
-    results: Vec<Written>,
+    results: Vec<EarlierResult>,
     /// From an `etcd_service` result.
     actions: Vec<String>,
 }
@@ -28,7 +28,7 @@ struct File {
     changed: bool,
 }
 
-impl Written {
+impl EarlierResult {
     /// Whether the task would have stopped the unit.
     pub(crate) fn stops(&self) -> bool {
         self.actions.iter().any(|action| action == "stop")

@@ -1,12 +1,12 @@
 //! The record of the host's member, which is compared with the data before the next start.
 
-use crate::service::params::Params;
+use crate::service::params::ServiceParams;
 use etcd_errors::Playbook;
 use etcd_host::own;
 use etcd_host::supervisor::{Phase, State};
 
 /// Whether the record of a running member is missing or outdated. Other members get their record once they serve.
-pub(crate) fn is_due(params: &Params, state: &State) -> bool {
+pub(crate) fn is_due(params: &ServiceParams, state: &State) -> bool {
     let recorded = || own::read(&own::path(&params.files.config_file)).ok().flatten();
     let due = || own::of(&params.data(), &params.data_dir, params.wal_dir.as_deref());
     state.phase == Phase::Ready
@@ -15,7 +15,7 @@ pub(crate) fn is_due(params: &Params, state: &State) -> bool {
 }
 
 /// Writes the record of a member that serves. Returns a warning if that fails.
-pub(crate) fn write(params: &Params) -> Option<String> {
+pub(crate) fn write(params: &ServiceParams) -> Option<String> {
     let written = own::write(&params.files.config_file, &params.data_dir, params.wal_dir.as_deref());
     let error = written.err()?;
     let path = own::path(&params.files.config_file);

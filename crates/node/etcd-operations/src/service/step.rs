@@ -3,15 +3,15 @@
 use super::quorum::QuorumRole;
 use etcd_host::supervisor::{Phase, State};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub(crate) enum Step {
     Enable,
     Disable,
     Start,
     Restart,
     /// A restart of a member that does not serve.
-    #[serde(rename = "restart")]
+    #[strum(serialize = "restart")]
     RestartNotServing,
     Stop,
     Reset,

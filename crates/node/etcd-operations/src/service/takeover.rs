@@ -8,11 +8,11 @@ mod former;
 /// The files from before the takeover.
 mod saved;
 
-use super::params::{Desired, Params};
-use super::plan::outcome_of;
+use super::params::{Desired, ServiceParams};
+use super::report::{ServiceReport, outcome_of};
 use super::{guard, record};
 use crate::release::user;
-use crate::service::wait::{self, Run};
+use crate::service::wait::{self, AwaitedRun};
 use etcd_cluster::block_on;
 use etcd_errors::{Failure, Playbook, refused};
 use etcd_facts::{Context, Outcome, Place};
@@ -22,7 +22,7 @@ use etcd_os::programs;
 use etcd_os::systemd::{self, systemctl};
 use saved::Saved;
 
-pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(params: &ServiceParams, context: &Context) -> Result<Outcome<ServiceReport>, Failure> {
     if params.state == Desired::TakeoverSettled
         && !Saved::exists()
         && (!unit_file::is_ours() || former::units().is_empty())
@@ -54,13 +54,13 @@ pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure
 }
 
 /// The unit that runs etcd with the member's data.
-fn running_unit(params: &Params) -> Result<Option<String>, Failure> {
+fn running_unit(params: &ServiceParams) -> Result<Option<String>, Failure> {
     let host = params.observe_host(&systemd::show(&params.name)?);
     let process = host.processes.known().into_iter().flatten().find(|process| process.place == Place::Here);
     Ok(process.and_then(|process| process.unit.clone()))
 }
 
-fn prepare(params: &Params) -> Result<(), Failure> {
+fn prepare(params: &ServiceParams) -> Result<(), Failure> {
     let Some(unit) = running_unit(params)? else {
         return Err(refused!(TakeoverImpossible;
             "no unit runs etcd with {}: start the member first", params.data_dir.display()));
@@ -73,7 +73,7 @@ fn prepare(params: &Params) -> Result<(), Failure> {
 }
 
 /// Stops the old unit when the cluster can spare the member, and starts the new one. Returns warnings.
-async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> {
+async fn switch(params: &ServiceParams, saved: &Saved) -> Result<Vec<String>, Failure> {
     // When this is dropped, other runs can take a member down.
     let clearance = guard::prepare_stop(params, "takeover").await?;
     old_unit(params, saved).stop(Exit::Rolling).await?;
@@ -88,7 +88,7 @@ async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
 }
 
 /// Runs the member with the new unit, or else with the old one again. Returns warnings.
-async fn finish(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> {
+async fn finish(params: &ServiceParams, saved: &Saved) -> Result<Vec<String>, Failure> {
     let (old, new) = (old_unit(params, saved), Systemd::new(&params.name));
     let started = async {
         new.reload()?;
@@ -126,7 +126,7 @@ async fn finish(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
 }
 
 /// Puts the old files back, and has the member run with them. Returns warnings.
-async fn put_back(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> {
+async fn put_back(params: &ServiceParams, saved: &Saved) -> Result<Vec<String>, Failure> {
     let old = old_unit(params, saved);
     saved.restore_units()?;
     old.reload()?;
@@ -139,14 +139,14 @@ async fn put_back(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure
 }
 
 /// Starts the unit unless it runs, and waits until the member serves.
-async fn serve(params: &Params, supervisor: &Systemd) -> Result<(), Failure> {
+async fn serve(params: &ServiceParams, supervisor: &Systemd) -> Result<(), Failure> {
     let state = supervisor.state()?;
     supervisor.start(&state).await?;
 
-    let run = if state.is_down() { Run::Replaced(&state.run) } else { Run::Any };
+    let run = if state.is_down() { AwaitedRun::Replaced(&state.run) } else { AwaitedRun::Any };
     wait::until_serving(params, supervisor, &params.session()?, run).await.map(drop).map_err(Into::into)
 }
 
-fn old_unit(params: &Params, saved: &Saved) -> Systemd {
+fn old_unit(params: &ServiceParams, saved: &Saved) -> Systemd {
     Systemd::replaced_by(&saved.unit, &params.name)
 }

@@ -1,6 +1,6 @@
 //! A run of etcd with the member's data and a temporary copy of its configuration, while the member is stopped.
 
-use crate::service::params::Params;
+use crate::service::params::ServiceParams;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_config::{file, flags};
 use etcd_errors::{Failure, Fault, refused};
@@ -19,18 +19,18 @@ use std::time::Duration;
 
 /// etcd, which listens for clients only on loopback, and only for a new certificate of root.
 /// When this is dropped, etcd is stopped, and that certificate and the copy are deleted.
-pub(crate) struct Transient {
+pub(crate) struct TemporaryEtcd {
     directory: PathBuf,
     etcd: Beside,
     /// Its client URL.
     url: String,
 }
 
-impl Transient {
+impl TemporaryEtcd {
     /// Starts `etcd` as the owner of the data. `purpose` distinguishes the directory of the copy. `change` changes the
     /// configuration in it, and may use the port, which is free on loopback.
     pub(crate) fn start(
-        params: &Params,
+        params: &ServiceParams,
         supervisor: &dyn Supervisor,
         etcd: &Path,
         purpose: &str,
@@ -82,12 +82,12 @@ impl Transient {
     }
 
     /// A connection with this process as its only endpoint.
-    pub(crate) fn connection(&self, params: &Params) -> Connection {
+    pub(crate) fn connection(&self, params: &ServiceParams) -> Connection {
         params.connection.for_scratch_server(&self.url, self.directory.join(CERTIFICATE), self.directory.join(KEY))
     }
 }
 
-impl Drop for Transient {
+impl Drop for TemporaryEtcd {
     fn drop(&mut self) {
         self.etcd.stop();
         let _ = std::fs::remove_dir_all(&self.directory);
@@ -105,7 +105,7 @@ pub(super) fn refuse_running(state: &State) -> Result<(), Failure> {
 }
 
 /// The member's settings, as keys of a configuration file for this etcd.
-fn configuration(params: &Params, supervisor: &dyn Supervisor, etcd: &Path) -> Result<Object, Failure> {
+fn configuration(params: &ServiceParams, supervisor: &dyn Supervisor, etcd: &Path) -> Result<Object, Failure> {
     if let Some(settings) = supervisor.settings(&params.data_dir)? {
         let mut config = flags::split(etcd_host::executable::etcd_version(etcd), &settings).0;
         // A failure quotes what it has written to stderr.

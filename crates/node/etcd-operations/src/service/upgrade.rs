@@ -17,14 +17,14 @@ mod older;
 mod v2store;
 
 use super::guard::{self, Clearance};
-use super::params::Params;
-use super::plan::outcome_of;
-use crate::service::wait::{self, Run, Trouble};
+use super::params::ServiceParams;
+use super::report::{ServiceReport, outcome_of};
+use crate::service::wait::{self, AwaitedRun, StartFailure};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
 use etcd_errors::{Command, Failure, Playbook, Setting, refused};
-use etcd_facts::{Context, Diff, Outcome, hex};
+use etcd_facts::{Context, Diff, Outcome};
 use etcd_host::etcdutl;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
 use etcd_host::supervisor::{Exit, State, Supervisor};
@@ -35,7 +35,7 @@ use std::fs::File;
 use std::path::PathBuf;
 
 /// The member before the upgrade.
-struct Found {
+struct BeforeUpgrade {
     state: State,
     file: UnitFile,
     /// The version that the unit would start.
@@ -44,7 +44,7 @@ struct Found {
     serves: Option<Version>,
 }
 
-impl Found {
+impl BeforeUpgrade {
     async fn observe(supervisor: &dyn Supervisor, session: &Session) -> Result<Self, Failure> {
         let state = supervisor.state()?;
         let file = UnitFile::read(state.configurable()?)?;
@@ -57,7 +57,7 @@ impl Found {
     }
 
     /// Refuses a step that was not planned. Another run may have changed the member's release since then.
-    fn refuse_unplanned(&self, params: &Params, to: Version) -> Result<(), Failure> {
+    fn refuse_unplanned(&self, params: &ServiceParams, to: Version) -> Result<(), Failure> {
         let host = &params.host;
         let newest = self.serves.max(self.installed).filter(|_| !params.downgrade);
         if let Some(newer) = newest.filter(|found| *found > to) {
@@ -77,7 +77,7 @@ impl Found {
     }
 
     /// Refuses in check mode what a real run would refuse.
-    async fn preview(&self, params: &Params, session: &Session, to: Version) -> Result<(), Failure> {
+    async fn preview(&self, params: &ServiceParams, session: &Session, to: Version) -> Result<(), Failure> {
         self.refuse_unplanned(params, to)?;
         if self.is_at(to) {
             return Ok(());
@@ -104,7 +104,7 @@ impl Found {
         etcdutl::of(&self.file.etcd, self.installed?, releases)
     }
 
-    fn outcome(&self, to: Version) -> Outcome {
+    fn outcome(&self, to: Version) -> Outcome<ServiceReport> {
         let mut outcome = outcome_of((!self.is_at(to)).then_some("upgrade"));
         if outcome.changed {
             let before = self.serves.or(self.installed).map(|version| format!("etcd {version}\n"));
@@ -121,10 +121,14 @@ impl Found {
 ///
 /// Returns the refusal of the guard, before anything is changed. If the member does not serve with the new release, the
 /// message has the cause, and which release it has now.
-pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, context: &Context) -> Result<Outcome, Failure> {
+pub(super) async fn run(
+    params: &ServiceParams,
+    supervisor: &dyn Supervisor,
+    context: &Context,
+) -> Result<Outcome<ServiceReport>, Failure> {
     let to = params.release()?;
     let mut session = params.member_session()?;
-    let mut found = Found::observe(supervisor, &session).await?;
+    let mut found = BeforeUpgrade::observe(supervisor, &session).await?;
     if context.check_mode {
         found.preview(params, &session, to).await?;
         return Ok(found.outcome(to));
@@ -135,7 +139,7 @@ pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, context: &
     if params.wait && !found.is_at(to) {
         clearance = Some(guard::lock_and_check(params, "upgrade", &mut session).await?);
         // Another run may have upgraded it while this one waited.
-        found = Found::observe(supervisor, &session).await?;
+        found = BeforeUpgrade::observe(supervisor, &session).await?;
     }
     found.refuse_unplanned(params, to)?;
     if found.is_at(to) {
@@ -157,7 +161,8 @@ pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, context: &
     // Another leader would need longer to end a downgrade.
     let led = before.is_some_and(|before| before.leader == Some(id)) && !params.downgrade;
     agreed::until_agreed(&params.member_session()?, &view, to, led.then_some(id)).await?;
-    Ok(outcome.with("member", view.member_facts(id)).with("cluster_id", hex(view.id)))
+    outcome.values.add_serving(&view, id);
+    Ok(outcome)
 }
 
 /// The version of the host's own member. `None` if it does not serve.
@@ -167,7 +172,7 @@ async fn own_version(session: &Session) -> Option<Version> {
 }
 
 /// Waits for another run on this host, which continues if its controller was killed. `None` if there are no releases yet.
-async fn lock(params: &Params, session: &Session) -> Result<Option<Flock<File>>, Failure> {
+async fn lock(params: &ServiceParams, session: &Session) -> Result<Option<Flock<File>>, Failure> {
     match Wait::deadline(session.deadline())
         .until(async || params.releases().lock(), |lock| !matches!(lock, Ok(None)))
         .await
@@ -182,18 +187,23 @@ async fn lock(params: &Params, session: &Session) -> Result<Option<Flock<File>>,
 }
 
 /// Ends a downgrade that was not carried out, or waits until etcd ends one.
-async fn finish_downgrade(session: &Session, outcome: Outcome, to: Version) -> Result<Outcome, Failure> {
+async fn finish_downgrade(
+    session: &Session,
+    mut outcome: Outcome<ServiceReport>,
+    to: Version,
+) -> Result<Outcome<ServiceReport>, Failure> {
     let view = ClusterView::observe(session).await?;
     if view.members.iter().all(|member| member.status.as_ref().is_none_or(|status| status.downgrade_to.is_none())) {
         return Ok(outcome);
     }
     agreed::until_agreed(session, &view, to, None).await?;
-    Ok(Outcome { changed: true, ..outcome }.with("actions", ["end the downgrade"]))
+    outcome.values.actions = vec!["end the downgrade"];
+    Ok(Outcome { changed: true, ..outcome })
 }
 
 /// Removes the record of an unfinished upgrade, if the member serves with the current release. A record that stays does
 /// little harm, because a cluster does not get a release back that it has outgrown.
-pub(crate) fn finish(params: &Params, served: Option<&MemberView>) {
+pub(crate) fn finish(params: &ServiceParams, served: Option<&MemberView>) {
     let releases = params.releases();
     if releases.previous().is_some() && releases.current() == served.and_then(MemberView::version) {
         let _ = releases.record(None);
@@ -202,7 +212,7 @@ pub(crate) fn finish(params: &Params, served: Option<&MemberView>) {
 
 /// An upgrade whose files are ready.
 struct Upgrade<'a> {
-    params: &'a Params,
+    params: &'a ServiceParams,
     supervisor: &'a dyn Supervisor,
     releases: Releases,
     /// The release to go back to. `None` if it is unknown.
@@ -215,9 +225,9 @@ struct Upgrade<'a> {
 impl<'a> Upgrade<'a> {
     /// Makes the unit follow the link to the current release, which stays the installed one. The member still runs.
     fn prepare(
-        params: &'a Params,
+        params: &'a ServiceParams,
         supervisor: &'a dyn Supervisor,
-        found: &Found,
+        found: &BeforeUpgrade,
         to: Version,
     ) -> Result<Self, Failure> {
         let releases = params.releases();
@@ -261,7 +271,7 @@ impl<'a> Upgrade<'a> {
     /// Stops the member, and starts it with the new release. Returns the cluster, unless it does not wait.
     async fn carry_out(
         &self,
-        found: &Found,
+        found: &BeforeUpgrade,
         mut clearance: Option<&mut Clearance>,
         session: &Session,
         warnings: &mut Vec<String>,
@@ -271,7 +281,7 @@ impl<'a> Upgrade<'a> {
         }
         let view = clearance.and_then(|clearance| clearance.view.as_ref());
         let served = match self.attempt(found, view, warnings).await {
-            Err(Trouble::Loading(cause)) => return Err(cause),
+            Err(StartFailure::Loading(cause)) => return Err(cause),
             Err(cause) if self.params.wait => return Err(self.put_back(cause.into()).await),
             served => served?,
         };
@@ -284,10 +294,10 @@ impl<'a> Upgrade<'a> {
 
     async fn attempt(
         &self,
-        found: &Found,
+        found: &BeforeUpgrade,
         view: Option<&ClusterView>,
         warnings: &mut Vec<String>,
-    ) -> Result<Option<(ClusterView, u64)>, Trouble> {
+    ) -> Result<Option<(ClusterView, u64)>, StartFailure> {
         let starting = found.is_starting(self.to);
         if !starting {
             self.supervisor.stop(Exit::Rolling).await?;
@@ -302,7 +312,7 @@ impl<'a> Upgrade<'a> {
         if !self.params.wait {
             return Ok(None);
         }
-        let run = if starting { Run::Any } else { Run::Replaced(&found.state.run) };
+        let run = if starting { AwaitedRun::Any } else { AwaitedRun::Replaced(&found.state.run) };
         self.await_release(run, self.to).await.map(Some)
     }
 
@@ -321,7 +331,7 @@ impl<'a> Upgrade<'a> {
         if first { Ok(()) } else { config.write() }
     }
 
-    async fn await_release(&self, run: Run<'_>, version: Version) -> Result<(ClusterView, u64), Trouble> {
+    async fn await_release(&self, run: AwaitedRun<'_>, version: Version) -> Result<(ClusterView, u64), StartFailure> {
         let (view, id) = wait::until_serving(self.params, self.supervisor, &self.params.session()?, run).await?;
         let found = view.member(id).and_then(MemberView::version);
         if found == Some(version) {
@@ -337,7 +347,7 @@ impl<'a> Upgrade<'a> {
     }
 }
 
-impl Params {
+impl ServiceParams {
     /// The version to upgrade to.
     fn release(&self) -> Result<Version, Failure> {
         let version = self.version.as_deref().unwrap_or_default().parse::<Version>();

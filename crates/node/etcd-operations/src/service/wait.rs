@@ -1,7 +1,7 @@
 //! Waits until the member serves, or explains why it does not.
 
 use super::local::LocalMember;
-use super::params::{Desired, Params};
+use super::params::{Desired, ServiceParams};
 use super::quorum;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, ClusterView, Health};
@@ -18,11 +18,11 @@ use tokio::time::Instant;
 const POLL: Duration = Duration::from_millis(50);
 
 /// How often to look whether a member has to be restarted, which would otherwise serve after 7 s.
-const ANNOUNCES: Duration = Duration::from_millis(300);
+const ANNOUNCEMENT_POLL: Duration = Duration::from_millis(300);
 
 /// Which process to wait for, by [`State::run`].
 #[derive(Clone, Copy, Debug)]
-pub enum Run<'a> {
+pub enum AwaitedRun<'a> {
     /// Any process.
     Any,
     /// The one after this. Until it has started, answers may come from the old process, and its exit status does not
@@ -34,7 +34,7 @@ pub enum Run<'a> {
 
 /// Why the member does not serve.
 #[derive(Debug, derive_more::From)]
-pub enum Trouble {
+pub enum StartFailure {
     /// The process that was already starting has exited. It may have read a configuration that was corrected since.
     EarlierRunEnded(Failure),
     /// The member still loads its data, which must not be interrupted.
@@ -44,9 +44,10 @@ pub enum Trouble {
     Failed(Failure),
 }
 
-impl From<Trouble> for Failure {
-    fn from(trouble: Trouble) -> Self {
-        let (Trouble::EarlierRunEnded(failure) | Trouble::Loading(failure) | Trouble::Failed(failure)) = trouble;
+impl From<StartFailure> for Failure {
+    fn from(trouble: StartFailure) -> Self {
+        let (StartFailure::EarlierRunEnded(failure) | StartFailure::Loading(failure) | StartFailure::Failed(failure)) =
+            trouble;
         failure
     }
 }
@@ -58,15 +59,15 @@ impl From<Trouble> for Failure {
 /// Kind `io` as soon as the process has failed, with etcd's own message; `timeout` or the member's own problem at the
 /// deadline.
 pub async fn until_serving(
-    params: &Params,
+    params: &ServiceParams,
     supervisor: &dyn Supervisor,
     session: &Session,
-    run: Run<'_>,
-) -> Result<(ClusterView, u64), Trouble> {
+    run: AwaitedRun<'_>,
+) -> Result<(ClusterView, u64), StartFailure> {
     let start = Start { params, supervisor, run };
     let wait = Wait::deadline(session.deadline()).every(POLL).sharing_deadline();
     let mut session = session.clone();
-    let mut announcement = Announcement { next: Instant::now() + ANNOUNCES, missing: false, repeated: false };
+    let mut announcement = Announcement { next: Instant::now() + ANNOUNCEMENT_POLL, missing: false, repeated: false };
 
     let progress = wait.until(
         async || start.progress(&mut session, &mut announcement).await,
@@ -98,9 +99,9 @@ pub(super) async fn serving(local: &LocalMember, session: &Session) -> Result<(C
 
 /// The start that is waited for.
 struct Start<'a> {
-    params: &'a Params,
+    params: &'a ServiceParams,
     supervisor: &'a dyn Supervisor,
-    run: Run<'a>,
+    run: AwaitedRun<'a>,
 }
 
 enum Progress {
@@ -111,7 +112,7 @@ enum Progress {
 
 impl Start<'_> {
     /// Asks the member once. Fails if waiting does not help.
-    async fn progress(&self, session: &mut Session, announcement: &mut Announcement) -> Result<Progress, Trouble> {
+    async fn progress(&self, session: &mut Session, announcement: &mut Announcement) -> Result<Progress, StartFailure> {
         let answer = tokio::select! {
             answer = Box::pin(self.ask(session)) => answer,
             // The member accepts connections and does not answer them yet.
@@ -135,14 +136,14 @@ impl Start<'_> {
         let state = self.supervisor.state()?;
         match self.run {
             _ if !state.has_failed => Ok(Progress::Pending(cause)),
-            Run::Replaced(before) if state.run == before => Ok(Progress::Pending(cause)),
-            Run::Earlier(before) if state.run == before => Err(Trouble::EarlierRunEnded(cause)),
+            AwaitedRun::Replaced(before) if state.run == before => Ok(Progress::Pending(cause)),
+            AwaitedRun::Earlier(before) if state.run == before => Err(StartFailure::EarlierRunEnded(cause)),
             _ => Err(self.failed(&state).into()),
         }
     }
 
     async fn ask(&self, session: &Session) -> Result<(ClusterView, u64), Failure> {
-        if let Run::Replaced(before) = self.run
+        if let AwaitedRun::Replaced(before) = self.run
             && self.supervisor.state()?.run == before
         {
             return Err(Failure::new(Fault::Timeout, "it has not started yet"));
@@ -150,7 +151,7 @@ impl Start<'_> {
         serving(self.params, session).await
     }
 
-    fn too_late(&self, state: &State, cause: Failure) -> Trouble {
+    fn too_late(&self, state: &State, cause: Failure) -> StartFailure {
         if state.has_failed {
             return self.failed(state).into();
         }
@@ -164,7 +165,7 @@ impl Start<'_> {
                 self.params.connection.timeout,
                 Command::wait_longer()
             );
-            return Trouble::Loading(tried(Failure::new(Fault::Timeout, msg), false, true));
+            return StartFailure::Loading(tried(Failure::new(Fault::Timeout, msg), false, true));
         }
 
         let logged = self.cause(state, &lines);
@@ -214,7 +215,7 @@ impl Announcement {
     async fn lost(&mut self, supervisor: &dyn Supervisor) -> State {
         while !self.repeated {
             tokio::time::sleep_until(self.next).await;
-            self.next = Instant::now() + ANNOUNCES;
+            self.next = Instant::now() + ANNOUNCEMENT_POLL;
 
             let starting = supervisor.state().ok().filter(|state| state.phase == Phase::Starting);
             let unannounced = starting.filter(|state| startup::is_unannounced(&supervisor.log(state).lines));

@@ -9,6 +9,7 @@ fn members_are_added_while_clients_write_by_version() {
         for name in ["etcd-2", "etcd-3"] {
             let member = cluster.spare(name);
             let prediction = predicted(&cluster, &member_options("announced", &member));
+            assert_eq!(prediction["member"].get("id"), Some(&Value::Null));
             let announced = cluster.write_while(&cluster.endpoints(), || {
                 let announced = ok(&cluster, &member_options("announced", &member));
                 for value in ["actions", "changed", "diff", "initial_cluster", "cluster_id"] {

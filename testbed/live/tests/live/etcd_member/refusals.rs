@@ -7,7 +7,7 @@ use etcd_operations::member::rejection::Rejection;
 
 /// The answer of etcd.
 #[track_caller]
-fn answer(cluster: &Cluster, talk: impl AsyncFn(&MemberClient) -> calls::Answer) -> Result<(), Rejection> {
+fn answer(cluster: &Cluster, talk: impl AsyncFn(&MemberClient) -> calls::MembershipAnswer) -> Result<(), Rejection> {
     led(cluster, async |led| {
         let client = led.client.as_ref().unwrap();
         talk(client).await
@@ -15,7 +15,7 @@ fn answer(cluster: &Cluster, talk: impl AsyncFn(&MemberClient) -> calls::Answer)
 }
 
 #[track_caller]
-fn refuses(cluster: &Cluster, wanted: Rejection, talk: impl AsyncFn(&MemberClient) -> calls::Answer) {
+fn refuses(cluster: &Cluster, wanted: Rejection, talk: impl AsyncFn(&MemberClient) -> calls::MembershipAnswer) {
     let before = fixed(cluster);
     assert_eq!(answer(cluster, talk), Err(wanted), "{:?}", cluster.member(0).version());
     assert_eq!(fixed(cluster), before, "a refusal changed something");

@@ -72,7 +72,7 @@ impl<'a> Host<'a> {
         });
         options.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
         let params = params(self.cluster, self.member, &options);
-        converge(&params, self, context)
+        converge(&params, self, context).map(Outcome::untyped)
     }
 }
 

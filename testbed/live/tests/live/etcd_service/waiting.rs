@@ -3,14 +3,19 @@
 use super::{Watched, params, run, unit};
 use etcd_cluster::block_on;
 use etcd_errors::{ErrorKind, Failure};
-use etcd_operations::service::wait::{self, Run, Trouble};
+use etcd_operations::service::wait::{self, AwaitedRun, StartFailure};
 use etcd_os::systemd::Unit;
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
 use std::cell::Cell;
 
 /// Waits until the member serves, with `state` as the state of its unit.
-fn until_serving(cluster: &Cluster, changes: &Value, run: Run<'_>, state: impl Fn() -> Unit) -> Result<u64, Failure> {
+fn until_serving(
+    cluster: &Cluster,
+    changes: &Value,
+    run: AwaitedRun<'_>,
+    state: impl Fn() -> Unit,
+) -> Result<u64, Failure> {
     let params = params(cluster, 0, changes);
     block_on(async {
         let session = params.session()?;
@@ -24,7 +29,7 @@ fn started_means_that_the_member_serves_by_version() {
         let cluster = Cluster::start(version, 3, Options { only: Some(1), ..Options::tls() });
         cluster.member(0).wait_up();
         let asked = Cell::new(0);
-        let id = until_serving(&cluster, &json!({}), Run::Any, || {
+        let id = until_serving(&cluster, &json!({}), AwaitedRun::Any, || {
             asked.set(asked.get() + 1);
             if asked.get() == 1 {
                 // The first member has opened its port, but there is no quorum without the others.
@@ -64,7 +69,7 @@ fn a_new_login_is_used_for_a_learner_by_version() {
                 }
                 unit(cluster.member(1))
             };
-            wait::until_serving(&params, &Watched(state), &session, Run::Any).await.map_err(Failure::from)
+            wait::until_serving(&params, &Watched(state), &session, AwaitedRun::Any).await.map_err(Failure::from)
         });
         let (view, id) = serving.unwrap();
         assert!(view.member(id).is_some_and(|member| member.is_learner && member.health.is_healthy()), "{version:?}");
@@ -90,7 +95,7 @@ fn waiting_ends_when_the_unit_has_failed() {
     cluster.member(0).kill();
     // With a timeout of an hour, waiting would block the test.
     let failure =
-        until_serving(&cluster, &json!({ "timeout": 3600 }), Run::Any, || unit(cluster.member(0))).unwrap_err();
+        until_serving(&cluster, &json!({ "timeout": 3600 }), AwaitedRun::Any, || unit(cluster.member(0))).unwrap_err();
     assert_eq!(failure.kind, ErrorKind::Io, "{failure}");
     let wanted = "quorum-etcd-testbed does not stay up (systemd: failed)";
     assert!(failure.msg.starts_with(wanted) && failure.msg.contains("journalctl -u quorum-etcd-testbed"), "{failure}");
@@ -100,7 +105,8 @@ fn waiting_ends_when_the_unit_has_failed() {
 fn waiting_for_a_member_without_quorum_ends_at_the_deadline() {
     let cluster = Cluster::start(Version::Debian, 3, Options { only: Some(1), ..Options::tls() });
     cluster.member(0).wait_up();
-    let failure = until_serving(&cluster, &json!({ "timeout": 2 }), Run::Any, || unit(cluster.member(0))).unwrap_err();
+    let failure =
+        until_serving(&cluster, &json!({ "timeout": 2 }), AwaitedRun::Any, || unit(cluster.member(0))).unwrap_err();
     assert!(failure.msg.contains("is active but the member does not serve in time"), "{failure}");
     assert!(matches!(failure.kind, ErrorKind::NoLeader | ErrorKind::Timeout), "{:?} {failure}", failure.kind);
 }
@@ -109,7 +115,7 @@ fn waiting_for_a_member_without_quorum_ends_at_the_deadline() {
 fn after_a_restart_answers_of_the_old_process_are_ignored() {
     let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let asked = Cell::new(0);
-    let id = until_serving(&cluster, &json!({}), Run::Replaced("1"), || {
+    let id = until_serving(&cluster, &json!({}), AwaitedRun::Replaced("1"), || {
         asked.set(asked.get() + 1);
         // The member serves all the time, but systemd reports the new process only later.
         let run = if asked.get() < 6 { "1" } else { "2" };
@@ -131,27 +137,27 @@ fn only_the_failure_of_a_later_process_is_final() {
         invocation_id: run.into(),
         ..unit(cluster.member(0))
     };
-    let wait = |run: Run<'_>, state: &dyn Fn() -> Unit| {
+    let wait = |run: AwaitedRun<'_>, state: &dyn Fn() -> Unit| {
         block_on(async {
             let session = params.session()?;
             Ok(wait::until_serving(&params, &Watched(state), &session, run).await.unwrap_err())
         })
         .unwrap()
     };
-    let trouble = wait(Run::Earlier("1"), &|| ended("1"));
-    assert!(matches!(&trouble, Trouble::EarlierRunEnded(_)), "{trouble:?}");
+    let trouble = wait(AwaitedRun::Earlier("1"), &|| ended("1"));
+    assert!(matches!(&trouble, StartFailure::EarlierRunEnded(_)), "{trouble:?}");
     let asked = Cell::new(0);
-    for run in [Run::Replaced("1"), Run::Earlier("1")] {
+    for run in [AwaitedRun::Replaced("1"), AwaitedRun::Earlier("1")] {
         asked.set(0);
         let trouble = wait(run, &|| {
             asked.set(asked.get() + 1);
-            let later = asked.get() > 6 || matches!(run, Run::Earlier(_));
+            let later = asked.get() > 6 || matches!(run, AwaitedRun::Earlier(_));
             ended(if later { "2" } else { "1" })
         });
         assert!(
-            matches!(&trouble, Trouble::Failed(failure) if failure.msg.contains("does not stay up")),
+            matches!(&trouble, StartFailure::Failed(failure) if failure.msg.contains("does not stay up")),
             "{trouble:?}"
         );
-        assert_eq!(asked.get() > 6, matches!(run, Run::Replaced(_)));
+        assert_eq!(asked.get() > 6, matches!(run, AwaitedRun::Replaced(_)));
     }
 }

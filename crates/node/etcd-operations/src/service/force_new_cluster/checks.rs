@@ -1,6 +1,6 @@
 //! Checks whether `force-new-cluster` would lose data, which etcd does not report.
 
-use crate::service::params::Params;
+use crate::service::params::ServiceParams;
 use etcd_config::version::Version;
 use etcd_database::member;
 use etcd_errors::{Failure, Force, Playbook, refused};
@@ -34,7 +34,7 @@ fn fenced_in(units: &Path, unit: &str) -> Option<PathBuf> {
 /// # Errors
 ///
 /// Kind `conflict`, with another way that loses nothing.
-pub(super) fn no_loss(params: &Params, etcd: &Path) -> Result<(), Failure> {
+pub(super) fn no_loss(params: &ServiceParams, etcd: &Path) -> Result<(), Failure> {
     let end = member::log_end(&params.data_dir, params.wal_dir.as_deref());
     let version = etcd_host::executable::etcd_version(etcd);
     let Some(loss) = end.and_then(|end| loss(end, version)) else { return Ok(()) };

@@ -1,14 +1,14 @@
 //! What would go wrong in a reboot.
 
 use super::launcher::Launcher;
-use super::params::Params;
+use super::params::RebootParams;
 use super::record::{Record, boot_id};
 use super::{kubeadm, second};
 use etcd_errors::Failure;
 use etcd_facts::reboot::{Inspection, Obstacle, When};
 use etcd_host::patching::{holds, needs};
 
-pub(super) async fn inspect(params: &Params, record: Option<&Record>) -> Result<Inspection, Failure> {
+pub(super) async fn inspect(params: &RebootParams, record: Option<&Record>) -> Result<Inspection, Failure> {
     let (launcher, mut obstacles) = (Launcher::find(params)?, Vec::new());
     if !params.work.tasks.is_empty() {
         // A host that cannot hold packages fails now, before any other has rebooted.

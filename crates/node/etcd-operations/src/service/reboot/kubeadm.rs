@@ -1,7 +1,7 @@
 //! What a member in a static pod depends on, and what goes down with it: its kubelet, and the API server beside it.
 
 use super::launcher::Launcher;
-use super::params::Params;
+use super::params::RebootParams;
 use etcd_access::consumers::control_plane;
 use etcd_cluster::membership::address;
 use etcd_cluster::view::ClusterView;
@@ -10,7 +10,7 @@ use etcd_facts::reboot::Obstacle;
 use tokio::task::spawn_blocking;
 
 /// One for each API server of another node that is not ready. kubeadm gives it the address of its member.
-pub(super) async fn api_servers_down(params: &Params, launcher: &Launcher) -> Result<Vec<Obstacle>, Failure> {
+pub(super) async fn api_servers_down(params: &RebootParams, launcher: &Launcher) -> Result<Vec<Obstacle>, Failure> {
     if params.force || !launcher.has_kubelet() {
         return Ok(Vec::new());
     }

@@ -1,6 +1,6 @@
 //! How the member is started, whoever has installed it, and whether a boot would start the same again.
 
-use super::params::Params;
+use super::params::RebootParams;
 use etcd_errors::{Failure, Playbook, refused};
 use etcd_facts::reboot::Obstacle;
 use etcd_facts::{Place, Supervised};
@@ -28,7 +28,7 @@ pub(super) struct Launcher {
 }
 
 impl Launcher {
-    pub(super) fn find(params: &Params) -> Result<Self, Failure> {
+    pub(super) fn find(params: &RebootParams) -> Result<Self, Failure> {
         let usual = systemd::show(USUAL_UNIT)?;
         let host = params.observe_host(&usual);
         let mut processes = host.processes.known().into_iter().flatten();

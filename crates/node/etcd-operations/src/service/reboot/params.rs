@@ -20,7 +20,7 @@ pub(super) enum State {
 
 /// The options.
 #[derive(Debug, Deserialize, derive_more::Deref)]
-pub struct Params {
+pub struct RebootParams {
     #[serde(flatten)]
     #[deref]
     pub(super) member: LocalMember,
@@ -34,7 +34,7 @@ pub struct Params {
     pub(super) controller: Controller,
 }
 
-impl Params {
+impl RebootParams {
     pub(super) fn purpose(&self) -> Purpose<'_> {
         Purpose {
             operation: "reboot",

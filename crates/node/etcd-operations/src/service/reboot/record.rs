@@ -2,7 +2,7 @@
 
 use super::controller::Run;
 use super::launcher::Launcher;
-use super::params::Params;
+use super::params::RebootParams;
 use super::second;
 use etcd_errors::Failure;
 use etcd_facts::clock;
@@ -13,7 +13,7 @@ use std::path::Path;
 
 const PATH: &str = "/var/lib/quorum-etcd-reboot.json";
 /// For how many seconds a run skips a host that an interrupted one has finished. Later there may be new patches.
-pub(super) const RESUMABLE: i64 = 24 * 60 * 60;
+pub(super) const RESUMABLE_SECONDS: i64 = 24 * 60 * 60;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Record {
@@ -90,7 +90,7 @@ impl Record {
     }
 
     /// Taking over from a run that goes on would lift its holds, and reboot in the middle of its tasks.
-    pub(super) fn other_run(&self, params: &Params) -> Result<Option<Obstacle>, Failure> {
+    pub(super) fn other_run(&self, params: &RebootParams) -> Result<Option<Obstacle>, Failure> {
         let may_patch = self.phase == Phase::Patching && self.is_recent() && self.boot == boot_id()?;
         Ok(match params.controller.is_rival(&self.run) {
             Some(true) => Some(Obstacle::LiveRun),
@@ -100,7 +100,7 @@ impl Record {
     }
 
     fn is_recent(&self) -> bool {
-        (clock::now().as_second() - self.at).abs() < RESUMABLE
+        (clock::now().as_second() - self.at).abs() < RESUMABLE_SECONDS
     }
 
     /// What it means for a run with this work.

@@ -1,6 +1,6 @@
 //! Second instances: members of other clusters on the host, such as Kubespray's `etcd-events`. A reboot takes them down too.
 
-use super::params::Params;
+use super::params::RebootParams;
 use etcd_cluster::guard;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::flags;
@@ -29,7 +29,7 @@ pub(super) struct SecondInstance {
 }
 
 /// Those that run, unless the user has waived their protection.
-pub(super) fn find(params: &Params) -> Result<Vec<SecondInstance>, Failure> {
+pub(super) fn find(params: &RebootParams) -> Result<Vec<SecondInstance>, Failure> {
     if params.ignore_second_instances {
         return Ok(Vec::new());
     }
@@ -50,7 +50,7 @@ pub(super) async fn obstacles(instances: &[SecondInstance]) -> Result<Vec<Obstac
 }
 
 /// Why this one does not serve. None if it does.
-pub(super) async fn trouble(params: &Params, wanted: &Identity) -> Result<Option<String>, Failure> {
+pub(super) async fn trouble(params: &RebootParams, wanted: &Identity) -> Result<Option<String>, Failure> {
     let Some(found) = find(params)?.into_iter().find(|found| found.identity.member_id == wanted.member_id) else {
         return Ok(Some("it does not run".to_owned()));
     };

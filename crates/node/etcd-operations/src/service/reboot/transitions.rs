@@ -2,8 +2,9 @@
 
 use super::inspect::inspect;
 use super::launcher::Launcher;
-use super::params::Params;
-use super::record::{Phase, RESUMABLE, Record, boot_id};
+use super::params::RebootParams;
+use super::record::{Phase, RESUMABLE_SECONDS, Record, boot_id};
+use super::report::RebootReport;
 use super::{kubeadm, report, second};
 use crate::service::{guard, wait};
 use etcd_cluster::lock::reserved::{self, Reservation};
@@ -16,12 +17,12 @@ use etcd_os::wait::{Wait, nothing_pending};
 use std::time::Duration;
 
 /// How long the lock lasts during the user's tasks. If they take longer, the member still serves, and waits for it again.
-const PATCHING: Duration = Duration::from_secs(15 * 60);
+const LOCK_DURING_TASKS: Duration = Duration::from_secs(15 * 60);
 
-/// The same during the shutdown. Then other runs see that the member is down, and may have to repair it.
-const SHUTDOWN: Duration = Duration::from_secs(5 * 60);
+/// How long the lock lasts during the shutdown. Then other runs see that the member is down, and may have to repair it.
+const LOCK_DURING_SHUTDOWN: Duration = Duration::from_secs(5 * 60);
 
-pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome, Failure> {
+pub(super) async fn prepare(params: &RebootParams, check_mode: bool) -> Result<Outcome<RebootReport>, Failure> {
     if !check_mode {
         await_package_manager(params).await?;
     }
@@ -30,10 +31,10 @@ pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome
     refuse(params, &inspection.obstacles)?;
 
     let has_returned = inspection.progress == Some(Progress::Returned);
+    let tasks = if has_returned { String::new() } else { params.work.tasks.clone() };
+    let report = RebootReport::Prepared { tasks, tasks_after: params.work.tasks_after.clone() };
     // Its own lock and holds do not outlast the run, but it ends those of an interrupted one.
-    let outcome = Outcome::new(inspection.progress == Some(Progress::Begun))
-        .with("tasks", if has_returned { "" } else { &params.work.tasks })
-        .with("tasks_after", &params.work.tasks_after);
+    let outcome = Outcome::of(inspection.progress == Some(Progress::Begun), report);
     if check_mode {
         return guard::check(params, &params.session()?).await.map(|_| outcome);
     }
@@ -62,16 +63,16 @@ pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome
         record.holds.extend(holds::missing(&record.launcher.executable)?);
     }
     record.write()?;
-    lock_and_hand_over(params, PATCHING).await?;
+    lock_and_hand_over(params, LOCK_DURING_TASKS).await?;
     if patches {
         holds::set(&record.holds, true)?;
-        drop_ins::write_for_tasks(&record.launcher.executable, record.at + RESUMABLE)?;
+        drop_ins::write_for_tasks(&record.launcher.executable, record.at + RESUMABLE_SECONDS)?;
     }
     Ok(outcome)
 }
 
 /// Begins the reboot, if there is a reason. The cluster and the host may have changed during the tasks.
-pub(super) async fn after_tasks(params: &Params, mut record: Record) -> Result<Outcome, Failure> {
+pub(super) async fn after_tasks(params: &RebootParams, mut record: Record) -> Result<Outcome<RebootReport>, Failure> {
     unprotect(params, &mut record).await?;
     (record.at, record.boot, record.reasons) = (clock::now().as_second(), boot_id()?, params.reasons());
 
@@ -96,9 +97,9 @@ pub(super) async fn after_tasks(params: &Params, mut record: Record) -> Result<O
     Ok(outcome)
 }
 
-async fn reboot(params: &Params, record: &mut Record) -> Result<(), Failure> {
+async fn reboot(params: &RebootParams, record: &mut Record) -> Result<(), Failure> {
     refuse(params, &record.launcher.obstacles()?)?;
-    lock_and_hand_over(params, SHUTDOWN).await?;
+    lock_and_hand_over(params, LOCK_DURING_SHUTDOWN).await?;
 
     // With the lock, because the host of another run may be down until then.
     refuse(params, &Box::pin(kubeadm::api_servers_down(params, &record.launcher)).await?)?;
@@ -127,17 +128,17 @@ async fn reboot(params: &Params, record: &mut Record) -> Result<(), Failure> {
 }
 
 /// Also for a host that needs no reboot.
-pub(super) async fn after_boot(params: &Params, record: &Record) -> Result<Outcome, Failure> {
+pub(super) async fn after_boot(params: &RebootParams, record: &Record) -> Result<Outcome<RebootReport>, Failure> {
     await_members(params, record).await?;
     if !params.work.tasks_after.is_empty() {
         // The lock has expired if the boot took long, or if an earlier run has rebooted the host.
-        lock_and_hand_over(params, PATCHING).await?;
+        lock_and_hand_over(params, LOCK_DURING_TASKS).await?;
     }
     Ok(report::rebooted(&params.host, record, false))
 }
 
 /// A host is finished only now, so that the next run does not skip one whose API server or last tasks have failed.
-pub(super) async fn complete(params: &Params, record: Record) -> Result<Outcome, Failure> {
+pub(super) async fn complete(params: &RebootParams, record: Record) -> Result<Outcome<RebootReport>, Failure> {
     await_members(params, &record).await?;
     if !params.work.tasks_after.is_empty() {
         refuse(params, kubeadm::kubelet_down(&record.launcher).await?.as_slice())?;
@@ -149,7 +150,7 @@ pub(super) async fn complete(params: &Params, record: Record) -> Result<Outcome,
 }
 
 /// Undoes the preparation.
-pub(super) async fn abandon(params: &Params, mut record: Record) -> Result<Outcome, Failure> {
+pub(super) async fn abandon(params: &RebootParams, mut record: Record) -> Result<Outcome<RebootReport>, Failure> {
     let outcome = unlock(params).await?;
     unprotect(params, &mut record).await?;
 
@@ -163,20 +164,20 @@ pub(super) async fn abandon(params: &Params, mut record: Record) -> Result<Outco
 }
 
 /// The result has a warning if the cluster does not answer.
-pub(super) async fn unlock(params: &Params) -> Result<Outcome, Failure> {
-    let mut outcome = Outcome::new(false);
+pub(super) async fn unlock(params: &RebootParams) -> Result<Outcome<RebootReport>, Failure> {
+    let mut outcome = Outcome::default();
     if !reserved::release(&params.session()?, params.purpose()).await {
         outcome.warn(format!("the lock of {} could not be released: other runs wait until it expires", params.host));
     }
     Ok(outcome)
 }
 
-fn refuse(params: &Params, obstacles: &[Obstacle]) -> Result<(), Failure> {
+fn refuse(params: &RebootParams, obstacles: &[Obstacle]) -> Result<(), Failure> {
     obstacles.first().map_or(Ok(()), |obstacle| Err(refusal(&params.host, obstacle).into()))
 }
 
 /// Reserves the lock, checks that the cluster can spare the member, and transfers its leadership.
-async fn lock_and_hand_over(params: &Params, lasts: Duration) -> Result<(), Failure> {
+async fn lock_and_hand_over(params: &RebootParams, lasts: Duration) -> Result<(), Failure> {
     let member_id = params.id(&params.session()?).await;
     reserved::reserve(&params.session()?, params.purpose(), Reservation { lasts, member_id }).await?;
 
@@ -184,14 +185,14 @@ async fn lock_and_hand_over(params: &Params, lasts: Duration) -> Result<(), Fail
     guard::check(params, &session).await?.hand_over(&session).await
 }
 
-async fn unprotect(params: &Params, record: &mut Record) -> Result<(), Failure> {
+async fn unprotect(params: &RebootParams, record: &mut Record) -> Result<(), Failure> {
     await_package_manager(params).await?;
     drop_ins::remove_for_tasks()?;
     holds::set(&std::mem::take(&mut record.holds), false)
 }
 
 /// A reboot in the middle of an upgrade can leave a host that does not boot. That of a killed run goes on.
-async fn await_package_manager(params: &Params) -> Result<(), Failure> {
+async fn await_package_manager(params: &RebootParams) -> Result<(), Failure> {
     let busy =
         Wait::timeout(Duration::from_secs(params.reboot_timeout)).until(async || holds::busy(), Vec::is_empty).await;
     if busy.is_empty() {
@@ -204,13 +205,13 @@ async fn await_package_manager(params: &Params) -> Result<(), Failure> {
 
 /// A member serves once it answers a linearizable read, so it has caught up. After a boot, its disk or its address may be
 /// late, so a start that fails does not end the wait.
-async fn await_members(params: &Params, record: &Record) -> Result<(), Failure> {
+async fn await_members(params: &RebootParams, record: &Record) -> Result<(), Failure> {
     let wait = Wait::timeout(Duration::from_secs(params.reboot_timeout));
     wait.until(async || not_serving(params, record).await, nothing_pending).await?.map_or(Ok(()), Err)
 }
 
 /// What the run fails with if the host stays as it is now. None if all its members serve.
-async fn not_serving(params: &Params, record: &Record) -> Result<Option<Failure>, Failure> {
+async fn not_serving(params: &RebootParams, record: &Record) -> Result<Option<Failure>, Failure> {
     let (host, timeout) = (&params.host, params.reboot_timeout);
     let unit = record.launcher.unit.as_deref().unwrap_or(etcd_host::supervisor::USUAL_UNIT);
     if let Err(cause) = Box::pin(async { wait::serving(params, &params.session()?).await }).await {

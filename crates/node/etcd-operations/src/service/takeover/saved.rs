@@ -1,6 +1,6 @@
 //! Copies of the files that a takeover replaces, and the record of an unfinished one.
 
-use crate::service::params::Params;
+use crate::service::params::ServiceParams;
 use etcd_errors::Failure;
 use etcd_facts::Job;
 use etcd_host::{mark, patching, unit_file};
@@ -51,7 +51,7 @@ pub(super) fn lock() -> Result<File, Failure> {
 }
 
 /// The member's directories.
-pub(super) fn directories(params: &Params) -> Vec<&Path> {
+pub(super) fn directories(params: &ServiceParams) -> Vec<&Path> {
     let apart = params.wal_dir.as_deref().filter(|wal| !wal.starts_with(&params.data_dir));
     std::iter::once(params.data_dir.as_path()).chain(apart).collect()
 }
@@ -67,7 +67,7 @@ impl Saved {
     }
 
     /// Saves the files, and replaces the old unit with one that does not need them.
-    pub(super) fn create(params: &Params, unit: &Unit) -> Result<(), Failure> {
+    pub(super) fn create(params: &ServiceParams, unit: &Unit) -> Result<(), Failure> {
         let create = || {
             let drop_ins = unit_file::own_drop_ins(unit);
             let mut paths = vec![params.files.config_file.clone(), "/etc/profile.d/etcdctl.sh".into()];
@@ -158,7 +158,7 @@ fn save(path: &Path, is_read: bool) -> io::Result<Option<u32>> {
 }
 
 /// systemd reads a unit with its drop-ins like one file.
-fn independent(params: &Params, unit: &Unit, drop_ins: &[PathBuf]) -> io::Result<String> {
+fn independent(params: &ServiceParams, unit: &Unit, drop_ins: &[PathBuf]) -> io::Result<String> {
     let parts = std::iter::once(Path::new(&unit.fragment_path)).chain(drop_ins.iter().map(PathBuf::as_path));
     let text = parts.map(fs::read_to_string).collect::<io::Result<Vec<_>>>()?.join("\n");
     let config_file = &params.files.config_file;

@@ -1,7 +1,7 @@
 //! Puts the old release back if the member does not serve with the new one.
 
 use super::Upgrade;
-use crate::service::wait::{Run, Trouble};
+use crate::service::wait::{AwaitedRun, StartFailure};
 use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
 use etcd_errors::{Failure, Playbook};
@@ -27,7 +27,7 @@ impl Upgrade<'_> {
                         self.copied()
                     )
                 }
-                Err(Trouble::Loading(_)) => format!(
+                Err(StartFailure::Loading(_)) => format!(
                     "{host} was not upgraded to etcd {to} ({}); etcd {from} is installed again, and still loads the member's data, which continues by itself: run the same command again{}",
                     cause.msg,
                     self.copied()
@@ -43,12 +43,12 @@ impl Upgrade<'_> {
         Failure { msg, ..cause }.with("changed", true)
     }
 
-    async fn start_again(&self, from: Version) -> Result<ClusterView, Trouble> {
+    async fn start_again(&self, from: Version) -> Result<ClusterView, StartFailure> {
         self.supervisor.stop(Exit::Rolling).await?;
         let before = self.supervisor.state()?;
         self.switch(from)?;
         self.supervisor.start(&self.supervisor.state()?).await?;
-        self.await_release(Run::Replaced(&before.run), from).await.map(|(view, _)| view)
+        self.await_release(AwaitedRun::Replaced(&before.run), from).await.map(|(view, _)| view)
     }
 
     /// Leaves the new release in place. Returns the message.

@@ -1,8 +1,8 @@
 //! Content of the v2 store, with which etcd 3.6 does not start. Only `etcdutl` of the release before finds it, and only
 //! while the member is stopped.
 
-use crate::service::params::Params;
-use crate::service::transient::Transient;
+use crate::service::params::ServiceParams;
+use crate::service::transient::TemporaryEtcd;
 use etcd_client::{AlarmAction, AlarmType, Client};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::{ClusterView, status};
@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Refuses a release without the program that finds such content.
-pub(super) fn has_tool(params: &Params, etcdutl: Option<&Path>, to: Version) -> Result<(), Failure> {
+pub(super) fn has_tool(params: &ServiceParams, etcdutl: Option<&Path>, to: Version) -> Result<(), Failure> {
     if etcdutl.is_some_and(Path::is_file) {
         return Ok(());
     }
@@ -27,7 +27,7 @@ pub(super) fn has_tool(params: &Params, etcdutl: Option<&Path>, to: Version) -> 
 }
 
 /// Refuses a member that still serves the v2 API. What its clients write stops members with etcd 3.6 for good.
-pub(super) fn refuse_server(params: &Params, to: Version) -> Result<(), Failure> {
+pub(super) fn refuse_server(params: &ServiceParams, to: Version) -> Result<(), Failure> {
     // The copy is what the process was started with.
     let copy = params.files.copy_of(&params.files.config_file).and_then(|copy| space::configured(&copy));
     if !copy.or_else(|| space::configured(&params.files.config_file)).is_some_and(|settings| settings.enables_v2) {
@@ -39,14 +39,14 @@ pub(super) fn refuse_server(params: &Params, to: Version) -> Result<(), Failure>
 }
 
 /// Refuses data with such content. The member must be stopped.
-pub(super) fn check(params: &Params, etcdutl: &Path, to: Version) -> Result<(), Failure> {
+pub(super) fn check(params: &ServiceParams, etcdutl: &Path, to: Version) -> Result<(), Failure> {
     find(params, etcdutl)?.map_or(Ok(()), |content| Err(refusal(&content, Obstacle::of(params, None), to)))
 }
 
 /// Removes such content, as far as that is possible without a loss or allowed, and refuses what remains. The member must
 /// be stopped. `view` is the cluster before that. The warnings name the copy of deleted keys.
 pub(super) async fn clear(
-    params: &Params,
+    params: &ServiceParams,
     supervisor: &dyn Supervisor,
     programs: &Programs,
     to: Version,
@@ -79,7 +79,7 @@ enum Obstacle {
 }
 
 impl Obstacle {
-    fn of(params: &Params, view: Option<&ClusterView>) -> Option<Self> {
+    fn of(params: &ServiceParams, view: Option<&ClusterView>) -> Option<Self> {
         let members = view.map_or(&[][..], |view| &view.members);
         let own = params.stored_id();
         if !params.wait {
@@ -110,14 +110,14 @@ struct Content {
     stored: bool,
 }
 
-fn find(params: &Params, etcdutl: &Path) -> Result<Option<Content>, Failure> {
+fn find(params: &ServiceParams, etcdutl: &Path) -> Result<Option<Content>, Failure> {
     let mut command = Command::new(etcdutl);
     command.args(["check", "v2store", "--data-dir"]).arg(&params.data_dir).arg("--wal-dir").arg(wal_dir(params));
     let output = programs::run(&mut command).map_err(|error| Failure::io("run etcdutl", error))?;
     output.err().as_deref().map(content).transpose()
 }
 
-fn wal_dir(params: &Params) -> PathBuf {
+fn wal_dir(params: &ServiceParams) -> PathBuf {
     datadir::wal(&params.data_dir, params.wal_dir.as_deref())
 }
 
@@ -131,7 +131,7 @@ fn content(said: &str) -> Result<Content, Failure> {
 }
 
 /// Copies the v2 store and the log to a new directory beside the data. An etcd 3.5 can start with them.
-fn back_up(params: &Params, etcdctl: &Path) -> Result<PathBuf, Failure> {
+fn back_up(params: &ServiceParams, etcdctl: &Path) -> Result<PathBuf, Failure> {
     let copy = PathBuf::from(format!("{}.v2store.{}", params.data_dir.display(), clock::compact(clock::now())));
     let mut command = v2(etcdctl);
     command.arg("backup").arg("--data-dir").arg(&params.data_dir).arg("--wal-dir").arg(wal_dir(params));
@@ -142,13 +142,13 @@ fn back_up(params: &Params, etcdctl: &Path) -> Result<PathBuf, Failure> {
 /// Runs the old release until it has saved a raft snapshot, after which etcd does not read the earlier log. Deletes the
 /// keys before, if `deletes`.
 async fn rewrite(
-    params: &Params,
+    params: &ServiceParams,
     supervisor: &dyn Supervisor,
     programs: &Programs,
     deletes: bool,
     warnings: &mut Vec<String>,
 ) -> Result<(), Failure> {
-    let mut etcd = Transient::start(params, supervisor, &programs.etcd, "v2store", |config, _| {
+    let mut etcd = TemporaryEtcd::start(params, supervisor, &programs.etcd, "v2store", |config, _| {
         config.insert("snapshot-count".into(), json!(1));
         config.insert("enable-v2".into(), json!(deletes));
     })?;
@@ -182,7 +182,7 @@ async fn rewrite(
 
 /// Copies the v2 store, and deletes all its keys in the whole cluster.
 fn delete_keys(
-    params: &Params,
+    params: &ServiceParams,
     etcdctl: &Path,
     connection: &Connection,
     warnings: &mut Vec<String>,

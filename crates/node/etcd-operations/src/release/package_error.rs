@@ -51,7 +51,7 @@ const SIGNS: &[(Cause, &[&str])] = &[
 
 /// A failure of a package manager.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Complaint {
+pub(crate) struct PackageError {
     pub(crate) cause: Cause,
     /// Its own message.
     line: String,
@@ -59,7 +59,7 @@ pub(crate) struct Complaint {
     pub(crate) output: String,
 }
 
-impl Complaint {
+impl PackageError {
     /// The last line with a known cause, otherwise the problem of zypper's solver, or the last line.
     pub(crate) fn of(output: &str) -> Self {
         let lines = || output.lines().rev().map(str::trim).filter(|line| !line.is_empty());
@@ -134,7 +134,7 @@ mod tests {
     #[test_case("Error: \n Problem: conflicting requests\n  - nothing provides a\n", Cause::Other, "nothing provides"; "a dependency in dnf")]
     #[test_case("", Cause::Other, "nothing"; "no output")]
     fn the_message_has_the_line_with_the_cause(output: &str, cause: Cause, part: &str) {
-        let complaint = Complaint::of(output);
+        let complaint = PackageError::of(output);
         assert_eq!(complaint.cause, cause);
         let failure = complaint.failure("apt-get", "etcd-server");
         assert!(failure.msg.starts_with("cannot install etcd-server: apt-get reports: "), "{failure}");
