@@ -96,7 +96,7 @@ module!(EtcdPlan, etcd_plan::SPEC, etcd_planner::PlanRequest, etcd_plan::run);
 module!(EtcdPreflight, etcd_preflight::SPEC, etcd_observed::preflight::Params, etcd_observed::preflight::run);
 module!(EtcdReboot, etcd_reboot::SPEC, service::reboot::RebootParams, service::reboot::run);
 module!(EtcdRelease, etcd_release::SPEC, release::ReleaseParams, release::run);
-module!(EtcdResolve, etcd_resolve::SPEC, etcd_observed::lookup::Params, etcd_observed::lookup::run);
+module!(EtcdResolve, etcd_resolve::SPEC, etcd_observed::lookup::Params, etcd_resolve::run);
 module!(EtcdSalvage, etcd_salvage::SPEC, salvage::SalvageParams, salvage::run);
 module!(EtcdService, etcd_service::SPEC, service::ServiceParams, service::run);
 module!(EtcdSnapshot, etcd_snapshot::SPEC, etcd_snapshots::Params, etcd_snapshots::run);

@@ -1,6 +1,9 @@
 //! The Ansible module `etcd_resolve`: resolves host names on a host.
 
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
+use etcd_errors::Failure;
+use etcd_facts::{Context, Outcome};
+use etcd_observed::lookup::{self, Params};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_resolve",
@@ -36,3 +39,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("password", "str", "The root password that the host has, or null.").when("O(password)"),
     ],
 };
+
+pub(crate) fn run(request: Params, _: &Context) -> Result<Outcome, Failure> {
+    let outcome = Outcome::new(false).with("etcd", lookup::observe(&request)?);
+    Ok(if request.password { outcome.with("password", lookup::root_password()) } else { outcome })
+}

@@ -37,10 +37,19 @@ use etcd_cluster::client::{AuthState, MemberClient};
 use etcd_cluster::connection::Session;
 use etcd_errors::Failure;
 use etcd_facts::{AuthEffects, Context, Diff, Outcome, Preview};
+use serde::Serialize;
 use std::path::Path;
 
+/// The users and roles after a run, and the steps that led there.
+#[derive(Debug, Serialize)]
+pub struct AuthReport {
+    /// The state in the format of the record, from which it may come unread.
+    auth: serde_json::Value,
+    actions: Vec<String>,
+}
+
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: Params, context: &Context) -> Result<Outcome<AuthReport>, Failure> {
     let desired = params.desired("").map_err(|problems| params::invalid(&problems))?;
     if context.check_mode && params.predicted_new {
         let mut empty = Current::default();
@@ -117,12 +126,12 @@ impl<'a> Login<'a> {
     }
 }
 
-async fn converge(params: &Params, desired: &Desired, context: &Context) -> Result<Outcome, Failure> {
+async fn converge(params: &Params, desired: &Desired, context: &Context) -> Result<Outcome<AuthReport>, Failure> {
     let login = Login::new(params, desired).await?;
     if params.repair && login.root.is_some() {
         let auth = observe::read(&login.client, true).await?.to_value();
         let actions = repair::repair(&login.session, &login.client, params, desired, context.check_mode).await?;
-        return Ok(Outcome::new(!actions.is_empty()).with("auth", auth).with("actions", actions));
+        return Ok(Outcome::of(!actions.is_empty(), AuthReport { auth, actions }));
     }
     if let Some(auth) = login.recorded(desired) {
         return Ok(unchanged(auth));
@@ -162,9 +171,9 @@ async fn converge(params: &Params, desired: &Desired, context: &Context) -> Resu
 }
 
 /// The outcome if the last run found the desired state, and nothing has changed since.
-fn unchanged(auth: serde_json::Value) -> Outcome {
+fn unchanged(auth: serde_json::Value) -> Outcome<AuthReport> {
     let text = yaml(&auth);
-    let mut outcome = Outcome::new(false).with("auth", auth).with("actions", [""; 0]);
+    let mut outcome = Outcome::of(false, AuthReport { auth, actions: Vec::new() });
     outcome.diff.push(Diff::of("authentication", text.clone(), text));
     outcome
 }
@@ -174,13 +183,13 @@ fn steps(before: &Current, desired: &Desired) -> Result<Vec<Step>, Failure> {
 }
 
 /// The predicted outcome of a run.
-fn predict(before: &Current, desired: &Desired, steps: &[Step]) -> Outcome {
+fn predict(before: &Current, desired: &Desired, steps: &[Step]) -> Outcome<AuthReport> {
     outcome(before, &steps.iter().fold(before.clone(), Current::after), desired, steps)
 }
 
-fn outcome(before: &Current, after: &Current, desired: &Desired, steps: &[Step]) -> Outcome {
+fn outcome(before: &Current, after: &Current, desired: &Desired, steps: &[Step]) -> Outcome<AuthReport> {
     let actions = Step::actions(steps);
-    let mut outcome = Outcome::new(!actions.is_empty()).with("auth", desired.describe(after)).with("actions", actions);
+    let mut outcome = Outcome::of(!actions.is_empty(), AuthReport { auth: desired.describe(after), actions });
     outcome.diff.push(Diff::of("authentication", yaml(&before.to_value()), yaml(&after.to_value())));
     outcome.warnings.extend(unchecked(before, desired));
     outcome.warnings.extend(consumers::forgotten(after, desired));

@@ -44,7 +44,7 @@ use file::Change;
 use format::Values;
 
 use secrecy::SecretString;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
 use unit::{Application, News};
@@ -76,8 +76,28 @@ pub struct Params {
     state_dir: PathBuf,
 }
 
+/// What an application needs, and what was done for it.
+#[derive(Debug, Default, Serialize)]
+pub struct ConsumerReport {
+    /// Whether it needs a new certificate.
+    certify: bool,
+    /// Whether it runs with an older file, and was not told to read it.
+    outdated: bool,
+    actions: Vec<String>,
+    /// `None` if the task only waits, or removes the files.
+    #[serde(flatten)]
+    inspection: Option<Inspection>,
+}
+
+#[derive(Debug, Serialize)]
+struct Inspection {
+    certificate_days: Option<i64>,
+    /// The name and the version of the running application.
+    application: Option<serde_json::Value>,
+}
+
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(mut params: Params, context: &Context) -> Result<Outcome<ConsumerReport>, Failure> {
     let problems = params.consumer.problems();
     if !problems.is_empty() {
         let msg = format!("consumer {}: {}", params.consumer.name, problems.join("; "));
@@ -118,7 +138,7 @@ impl Params {
     }
 
     /// Waits until the application knows an endpoint that goes on serving.
-    fn wait(&self, context: &Context) -> Result<Outcome, Failure> {
+    fn wait(&self, context: &Context) -> Result<Outcome<ConsumerReport>, Failure> {
         let application = || Application::observe(&self.consumer, &self.state_dir);
         let time = match (self.consumer.state, &self.remaining) {
             (State::Present, Some(remaining)) => application()?.time_to_learn(remaining)?,
@@ -130,10 +150,10 @@ impl Params {
         }
         let action =
             (!time.is_zero()).then(|| format!("wait {} s until Patroni knows a remaining member", time.as_secs()));
-        Ok(Outcome::new(false).with("certify", false).with("outdated", false).with("actions", Vec::from_iter(action)))
+        Ok(Outcome::of(false, ConsumerReport { actions: Vec::from_iter(action), ..ConsumerReport::default() }))
     }
 
-    fn refresh(self, context: &Context) -> Result<Outcome, Failure> {
+    fn refresh(self, context: &Context) -> Result<Outcome<ConsumerReport>, Failure> {
         let consumer = &self.consumer;
         let application = Application::observe(consumer, &self.state_dir)?;
         let file = consumer.endpoints.as_ref();
@@ -162,10 +182,13 @@ impl Params {
         let mut actions: Vec<String> = certify.then(|| "issue a certificate".to_owned()).into_iter().collect();
         actions.extend(change.as_ref().map(|change| format!("write {}", change.path.display())));
         actions.extend(application.describe(reaction));
-        let mut outcome = Outcome::new(!actions.is_empty()).with("certify", certify).with("actions", &actions);
-        outcome = outcome.with("certificate_days", certificate_days(consumer));
-        outcome = outcome.with("application", application.release());
-        outcome = outcome.with("outdated", application.is_outdated(change.is_some(), reaction));
+        let inspection =
+            Inspection { certificate_days: certificate_days(consumer), application: application.release() };
+        let outdated = application.is_outdated(change.is_some(), reaction);
+        let mut outcome = Outcome::of(
+            !actions.is_empty(),
+            ConsumerReport { certify, outdated, actions, inspection: Some(inspection) },
+        );
         outcome.warnings = warnings;
         if consumer.is_patroni() && patroni::moves_to_tls(consumer, &self.endpoints) {
             outcome.warn(format!("Patroni of {} goes on with http, because {}", consumer.name, patroni::RESTART));
@@ -201,7 +224,7 @@ impl Params {
     }
 
     /// Deletes the files. One that others have added keys to stays, and so does a certificate of others.
-    fn remove(self, context: &Context) -> Result<Outcome, Failure> {
+    fn remove(self, context: &Context) -> Result<Outcome<ConsumerReport>, Failure> {
         let (mut paths, mut warnings) = (Vec::new(), Vec::new());
         if let Some([trusted, certificate, key]) = self.consumer.certificate_files() {
             if etcd_pki::are_own_client_files(&certificate, &key, self.consumer.common_name()) {
@@ -230,8 +253,7 @@ impl Params {
                 files::remove(path).map_err(|error| Failure::io(format!("delete {}", path.display()), error))?;
             }
         }
-        let outcome = Outcome::new(!actions.is_empty()).with("certify", false).with("outdated", false);
-        let outcome = outcome.with("actions", actions);
+        let outcome = Outcome::of(!actions.is_empty(), ConsumerReport { actions, ..ConsumerReport::default() });
         Ok(Outcome { warnings, ..outcome })
     }
 }

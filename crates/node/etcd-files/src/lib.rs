@@ -53,6 +53,7 @@ mod url;
 mod values;
 
 pub use params::{FileSet, Params};
+pub use report::FilesReport;
 
 use crate::desired::Desired;
 use crate::disk::Disk;
@@ -66,14 +67,13 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(mut params: Params, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
     let certificate = params.certificate.take();
     let mut outcome = Prepared::of(params, context)?.apply(context)?;
     let Some(certificate) = certificate else { return Ok(outcome) };
-    let mut request =
+    let request =
         etcd_pki::run(certificate.into(), context).map_err(|failure| failure.with("changed", outcome.changed))?;
-    outcome.values.append(&mut request.values);
-    outcome.add(request);
+    outcome.values.certificate = Some(outcome.add(request));
     Ok(outcome)
 }
 
@@ -82,7 +82,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
 /// # Errors
 ///
 /// Why it cannot be written.
-pub fn set_keys(config_file: &Path, keys: Object, etcd_binary: &str) -> Result<Outcome, Failure> {
+pub fn set_keys(config_file: &Path, keys: Object, etcd_binary: &str) -> Result<Outcome<FilesReport>, Failure> {
     let file = config_file.metadata().map_err(|error| Failure::io(format!("read {}", config_file.display()), error))?;
     let params = Params {
         config_file: config_file.into(),
@@ -154,7 +154,7 @@ impl Prepared {
     }
 
     /// Makes them, except in check mode.
-    pub fn apply(self, context: &Context) -> Result<Outcome, Failure> {
+    pub fn apply(self, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
         let written = self.write(context)?;
         Written::reload([&written])?;
         written.start()
@@ -172,9 +172,7 @@ impl Prepared {
         let mut outcome = comparison.outcome(&backups);
         let actions = timers.descriptions();
         outcome.changed |= !actions.is_empty();
-        if !params.units.is_empty() {
-            outcome = outcome.with("actions", actions);
-        }
+        outcome.values.actions = (!params.units.is_empty()).then_some(actions);
         outcome.warnings = [comparison.warnings.clone(), comparison.foreign.warnings(&backups)].concat();
         let timers = if context.check_mode { units::Plan::default() } else { timers };
         timers.unload(systemctl).map_err(after_change)?;
@@ -187,7 +185,7 @@ impl Prepared {
 
 /// Files that are written, and whose units have yet to be loaded and started.
 pub struct Written {
-    outcome: Outcome,
+    outcome: Outcome<FilesReport>,
     timers: units::Plan,
 }
 
@@ -207,7 +205,7 @@ impl Written {
     /// # Errors
     ///
     /// Kind `io`, with the message of systemctl.
-    pub fn start(self) -> Result<Outcome, Failure> {
+    pub fn start(self) -> Result<Outcome<FilesReport>, Failure> {
         self.timers.start(systemctl).map_err(after_change)?;
         Ok(self.outcome)
     }

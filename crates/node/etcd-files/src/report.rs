@@ -11,8 +11,44 @@ use crate::steps::Step;
 use etcd_config::file::{changed_keys, parse, restart_keys};
 use etcd_errors::Masker;
 use etcd_facts::{Diff, Object, Outcome};
-use serde_json::{Value, json};
+use etcd_pki::PkiReport;
+use serde::Serialize;
+use serde_json::Value;
 use std::path::Path;
+
+/// What was written or removed.
+#[derive(Debug, Serialize)]
+pub struct FilesReport {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    config: Option<PathReport>,
+    files: Vec<PathReport>,
+    directories: Vec<PathReport>,
+    /// What was done to the units, if the request names any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) actions: Option<Vec<String>>,
+    /// The request for the host's certificate.
+    #[serde(flatten)]
+    pub(crate) certificate: Option<PkiReport>,
+}
+
+#[derive(Debug, Serialize)]
+struct PathReport {
+    path: String,
+    changed: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    backup: Option<String>,
+    /// Only for a configuration that is to exist.
+    #[serde(flatten)]
+    keys: Option<KeysReport>,
+}
+
+#[derive(Debug, Serialize)]
+struct KeysReport {
+    restart_keys: Vec<String>,
+    changed_keys: Vec<String>,
+    version: Option<String>,
+    translated: Vec<String>,
+}
 
 /// The current configuration; empty if there is none, or it cannot be parsed.
 fn present_config(disk: &Disk, path: &Path) -> Object {
@@ -40,45 +76,45 @@ impl Comparison {
         if existed { restart_keys(&self.changed_keys()) } else { Vec::new() }
     }
 
-    /// The module's result. In check mode, the steps are predicted.
-    pub(crate) fn outcome(&self, backups: &Backups) -> Outcome {
-        let mut outcome = Outcome::new(!self.steps.is_empty());
-        if let Some(file) = &self.wanted.config {
-            outcome = outcome.with("config", self.config_result(file, backups));
-        }
-        let files: Vec<Object> = self.wanted.files.iter().map(|file| self.result(&file.path, backups)).collect();
+    /// What the steps change. In check mode, they are predicted.
+    pub(crate) fn outcome(&self, backups: &Backups) -> Outcome<FilesReport> {
+        let config = self.wanted.config.as_ref().map(|file| self.report(&file.path, backups));
         let above = self.steps.iter().filter_map(|step| match step {
             Step::CreateDirectory(path, None) => Some(path),
             _ => None,
         });
         let directories = above.chain(self.wanted.directories.iter().map(|directory| &directory.path));
-        let directories: Vec<Object> = directories.map(|path| self.result(path, backups)).collect();
-        outcome = outcome.with("files", files).with("directories", directories);
+        let report = FilesReport {
+            config: config.map(|file| PathReport { keys: self.keys_report(), ..file }),
+            files: self.wanted.files.iter().map(|file| self.report(&file.path, backups)).collect(),
+            directories: directories.map(|path| self.report(path, backups)).collect(),
+            actions: None,
+            certificate: None,
+        };
+
         let secrets = self.secrets();
-        outcome.diff = self.steps.iter().map(|step| self.diff(step, &secrets)).collect();
-        outcome
+        let diff = self.steps.iter().map(|step| self.diff(step, &secrets)).collect();
+        Outcome { diff, ..Outcome::of(!self.steps.is_empty(), report) }
     }
 
-    fn result(&self, path: &Path, backups: &Backups) -> Object {
-        let changed = self.steps.iter().any(|step| step.path() == path);
-        let mut result = Object::new();
-        result.insert("path".into(), path.to_string_lossy().into());
-        result.insert("changed".into(), changed.into());
-        if let Some(backup) = backups.get(path) {
-            result.insert("backup".into(), backup.to_string_lossy().into());
+    fn report(&self, path: &Path, backups: &Backups) -> PathReport {
+        PathReport {
+            path: path.to_string_lossy().into(),
+            changed: self.steps.iter().any(|step| step.path() == path),
+            backup: backups.get(path).map(|backup| backup.to_string_lossy().into()),
+            keys: None,
         }
-        result
     }
 
-    fn config_result(&self, file: &WantedFile, backups: &Backups) -> Object {
-        let mut result = self.result(&file.path, backups);
-        let Some(desired) = &self.desired else { return result };
-        let changed = self.changed_keys();
-        result.insert("restart_keys".into(), restart_keys(&changed).into());
-        result.insert("changed_keys".into(), changed.into());
-        result.insert("version".into(), desired.version.map(|version| version.to_string()).into());
-        result.insert("translated".into(), desired.translated.clone().into());
-        result
+    fn keys_report(&self) -> Option<KeysReport> {
+        let desired = self.desired.as_ref()?;
+        let changed_keys = self.changed_keys();
+        Some(KeysReport {
+            restart_keys: restart_keys(&changed_keys),
+            changed_keys,
+            version: desired.version.map(|version| version.to_string()),
+            translated: desired.translated.clone(),
+        })
     }
 
     /// A warning that names the changed keys that need a restart.
@@ -175,6 +211,6 @@ fn name(database: &str, id: u32) -> String {
         return "(does not exist yet)".into();
     }
     let text = std::fs::read_to_string(format!("/etc/{database}")).unwrap_or_default();
-    let line = text.lines().find(|line| line.split(':').nth(2) == Some(json!(id).to_string().as_str()));
+    let line = text.lines().find(|line| line.split(':').nth(2) == Some(id.to_string().as_str()));
     line.and_then(|line| line.split(':').next()).map_or_else(|| id.to_string(), str::to_owned)
 }

@@ -3,7 +3,7 @@
 use crate::Params;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Directory, File, Outcome, Policy};
-use etcd_files::FileSet;
+use etcd_files::{FileSet, FilesReport};
 use etcd_host::mark;
 use etcd_os::files::entries;
 use nix::unistd::{getegid, geteuid};
@@ -39,7 +39,7 @@ pub(crate) fn targets(params: &Params) -> impl Iterator<Item = PathBuf> {
     params.targets.iter().filter_map(|file| target(params, file))
 }
 
-pub(crate) fn write(params: &Params, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn write(params: &Params, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
     let keeps = !params.create && params.foreign_files == Policy::Refuse;
     let mut set =
         FileSet { foreign_files: if keeps { Policy::Keep } else { params.foreign_files }, ..FileSet::default() };

@@ -26,10 +26,11 @@ mod server;
 mod validate;
 
 use etcd_errors::{Failure, Fault, Findings, listed};
+use etcd_facts::desired::Certificate;
 use etcd_facts::{Context, File, Monitored, Outcome, Policy};
 use etcd_os::wait::Wait;
 use plan::Plan;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use server::Server;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -82,8 +83,24 @@ impl Params {
     }
 }
 
+/// What a monitoring host has, and what has changed on it.
+#[derive(Debug, Serialize)]
+pub struct MonitorReport {
+    changes: BTreeSet<String>,
+    /// Whether a server on the host scrapes targets.
+    scrapes: bool,
+    /// Whether a server on the host evaluates rules.
+    evaluates: bool,
+    /// Why servers cannot be configured.
+    missing: Vec<String>,
+    /// The client certificates that are due.
+    certificates: Vec<Certificate>,
+    /// A line about each server.
+    report: Vec<String>,
+}
+
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(mut params: Params, context: &Context) -> Result<Outcome<MonitorReport>, Failure> {
     params.dir.take_if(|dir| dir.as_os_str().is_empty());
     let (servers, mut missing) = match &params.dir {
         Some(dir) => (vec![Server::on_controller(dir)], Vec::new()),
@@ -97,7 +114,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         findings.only_warn();
     }
     findings.report()?;
-    let mut outcome = Outcome { warnings: findings.warnings, ..Outcome::new(false) };
+    let mut outcome = Outcome { warnings: findings.warnings, ..Outcome::default() };
     if !params.create && params.watches() && servers.is_empty() {
         missing
             .extend(missing.is_empty().then(|| "start Prometheus or VictoriaMetrics there, or install one".to_owned()));
@@ -112,7 +129,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         let done = plan.apply(&params, context).map_err(|failure| failure.with("changed", outcome.changed))?;
         outcome.add(done);
     }
-    let certificates: Vec<_> = plans.iter().flat_map(|plan| &plan.certificates).collect();
+    let certificates: Vec<_> = plans.iter().flat_map(|plan| plan.certificates.clone()).collect();
     outcome.changed |= context.check_mode && !certificates.is_empty();
     let mut report = Vec::new();
     if params.watches() && !context.check_mode {
@@ -122,17 +139,18 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut changes: BTreeSet<String> = outcome.diff.iter().map(|diff| diff.after_header.clone()).collect();
     changes.extend(certificates.iter().filter_map(|due| Some(due.files.as_ref()?.cert_file.display().to_string())));
     changes.extend((outcome.changed && changes.is_empty()).then(|| "what its servers have loaded".to_owned()));
-    Ok(outcome
-        .with("changes", changes)
-        .with("scrapes", servers.iter().any(|server| server.config.is_some()))
-        .with("evaluates", servers.iter().any(|server| server.rules.is_some()))
-        .with("missing", missing)
-        .with("certificates", certificates)
-        .with("report", report))
+    Ok(outcome.map(|()| MonitorReport {
+        changes,
+        scrapes: servers.iter().any(|server| server.config.is_some()),
+        evaluates: servers.iter().any(|server| server.rules.is_some()),
+        missing,
+        certificates,
+        report,
+    }))
 }
 
 /// Waits until each server reports that the targets are up and the rules are loaded. Returns a line about each.
-fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<Vec<String>, Failure> {
+fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome<()>) -> Result<Vec<String>, Failure> {
     // Prometheus takes up to five seconds for new targets, then up to one interval for their first scrape, and one for the rules.
     let interval = params.clusters.values().map(|cluster| cluster.interval).max().unwrap_or_default();
     let wait = Wait::timeout(Duration::from_secs(params.timeout + 2 * interval)).every(Duration::from_millis(500));

@@ -10,7 +10,7 @@ use crate::{Params, validate};
 use etcd_errors::{Failure, Findings, Refusal, refusal};
 use etcd_facts::desired::{Certificate, CertificateFiles};
 use etcd_facts::{Context, Diff, File, Monitored, Object, Outcome, Policy, clock};
-use etcd_files::FileSet;
+use etcd_files::{FileSet, FilesReport};
 use etcd_host::mark;
 use etcd_os::files::{existing, parent, remove, sync_dir, unwritten, write_atomic, write_public};
 use jiff::{SignedDuration, Timestamp};
@@ -205,7 +205,7 @@ impl<'a> Plan<'a> {
     }
 
     /// Writes the files, and lets the server read them.
-    pub(crate) fn apply(&self, params: &Params, context: &Context) -> Result<Outcome, Failure> {
+    pub(crate) fn apply(&self, params: &Params, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
         let mut directories: Vec<_> = self.directories.iter().map(|path| own_directory(path)).collect();
         let rules = self.server.rules.iter().filter(|_| params.watches());
         directories.extend(rules.map(|rules| own_directory(&rules.directory).preserved()));

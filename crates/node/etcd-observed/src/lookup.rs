@@ -2,7 +2,7 @@
 
 use etcd_config::{catalogue, file};
 use etcd_errors::Failure;
-use etcd_facts::{Context, Lookup, Outcome, PASSWORD_FILE};
+use etcd_facts::{Lookup, PASSWORD_FILE};
 use etcd_host::facts;
 use etcd_os::{files, programs};
 use serde::Deserialize;
@@ -15,15 +15,16 @@ use std::path::PathBuf;
 pub struct Params {
     names: Vec<String>,
     config_file: PathBuf,
-    password: bool,
+    /// Whether the caller wants root's password too.
+    pub password: bool,
 }
 
-/// Changes nothing.
+/// Resolves the names, and reads the addresses and the configured members of this host.
 ///
 /// # Errors
 ///
 /// Fails if the host's addresses cannot be read.
-pub fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
+pub fn observe(params: &Params) -> Result<Lookup, Failure> {
     let addresses =
         facts::addresses::observe().map_err(|error| Failure::io("read the addresses of the host", error))?;
     // At the same time, because a name server may take seconds for each name that it does not know.
@@ -33,12 +34,12 @@ pub fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
     });
     let config = files::read_parsed(&params.config_file, file::parse).ok().flatten().unwrap_or_default();
     let members = config.get("initial-cluster").and_then(|members| members.as_str()).map(catalogue::pairs);
-    let outcome = Outcome::new(false)
-        .with("etcd", Lookup { addresses, names, members: BTreeMap::from_iter(members.unwrap_or_default()) });
-    Ok(if params.password { outcome.with("password", root_password()) } else { outcome })
+    Ok(Lookup { addresses, names, members: BTreeMap::from_iter(members.unwrap_or_default()) })
 }
 
-fn root_password() -> Option<String> {
+/// Root's password as this host has it.
+#[must_use]
+pub fn root_password() -> Option<String> {
     let text = std::fs::read_to_string(PASSWORD_FILE).ok()?;
     Some(text.trim_end().to_owned()).filter(|password| !password.is_empty())
 }

@@ -12,11 +12,11 @@ use counters::Counters;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::load::{self, Size};
 use etcd_errors::Failure;
-use etcd_facts::perf::Perf;
+use etcd_facts::perf::{Load, Perf};
 use etcd_facts::{Context, Fact, Outcome, clock};
 use etcd_os::files::{create_directories, parent, unwritten, write_public};
 use nix::sys::statvfs::statvfs;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 
 /// The options.
@@ -40,8 +40,16 @@ enum Mode {
     Active,
 }
 
+/// How fast a member is.
+#[derive(Debug, Serialize)]
+pub struct PerfReport {
+    perf: Fact<Perf>,
+    /// How fast the cluster took the writes, if any were made.
+    load: Option<Load>,
+}
+
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: Params, context: &Context) -> Result<Outcome<PerfReport>, Failure> {
     let session = Session::new(&params.connection)?;
     let mut warnings = Vec::new();
     let perf = measure(&session, &params, context.check_mode, &mut warnings);
@@ -49,7 +57,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let load = if active { load::write(&session, params.load, params.seconds, free(&params.data_dir)) } else { None };
     let changed = load.as_ref().is_some_and(|load| load.writes > 0);
     // A member that is down is part of the result.
-    let outcome = Outcome::new(changed).with("perf", Fact::from(perf)).with("load", load);
+    let outcome = Outcome::of(changed, PerfReport { perf: perf.into(), load });
     Ok(Outcome { warnings, ..outcome })
 }
 

@@ -12,7 +12,7 @@ mod network;
 
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome, Preflight, clock};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
@@ -25,11 +25,17 @@ pub struct Params {
     timeout: u64,
 }
 
+/// What the host has measured.
+#[derive(Debug, Serialize)]
+pub struct HostPreflightReport {
+    etcd: Preflight,
+}
+
 /// How long other hosts can still connect after this one has connected to them.
 const REMAIN: Duration = Duration::from_millis(500);
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, _context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: Params, _context: &Context) -> Result<Outcome<HostPreflightReport>, Failure> {
     network::listen(&params.listen);
     let connections = network::connect(&params.peers, Duration::from_secs(params.timeout));
     let connected = Instant::now();
@@ -46,5 +52,5 @@ pub fn run(params: Params, _context: &Context) -> Result<Outcome, Failure> {
     if measured.connections.iter().any(|connection| connection.ahead.is_some()) {
         std::thread::sleep(REMAIN.saturating_sub(connected.elapsed()));
     }
-    Ok(Outcome::new(false).with("etcd", measured))
+    Ok(Outcome::of(false, HostPreflightReport { etcd: measured }))
 }

@@ -3,12 +3,13 @@
 use crate::certificate::Certificate;
 use crate::key::Key;
 use crate::params::Params;
+use crate::report::{AuthorityReport, PkiReport};
 use crate::{chain, issue, pem, renewal, rotation};
 use etcd_errors::{Failure, Fault, Force, Playbook, refused};
-use etcd_facts::{Context, Diff, Object, Outcome};
+use etcd_facts::{Context, Diff, Outcome};
 use etcd_os::{files, git};
 use jiff::Timestamp;
-use serde_json::json;
+use std::collections::BTreeMap;
 use std::fs::{DirBuilder, File};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
@@ -36,7 +37,7 @@ pub(crate) struct Authority {
 }
 
 /// Creates the missing CAs, and returns all of them.
-pub(crate) fn ensure(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn ensure(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     // Checks all directories before it creates anything.
     let mut problems = Vec::new();
     for dir in params.ca_dirs() {
@@ -48,7 +49,7 @@ pub(crate) fn ensure(params: &Params, now: Timestamp, context: &Context) -> Resu
         return Err(Failure::joined(problems, |_| true));
     }
     let mut outcome = Outcome::default();
-    let mut authorities = Object::new();
+    let mut authorities = BTreeMap::new();
     for dir in params.ca_dirs() {
         let renewed = if params.renew_ca { renew(dir, params, now, context)? } else { None };
         let (mut authority, made) = ensure_one(dir, params, now, context)?;
@@ -77,18 +78,18 @@ pub(crate) fn ensure(params: &Params, now: Timestamp, context: &Context) -> Resu
         });
         authorities.insert(
             dir.display().to_string(),
-            json!({
-                "certificate": authority.as_ref().map(|authority| &authority.pem),
-                "not_after": facts.map(|facts| facts.not_after.to_string()),
-                "fingerprint_sha256": facts.map(Certificate::fingerprint),
-                "made": made,
-            }),
+            AuthorityReport {
+                certificate: authority.as_ref().map(|authority| authority.pem.clone()),
+                not_after: facts.map(|facts| facts.not_after.to_string()),
+                fingerprint_sha256: facts.map(Certificate::fingerprint),
+                made,
+            },
         );
     }
     for claim in params.claims.iter().filter(|_| !context.check_mode) {
         claim.note().map_err(|error| files::unwritten(&claim.path(), error))?;
     }
-    Ok(outcome.with("authorities", authorities))
+    Ok(outcome.map(|()| PkiReport::Authorities { authorities }))
 }
 
 fn ensure_one(

@@ -8,6 +8,7 @@ use crate::linked::{self, Originals};
 use crate::pem;
 use crate::present::{self, Write};
 use crate::provided::Provided;
+use crate::report::{MissingFile, PkiReport};
 use etcd_config::{file, peers};
 use etcd_errors::{Failure, Fault, Force, Playbook};
 use etcd_facts::{Context, Outcome};
@@ -39,7 +40,7 @@ pub(crate) fn run(
     host: &Files,
     now: Timestamp,
     context: &Context,
-) -> Result<Outcome, Failure> {
+) -> Result<Outcome<PkiReport>, Failure> {
     let unusable = |problem: String| Failure::new(Fault::Tls, format!("cannot use {}: {problem}", texts.origin));
     let provided = Provided::parse(&texts.certificate, &texts.authorities, texts.key.as_deref()).map_err(unusable)?;
     provided.check(&wanted.names.clone().unwrap_or_default(), now, texts.server_only).map_err(unusable)?;
@@ -94,11 +95,8 @@ pub(crate) fn run(
             Playbook::Etcd.run().tag("etcd_cert")
         ));
     }
-    let needed = Vec::from_iter(ca_changed.then_some("authority"));
-    Ok(outcome
-        .with("ca_changed", ca_changed)
-        .with("needed", needed)
-        .with("certificate", leaf.map(|leaf| leaf.facts(now))))
+    let needed = Vec::from_iter(ca_changed.then_some(MissingFile::Authority));
+    Ok(outcome.map(|()| PkiReport::Copied { ca_changed, needed, certificate: leaf.map(|leaf| leaf.facts(now)) }))
 }
 
 /// Whether a program that renews the certificate in place would have done so: it is in the last fifth of its validity.

@@ -3,6 +3,7 @@
 use crate::certificate::Certificate;
 use crate::issue::{self, Subject};
 use crate::params::Usage;
+use crate::report::PkiReport;
 use crate::{names, pem};
 use etcd_errors::{Failure, Fault};
 use etcd_facts::Outcome;
@@ -11,7 +12,7 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 
 /// Runs the command with the request on its standard input.
-pub(crate) fn run(command: &str, csr: &str, subject: &Subject, now: Timestamp) -> Result<Outcome, Failure> {
+pub(crate) fn run(command: &str, csr: &str, subject: &Subject, now: Timestamp) -> Result<Outcome<PkiReport>, Failure> {
     let names = names::strings(&subject.names).join(",");
     let failed = |problem: String| {
         Failure::new(Fault::Tls, format!("etcd_cert_command has not signed the request for {names}: {problem}"))
@@ -46,5 +47,5 @@ pub(crate) fn run(command: &str, csr: &str, subject: &Subject, now: Timestamp) -
             leaf.common_name
         )));
     }
-    Ok(Outcome::new(true).with("certificate", &text).with("issued", leaf.facts(now)))
+    Ok(Outcome::of(true, PkiReport::Signed { certificate: Some(text), issued: Some(leaf.facts(now)) }))
 }

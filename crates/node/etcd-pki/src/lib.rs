@@ -50,6 +50,8 @@ mod present;
 pub mod provided;
 /// Extends the validity of a CA.
 mod renewal;
+/// What each state reports.
+mod report;
 /// The state `requested`.
 mod requested;
 /// The state `rotated`.
@@ -61,6 +63,7 @@ pub mod throwaway;
 
 pub use origin::are_own_client_files;
 pub use params::Params;
+pub use report::{AuthorityReport, MissingFile, PkiReport, TrustedCertificates};
 
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome, clock};
@@ -83,12 +86,13 @@ pub struct Comparison {
 pub fn preview(params: &Params) -> Result<Comparison, Failure> {
     let context = Context { check_mode: true, ..Context::default() };
     params.check(&context)?;
-    let (outcome, lacks_files) = on_host(params, &params.files(&context)?.0, &context)?;
+    let outcome = on_host(params, &params.files(&context)?.0, &context)?;
+    let lacks_files = matches!(&outcome.values, PkiReport::Requested { needed, .. } if !needed.is_empty());
     Ok(Comparison { is_due: outcome.changed || lacks_files, warnings: outcome.warnings })
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: Params, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     let now = clock::now();
     params.check(context)?;
     match params.state {
@@ -97,19 +101,18 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         State::Signed => signed::run(&params, now, context),
         State::Requested | State::Present | State::Copied => {
             let (files, warning) = params.files(context)?;
-            let (mut outcome, _) = on_host(&params, &files, context)?;
+            let mut outcome = on_host(&params, &files, context)?;
             outcome.warnings.extend(warning);
             Ok(outcome)
         }
     }
 }
 
-/// Also returns whether the host needs files that this state does not write.
-fn on_host(params: &Params, files: &disk::Files, context: &Context) -> Result<(Outcome, bool), Failure> {
+fn on_host(params: &Params, files: &disk::Files, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     let now = clock::now();
     match params.state {
-        State::Copied => Ok((copied::run(&params.texts()?, &params.wanted()?, files, now, context)?, false)),
-        State::Present => Ok((present::run(params, files, now, context)?, false)),
+        State::Copied => copied::run(&params.texts()?, &params.wanted()?, files, now, context),
+        State::Present => present::run(params, files, now, context),
         _ => requested::run(params, files, now, context),
     }
 }

@@ -8,6 +8,7 @@ use crate::disk::Files;
 use crate::issue::Subject;
 use crate::linked::Originals;
 use crate::names::Name;
+use crate::report::TrustedCertificates;
 use crate::{ca, chain, defaults, names, peer, provided};
 use etcd_errors::{Failure, Fault};
 use etcd_facts::Context;
@@ -64,7 +65,7 @@ pub struct Params {
     pub(crate) csr: Option<String>,
     #[serde(default, deserialize_with = "given")]
     pub(crate) ca_key: Option<String>,
-    trusted: Vec<Trusted>,
+    trusted: Vec<TrustedCertificates>,
     pub(crate) validity_days: i64,
     #[serde(default, deserialize_with = "given")]
     pub(crate) certificate: Option<String>,
@@ -91,13 +92,6 @@ pub struct Params {
     key_src: Option<PathBuf>,
     ca_src: Option<PathBuf>,
     link: bool,
-}
-
-/// The CAs that a host trusts, to be trusted in addition to the new one in this directory.
-#[derive(Clone, Debug, Deserialize)]
-struct Trusted {
-    ca_dir: PathBuf,
-    certificates: String,
 }
 
 impl From<desired::Certificate> for Params {

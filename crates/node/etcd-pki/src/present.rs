@@ -6,6 +6,7 @@ use crate::disk::{self, Files};
 use crate::key::Key;
 use crate::params::Params;
 use crate::pem;
+use crate::report::PkiReport;
 use crate::requested::{refuse_foreign, remove_pending_key};
 use etcd_errors::{Failure, Fault, Playbook, refused};
 use etcd_facts::{Context, Diff, Outcome};
@@ -35,7 +36,12 @@ impl Write {
 }
 
 /// Verifies all files, then writes those that differ. Without a certificate in the options, keeps the one on the host.
-pub(crate) fn run(params: &Params, host: &Files, now: Timestamp, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(
+    params: &Params,
+    host: &Files,
+    now: Timestamp,
+    context: &Context,
+) -> Result<Outcome<PkiReport>, Failure> {
     // `requested` has already decided whether to renew.
     let wanted = &Wanted { renew_before_days: 0, ..params.wanted()? };
     let authorities = params.ca_certificate.as_deref();
@@ -81,7 +87,7 @@ pub(crate) fn run(params: &Params, host: &Files, now: Timestamp, context: &Conte
     }
     outcome.diff.extend(host.repair(context.check_mode)?);
     outcome.changed = !outcome.diff.is_empty();
-    Ok(outcome.with("ca_changed", ca_changed).with("certificate", leaf.map(|leaf| leaf.facts(now))))
+    Ok(outcome.map(|()| PkiReport::Present { ca_changed, certificate: leaf.map(|leaf| leaf.facts(now)) }))
 }
 
 fn given_chain(text: &str) -> Result<Vec<Certificate>, Failure> {

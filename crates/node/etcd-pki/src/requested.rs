@@ -7,20 +7,20 @@ use crate::disk::{self, Files};
 use crate::issue::{self, Subject};
 use crate::key::Key;
 use crate::params::Params;
+use crate::report::{MissingFile, PkiReport, TrustedCertificates};
 use crate::{names, origin, pem};
 use etcd_errors::{Failure, Fault, Force, Playbook, refused};
 use etcd_facts::{Context, Diff, Outcome};
 use etcd_os::files;
 use jiff::Timestamp;
-use serde_json::json;
 
-/// Decides what the host needs, creates a new key if necessary, and corrects owners and modes. Also returns whether it needs anything.
+/// Decides what the host needs, creates a new key if necessary, and corrects owners and modes.
 pub(crate) fn run(
     params: &Params,
     host: &Files,
     now: Timestamp,
     context: &Context,
-) -> Result<(Outcome, bool), Failure> {
+) -> Result<Outcome<PkiReport>, Failure> {
     let (wanted, subject, unnamed) = &params.with_sources()?;
     let sources = names::strings(subject.names.difference(&params.subject()?.names));
     let observed = host.observe(now);
@@ -54,13 +54,14 @@ pub(crate) fn run(
     outcome.diff.extend(host.repair(context.check_mode)?);
     outcome.changed = !outcome.diff.is_empty();
     let mut needed = Vec::new();
-    needed.extend((!decision.reasons.is_empty()).then_some("certificate"));
-    needed.extend(decision.authority.then_some("authority"));
+    needed.extend((!decision.reasons.is_empty()).then_some(MissingFile::Certificate));
+    needed.extend(decision.authority.then_some(MissingFile::Authority));
     let reasons: Vec<String> = decision.reasons.iter().map(ToString::to_string).collect();
     let beside = params.ca_dir.as_ref().filter(|_| decision.postponed && wanted.authorities.is_none());
-    let trusted = beside
-        .zip(disk::text(&host.authority))
-        .map(|(ca_dir, text)| json!({ "ca_dir": ca_dir, "certificates": pem::certificates_only(&text) }));
+    let trusted = beside.zip(disk::text(&host.authority)).map(|(ca_dir, text)| TrustedCertificates {
+        ca_dir: ca_dir.clone(),
+        certificates: pem::certificates_only(&text),
+    });
     outcome
         .warnings
         .extend(leaf.filter(|_| !decision.reasons.is_empty()).and_then(|leaf| lost_names(leaf, subject, host)));
@@ -74,16 +75,16 @@ pub(crate) fn run(
         ));
     }
     outcome.warnings.extend(unnamed.clone());
-    let outcome = outcome
-        .with("needed", &needed)
-        .with("reasons", reasons)
-        .with("subject_alt_names", names::strings(&subject.names))
-        .with("csr", csr)
-        .with("new_key", new_key)
-        .with("certificate", leaf.map(|leaf| leaf.facts(now)))
-        .with("trusted", Vec::from_iter(trusted))
-        .with("source_addresses", sources);
-    Ok((outcome, !needed.is_empty()))
+    Ok(outcome.map(|()| PkiReport::Requested {
+        needed,
+        reasons,
+        subject_alt_names: names::strings(&subject.names),
+        csr,
+        new_key,
+        certificate: leaf.map(|leaf| leaf.facts(now)),
+        trusted: Vec::from_iter(trusted),
+        source_addresses: sources,
+    }))
 }
 
 /// Refuses to replace a valid certificate with one of another CA.

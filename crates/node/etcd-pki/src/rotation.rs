@@ -7,6 +7,7 @@ use crate::authority::{self, CERTIFICATE, KEY};
 use crate::certificate::Certificate;
 use crate::key::Key;
 use crate::params::Params;
+use crate::report::PkiReport;
 use crate::{disk, issue, pem};
 use etcd_errors::{Failure, refused};
 use etcd_facts::{Context, Outcome, Rotation, clock};
@@ -42,8 +43,8 @@ pub(crate) fn progress(dir: &Path, all: &[Certificate]) -> Option<Rotation> {
 }
 
 /// Takes the next step in each directory. The caller has made sure that all hosts and applications have the previous one.
-pub(crate) fn advance(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome, Failure> {
-    let mut outcome = Outcome::new(true);
+pub(crate) fn advance(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
+    let mut outcome = Outcome::of(true, PkiReport::Rotated {});
     let mut due = Vec::new();
     for dir in params.ca_dirs() {
         let found = authority::open(dir, None, now)?;

@@ -2,6 +2,7 @@
 
 use crate::names::Name;
 use crate::params::Params;
+use crate::report::PkiReport;
 use crate::{authority, chain, external, issue, pem};
 use etcd_errors::{Failure, Fault, Playbook, refused};
 use etcd_facts::{Context, Outcome};
@@ -9,7 +10,7 @@ use jiff::Timestamp;
 use std::path::Path;
 
 /// Signs the request with the CA, or has the user's command sign it. Changes no files.
-pub(crate) fn run(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     let subject = &params.subject_to_sign()?;
     // Hosts add the addresses from which they connect.
     if let Some(peer) = params.peers()?.into_iter().find(|peer| subject.names.contains(&Name::Ip(*peer))) {
@@ -17,7 +18,7 @@ pub(crate) fn run(params: &Params, now: Timestamp, context: &Context) -> Result<
             "cannot sign the request for \"{}\": it contains {peer}, which is the address of another member",
             subject.common_name));
     }
-    let predicted = || Ok(Outcome::new(true).with("certificate", None::<String>).with("issued", None::<String>));
+    let predicted = || Ok(Outcome::of(true, PkiReport::Signed { certificate: None, issued: None }));
     let csr = params.csr.as_deref().ok_or_else(|| Failure::invalid_option("csr is required when state is signed"));
     if let Some(command) = &params.sign_command {
         // Check mode does not run it, because the CA may record each certificate.
@@ -61,7 +62,8 @@ pub(crate) fn run(params: &Params, now: Timestamp, context: &Context) -> Result<
         )
     })?;
     let text = pem::encode(&issued.certificate.der);
-    let mut outcome = Outcome::new(true).with("certificate", text).with("issued", issued.certificate.facts(now));
+    let mut outcome =
+        Outcome::of(true, PkiReport::Signed { certificate: Some(text), issued: Some(issued.certificate.facts(now)) });
     if issued.capped {
         outcome.warn(format!(
             "the certificate of \"{}\" expires with its CA at {}, not after {days} days; \

@@ -1,5 +1,6 @@
 //! Writes the inventory for the instances that the hosts have reported, and says what it does not describe.
 
+use crate::report::AdoptionReport;
 use crate::{shared, variables};
 use etcd_config::file::to_yaml;
 use etcd_errors::{Command, Failure, Findings, Force, Playbook, Progress, listed, refusal};
@@ -9,7 +10,7 @@ use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The parameters of `state=described`.
 #[derive(Debug, Deserialize)]
@@ -49,7 +50,7 @@ const SINGLE_PODS: &str = "several static pods are clusters of one member: if th
 /// The members of a cluster, by host.
 pub(crate) type Members<'a> = BTreeMap<&'a str, &'a Instance>;
 
-pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome<AdoptionReport>, Failure> {
     let mut remarks = Vec::new();
     let clusters = clusters(&request.observed, &mut remarks);
     let mut findings = Findings::new(Progress::Unchanged);
@@ -100,7 +101,7 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
         findings.problems.push(refusal!(NothingToAdopt, "", other = other; "{} exists, and has another content: delete it, or write another file: {other}", path.display()));
     }
     findings.report()?;
-    let mut outcome = Outcome::new(present.is_none());
+    let mut outcome = Outcome::of(present.is_none(), ());
     if present.is_none() {
         outcome.diff.push(Diff::of(path.display().to_string(), "", text.clone()));
         if !context.check_mode {
@@ -108,16 +109,22 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
                 .map_err(|error| files::unwritten(&path, error))?;
         }
     }
-    let with = |playbook: Playbook| playbook.run().inventory(path.display());
     lines.push(format!(
         "the inventory {} {}; nothing was changed on the hosts",
         if context.check_mode { "would be" } else { "is" },
         path.display()
     ));
-    if !refused.is_empty() {
-        return Ok(Outcome { warnings: refused, ..outcome }.with("inventory", text).with("report", lines));
+    if refused.is_empty() {
+        lines.extend(next_steps(&clusters, &path));
     }
-    lines.push(format!("see how the members are: {}", with(Playbook::Status)));
+    outcome.warnings = refused;
+    Ok(outcome.map(|()| AdoptionReport::Described { inventory: text, report: lines }))
+}
+
+/// The commands that the user can run with the inventory at this path.
+fn next_steps(clusters: &[(String, Members<'_>)], path: &Path) -> Vec<String> {
+    let with = |playbook: Playbook| playbook.run().inventory(path.display());
+    let mut lines = vec![format!("see how the members are: {}", with(Playbook::Status))];
     let all = || clusters.iter().flat_map(|(_, members)| members.values());
     let is_down = all().any(|instance| instance.down);
     lines.extend(is_down.then(|| format!("start or repair those that are down: {}", with(Playbook::Recover))));
@@ -136,7 +143,7 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
             format!("take them over, without what is not carried over: {}", takeover.force(Force::Settings))
         });
     }
-    Ok(outcome.with("inventory", text).with("report", lines))
+    lines
 }
 
 /// The clusters with their names. A host has one member in an inventory.

@@ -1,6 +1,7 @@
 //! The variables of the members that a repair finds on hosts which the inventory only names. They last for one run, and no file has them.
 
 use crate::describe::{EXTRA, Inspected, Members, clusters, is_loopback, stands_for, variables_of};
+use crate::report::AdoptionReport;
 use crate::unsupervised;
 use etcd_cluster::membership::address::parts;
 use etcd_errors::{Failure, Findings, Playbook, Progress, Refusal, listed, refusal};
@@ -19,7 +20,7 @@ pub struct Request {
 /// Variables that describe one member, and no other one of its cluster.
 const OWN: [&str; 4] = ["etcd_name", "etcd_address", "etcd_peer_address", "etcd_learner"];
 
-pub(crate) fn run(mut request: Request) -> Result<Outcome, Failure> {
+pub(crate) fn run(mut request: Request) -> Result<Outcome<AdoptionReport>, Failure> {
     request.observed.values_mut().flat_map(|seen| seen.etcd.iter_mut().flatten()).for_each(forget_default_url);
     let observed = &request.observed;
     let mut found = with_strays(clusters(observed, &mut Vec::new()));
@@ -34,7 +35,8 @@ pub(crate) fn run(mut request: Request) -> Result<Outcome, Failure> {
         return outcome;
     }
     if has_own || found.is_empty() || !found.iter().all(|(_, members)| members.values().all(is_repairable)) {
-        return Ok(Outcome::new(false).with("variables", json!({})).with("report", json!([])));
+        let nothing = AdoptionReport::Found { variables: BTreeMap::new(), report: Vec::new(), unsupervised: false };
+        return Ok(Outcome::of(false, nothing));
     }
 
     let mut findings = Findings::new(Progress::Unchanged);
@@ -46,7 +48,7 @@ pub(crate) fn run(mut request: Request) -> Result<Outcome, Failure> {
         }
     };
     findings.report()?;
-    Ok(Outcome::new(false).with("variables", variables).with("report", report))
+    Ok(Outcome::of(false, AdoptionReport::Found { variables, report, unsupervised: false }))
 }
 
 /// A restore by hand without options leaves localhost in the data. The unit still says which member it is meant to be.

@@ -8,6 +8,8 @@ mod describe;
 mod found;
 /// The instances on a host.
 mod inspect;
+/// What each state reports.
+mod report;
 /// The settings that hosts which are added get.
 mod shared;
 /// Members of which only the data is found.
@@ -18,6 +20,7 @@ mod variables;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
 use etcd_host::facts::installer;
+pub use report::AdoptionReport;
 use serde::Deserialize;
 use std::path::PathBuf;
 
@@ -37,15 +40,13 @@ pub enum Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: Params, context: &Context) -> Result<Outcome<AdoptionReport>, Failure> {
     match params {
         Params::Inspected { data_dir } => {
             let data_dirs = unsupervised::data_dirs(data_dir);
-            Ok(Outcome::new(false)
-                .with("etcd", inspect::instances(&data_dirs)?)
-                .with("data_dirs", data_dirs)
-                .with("installer", installer::kubernetes())
-                .with("own_unit", installer::is_own()))
+            let etcd = inspect::instances(&data_dirs)?;
+            let (installer, own_unit) = (installer::kubernetes(), installer::is_own());
+            Ok(Outcome::of(false, AdoptionReport::Inspected { etcd, data_dirs, installer, own_unit }))
         }
         Params::Found(request) => found::run(request),
         Params::Described(request) => describe::run(&request, context),

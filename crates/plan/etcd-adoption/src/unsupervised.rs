@@ -1,9 +1,10 @@
 //! Members that a container or a script runs. While they are down, only their data shows them.
 
 use crate::describe::Inspected;
+use crate::report::AdoptionReport;
 use etcd_database::member;
 use etcd_errors::{Command, Failure, Findings, Manual, Playbook, Progress, Refusal, listed, refusal};
-use etcd_facts::{DEFAULT_PEER_URL, Fact, Outcome};
+use etcd_facts::{DEFAULT_PEER_URL, Fact, Object, Outcome};
 use etcd_host::facts::installer;
 use itertools::Itertools;
 use serde_json::json;
@@ -27,7 +28,7 @@ fn is_unused(data_dir: &Path) -> bool {
 }
 
 /// The result of `state=found` for hosts without a member that a run can start. `None` if one serves, or none has data.
-pub(crate) fn found(observed: &BTreeMap<String, Inspected>) -> Option<Result<Outcome, Failure>> {
+pub(crate) fn found(observed: &BTreeMap<String, Inspected>) -> Option<Result<Outcome<AdoptionReport>, Failure>> {
     let instances =
         observed.iter().flat_map(|(host, seen)| seen.instances().map(move |instance| (host.as_str(), instance)));
     let running = instances.filter(|(_, instance)| !instance.is_standalone() || observed.len() == 1).collect_vec();
@@ -44,14 +45,14 @@ pub(crate) fn found(observed: &BTreeMap<String, Inspected>) -> Option<Result<Out
 
     let data_dirs = with_data.iter().map(|(host, found)| (host, found[0]));
     // No run logs in, so the password does not matter.
-    let mut variables =
-        BTreeMap::from_iter(observed.keys().map(|host| (host, json!({ "etcd_authentication": false }))));
+    let no_login = Object::from_iter([("etcd_authentication".to_owned(), false.into())]);
+    let mut variables = BTreeMap::from_iter(observed.keys().map(|host| (host.clone(), no_login.clone())));
     for (host, path) in data_dirs.clone() {
-        variables.entry(host).or_default()["etcd_data"] = json!(path);
+        variables.entry(String::clone(host)).or_default().insert("etcd_data".into(), json!(path));
     }
     let report = data_dirs.map(|(host, path)| format!("found: data of a member on {host}, in {}", path.display()));
-    let outcome = Outcome::new(false).with("variables", variables).with("report", report.collect_vec());
-    Some(findings.report().map(|()| outcome.with("unsupervised", true)))
+    let found = AdoptionReport::Found { variables, report: report.collect(), unsupervised: true };
+    Some(findings.report().map(|()| Outcome::of(false, found)))
 }
 
 fn unclaimed(seen: &Inspected) -> Vec<&PathBuf> {

@@ -38,3 +38,10 @@ pub(crate) fn check(
     let line = |(problem, hosts): (String, Vec<&str>)| refusal!(InvalidAccounts, hosts.join(","); "{problem} (on {})", listed(&hosts));
     found.into_iter().map(line).collect()
 }
+
+/// Notes in the cluster whether the inventory changes root's password, and whether it has users.
+pub(crate) fn summarize(cluster: &mut Cluster, secrets: &Secrets) {
+    cluster.changes_password = cluster.hosts.iter().any(|host| secrets.previous(host).is_some());
+    cluster.has_users =
+        cluster.hosts.iter().filter_map(|host| secrets.value(host, USERS)?.as_array()).any(|users| !users.is_empty());
+}

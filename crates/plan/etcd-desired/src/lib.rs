@@ -39,6 +39,8 @@ mod play;
 mod relative;
 /// The clusters and hosts of a run that removes members.
 mod removal;
+/// The desired state of a run.
+mod report;
 /// Root's password, if the inventory sets none.
 mod root_password;
 /// What a rotation of the CA needs of the inventory.
@@ -63,6 +65,7 @@ use etcd_variables::{Read, flag, named};
 pub use file::time_in;
 pub use identity::security::try_certificates;
 use identity::{Authorities, Inventory, environment};
+use report::{Incomplete, InventoryReport, MissingFacts};
 pub use schema::VariableSchema;
 use secrets::Secrets;
 use serde::Deserialize;
@@ -144,6 +147,16 @@ pub struct Params {
 }
 
 impl Params {
+    /// The tags that select the steps.
+    fn selecting_tags(&self) -> Vec<String> {
+        // Role `etcd` passes its tag `etcd_clean` on to a removal, which must not select the other steps of that role.
+        let selected = self.selected.filter(|selected| !(self.removes && *selected));
+        let mut tags = self.only_tags.clone().unwrap_or_else(|| steps::effective(&self.run_tags, selected));
+        // In a removal of its own, no task has those tags.
+        tags.retain(|tag| !(self.removes && selected.is_some() && steps::CLEAN.contains(&tag.as_str())));
+        tags
+    }
+
     /// Checks what the run would ignore. Returns the unloaded variables that only matter if role `etcd` plans a change.
     fn check_input(&self, check_mode: bool, findings: &mut Findings) -> Vec<Unloaded> {
         let role = match self.role.as_str() {
@@ -175,11 +188,7 @@ pub fn run(mut params: Params, schema: VariableSchema, context: &Context) -> Res
     let unloaded = params.check_input(context.check_mode, &mut findings);
     findings.report()?;
     let monitored = params.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
-    // Role `etcd` passes its tag `etcd_clean` on to a removal, which must not select the other steps of that role.
-    let selected = params.selected.filter(|selected| !(params.removes && *selected));
-    let mut tags = params.only_tags.clone().unwrap_or_else(|| steps::effective(&params.run_tags, selected));
-    // In a removal of its own, no task has those tags.
-    tags.retain(|tag| !(params.removes && selected.is_some() && steps::CLEAN.contains(&tag.as_str())));
+    let tags = params.selecting_tags();
     let mut steps = steps::select(&tags, &params.skip_tags);
     let registers = steps.register;
     // Monitoring hosts have certificates too.
@@ -193,8 +202,8 @@ pub fn run(mut params: Params, schema: VariableSchema, context: &Context) -> Res
     let (given, unreadable) = rendered(params.hosts);
     if params.gathers && unreadable.iter().chain(&secrets.unreadable).any(Unreadable::may_need_facts) {
         // A variable of one host may use the facts of the others.
-        let hosts = Vec::from_iter(given.keys());
-        return Ok(Outcome::new(false).with("unresolved", json!({ "names": [], "hosts": hosts, "facts": true })));
+        let unresolved = MissingFacts { names: [], hosts: given.keys().collect(), facts: true };
+        return Ok(Outcome::of(false, Incomplete { unresolved }).untyped());
     }
 
     let current = params.current_dir.filter(|dir| dir.is_absolute()).or_else(|| std::env::current_dir().ok());
@@ -230,7 +239,7 @@ pub fn run(mut params: Params, schema: VariableSchema, context: &Context) -> Res
     let (run_dir, answers) = (params.run_dir.as_deref().filter(|_| params.resolves), params.host_passwords.as_ref());
     let search = root_password::Search::new(&inventory, &secrets, steps, run_dir, answers, params.has_members)?;
     if let Some(unresolved) = inventory.unresolved(search.unasked_hosts()).filter(|_| params.resolves) {
-        return Ok(Outcome::new(false).with("unresolved", unresolved));
+        return Ok(Outcome::of(false, Incomplete { unresolved }).untyped());
     }
     findings.problems.extend(steps::mixed(&params.run_tags));
     findings.problems.extend(unreadable::problems(unreadable.iter().chain(&secrets.unreadable)));
@@ -243,12 +252,7 @@ pub fn run(mut params: Params, schema: VariableSchema, context: &Context) -> Res
     let passwords = search.finish(&mut findings)?;
     for cluster in clusters.values_mut() {
         passwords.describe(cluster);
-        cluster.changes_password = cluster.hosts.iter().any(|host| secrets.previous(host).is_some());
-        cluster.has_users = cluster
-            .hosts
-            .iter()
-            .filter_map(|host| secrets.value(host, secrets::USERS)?.as_array())
-            .any(|users| !users.is_empty());
+        accounts::summarize(cluster, &secrets);
         cluster.rotates = steps.rotate;
         cluster.unloaded.clone_from(&unloaded);
         consumers::summarize(cluster, &secrets, schema, &inventory.groups);
@@ -300,27 +304,29 @@ pub fn run(mut params: Params, schema: VariableSchema, context: &Context) -> Res
     let releases: BTreeSet<String> = archives.flat_map(Archive::releases).map(|version| version.to_string()).collect();
     let members = clusters.values().flat_map(|cluster| &cluster.hosts).filter_map(|host| hosts.get(host.as_str()));
     let targets: Vec<File> = members.map(|host| host.desired.target.file()).collect();
-    let outcome = Outcome::new(false)
-        .with("resolved", &params.resolved)
-        .with("removal", scope)
-        .with("missing_authorities", inventory.authorities.missing())
-        .with("claims", claims.of_missing_authorities())
-        .with("clusters", &clusters)
-        .with("hosts", hosts)
-        .with("releases", releases)
-        .with("file", file)
-        .with("earlier_file", earlier_file)
-        .with("files", files)
-        .with("targets", targets)
-        .with("password_files", [File { create: Some(false), ..identity::password() }])
-        .with("monitoring", monitoring)
-        .with("monitors", monitors)
-        .with("tags", steps::expanded(tags, &params.skip_tags))
-        .with("environments", environments)
-        .with("proxies", etcd_files::templates::PROXIES)
-        .with("consumers", consumers)
-        .with("steps", steps);
-    Ok(Outcome { warnings: findings.warnings, ..outcome })
+    let report = InventoryReport {
+        resolved: params.resolved,
+        removal: scope,
+        missing_authorities: inventory.authorities.missing(),
+        claims: claims.of_missing_authorities(),
+        clusters: &clusters,
+        hosts,
+        releases,
+        file,
+        earlier_file,
+        files: &files,
+        targets,
+        password_files: [File { create: Some(false), ..identity::password() }],
+        monitoring,
+        monitors,
+        tags: steps::expanded(tags, &params.skip_tags),
+        environments,
+        proxies: etcd_files::templates::PROXIES,
+        consumers,
+        steps,
+    };
+    // The report borrows from the inventory, so it cannot leave this function as it is.
+    Ok(Outcome { warnings: findings.warnings, ..Outcome::of(false, report) }.untyped())
 }
 
 /// Separates the variables that could not be rendered from the others.

@@ -15,7 +15,7 @@ use etcd_facts::kubernetes::ControlPlane;
 use etcd_facts::{Context, Diff, Outcome};
 use etcd_host::kubernetes::{Arguments, Component, Manifest, Manifests, keys, kubelet};
 use etcd_os::systemd;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use units::Units;
 
@@ -40,6 +40,17 @@ enum State {
     KubeletRestarted,
 }
 
+/// What a host's control plane has, or what was done to it.
+#[derive(Debug, Serialize)]
+pub enum ControlPlaneReport {
+    /// Its facts.
+    #[serde(rename = "etcd")]
+    Facts(ControlPlane),
+    /// The stops and starts.
+    #[serde(rename = "actions")]
+    Actions(Vec<String>),
+}
+
 /// The parts of the control plane that a host has.
 struct Node {
     manifests: Manifests,
@@ -47,20 +58,20 @@ struct Node {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(params: Params, context: &Context) -> Result<Outcome<ControlPlaneReport>, Failure> {
     let node = Node { manifests: Manifests::read(), units: Units::observe(&params.unit)? };
     let acts = !context.check_mode;
     let actions = match params.state {
-        State::Inspected => return Ok(Outcome::new(false).with("etcd", node.facts()?)),
+        State::Inspected => return Ok(Outcome::of(false, ControlPlaneReport::Facts(node.facts()?))),
         State::Stopped => node.stop(acts)?,
         State::Started => node.start(acts)?,
         State::Ready if acts => ready::wait(&node, params.timeout).map(|()| Vec::new())?,
         State::Ready => Vec::new(),
         State::KubeletRestarted => restart_kubelet(acts)?,
     };
-    let mut outcome = Outcome::new(!actions.is_empty());
+    let mut outcome = Outcome::of(!actions.is_empty(), ());
     outcome.diff.extend(outcome.changed.then(|| Diff::of("Kubernetes", "", actions.join("\n") + "\n")));
-    Ok(outcome.with("actions", actions))
+    Ok(outcome.map(|()| ControlPlaneReport::Actions(actions)))
 }
 
 fn restart_kubelet(acts: bool) -> Result<Vec<String>, Failure> {

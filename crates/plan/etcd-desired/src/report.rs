@@ -1,0 +1,51 @@
+//! The desired state of a run, as the roles get it.
+
+use crate::file::Location;
+use crate::host::Host;
+use crate::identity::Resolved;
+use crate::places::Files;
+use crate::removal::Scope;
+use etcd_facts::consumers::Consumers;
+use etcd_facts::{Cluster, File, Monitor, Monitoring, Steps};
+use etcd_pki::claim::Claim;
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+/// What the hosts have to answer before the inventory can be read.
+#[derive(Serialize)]
+pub(crate) struct Incomplete<T> {
+    pub(crate) unresolved: T,
+}
+
+/// The hosts whose facts a variable may need.
+#[derive(Serialize)]
+pub(crate) struct MissingFacts<'a> {
+    pub(crate) names: [&'a str; 0],
+    pub(crate) hosts: Vec<&'a String>,
+    pub(crate) facts: bool,
+}
+
+/// The clusters and hosts of an inventory. Module `etcd_inventory` documents the fields.
+#[derive(Serialize)]
+pub(crate) struct InventoryReport<'a> {
+    pub(crate) resolved: Option<Resolved>,
+    pub(crate) removal: Option<Scope<'a>>,
+    pub(crate) missing_authorities: Vec<&'a Path>,
+    pub(crate) claims: Vec<&'a Claim>,
+    pub(crate) clusters: &'a BTreeMap<String, Cluster>,
+    pub(crate) hosts: BTreeMap<&'a str, Host<'a>>,
+    pub(crate) releases: BTreeSet<String>,
+    pub(crate) file: Option<Location>,
+    pub(crate) earlier_file: Option<Location>,
+    pub(crate) files: &'a Files,
+    pub(crate) targets: Vec<File>,
+    pub(crate) password_files: [File; 1],
+    pub(crate) monitoring: Option<Monitoring>,
+    pub(crate) monitors: Vec<Monitor>,
+    pub(crate) tags: Vec<String>,
+    pub(crate) environments: BTreeMap<&'a str, File>,
+    pub(crate) proxies: &'a str,
+    pub(crate) consumers: BTreeMap<String, Consumers>,
+    pub(crate) steps: Steps,
+}
