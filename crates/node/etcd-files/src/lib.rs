@@ -3,6 +3,8 @@
 //! It checks all options ([`desired`], [`params`]), compares them with the files on the host ([`disk`], [`plan`]), and
 //! applies the changes together ([`apply`]): all new files are written under temporary names before the first one is
 //! renamed.
+//!
+//! The unit and the scripts of a member are in `templates/`. This crate must not restart etcd.
 
 /// Applies the steps of a plan.
 mod apply;

@@ -1,6 +1,7 @@
 //! Asks a server about its targets and rules. Prometheus and VictoriaMetrics answer alike.
 
 use crate::jobs::{MEMBERS, NODES};
+use crate::json::{list, word};
 use crate::loaded;
 use etcd_facts::Monitored;
 use etcd_http::Client;
@@ -153,14 +154,6 @@ fn other_copies(found: &Value, expected: &Expected) -> Vec<String> {
 /// All rules of a file or an answer, each with the name of its group.
 fn rules(groups: &Value) -> impl Iterator<Item = (&str, &Value)> {
     list(&groups["groups"]).flat_map(|group| list(&group["rules"]).map(|rule| (word(&group["name"]), rule)))
-}
-
-pub(crate) fn list(value: &Value) -> impl Iterator<Item = &Value> {
-    value.as_array().into_iter().flatten()
-}
-
-pub(crate) fn word(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! The scrape jobs of a cluster. Each cluster has its own, because each may have its own CA. Both read the members' target files, so they
 //! follow when members join or leave.
 
-use crate::api::list;
 use crate::entries::{Entry, items};
+use crate::json::list;
 use etcd_facts::{Monitored, Object};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};

@@ -3,6 +3,8 @@
 //!
 //! The user's configuration file gets marked entries, and is otherwise kept byte for byte. Nothing is replaced before the server's own
 //! validator has accepted it.
+//!
+//! The rules and the dashboard are in `alerts/`. This crate must not install or restart a server.
 
 /// The alerting rules and the dashboard.
 pub mod alerts;
@@ -14,6 +16,8 @@ mod entries;
 mod files;
 /// The scrape jobs.
 mod jobs;
+/// Fields that may be missing.
+mod json;
 /// Whether a loaded rule is the one in its file.
 mod loaded;
 /// What one server needs.

@@ -2,7 +2,7 @@
 //!
 //! Prometheus reports an expression in its own notation, with `1e+06` for `1e6` and sorted labels. Variables change only its numbers.
 
-use crate::api::word;
+use crate::json::word;
 use itertools::Itertools;
 use serde_json::Value;
 

@@ -2,7 +2,8 @@
 //! then no alert fires.
 
 use crate::Params;
-use crate::api::{self, list, word};
+use crate::api::{self};
+use crate::json::{list, word};
 use crate::server::Server;
 use etcd_errors::listed;
 use etcd_os::wait::Wait;

@@ -1,4 +1,4 @@
-//! Observes hosts, members and clusters.
+//! Responsible for the facts of hosts, members and clusters, and for measuring their speed. It must not change a member.
 
 pub mod diagnose;
 pub mod hashes;

@@ -4,7 +4,7 @@ use crate::certificate::Certificate;
 use crate::key::Key;
 use crate::params::Params;
 use crate::report::{AuthorityReport, PkiReport};
-use crate::{chain, issue, pem, renewal, rotation};
+use crate::{chain, issue, pem, renewal};
 use etcd_errors::{Failure, Fault, Force, Playbook, refused};
 use etcd_facts::{Context, Diff, Outcome};
 use etcd_os::{files, git};
@@ -17,6 +17,8 @@ use std::path::{Path, PathBuf};
 
 pub(crate) const KEY: &str = "ca.key";
 pub(crate) const CERTIFICATE: &str = "ca.crt";
+/// The subdirectory with the new and the old CA of a rotation.
+pub(crate) const ROTATION: &str = "rotation";
 /// The directory in which a new CA is written. Its files are linked into place once both are complete, so an
 /// interrupted run can be finished.
 const STAGING: &str = ".ca.quorum-new";
@@ -32,7 +34,7 @@ pub(crate) struct Authority {
     pub(crate) certificate: Certificate,
     /// All certificates of `ca.crt`: its own first, then others to trust.
     pub(crate) all: Vec<Certificate>,
-    /// The same in PEM format.
+    /// All certificates in PEM format.
     pub(crate) pem: String,
 }
 
@@ -276,7 +278,7 @@ fn load_pair(dir: &Path, key: Option<&str>) -> Result<Option<Authority>, String>
     }
     let all = Certificate::all_from_pem(&certificate).map_err(|problem| format!("{CERTIFICATE}: {problem}"))?;
     // An interrupted rotation may not have replaced the key yet.
-    let rotated = read(&rotation::new_key(dir))?.and_then(|key| Key::from_pem(&key).ok());
+    let rotated = read(&rotated_key(dir))?.and_then(|key| Key::from_pem(&key).ok());
     let rotated = rotated.filter(|key| all.first().is_some_and(|first| first.public == key.public()));
     let key = match given {
         _ if rotated.is_some() => rotated,
@@ -294,6 +296,11 @@ fn load_pair(dir: &Path, key: Option<&str>) -> Result<Option<Authority>, String>
     }
     let pem = pem::certificates_only(&certificate);
     Ok(Some(Authority { key, certificate: first, all, pem }))
+}
+
+/// The key of the new CA of a rotation. It signs from the moment when its certificate is the first in `ca.crt`.
+pub(crate) fn rotated_key(dir: &Path) -> PathBuf {
+    dir.join(ROTATION).join(KEY)
 }
 
 fn read(path: &Path) -> Result<Option<String>, String> {

@@ -6,7 +6,6 @@ use crate::chain::{self, anchor};
 use crate::decide::Found;
 use crate::{disk, names, peer, pem, provided, rotation};
 use etcd_facts::{Fact, Installed, Issuer, Rotation, clock};
-use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The content of a CA directory.
@@ -162,32 +161,4 @@ pub fn expiry(certificate: &Path, trusted: &Path) -> Option<Expiry> {
     let all = [disk::certificates(certificate)?, disk::certificates(trusted).unwrap_or_default()].concat();
     let mut ends = crate::chain::path(&all).into_iter().map(|one| one.not_after.as_second());
     Some(Expiry { certificate: ends.next()?, authority: ends.min() })
-}
-
-/// The source addresses of this host's connections to these addresses, for those that it has a route to. Address
-/// translation on the way may change them. Sends nothing.
-pub(crate) fn sources(others: &[std::net::IpAddr]) -> std::collections::BTreeSet<std::net::IpAddr> {
-    use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
-    let source = |other: &IpAddr| {
-        let any: IpAddr = if other.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
-        let socket = UdpSocket::bind((any, 0)).ok()?;
-        // Connecting a UDP socket only looks up the route, so any port will do.
-        socket.connect((*other, 9)).ok()?;
-        socket.local_addr().ok().map(|local| local.ip())
-    };
-    BTreeSet::from_iter(
-        others.iter().filter_map(source).filter(|address| !address.is_loopback() && !address.is_unspecified()),
-    )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn source_addresses_are_never_loopback() {
-        let others = ["127.0.0.1", "::1", "192.0.2.1", "2001:db8::1"].map(|text| text.parse().unwrap());
-        assert!(sources(&others).iter().all(|address| !address.is_loopback() && !address.is_unspecified()));
-        assert!(sources(&[]).is_empty());
-    }
 }

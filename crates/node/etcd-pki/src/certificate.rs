@@ -3,24 +3,16 @@
 use crate::limits::Limits;
 use crate::names::{self, Name};
 use crate::pem;
+use crate::purposes::{Purpose, missing_usages};
 use itertools::Itertools;
 use jiff::Timestamp;
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 use x509_parser::certificate::X509Certificate;
-use x509_parser::extensions::{GeneralName, ParsedExtension};
+use x509_parser::extensions::ParsedExtension;
 use x509_parser::oid_registry::{OID_PKCS1_MD5WITHRSAENC, OID_PKCS1_SHA1WITHRSA, OID_SHA1_WITH_RSA};
 use x509_parser::prelude::FromDer;
 use x509_parser::public_key::PublicKey;
-
-/// A usage that a member's certificate needs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
-#[display(rename_all = "camelCase")]
-pub(crate) enum Purpose {
-    ServerAuth,
-    ClientAuth,
-    DigitalSignature,
-}
 
 /// A parsed certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -170,21 +162,8 @@ pub(crate) fn timestamp(second: i64) -> Timestamp {
 
 fn alternative_names(parsed: &X509Certificate<'_>) -> Result<BTreeSet<Name>, String> {
     let found = parsed.subject_alternative_name().map_err(|error| error.to_string())?;
-    let names = found.map(|extension| BTreeSet::from_iter(extension.value.general_names.iter().map(name)));
+    let names = found.map(|extension| BTreeSet::from_iter(extension.value.general_names.iter().map(names::from_x509)));
     Ok(names.unwrap_or_default())
-}
-
-/// Converts a name of a certificate or request.
-pub(crate) fn name(general: &GeneralName<'_>) -> Name {
-    match general {
-        GeneralName::DNSName(text) => Name::Dns(text.to_ascii_lowercase()),
-        GeneralName::IPAddress(bytes) => match (<[u8; 4]>::try_from(*bytes), <[u8; 16]>::try_from(*bytes)) {
-            (Ok(v4), _) => Name::Ip(v4.into()),
-            (_, Ok(v6)) => Name::Ip(v6.into()),
-            _ => Name::Other(format!("malformed address {bytes:02x?}")),
-        },
-        other => Name::Other(other.to_string()),
-    }
 }
 
 fn key_identifier(parsed: &X509Certificate<'_>) -> Option<Vec<u8>> {
@@ -192,19 +171,6 @@ fn key_identifier(parsed: &X509Certificate<'_>) -> Option<Vec<u8>> {
         ParsedExtension::SubjectKeyIdentifier(found) => Some(found.0.to_vec()),
         _ => None,
     })
-}
-
-fn missing_usages(parsed: &X509Certificate<'_>) -> Vec<Purpose> {
-    let cannot_sign = parsed.key_usage().ok().flatten().is_some_and(|usage| !usage.value.digital_signature());
-    missing_extended_usages(parsed).into_iter().chain(cannot_sign.then_some(Purpose::DigitalSignature)).collect()
-}
-
-/// What its extendedKeyUsage lacks. An absent extension restricts nothing.
-pub(crate) fn missing_extended_usages(parsed: &X509Certificate<'_>) -> Vec<Purpose> {
-    let extended = parsed.extended_key_usage().ok().flatten().map(|usage| usage.value);
-    let Some(usage) = extended.filter(|usage| !usage.any) else { return Vec::new() };
-    let all = [(Purpose::ServerAuth, usage.server_auth), (Purpose::ClientAuth, usage.client_auth)];
-    all.into_iter().filter_map(|(purpose, has)| (!has).then_some(purpose)).collect()
 }
 
 fn weakness(parsed: &X509Certificate<'_>) -> Option<String> {

@@ -19,7 +19,7 @@ impl Holder {
     /// Whether both are one cluster. Its inventory may be renamed, and all its hosts may be replaced, but not both at once.
     #[must_use]
     pub fn is(&self, other: &Self) -> bool {
-        self.inventory == other.inventory || self.hosts.iter().any(|host| other.hosts.contains(host))
+        self.inventory == other.inventory || share_a_host(&self.hosts, &other.hosts)
     }
 }
 
@@ -62,4 +62,9 @@ impl Claim {
     fn noted(&self) -> Option<Holder> {
         files::recorded(&self.path())
     }
+}
+
+/// Whether noted hosts and today's belong to one cluster. Runs renew the note, so one host in common is enough.
+pub(crate) fn share_a_host(noted: &[String], hosts: &[String]) -> bool {
+    noted.iter().any(|host| hosts.contains(host))
 }

@@ -4,7 +4,8 @@ use crate::certificate::Certificate;
 use crate::chain::anchor;
 use crate::decide::{Observed, Wanted};
 use crate::disk::{self, Files};
-use crate::linked::{self, Originals};
+use crate::linked;
+use crate::params::Texts;
 use crate::pem;
 use crate::present::{self, Write};
 use crate::provided::Provided;
@@ -18,20 +19,6 @@ use std::path::Path;
 
 /// Where the unit of a running member has copies of the CAs that it trusts.
 const RUNTIME_DIR: &str = "/run/etcd";
-
-/// The content of the user's files.
-pub(crate) struct Texts {
-    pub(crate) certificate: String,
-    pub(crate) authorities: String,
-    /// Whether the certificate need not be valid for clients.
-    pub(crate) server_only: bool,
-    /// None if the host has it already, or in check mode.
-    pub(crate) key: Option<String>,
-    /// What to call them in messages.
-    pub(crate) origin: String,
-    /// The files to link to, if the member can read them.
-    pub(crate) originals: Option<Originals>,
-}
 
 /// Checks the files, then writes those that differ.
 pub(crate) fn run(

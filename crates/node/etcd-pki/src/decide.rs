@@ -1,9 +1,10 @@
 //! Decides whether a host needs a new certificate, and why. Pure: it compares the observed with the desired state.
 
-use crate::certificate::{Certificate, Purpose, same_set};
+use crate::certificate::{Certificate, same_set};
 use crate::chain::anchor;
 use crate::names::{self, Name};
-use crate::params::Usage;
+use crate::purposes::Purpose;
+use etcd_facts::desired::Usage;
 use itertools::Itertools;
 use jiff::Timestamp;
 use std::collections::BTreeSet;

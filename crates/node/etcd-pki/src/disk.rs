@@ -3,9 +3,10 @@
 use crate::certificate::Certificate;
 use crate::decide::{Found, Observed};
 use crate::key::Key;
-use crate::{linked, pem};
+use crate::pem;
 use etcd_errors::{Failure, Playbook};
 use etcd_facts::Diff;
+use etcd_host::access::User;
 use etcd_os::files;
 use jiff::Timestamp;
 use nix::unistd::Group;
@@ -92,7 +93,7 @@ impl Files {
             let has = ((found.uid(), found.gid()), found.mode() & 0o7777);
             let wanted = (self.owner.unwrap_or(has.0), mode);
             // A file that the member reads through a link belongs to somebody else.
-            if has == wanted || path.is_symlink() && self.reader().is_none_or(|reader| linked::can_read(reader, path)) {
+            if has == wanted || path.is_symlink() && self.reader().is_none_or(|reader| can_read(reader, path)) {
                 continue;
             }
             if !check_mode {
@@ -136,4 +137,9 @@ impl Files {
         }
         Ok(())
     }
+}
+
+/// Whether this user is known to be able to read a file.
+pub(crate) fn can_read(reader: (u32, u32), path: &Path) -> bool {
+    User::of(reader).can_read(path) == Some(true)
 }

@@ -2,11 +2,11 @@
 
 use crate::certificate::Certificate;
 use crate::issue::{self, Subject};
-use crate::params::Usage;
 use crate::report::PkiReport;
 use crate::{names, pem};
 use etcd_errors::{Failure, Fault};
 use etcd_facts::Outcome;
+use etcd_facts::desired::Usage;
 use jiff::Timestamp;
 use std::io::Write;
 use std::process::{Command, Stdio};

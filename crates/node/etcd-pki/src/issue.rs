@@ -3,7 +3,7 @@
 use crate::certificate::{self, Certificate};
 use crate::key::Key;
 use crate::names::Name;
-use crate::params::Usage;
+use etcd_facts::desired::Usage;
 use jiff::Timestamp;
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateSigningRequestParams, DistinguishedName, DnType,
@@ -154,7 +154,7 @@ pub(crate) fn check_request(request: &str, subject: &Subject) -> Result<Vec<u8>,
     for extension in parsed.requested_extensions().into_iter().flatten() {
         match extension {
             ParsedExtension::SubjectAlternativeName(found) => {
-                names.extend(found.general_names.iter().map(certificate::name));
+                names.extend(found.general_names.iter().map(crate::names::from_x509));
             }
             ParsedExtension::BasicConstraints(found) if found.ca => return Err("it is for a CA certificate".into()),
             _ => {}

@@ -57,7 +57,7 @@ impl Key {
         self.0.subject_public_key_info()
     }
 
-    /// The same for a key that only etcd signs with, which may also be on the curve P-521, or an RSA key of another size.
+    /// The public part of a key that only etcd signs with, which may also be on the curve P-521, or an RSA key of another size.
     pub(crate) fn public_from_pem(text: &str) -> Result<Vec<u8>, String> {
         Self::from_pem(text)
             .map(|key| key.public())

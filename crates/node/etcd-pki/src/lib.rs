@@ -3,6 +3,8 @@
 //! A certificate is issued by four states of one module, in this order: `authority` on the controller, `requested` on the host, `signed` on
 //! the controller, `present` on the host. A host's private key therefore never leaves the host, and the CA's key never
 //! leaves the controller. Only the request, the certificate and the CA's certificate are transferred.
+//!
+//! This crate must not connect to etcd.
 
 /// The CA directory on the controller.
 mod authority;
@@ -48,6 +50,8 @@ mod pem;
 mod present;
 /// The user's own files.
 pub mod provided;
+/// What a certificate may be used for.
+mod purposes;
 /// Extends the validity of a CA.
 mod renewal;
 /// What each state reports.
@@ -58,6 +62,8 @@ mod requested;
 mod rotation;
 /// The state `signed`.
 mod signed;
+/// The addresses from which this host connects to others.
+mod source_addresses;
 /// A certificate for a temporary etcd.
 pub mod throwaway;
 

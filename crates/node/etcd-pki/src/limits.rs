@@ -2,8 +2,8 @@
 //!
 //! The rules are those of Go's `crypto/x509`, with which etcd verifies its peers and clients.
 
-use crate::certificate::{self, Purpose, missing_extended_usages};
-use crate::names::Name;
+use crate::names::{self, Name};
+use crate::purposes::{Purpose, missing_extended_usages};
 use itertools::Itertools;
 use std::fmt;
 use std::net::IpAddr;
@@ -44,7 +44,7 @@ impl fmt::Display for Subtree {
             Self::Dns(domain) => write!(formatter, "DNS:{domain}"),
             Self::Ip(base, mask) => {
                 let ones: u32 = mask.iter().map(|byte| byte.leading_ones()).sum();
-                write!(formatter, "IP:{}/{ones}", certificate::name(&GeneralName::IPAddress(base)))
+                write!(formatter, "IP:{}/{ones}", names::from_x509(&GeneralName::IPAddress(base)))
             }
             Self::Other(text) => formatter.write_str(text),
         }

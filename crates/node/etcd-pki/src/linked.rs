@@ -35,7 +35,7 @@ impl Originals {
     pub(crate) fn obstacle(&self, host: &Files) -> Option<String> {
         let units = UNITS.map(|unit| std::fs::read_to_string(unit).unwrap_or_default());
         self.pairs(host).find_map(|(_, original)| {
-            if !host.reader().is_some_and(|reader| can_read(reader, original)) {
+            if !host.reader().is_some_and(|reader| disk::can_read(reader, original)) {
                 Some(format!("the member's user cannot read {}", original.display()))
             } else if units.iter().any(|unit| hides(unit, original)) {
                 Some(format!("the member's sandbox hides {}", original.display()))
@@ -75,11 +75,6 @@ fn hides(unit: &str, path: &Path) -> bool {
     let resolved = path.canonicalize().unwrap_or_default();
     let mut hidden = HIDING.iter().filter(|(directive, _)| unit.contains(directive)).flat_map(|(_, hidden)| *hidden);
     unit.starts_with(unit_file::HEADER) && hidden.any(|hidden| path.starts_with(hidden) || resolved.starts_with(hidden))
-}
-
-/// Whether this user is known to be able to read a file.
-pub(crate) fn can_read(reader: (u32, u32), path: &Path) -> bool {
-    User::of(reader).can_read(path) == Some(true)
 }
 
 pub(crate) fn is_short_lived(certificate: &Certificate) -> bool {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
+use x509_parser::extensions::GeneralName;
 
 /// A subject alternative name, normalized for comparison.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
@@ -47,6 +48,19 @@ fn is_host_name(text: &str) -> bool {
 /// The names as strings, for results and messages.
 pub(crate) fn strings<'a>(names: impl IntoIterator<Item = &'a Name>) -> Vec<String> {
     names.into_iter().map(ToString::to_string).collect()
+}
+
+/// Converts a name of a certificate or request.
+pub(crate) fn from_x509(general: &GeneralName<'_>) -> Name {
+    match general {
+        GeneralName::DNSName(text) => Name::Dns(text.to_ascii_lowercase()),
+        GeneralName::IPAddress(bytes) => match (<[u8; 4]>::try_from(*bytes), <[u8; 16]>::try_from(*bytes)) {
+            (Ok(v4), _) => Name::Ip(v4.into()),
+            (_, Ok(v6)) => Name::Ip(v6.into()),
+            _ => Name::Other(format!("malformed address {bytes:02x?}")),
+        },
+        other => Name::Other(other.to_string()),
+    }
 }
 
 #[cfg(test)]

@@ -2,17 +2,16 @@
 
 use crate::certificate::Certificate;
 use crate::claim::Claim;
-use crate::copied::Texts;
 use crate::decide::Wanted;
 use crate::disk::Files;
 use crate::issue::Subject;
 use crate::linked::Originals;
 use crate::names::Name;
 use crate::report::TrustedCertificates;
-use crate::{ca, chain, defaults, names, peer, provided};
+use crate::{chain, defaults, names, peer, provided, source_addresses};
 use etcd_errors::{Failure, Fault};
 use etcd_facts::Context;
-pub(crate) use etcd_facts::desired::Usage;
+use etcd_facts::desired::Usage;
 use etcd_facts::desired::{self, CertificateFiles};
 use etcd_os::files::{not_yet, read_mode, resolve_owner};
 use itertools::Itertools;
@@ -92,6 +91,20 @@ pub struct Params {
     key_src: Option<PathBuf>,
     ca_src: Option<PathBuf>,
     link: bool,
+}
+
+/// The content of the user's files.
+pub(crate) struct Texts {
+    pub(crate) certificate: String,
+    pub(crate) authorities: String,
+    /// Whether the certificate need not be valid for clients.
+    pub(crate) server_only: bool,
+    /// None if the host has it already, or in check mode.
+    pub(crate) key: Option<String>,
+    /// What to call them in messages.
+    pub(crate) origin: String,
+    /// The files to link to, if the member can read them.
+    pub(crate) originals: Option<Originals>,
 }
 
 impl From<desired::Certificate> for Params {
@@ -235,7 +248,7 @@ impl Params {
     /// warning about those addresses that its CA cannot certify.
     pub(crate) fn with_sources(&self) -> Result<(Wanted, Subject, Option<String>), Failure> {
         let (mut wanted, mut subject) = (self.wanted()?, self.subject()?);
-        let sources = ca::sources(&self.peers()?);
+        let sources = source_addresses::towards(&self.peers()?);
         let authorities = wanted.authorities.as_deref().unwrap_or_default();
         let (named, unnamed): (BTreeSet<Name>, BTreeSet<Name>) =
             sources.into_iter().map(Name::Ip).partition(|name| chain::excludes(authorities, name).is_none());

@@ -3,6 +3,7 @@
 //! Inventories in one directory share that place, and their clusters may have the same name. So a hidden file beside each password lists the
 //! hosts of its cluster.
 
+use crate::claim::share_a_host;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
 use etcd_os::{files, git};
@@ -50,8 +51,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 pub fn file_of(dir: &Path, cluster: &str, hosts: &[String]) -> PathBuf {
     let numbered = (2..).map(|number| dir.join(format!("{cluster}+{number}")));
     let mut candidates = std::iter::once(dir.join(cluster)).chain(numbered);
-    let is_theirs =
-        |path: &PathBuf| noted_hosts(path).is_none_or(|noted| noted.iter().any(|host| hosts.contains(host)));
+    let is_theirs = |path: &PathBuf| noted_hosts(path).is_none_or(|noted| share_a_host(&noted, hosts));
     candidates.find(is_theirs).unwrap_or_default()
 }
 

@@ -1,10 +1,11 @@
 //! The user's own certificate, key and CAs: whether etcd and its clients would accept them.
 
-use crate::certificate::{Certificate, Purpose};
+use crate::certificate::Certificate;
 use crate::chain::anchor;
 use crate::key::Key;
 use crate::names::{self, Name};
 use crate::pem;
+use crate::purposes::Purpose;
 use etcd_facts::clock;
 use itertools::Itertools;
 use jiff::Timestamp;

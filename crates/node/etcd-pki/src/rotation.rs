@@ -3,7 +3,7 @@
 //! The subdirectory `rotation` has the new and the old CA. Each step is one write of `ca.crt`, whose content therefore says how far the
 //! rotation has come, wherever a run was interrupted.
 
-use crate::authority::{self, CERTIFICATE, KEY};
+use crate::authority::{self, CERTIFICATE, KEY, ROTATION};
 use crate::certificate::Certificate;
 use crate::key::Key;
 use crate::params::Params;
@@ -14,20 +14,14 @@ use etcd_facts::{Context, Outcome, Rotation, clock};
 use etcd_os::{files, git};
 use jiff::Timestamp;
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-const DIRECTORY: &str = "rotation";
 const STAGING: &str = ".rotation.quorum-new";
 const OLD_CERTIFICATE: &str = "old.crt";
 
-/// The key of the new CA. It signs from the moment when its certificate is the first in `ca.crt`.
-pub(crate) fn new_key(dir: &Path) -> PathBuf {
-    dir.join(DIRECTORY).join(KEY)
-}
-
 /// The new and the old CA, if a rotation has begun.
 fn pair(dir: &Path) -> Option<(Certificate, Certificate)> {
-    let read = |name: &str| disk::certificates(&dir.join(DIRECTORY).join(name))?.into_iter().next();
+    let read = |name: &str| disk::certificates(&dir.join(ROTATION).join(name))?.into_iter().next();
     read(CERTIFICATE).zip(read(OLD_CERTIFICATE))
 }
 
@@ -89,24 +83,24 @@ fn create(dir: &Path, params: &Params, now: Timestamp) -> io::Result<()> {
     authority::stage(&staging, &key, &certificate)?;
     files::write_atomic(&staging.join("old.key"), &std::fs::read(dir.join(KEY))?, None, 0o600)?;
     files::write_atomic(&staging.join(OLD_CERTIFICATE), &std::fs::read(dir.join(CERTIFICATE))?, None, 0o644)?;
-    std::fs::rename(staging, dir.join(DIRECTORY))?;
+    std::fs::rename(staging, dir.join(ROTATION))?;
     files::sync_dir(dir)
 }
 
 fn step(dir: &Path, mut all: Vec<Certificate>, progress: Rotation, now: Timestamp) -> io::Result<()> {
-    let (new, old) = pair(dir).ok_or_else(|| io::Error::other(format!("its subdirectory {DIRECTORY} is damaged")))?;
+    let (new, old) = pair(dir).ok_or_else(|| io::Error::other(format!("its subdirectory {ROTATION} is damaged")))?;
     all.retain(|one| *one != new && (*one != old || progress != Rotation::Signing));
     all.insert(if progress == Rotation::Created { all.len() } else { 0 }, new);
     let text: String = all.iter().map(|one| pem::encode(&one.der)).collect();
     files::write_atomic(&dir.join(CERTIFICATE), text.as_bytes(), None, 0o644)?;
     if progress != Rotation::Created {
-        files::write_atomic(&dir.join(KEY), &std::fs::read(new_key(dir))?, None, 0o600)?;
+        files::write_atomic(&dir.join(KEY), &std::fs::read(authority::rotated_key(dir))?, None, 0o600)?;
         // The old key may have been encrypted, and so an exception.
         git::ignore_directory(dir)?;
     }
     if progress == Rotation::Replaced {
         let retired = dir.join(format!("retired-{}", clock::compact(now)));
-        std::fs::rename(dir.join(DIRECTORY), &retired)?;
+        std::fs::rename(dir.join(ROTATION), &retired)?;
         files::sync_dir(dir)?;
         [KEY, CERTIFICATE].iter().try_for_each(|name| files::remove(&retired.join(name)))?;
     }

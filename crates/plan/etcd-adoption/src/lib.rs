@@ -1,4 +1,6 @@
 //! Reads members, however they were installed, and describes their clusters as an inventory.
+//!
+//! This crate must not change a host.
 
 /// How root logs in.
 mod access;

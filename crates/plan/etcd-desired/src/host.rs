@@ -99,7 +99,7 @@ impl Host<'_> {
         urls.as_str().is_some_and(|urls| !urls.is_empty()) || urls.as_array().is_some_and(|urls| !urls.is_empty())
     }
 
-    /// The same if no other listener serves its metrics to other hosts either.
+    /// Whether no listener of the member serves its metrics to other hosts.
     pub(crate) fn hides_metrics(&self, member: &Member) -> bool {
         let urls = self.config("listen-client-http-urls").as_str().unwrap_or_default();
         self.lacks_gateway() && member.metrics_url == member.client_url && !urls.contains(&member.client_url)
@@ -200,7 +200,7 @@ fn inspection(cluster: &Cluster, member: &Member, desired: &Desired, steps: Step
     inspection
 }
 
-/// Those for a `connection`, those that locate the `member`, those of `etcd_data`, and those of `etcd_member` for `joining`.
+/// The options of modules: those for a `connection`, those that locate the `member`, those of `etcd_data`, and those of `etcd_member` for `joining`.
 fn options(cluster: &Cluster, member: &Member, desired: &Desired, wal_dir: &str, run: &Inventory) -> Value {
     let role = run.role.as_str();
     let own = Security { files: ClientFiles::default(), ..member.security.clone() };

@@ -21,7 +21,6 @@ pub(crate) mod security;
 
 pub(crate) use authority::{Authorities, is_deleted_after_job};
 pub(crate) use configuration::{environment, password};
-pub(crate) use member::urls;
 pub(crate) use resolution::{Resolved, Unresolved};
 
 use crate::parsing::is_set_by_play;
@@ -47,7 +46,7 @@ pub(crate) struct Inventory {
     pub(crate) pattern_hosts: Vec<String>,
     /// The host whose variables `play` has.
     pub(crate) play_host: Option<String>,
-    /// The same variables as a task of the play sees them on that host.
+    /// The variables as a task of the play sees them on `play_host`.
     pub(crate) play: Object,
     /// For each host, the values that tasks use instead of its variables.
     pub(crate) corrections: BTreeMap<String, Object>,

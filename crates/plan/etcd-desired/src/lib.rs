@@ -2,6 +2,8 @@
 //!
 //! It runs on the controller, once for all hosts. There it reads only the certificate authorities, and which release
 //! archives exist. One message reports all problems of all hosts.
+//!
+//! It is responsible for what belongs on each host, and must not connect to anything.
 
 /// Users and roles.
 mod accounts;
@@ -93,7 +95,7 @@ pub struct Params {
     each: BTreeMap<String, Object>,
     /// Each host's variables with passwords in them, as JSON in hexadecimal.
     secrets: BTreeMap<String, Value>,
-    /// The same for one host, as a task of the play sees them.
+    /// The variables with passwords of one host, as a task of the play sees them.
     play_secrets: BTreeMap<String, Value>,
     /// The role that runs.
     role: String,

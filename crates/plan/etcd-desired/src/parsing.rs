@@ -10,9 +10,9 @@ use std::collections::BTreeMap;
 /// The variables of all hosts, in their plain form.
 #[derive(Debug, Default)]
 pub(crate) struct Parsed {
-    /// Those of the inventory. Unset ones are left out, and invalid ones are as they were given.
+    /// The variables of each host in the inventory. Unset ones are left out, and invalid ones are as they were given.
     pub(crate) hosts: BTreeMap<String, Object>,
-    /// Those that a task of the play sees.
+    /// The variables that a task of the play sees.
     pub(crate) play: Object,
     /// For each host, the values that tasks use instead of the variables. Ansible's own precedence applies to all others.
     pub(crate) corrections: BTreeMap<String, Object>,

@@ -21,7 +21,7 @@ const COPIED: [&str; 6] = [
 pub(crate) struct Bases {
     /// The directory in which the run was started.
     pub(crate) current: PathBuf,
-    /// That of the inventory's file, for paths that exist only there.
+    /// The directory of the inventory's file, for paths that exist only there.
     pub(crate) inventory: PathBuf,
 }
 

@@ -1,6 +1,6 @@
 //! Checks of a host's variables that are possible before anything is changed.
 
-use crate::identity::{security, urls};
+use crate::identity::security;
 use etcd_config::catalogue::{self, Severity};
 use etcd_config::version::Version;
 use etcd_errors::{Code, Force, Refusal, grouped, listed, refusal};
@@ -151,6 +151,17 @@ fn config(variables: &Object) -> Vec<Problem> {
     own.chain(wrong.map(|problem| problem.message))
         .map(|problem| ("etcd_config_extra", format!(": {problem}")))
         .collect()
+}
+
+/// The URLs of a key in a host's `etcd_config_extra`.
+pub(crate) fn urls(variables: &Object, key: &str) -> Option<Vec<String>> {
+    let list = extra(variables, key)?;
+    Some(list.split(',').map(str::trim).filter(|url| !url.is_empty()).map(ToOwned::to_owned).collect())
+}
+
+/// The value of a key in a host's `etcd_config_extra`.
+pub(crate) fn extra(variables: &Object, key: &str) -> Option<String> {
+    text(&catalogue::normalise(variables.get("etcd_config_extra")?.as_object()?), key)
 }
 
 #[cfg(test)]

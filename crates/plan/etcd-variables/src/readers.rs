@@ -16,9 +16,9 @@ pub struct Reader {
 pub enum Runs {
     /// With any tags.
     All,
-    /// Those without tags, or with a tag for a part of such a run.
+    /// Runs without tags, or with a tag for a part of such a run.
     Main,
-    /// Those with this tag.
+    /// Runs with this tag.
     Tagged(&'static str),
 }
 

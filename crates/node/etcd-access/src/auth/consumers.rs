@@ -1,6 +1,6 @@
 //! The users of applications: which one has the current password, and which ones are no longer needed.
 
-use crate::auth::model::{Credential, Current, Desired, DesiredUser, LoginMethod, User};
+use crate::auth::model::{Consumers, Credential, Current, Desired, DesiredUser, LoginMethod, User};
 use crate::auth::observe;
 use crate::consumers::username::{self, Suffix};
 use crate::consumers::{Consumer, State};
@@ -8,24 +8,7 @@ use etcd_cluster::client::MemberClient;
 use etcd_errors::Failure;
 use itertools::Itertools;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
-
-/// The applications in the options.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Consumers {
-    pub(crate) all: Vec<Consumer>,
-    /// Whether the options have a list of them, which may be empty.
-    pub(crate) given: bool,
-    /// Whether the users of new passwords get numbers.
-    pub(crate) numbered: bool,
-    /// Whether the task only deletes what they no longer need.
-    pub(crate) retire: bool,
-    /// The users and the roles that the options list themselves, which belong to no application.
-    pub(crate) other_users: BTreeSet<String>,
-    pub(crate) other_roles: BTreeSet<String>,
-    /// The user with the current password of each application, once [`resolve`] has found it.
-    pub(crate) usernames: BTreeMap<String, String>,
-}
+use std::collections::BTreeSet;
 
 impl Consumers {
     /// The users for the passwords of an application, the newest first.

@@ -1,7 +1,7 @@
 //! The types of the current state, the desired state and the steps between them.
 
-use crate::auth::consumers::Consumers;
 use crate::auth::range::{Access, Range};
+use crate::consumers::Consumer;
 use etcd_facts::AuthEffects;
 use secrecy::SecretString;
 use serde_json::{Value, json};
@@ -226,4 +226,21 @@ fn grant(permissions: &mut Vec<(Range, Access)>, range: &Range, access: Access) 
         _ => permissions.push((range.clone(), access)),
     }
     permissions.sort_by(|(a, _), (b, _)| a.key.cmp(&b.key));
+}
+
+/// The applications in the options.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Consumers {
+    pub(crate) all: Vec<Consumer>,
+    /// Whether the options have a list of them, which may be empty.
+    pub(crate) given: bool,
+    /// Whether the users of new passwords get numbers.
+    pub(crate) numbered: bool,
+    /// Whether the task only deletes what they no longer need.
+    pub(crate) retire: bool,
+    /// The users and the roles that the options list themselves, which belong to no application.
+    pub(crate) other_users: BTreeSet<String>,
+    pub(crate) other_roles: BTreeSet<String>,
+    /// The user with the current password of each application, once it is known.
+    pub(crate) usernames: BTreeMap<String, String>,
 }

@@ -1,7 +1,6 @@
 //! The module's options, and their conversion to the desired state.
 
-use crate::auth::consumers::Consumers;
-use crate::auth::model::{Desired, DesiredUser, LoginMethod, Purge, ROOT};
+use crate::auth::model::{Consumers, Desired, DesiredUser, LoginMethod, Purge, ROOT};
 use crate::auth::range::{Access, Range};
 use crate::consumers::Consumer;
 use etcd_cluster::connection::Connection;

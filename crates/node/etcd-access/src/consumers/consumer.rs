@@ -1,6 +1,5 @@
 //! An application that uses a cluster, as the inventory describes it.
 
-use crate::consumers::format::Format;
 use crate::consumers::username::with_digest;
 use etcd_facts::{State, desired};
 use nix::unistd::{getegid, geteuid};
@@ -92,7 +91,7 @@ pub(crate) enum CommonName {
     /// None, which etcd's gateway requires.
     #[default]
     None,
-    /// That of the user, who logs in by it.
+    /// The name of the user, who logs in by it.
     Name,
 }
 
@@ -105,6 +104,24 @@ pub(crate) struct Certificate {
     pub owner: Option<String>,
     pub group: Option<String>,
     on_change: Option<Reaction>,
+}
+
+/// The format of the file.
+#[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Format {
+    #[default]
+    Env,
+    List,
+    Json,
+    Yaml,
+    Patroni,
+    VipManager,
+    Haproxy,
+    Confd,
+    KubeApiserver,
+    /// A text of the user's own.
+    Template,
 }
 
 /// The file with the endpoints, the user and the paths of the certificate.

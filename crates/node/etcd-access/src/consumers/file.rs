@@ -1,8 +1,8 @@
 //! The file that tells a consumer how to reach the cluster.
 
-use crate::consumers::consumer::Endpoints;
+use crate::consumers::consumer::{Endpoints, Format};
 use crate::consumers::failure;
-use crate::consumers::format::{Content, Format, Values};
+use crate::consumers::format::{Content, Values};
 use crate::consumers::privacy::Attributes;
 use crate::consumers::unit::Application;
 use crate::consumers::{keys, ownership, patroni};

@@ -1,32 +1,13 @@
 //! The formats of the file that tells a consumer how to reach the cluster.
 
-use crate::consumers::consumer::{Consumer, Endpoints};
+use crate::consumers::consumer::{Consumer, Endpoints, Format};
 use crate::consumers::template;
 use etcd_errors::{Failure, Fault};
 use etcd_facts::Object;
 use etcd_http::address::without_scheme;
 use minijinja::context;
 use secrecy::ExposeSecret;
-use serde::Deserialize;
 use serde_json::{Value, json};
-
-/// The format of the file.
-#[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Format {
-    #[default]
-    Env,
-    List,
-    Json,
-    Yaml,
-    Patroni,
-    VipManager,
-    Haproxy,
-    Confd,
-    KubeApiserver,
-    /// A text of the user's own.
-    Template,
-}
 
 /// The desired content.
 #[derive(Clone, Debug, PartialEq)]
@@ -180,6 +161,7 @@ impl Values {
 mod tests {
     use super::*;
     use proptest::prelude::*;
+    use serde::Deserialize;
     use sha2::{Digest, Sha256};
     use test_case::test_case;
 

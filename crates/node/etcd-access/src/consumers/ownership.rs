@@ -1,7 +1,6 @@
 //! Whether an existing file may be replaced or deleted, because it has nothing of others.
 
-use crate::consumers::consumer::Endpoints;
-use crate::consumers::format::Format;
+use crate::consumers::consumer::{Endpoints, Format};
 use etcd_config::file::parse;
 use std::path::{Path, PathBuf};
 

@@ -28,7 +28,7 @@ impl Histogram {
         Some(Latency { count: self.count(), p50: self.percentile(50)?, p99: self.percentile(99)? })
     }
 
-    /// The same as Prometheus' `histogram_quantile`: values are taken to be spread evenly within their bucket, and those above the
+    /// A quantile, like Prometheus' `histogram_quantile`: values are taken to be spread evenly within their bucket, and those above the
     /// highest bound to be equal to it.
     fn percentile(&self, percent: u64) -> Option<u64> {
         let rank = u128::from(self.count()) * u128::from(percent);

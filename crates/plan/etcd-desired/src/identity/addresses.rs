@@ -154,7 +154,7 @@ impl Addresses {
         self.listen.unwrap_or(self.client.address)
     }
 
-    /// The same, and those for clients on its own host.
+    /// The addresses on which it listens for clients, including those on its own host.
     pub(super) fn client_listeners(&self) -> Vec<IpAddr> {
         let mut all = vec![self.client_listener()];
         for local in std::iter::once(&LOOPBACK).chain(&self.aliases) {

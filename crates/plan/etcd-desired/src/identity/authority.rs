@@ -107,18 +107,6 @@ pub(crate) fn peer_name(cluster: &str, authority: Option<&Authority>) -> Option<
     authority.map_or_else(|| Some(peer::name(cluster, None)), |authority| authority.peer_name(cluster))
 }
 
-/// Whether `etcd_config_extra` says which peers pass, or gives them other certificates than the collection's.
-pub(crate) fn has_own_peers(variables: &Object) -> bool {
-    let Some(section) = variables.get("etcd_config_extra").and_then(|extra| extra.get(peers::SECTION)) else {
-        return false;
-    };
-    let other = |key: &&str| section.get(key).is_some_and(|file| file != "/etc/etcd/server.crt");
-    let set = |key: &&str| section.get(key).is_some();
-    !section.is_object()
-        || ["cert-file", "client-cert-file"].iter().any(other)
-        || ["allowed-cn", "allowed-hostname"].iter().any(set)
-}
-
 /// The names and addresses of a member's certificate: those that it requires, and those that are only convenient.
 pub(crate) struct Names {
     needed: Vec<String>,
@@ -193,7 +181,7 @@ mod tests {
     #[test_case(&serde_json::json!({ "allowed-hostname": [] }), true; "any name")]
     fn own_settings_for_peers_replace_the_peer_name(section: &Value, own: bool) {
         let variables = serde_json::json!({ "etcd_config_extra": { peers::SECTION: section } });
-        assert_eq!(has_own_peers(variables.as_object().unwrap()), own);
+        assert_eq!(security::has_own_peers(variables.as_object().unwrap()), own);
     }
 
     #[test]

@@ -8,7 +8,7 @@ use etcd_variables::{named, text, text_or_default};
 use serde_json::Value;
 use std::net::{IpAddr, SocketAddr};
 
-/// Those that a role manages. `given` has their variables as a task of the play sees them on the host.
+/// The jobs that a role manages. `given` has their variables as a task of the play sees them on the host.
 pub(super) fn of(
     variables: &Object,
     given: &Object,

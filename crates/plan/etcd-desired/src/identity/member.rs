@@ -4,7 +4,7 @@ use super::addresses::{Locator, url};
 use super::authority::{self, Names};
 use super::{Inventory, jobs, security};
 use crate::archive::VERSION;
-use crate::variables;
+use crate::variables::{self, extra, urls};
 use etcd_cluster::membership::address;
 use etcd_config::catalogue;
 use etcd_errors::{Code, Findings, Force, Playbook, Refusal, refusal};
@@ -149,7 +149,7 @@ pub(super) fn read(
         opens_firewall: flag(variables, "etcd_firewall") == Some(true),
         unconfined: flag(variables, "etcd_sandbox") == Some(false),
         cert_names: names.allowed(authority),
-        peer_name: peer_name.filter(|_| !authority::has_own_peers(variables) && !security.peer_files),
+        peer_name: peer_name.filter(|_| !security::has_own_peers(variables) && !security.peer_files),
         jobs_on: jobs::turned(Presence::Present, params.in_tasks.get(host).unwrap_or(&empty)),
         jobs_off: jobs::turned(Presence::Absent, params.in_tasks.get(host).unwrap_or(&empty)),
         security,
@@ -212,12 +212,6 @@ pub(super) fn is_local(url: &str) -> bool {
     address::host(url).is_none_or(|host| host == "localhost" || host.parse::<IpAddr>().is_ok_and(|at| at.is_loopback()))
 }
 
-/// The URLs of a key in a host's `etcd_config_extra`.
-pub(crate) fn urls(variables: &Object, key: &str) -> Option<Vec<String>> {
-    let list = extra(variables, key)?;
-    Some(list.split(',').map(str::trim).filter(|url| !url.is_empty()).map(ToOwned::to_owned).collect())
-}
-
 /// The URL of the member's metrics: a separate one if other hosts can reach it, otherwise the client URL.
 fn metrics_url(variables: &Object, address: IpAddr, client_url: &str) -> String {
     let reached = |found: &String| {
@@ -229,11 +223,6 @@ fn metrics_url(variables: &Object, address: IpAddr, client_url: &str) -> String 
     // With listeners for HTTP, the client URL serves only gRPC.
     let own = ["listen-metrics-urls", "listen-client-http-urls"].map(|key| urls(variables, key).unwrap_or_default());
     own.iter().flatten().find_map(reached).unwrap_or_else(|| client_url.to_owned())
-}
-
-/// The value of a key in a host's `etcd_config_extra`.
-fn extra(variables: &Object, key: &str) -> Option<String> {
-    text(&catalogue::normalise(variables.get("etcd_config_extra")?.as_object()?), key)
 }
 
 /// The `initial-cluster-token` in a host's `etcd_config_extra`.

@@ -119,7 +119,7 @@ impl Resolved {
     }
 }
 
-/// Those at which other hosts can reach a member.
+/// The addresses at which other hosts can reach a member.
 fn usable<'a>(addresses: impl IntoIterator<Item = &'a IpAddr>) -> BTreeSet<IpAddr> {
     let reaches = |address: &&IpAddr| !(address.is_loopback() || address.is_unspecified() || is_link_local(address));
     addresses.into_iter().filter(reaches).copied().collect()

@@ -38,9 +38,8 @@ pub(crate) fn read(variables: &Object) -> Security {
 /// Only certificates that runs issue are known to have the peer name.
 fn leaves_peers_unspecified(variables: &Object, method: CertMethod) -> bool {
     let section = &value_or_default(variables, "etcd_config_extra")[etcd_config::peers::SECTION];
-    let has_own_files = method == CertMethod::Files
-        || text(variables, "etcd_peer_cert_file").is_some()
-        || super::authority::has_own_peers(variables);
+    let has_own_files =
+        method == CertMethod::Files || text(variables, "etcd_peer_cert_file").is_some() || has_own_peers(variables);
     let has_names = ["allowed-cn", "allowed-hostname"].iter().any(|key| section.get(key).is_some());
 
     let peer_ca =
@@ -211,4 +210,17 @@ pub(super) fn warnings(cluster: &Cluster) -> Vec<String> {
         .filter(|(applies, _)| *applies)
         .map(|(_, what)| format!("cluster {} {what}", cluster.name))
         .collect()
+}
+
+/// Whether `etcd_config_extra` says which peers pass, or gives them other certificates than the collection's.
+pub(crate) fn has_own_peers(variables: &Object) -> bool {
+    let Some(section) = variables.get("etcd_config_extra").and_then(|extra| extra.get(etcd_config::peers::SECTION))
+    else {
+        return false;
+    };
+    let other = |key: &&str| section.get(key).is_some_and(|file| file != "/etc/etcd/server.crt");
+    let set = |key: &&str| section.get(key).is_some();
+    !section.is_object()
+        || ["cert-file", "client-cert-file"].iter().any(other)
+        || ["allowed-cn", "allowed-hostname"].iter().any(set)
 }
