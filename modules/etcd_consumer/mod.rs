@@ -5,7 +5,7 @@
 mod options;
 
 use ansible_protocol::{ModuleSpec, Ret, Support};
-use etcd_access::consumers::{Consumer, Params};
+use etcd_access::consumers::{Consumer, ConsumerRequest};
 use etcd_errors::Failure;
 use etcd_facts::Object;
 pub(crate) use options::CONSUMER;
@@ -49,6 +49,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
 /// Reads an item of `etcd_consumers`. A failure has all its problems, without its password.
 pub(crate) fn read(item: &Value) -> Result<Consumer, Failure> {
     let options = [("consumer".to_owned(), item.clone()), ("endpoints".to_owned(), Value::Array(Vec::new()))];
-    let (params, masker) = SPEC.parameters::<Params>(Object::from_iter(options));
+    let (params, masker) = SPEC.parameters::<ConsumerRequest>(Object::from_iter(options));
     params.map(|params| params.consumer).map_err(|failure| Failure { msg: masker.mask(&failure.msg), ..failure })
 }

@@ -74,7 +74,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
 #[derive(Debug, Deserialize)]
 pub struct InfoOptions {
     #[serde(flatten)]
-    request: info::Params,
+    request: info::InfoRequest,
     #[serde(flatten)]
     previews: Previews,
     metrics: bool,

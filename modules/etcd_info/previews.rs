@@ -5,7 +5,7 @@ use etcd_access::auth;
 use etcd_cluster::connection::Connection;
 use etcd_errors::Failure;
 use etcd_facts::{CertificateRequest, Fact, Facts, Object, Preview, parse_id};
-use etcd_observed::info::Params;
+use etcd_observed::info::InfoRequest;
 use etcd_observed::perf;
 use etcd_pki::Comparison;
 use secrecy::{ExposeSecret, SecretString};
@@ -25,7 +25,7 @@ pub(super) struct Previews {
 
 impl Previews {
     /// Asks for the facts that a change of authentication needs.
-    pub(super) fn extend(&self, request: &mut Params) {
+    pub(super) fn extend(&self, request: &mut InfoRequest) {
         let Some(options) = &self.authentication else { return };
         request.usage_if_open = true;
         request.previous_password = options.get("previous_passwords").and_then(|all| all[0].as_str()).map(Into::into);
@@ -33,7 +33,7 @@ impl Previews {
 
     /// Adds the requested previews to the facts. Returns the warnings of those modules that have nothing to do, and are
     /// therefore not called.
-    pub(super) fn add(self, facts: &mut Facts, request: &Params, check_mode: bool) -> Vec<String> {
+    pub(super) fn add(self, facts: &mut Facts, request: &InfoRequest, check_mode: bool) -> Vec<String> {
         let mut warnings = Vec::new();
         if let Some(options) = self.configuration {
             facts.configuration_changes = changes(configuration(options, facts, request), &mut warnings);
@@ -68,7 +68,7 @@ fn changes(preview: Option<Preview>, warnings: &mut Vec<String>) -> Option<Vec<S
     Some(preview.changes)
 }
 
-fn configuration(mut options: Object, facts: &mut Facts, request: &Params) -> Option<Preview> {
+fn configuration(mut options: Object, facts: &mut Facts, request: &InfoRequest) -> Option<Preview> {
     // Otherwise, the executable would be asked again.
     if options.get("version").is_none_or(Value::is_null) {
         options.insert("version".into(), facts.version.clone().into());
@@ -90,8 +90,8 @@ fn configuration(mut options: Object, facts: &mut Facts, request: &Params) -> Op
     })
 }
 
-fn authentication(options: Object, facts: &mut Facts, request: &Params) -> Option<Preview> {
-    etcd_auth::SPEC.preview(options, |mut params: auth::Params| {
+fn authentication(options: Object, facts: &mut Facts, request: &InfoRequest) -> Option<Preview> {
+    etcd_auth::SPEC.preview(options, |mut params: auth::AuthRequest| {
         params.connection = request.own_connection(&facts.client_urls);
         let (preview, effects) = auth::changes(&params, facts.data.cluster_id.as_deref().and_then(parse_id))?;
         facts.authentication_effects = effects;
@@ -99,7 +99,7 @@ fn authentication(options: Object, facts: &mut Facts, request: &Params) -> Optio
     })
 }
 
-fn add_jobs(facts: &mut Facts, request: &Params, credentials: Option<&SecretString>) {
+fn add_jobs(facts: &mut Facts, request: &InfoRequest, credentials: Option<&SecretString>) {
     let Some(jobs) = &request.jobs else { return };
     let host = etcd_scheduled::Host {
         has_other_installer: facts.host.has_other_installer(),

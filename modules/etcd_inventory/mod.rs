@@ -5,7 +5,7 @@ mod options;
 
 use crate::{etcd_auth, etcd_consumer};
 use ansible_protocol::{ModuleSpec, Ret, Rule, Support};
-use etcd_desired::{Params, VariableSchema};
+use etcd_desired::{InventoryRequest, VariableSchema};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
 
@@ -55,7 +55,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
 };
 
-pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(params: InventoryRequest, context: &Context) -> Result<Outcome, Failure> {
     let schema = VariableSchema { read_consumer: etcd_consumer::read, check_accounts: etcd_auth::check_variables };
     etcd_desired::run(params, schema, context)
 }

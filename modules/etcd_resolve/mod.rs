@@ -3,7 +3,7 @@
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
-use etcd_observed::lookup::{self, Params};
+use etcd_observed::lookup::{self, LookupRequest};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_resolve",
@@ -40,7 +40,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
 };
 
-pub(crate) fn run(request: Params, _: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(request: LookupRequest, _: &Context) -> Result<Outcome, Failure> {
     let outcome = Outcome::new(false).with("etcd", lookup::observe(&request)?);
     Ok(if request.password { outcome.with("password", lookup::root_password()) } else { outcome })
 }

@@ -92,7 +92,10 @@ fn generated() -> Result<BTreeMap<PathBuf, String>> {
         }
     }
     files.insert("roles/etcd_common/vars/main/variables.yml".into(), variables::file()?);
-    let rules = alerts::rules(alerts::Scope::All, &alerts::Settings::new(etcd_variables::default_of, BTreeMap::new()));
+    let rules = alerts::rules(
+        alerts::AlertScope::All,
+        &alerts::AlertSettings::new(etcd_variables::default_of, BTreeMap::new()),
+    );
     files.insert("collection/extensions/prometheus/etcd.yml".into(), format!("{RULES_HEADER}{rules}"));
     files.insert("collection/extensions/grafana/etcd.json".into(), alerts::DASHBOARD.to_owned());
     files.extend(reference::files()?);

@@ -6,7 +6,7 @@ use ansible_protocol::{Default, Opt};
 use anyhow::{Context, Result};
 use etcd_errors::{Code, Force};
 use etcd_variables::tags::BY_ROLE;
-use etcd_variables::{ROLES, Role, Unit};
+use etcd_variables::{ROLES, RoleSpec, Unit};
 use quorum_etcd::MODULES;
 use serde_json::Value;
 use std::path::PathBuf;
@@ -45,7 +45,7 @@ fn sections<'a>(sections: impl Iterator<Item = (&'a str, String)>) -> String {
     sections.map(|(title, text)| format!("## {title}\n\n{text}")).collect::<Vec<_>>().join("\n")
 }
 
-fn variables(role: &Role) -> String {
+fn variables(role: &RoleSpec) -> String {
     let rows = role.variables.iter().map(|variable| {
         let option = &super::variables::option(variable);
         let unit = variable.unit.or((variable.values == etcd_variables::Values::Window).then_some(Unit::Days));

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 /// The checked arguments of one call.
 #[derive(Debug)]
-pub struct Arguments {
+pub struct ModuleArguments {
     /// The options, converted, with defaults; options without a value are missing.
     pub options: Object,
     /// The modes of this call.
@@ -27,7 +27,7 @@ pub struct Arguments {
 ///
 /// One failure with all problems: unknown options with the most similar known name, missing ones, values of the wrong type or outside the
 /// choices, and combinations that are not allowed.
-pub fn read_arguments(spec: &ModuleSpec, mut given: Object) -> (Result<Arguments, Failure>, Masker) {
+pub fn read_arguments(spec: &ModuleSpec, mut given: Object) -> (Result<ModuleArguments, Failure>, Masker) {
     let control = take_control(&mut given);
     let options: Vec<&Opt> = spec.all_options().collect();
     let mut check = Check::default();
@@ -56,7 +56,7 @@ pub fn read_arguments(spec: &ModuleSpec, mut given: Object) -> (Result<Arguments
     };
     // Versions before 2.21 do not set this, and show the invocation from -vvv on.
     let inject_invocation = flag("_ansible_inject_invocation").unwrap_or(context.verbosity >= 3);
-    (Ok(Arguments { options: resolved, context, masker: masker.clone(), inject_invocation }), masker)
+    (Ok(ModuleArguments { options: resolved, context, masker: masker.clone(), inject_invocation }), masker)
 }
 
 impl ModuleSpec {
@@ -241,7 +241,7 @@ mod tests {
         returns: &[],
     };
 
-    fn read(given: Value) -> Result<Arguments, Failure> {
+    fn read(given: Value) -> Result<ModuleArguments, Failure> {
         read_arguments(&SPEC, given.as_object().cloned().unwrap()).0
     }
 

@@ -28,7 +28,7 @@ mod repair;
 mod tests;
 
 pub use check::{AccountProblems, check};
-pub use params::Params;
+pub use params::AuthRequest;
 
 use crate::auth::model::{Credential, Current, Desired, LoginMethod, Step};
 use crate::auth::record::AuthRevision;
@@ -49,7 +49,7 @@ pub struct AuthReport {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome<AuthReport>, Failure> {
+pub fn run(params: AuthRequest, context: &Context) -> Result<Outcome<AuthReport>, Failure> {
     let desired = params.desired("").map_err(|problems| params::invalid(&problems))?;
     if context.check_mode && params.predicted_new {
         let mut empty = Current::default();
@@ -62,7 +62,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome<AuthReport>, Fai
 /// The changes that the module would make to this cluster. `None` if it would fail, or the record of the last run is
 /// missing, which only the module itself writes.
 #[must_use]
-pub fn changes(params: &Params, cluster_id: Option<u64>) -> Option<(Preview, AuthEffects)> {
+pub fn changes(params: &AuthRequest, cluster_id: Option<u64>) -> Option<(Preview, AuthEffects)> {
     let desired = params.desired("").ok()?;
     let found = block_on(async {
         if is_recorded(params, &desired, cluster_id).await? {
@@ -84,7 +84,7 @@ pub fn changes(params: &Params, cluster_id: Option<u64>) -> Option<(Preview, Aut
 }
 
 /// Whether nothing has changed since the last run. This needs no login, which takes etcd longer than all else.
-async fn is_recorded(params: &Params, desired: &Desired, cluster_id: Option<u64>) -> Result<bool, Failure> {
+async fn is_recorded(params: &AuthRequest, desired: &Desired, cluster_id: Option<u64>) -> Result<bool, Failure> {
     let Some((path, cluster_id)) = params.record().zip(cluster_id).filter(|(path, _)| path.exists()) else {
         return Ok(false);
     };
@@ -110,7 +110,7 @@ struct Login<'a> {
 }
 
 impl<'a> Login<'a> {
-    async fn new(params: &'a Params, desired: &Desired) -> Result<Self, Failure> {
+    async fn new(params: &'a AuthRequest, desired: &Desired) -> Result<Self, Failure> {
         let session = Session::new(&params.connection)?;
         let mut client = observe::find(&session).await?;
         let root = observe::authenticate(&mut client, params).await?;
@@ -126,7 +126,7 @@ impl<'a> Login<'a> {
     }
 }
 
-async fn converge(params: &Params, desired: &Desired, context: &Context) -> Result<Outcome<AuthReport>, Failure> {
+async fn converge(params: &AuthRequest, desired: &Desired, context: &Context) -> Result<Outcome<AuthReport>, Failure> {
     let login = Login::new(params, desired).await?;
     if params.repair && login.root.is_some() {
         let auth = observe::read(&login.client, true).await?.to_value();

@@ -33,7 +33,7 @@ mod unit;
 /// The names of its users.
 pub mod username;
 
-pub use consumer::{Consumer, User};
+pub use consumer::{Consumer, ConsumerUser};
 use etcd_errors::{Failure, Fault, refused};
 pub use etcd_facts::State;
 use etcd_facts::clock::read_compact;
@@ -51,7 +51,7 @@ use unit::{Application, News};
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct ConsumerRequest {
     /// The application.
     pub consumer: Consumer,
     /// The client URLs of the members.
@@ -97,7 +97,7 @@ struct Inspection {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(mut params: Params, context: &Context) -> Result<Outcome<ConsumerReport>, Failure> {
+pub fn run(mut params: ConsumerRequest, context: &Context) -> Result<Outcome<ConsumerReport>, Failure> {
     let problems = params.consumer.problems();
     if !problems.is_empty() {
         let msg = format!("consumer {}: {}", params.consumer.name, problems.join("; "));
@@ -111,7 +111,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome<ConsumerRepo
     }
 }
 
-impl Params {
+impl ConsumerRequest {
     fn username(&self) -> Result<String, Failure> {
         let name = &self.consumer.name;
         let text = self.consumer.endpoints_file().and_then(|path| std::fs::read_to_string(path).ok());

@@ -54,7 +54,7 @@ mod url;
 /// Values in a configuration.
 mod values;
 
-pub use params::{FileSet, Params};
+pub use params::{FileSet, FilesRequest};
 pub use report::FilesReport;
 
 use crate::desired::Desired;
@@ -69,7 +69,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(mut params: Params, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
+pub fn run(mut params: FilesRequest, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
     let certificate = params.certificate.take();
     let mut outcome = Prepared::of(params, context)?.apply(context)?;
     let Some(certificate) = certificate else { return Ok(outcome) };
@@ -86,7 +86,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome<FilesReport>
 /// Why it cannot be written.
 pub fn set_keys(config_file: &Path, keys: Object, etcd_binary: &str) -> Result<Outcome<FilesReport>, Failure> {
     let file = config_file.metadata().map_err(|error| Failure::io(format!("read {}", config_file.display()), error))?;
-    let params = Params {
+    let params = FilesRequest {
         config_file: config_file.into(),
         config: Some(keys),
         merge: true,
@@ -95,7 +95,7 @@ pub fn set_keys(config_file: &Path, keys: Object, etcd_binary: &str) -> Result<O
         mode: format!("0{:o}", file.mode() & 0o777).into(),
         etcd_binary: etcd_binary.into(),
         foreign_files: Policy::Replace,
-        ..Params::default()
+        ..FilesRequest::default()
     };
     run(params, &Context::default())
 }
@@ -123,13 +123,13 @@ pub fn check_schedule(variable: &str, schedule: &str) -> Result<(), Failure> {
 
 /// Changes that have passed all checks.
 pub struct Prepared {
-    params: Params,
+    params: FilesRequest,
     comparison: Comparison,
     timers: units::Plan,
 }
 
 impl Prepared {
-    fn of(params: Params, context: &Context) -> Result<Self, Failure> {
+    fn of(params: FilesRequest, context: &Context) -> Result<Self, Failure> {
         let mut comparison = compare(&params, context, false)?;
         if params.foreign_files != Policy::Replace && !params.units.is_empty() {
             foreign::refuse_exposed(&comparison.wanted)?;
@@ -229,7 +229,7 @@ fn after_change(failure: Failure) -> Failure {
 /// requires of peers is kept too, because the planner decides about it. The keys that change come second. `None` if the module would
 /// fail.
 #[must_use]
-pub fn changes(mut params: Params) -> Option<(Preview, Vec<String>)> {
+pub fn changes(mut params: FilesRequest) -> Option<(Preview, Vec<String>)> {
     params.keep_token();
     if let (Some(config), Ok(present)) = (&mut params.config, std::fs::read_to_string(&params.config_file)) {
         etcd_config::peers::keep(config, &etcd_config::file::parse(&present).unwrap_or_default());
@@ -256,7 +256,7 @@ struct Comparison {
 }
 
 /// Checks the options, and compares them with the host. For a preview, only the paths of the steps have to be right.
-fn compare(params: &Params, context: &Context, is_preview: bool) -> Result<Comparison, Failure> {
+fn compare(params: &FilesRequest, context: &Context, is_preview: bool) -> Result<Comparison, Failure> {
     let mut findings = Findings::default();
     let desired = match &params.config {
         Some(given) => {

@@ -25,7 +25,7 @@ const PASSWORD: &str = "@root_password@";
 
 /// The options.
 #[derive(Debug, Default, Deserialize)]
-pub struct Params {
+pub struct FilesRequest {
     #[serde(default)]
     pub(crate) directories: Vec<Directory>,
     pub(crate) config_file: PathBuf,
@@ -63,7 +63,7 @@ pub struct FileSet {
     pub foreign_files: Policy,
 }
 
-impl From<FileSet> for Params {
+impl From<FileSet> for FilesRequest {
     fn from(FileSet { directories, files, units, reserved, foreign_files }: FileSet) -> Self {
         Self { directories, files, units, reserved, foreign_files, ..Self::default() }
     }
@@ -142,7 +142,7 @@ pub(crate) struct Findings {
     pub(crate) warnings: Vec<String>,
 }
 
-impl Params {
+impl FilesRequest {
     /// Sets an `initial-cluster-token` without a value to that of the existing configuration.
     pub(crate) fn keep_token(&mut self) {
         // Up to ansible-core 2.18, a template cannot return null.
@@ -221,7 +221,7 @@ impl Reader<'_> {
         Some(path)
     }
 
-    fn content(&mut self, file: &File, params: &Params) -> Content {
+    fn content(&mut self, file: &File, params: &FilesRequest) -> Content {
         if let Some(values) = &file.update {
             return self.updated(file, values).into();
         }

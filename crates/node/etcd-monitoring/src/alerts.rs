@@ -10,7 +10,7 @@ mod table;
 mod tests;
 
 pub use overrides::{Override, overrides};
-pub use rules::{Scope, Settings, rules};
+pub use rules::{AlertScope, AlertSettings, rules};
 pub use table::{Alert, alerts};
 
 /// The dashboard, in JSON. `xtask/dashboard.py` generates it.

@@ -1,6 +1,6 @@
 //! The files that no server has to reload: the targets and the dashboard.
 
-use crate::Params;
+use crate::MonitorRequest;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Directory, File, Outcome, Policy};
 use etcd_files::{FileSet, FilesReport};
@@ -22,24 +22,24 @@ fn own(file: File) -> File {
     File { owner: Some(geteuid().to_string()), group: Some(getegid().to_string()), ..file }
 }
 
-fn dashboard(params: &Params) -> PathBuf {
+fn dashboard(params: &MonitorRequest) -> PathBuf {
     params.root().join("dashboards/etcd.json")
 }
 
-fn has_grafana(params: &Params) -> bool {
+fn has_grafana(params: &MonitorRequest) -> bool {
     params.dir.is_none() && Path::new(PROVIDERS).is_dir()
 }
 
-fn target(params: &Params, file: &File) -> Option<PathBuf> {
+fn target(params: &MonitorRequest, file: &File) -> Option<PathBuf> {
     Some(params.targets_dir().join(file.path.file_name()?))
 }
 
 /// The files with the members' targets.
-pub(crate) fn targets(params: &Params) -> impl Iterator<Item = PathBuf> {
+pub(crate) fn targets(params: &MonitorRequest) -> impl Iterator<Item = PathBuf> {
     params.targets.iter().filter_map(|file| target(params, file))
 }
 
-pub(crate) fn write(params: &Params, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
+pub(crate) fn write(params: &MonitorRequest, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
     let keeps = !params.create && params.foreign_files == Policy::Refuse;
     let mut set =
         FileSet { foreign_files: if keeps { Policy::Keep } else { params.foreign_files }, ..FileSet::default() };
@@ -56,7 +56,7 @@ pub(crate) fn write(params: &Params, context: &Context) -> Result<Outcome<FilesR
     set.prepare()?.apply(context)
 }
 
-fn add_dashboard(params: &Params, set: &mut FileSet) {
+fn add_dashboard(params: &MonitorRequest, set: &mut FileSet) {
     let dashboards = params.root().join("dashboards");
     set.directories.extend([
         Directory { preserve: params.dir.is_some(), ..own_directory(params.root()) },
@@ -74,7 +74,7 @@ fn add_dashboard(params: &Params, set: &mut FileSet) {
 }
 
 /// Our targets of members that these clusters no longer have.
-fn obsolete(params: &Params) -> impl Iterator<Item = PathBuf> {
+fn obsolete(params: &MonitorRequest) -> impl Iterator<Item = PathBuf> {
     let paths = entries(params.targets_dir()).map(|entry| entry.path());
     paths.filter(|path| {
         targets(params).all(|desired| desired != *path) && params.clusters.keys().any(|name| is_target_of(name, path))
@@ -90,7 +90,7 @@ fn is_target_of(cluster: &str, path: &Path) -> bool {
 }
 
 /// What the user has to do with the files.
-pub(crate) fn report(params: &Params) -> String {
+pub(crate) fn report(params: &MonitorRequest) -> String {
     let dashboard = dashboard(params).display().to_string();
     match &params.dir {
         Some(dir) => format!(

@@ -45,7 +45,7 @@ const ROOT: &str = "/etc/etcd-monitor";
 
 /// The parameters.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct MonitorRequest {
     clusters: BTreeMap<String, Monitored>,
     /// The files with the members' targets.
     targets: Vec<File>,
@@ -64,7 +64,7 @@ pub struct Params {
     timeout: u64,
 }
 
-impl Params {
+impl MonitorRequest {
     fn sets_up(&self, cluster: &Monitored) -> bool {
         cluster.desired.unwrap_or(self.create)
     }
@@ -104,7 +104,7 @@ pub struct MonitorReport {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(mut params: Params, context: &Context) -> Result<Outcome<MonitorReport>, Failure> {
+pub fn run(mut params: MonitorRequest, context: &Context) -> Result<Outcome<MonitorReport>, Failure> {
     params.dir.take_if(|dir| dir.as_os_str().is_empty());
     let (servers, mut missing) = match &params.dir {
         Some(dir) => (vec![Server::on_controller(dir)], Vec::new()),
@@ -154,7 +154,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome<MonitorRepor
 }
 
 /// Waits until each server reports that the targets are up and the rules are loaded. Returns a line about each.
-fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome<()>) -> Result<Vec<String>, Failure> {
+fn verify(plans: &[Plan<'_>], params: &MonitorRequest, outcome: &mut Outcome<()>) -> Result<Vec<String>, Failure> {
     // Prometheus takes up to five seconds for new targets, then up to one interval for their first scrape, and one for the rules.
     let interval = params.clusters.values().map(|cluster| cluster.interval).max().unwrap_or_default();
     let wait = Wait::timeout(Duration::from_secs(params.timeout + 2 * interval)).every(Duration::from_millis(500));
@@ -195,7 +195,7 @@ mod tests {
 
     /// Writes the files of a cluster with these members to the directory, and returns its configuration.
     fn written(dir: &Path, name: &str, members: &[&str], more: &Value) -> Result<Value, Failure> {
-        let alerts = crate::alerts::Settings::new(|_| "1".to_owned(), BTreeMap::new());
+        let alerts = crate::alerts::AlertSettings::new(|_| "1".to_owned(), BTreeMap::new());
         let mut cluster = json!({ "members": members, "has_group": true, "tls": false, "interval": 15, "node_exporter_port": 9100, "alerts": alerts });
         cluster.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         let target =

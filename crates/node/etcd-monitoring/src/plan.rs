@@ -1,12 +1,12 @@
 //! What one server needs: certificates, entries in its configuration, files of rules, and then a reload.
 
-use crate::alerts::Scope;
+use crate::alerts::AlertScope;
 use crate::api::Expected;
 use crate::entries::{self, Entry};
 use crate::files::{self, own_directory};
 use crate::jobs::{self, Jobs};
 use crate::server::Server;
-use crate::{Params, validate};
+use crate::{MonitorRequest, validate};
 use etcd_errors::{Failure, Findings, Refusal, refusal};
 use etcd_facts::desired::{Certificate, CertificateFiles};
 use etcd_facts::{Context, Diff, File, Monitored, Object, Outcome, Policy, clock};
@@ -44,7 +44,7 @@ pub(crate) struct Plan<'a> {
 
 impl<'a> Plan<'a> {
     /// `None` if it is refused.
-    pub(crate) fn of(server: &'a Server, params: &Params, findings: &mut Findings) -> Option<Self> {
+    pub(crate) fn of(server: &'a Server, params: &MonitorRequest, findings: &mut Findings) -> Option<Self> {
         let mut plan = Self {
             server,
             certificates: Vec::new(),
@@ -60,14 +60,14 @@ impl<'a> Plan<'a> {
         planned.map(|()| plan).map_err(|problem| findings.problems.push(problem)).ok()
     }
 
-    fn add_rules(&mut self, params: &Params) -> Result<(), Refusal> {
+    fn add_rules(&mut self, params: &MonitorRequest) -> Result<(), Refusal> {
         let Some(rules) = &self.server.rules else { return Ok(()) };
         for (name, cluster) in params.watched() {
             let settings = serde_json::from_value(cluster.alerts.clone()).map_err(
                 |error| refusal!(InvalidVariable, name; "the alerts of cluster {name} cannot be read: {error}"),
             )?;
             let text = crate::alerts::rules(
-                Scope::Cluster { name, has_group: cluster.has_group, interval: cluster.interval },
+                AlertScope::Cluster { name, has_group: cluster.has_group, interval: cluster.interval },
                 &settings,
             );
             let (path, text) =
@@ -83,7 +83,7 @@ impl<'a> Plan<'a> {
         Ok(())
     }
 
-    fn add_jobs(&mut self, params: &Params) -> Result<(), Refusal> {
+    fn add_jobs(&mut self, params: &MonitorRequest) -> Result<(), Refusal> {
         let Some(path) = &self.server.config else { return Ok(()) };
         let name = &self.server.name;
         let refused = |problem: String| refusal!(ServerConfiguration, name; "{} of {name} {problem}", path.display());
@@ -109,7 +109,7 @@ impl<'a> Plan<'a> {
         Ok(())
     }
 
-    fn entries(&mut self, params: &Params, config: &Object, path: &Path) -> Result<Vec<Entry>, Refusal> {
+    fn entries(&mut self, params: &MonitorRequest, config: &Object, path: &Path) -> Result<Vec<Entry>, Refusal> {
         // The directory on the controller can be copied anywhere, because paths are relative to the configuration file.
         let shown =
             |path: &Path| params.dir.as_ref().and_then(|dir| path.strip_prefix(dir).ok()).unwrap_or(path).to_owned();
@@ -152,7 +152,7 @@ impl<'a> Plan<'a> {
     /// The CA, the certificate and the key with which the server scrapes a cluster, if it needs them.
     fn client_files(
         &mut self,
-        params: &Params,
+        params: &MonitorRequest,
         name: &str,
         cluster: &Monitored,
     ) -> Result<Option<[PathBuf; 3]>, Refusal> {
@@ -182,7 +182,7 @@ impl<'a> Plan<'a> {
     }
 
     /// When the last of the files was written that the server reads for these clusters. What it did before shows nothing.
-    pub(crate) fn changed_at(&self, params: &Params) -> Timestamp {
+    pub(crate) fn changed_at(&self, params: &MonitorRequest) -> Timestamp {
         let rules = self.server.rules.iter().flat_map(|rules| params.clusters.keys().map(|name| rules.file(name)));
         let files =
             self.client_files.iter().chain(&self.server.config).cloned().chain(rules).chain(files::targets(params));
@@ -193,19 +193,19 @@ impl<'a> Plan<'a> {
     }
 
     /// The file that says that a reload is due. It outlasts a run that is killed between the writes and the reload.
-    fn mark(&self, params: &Params) -> PathBuf {
+    fn mark(&self, params: &MonitorRequest) -> PathBuf {
         params.root().join(format!(".reload-{}", self.server.stem()))
     }
 
     /// Writes that file if anything changes. All servers get it first, because they may read the same rules.
-    pub(crate) fn announce(&self, params: &Params) -> Result<(), Failure> {
+    pub(crate) fn announce(&self, params: &MonitorRequest) -> Result<(), Failure> {
         let mark = self.mark(params);
         let changes = self.config.is_some() || !self.rules.is_empty() || !self.obsolete.is_empty();
         if changes { write_public(&mark, "") } else { Ok(()) }
     }
 
     /// Writes the files, and lets the server read them.
-    pub(crate) fn apply(&self, params: &Params, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
+    pub(crate) fn apply(&self, params: &MonitorRequest, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
         let mut directories: Vec<_> = self.directories.iter().map(|path| own_directory(path)).collect();
         let rules = self.server.rules.iter().filter(|_| params.watches());
         directories.extend(rules.map(|rules| own_directory(&rules.directory).preserved()));
@@ -276,7 +276,7 @@ impl<'a> Plan<'a> {
     }
 }
 
-fn obsolete(server: &Server, params: &Params) -> Vec<PathBuf> {
+fn obsolete(server: &Server, params: &MonitorRequest) -> Vec<PathBuf> {
     let mut paths = Vec::new();
     for (name, _) in params.clusters.iter().filter(|(_, cluster)| cluster.desired == Some(false)) {
         let certificates = params.root().join("certificates").join(server.stem()).join(name);

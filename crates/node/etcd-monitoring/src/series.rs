@@ -1,7 +1,7 @@
 //! Asks a server for series that the rules select. Targets can be up while the server renames or drops the labels of their series, and
 //! then no alert fires.
 
-use crate::Params;
+use crate::MonitorRequest;
 use crate::api::{self};
 use crate::json::{list, word};
 use crate::server::Server;
@@ -19,7 +19,12 @@ struct Series {
 
 /// Waits until the server has samples of all members from after `since`. Returns warnings about those that the user's own job scrapes,
 /// perhaps on another server.
-pub(crate) fn wait(server: &Server, params: &Params, since: Timestamp, wait: Wait) -> Result<Vec<String>, Vec<String>> {
+pub(crate) fn wait(
+    server: &Server,
+    params: &MonitorRequest,
+    since: Timestamp,
+    wait: Wait,
+) -> Result<Vec<String>, Vec<String>> {
     let Some(url) = server.queries() else { return Ok(Vec::new()) };
     let mut warnings = Vec::new();
     for (name, cluster) in params.watched() {

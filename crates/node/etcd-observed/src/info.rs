@@ -37,7 +37,7 @@ use etcd_local::datadir::DataDir;
 use etcd_os::wait::Wait;
 use host::Host;
 use itertools::Itertools;
-pub use request::{BACKUP_STATUS_DIR, BINARY, Params, UNIT};
+pub use request::{BACKUP_STATUS_DIR, BINARY, InfoRequest, UNIT};
 use serde::Serialize;
 use std::time::Duration;
 
@@ -62,7 +62,7 @@ pub struct MemberDump {
 }
 
 /// Asks the host's own member for its metrics and its hash.
-pub fn dump_member(params: &Params, facts: &Facts) -> Result<MemberDump, Failure> {
+pub fn dump_member(params: &InfoRequest, facts: &Facts) -> Result<MemberDump, Failure> {
     let connection = params.own_connection(&facts.client_urls);
     block_on(async { Ok(dump(&connection, facts.serving).await) })
 }
@@ -72,7 +72,7 @@ pub fn dump_member(params: &Params, facts: &Facts) -> Result<MemberDump, Failure
 /// # Errors
 ///
 /// Fails if the parameters contradict each other. A member or cluster that is down is a fact.
-pub fn observe(params: &mut Params) -> Result<Facts, Failure> {
+pub fn observe(params: &mut InfoRequest) -> Result<Facts, Failure> {
     if params.usage && !params.cluster {
         return Err(Failure::invalid_option("usage needs cluster: true, for the cluster has to be asked"));
     }
@@ -154,7 +154,7 @@ struct Said {
 }
 
 /// With `logins`, a rejected password is reported there, so the previous one may show the cluster.
-async fn ask_with_any_password(params: &mut Params, host: &mut Host) -> Said {
+async fn ask_with_any_password(params: &mut InfoRequest, host: &mut Host) -> Said {
     let said = Box::pin(ask_cluster(params, host)).await;
     let is_rejected = params.logins && said.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Auth);
     let Some(previous) = params.previous_password.clone().filter(|_| is_rejected) else { return said };
@@ -165,7 +165,7 @@ async fn ask_with_any_password(params: &mut Params, host: &mut Host) -> Said {
 }
 
 /// Queries the cluster, which includes the host's member.
-async fn ask_cluster(params: &Params, host: &mut Host) -> Said {
+async fn ask_cluster(params: &InfoRequest, host: &mut Host) -> Said {
     let seen = observe_cluster(params, host).await;
     // An initial member may have created its data meanwhile.
     if host.data == DataDir::Absent {
@@ -207,7 +207,7 @@ async fn ask_cluster(params: &Params, host: &mut Host) -> Said {
 }
 
 /// The version of the host's member, and whether it is a learner. Fails if the member is not healthy. Needs no login.
-async fn serving(params: &Params, host: &Host) -> Result<(String, bool), Failure> {
+async fn serving(params: &InfoRequest, host: &Host) -> Result<(String, bool), Failure> {
     // Without systemd, only the connection shows whether it runs.
     // Before a takeover, the member may have another unit, or none.
     let has_process = host.facts.processes.known().into_iter().flatten().any(|process| process.place == Place::Here);
@@ -223,7 +223,7 @@ async fn serving(params: &Params, host: &Host) -> Result<(String, bool), Failure
 }
 
 /// Observes the cluster. If the member runs but has no leader, waits for a possible election.
-async fn observe_cluster(params: &Params, host: &Host) -> Result<(Session, ClusterView), Failure> {
+async fn observe_cluster(params: &InfoRequest, host: &Host) -> Result<(Session, ClusterView), Failure> {
     let session = Session::new(&params.connection)?.beside(&host.client_urls);
     let wait = Wait::timeout(if host.runs() { ELECTION } else { Duration::ZERO });
     let view = wait.until(
@@ -240,7 +240,7 @@ async fn observe_cluster(params: &Params, host: &Host) -> Result<(Session, Clust
 
 /// Adds what was requested. If that fails, the members are still as they were observed.
 async fn describe(
-    params: &Params,
+    params: &InfoRequest,
     host: &Host,
     session: &Session,
     view: &ClusterView,

@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 /// The parameters.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct LookupRequest {
     names: Vec<String>,
     config_file: PathBuf,
     /// Whether the caller wants root's password too.
@@ -24,7 +24,7 @@ pub struct Params {
 /// # Errors
 ///
 /// Fails if the host's addresses cannot be read.
-pub fn observe(params: &Params) -> Result<Lookup, Failure> {
+pub fn observe(params: &LookupRequest) -> Result<Lookup, Failure> {
     let addresses =
         facts::addresses::observe().map_err(|error| Failure::io("read the addresses of the host", error))?;
     // At the same time, because a name server may take seconds for each name that it does not know.

@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct MemberPerfRequest {
     #[serde(flatten)]
     connection: Connection,
     mode: Mode,
@@ -42,14 +42,14 @@ enum Mode {
 
 /// How fast a member is.
 #[derive(Debug, Serialize)]
-pub struct PerfReport {
+pub struct MemberPerfReport {
     perf: Fact<Perf>,
     /// How fast the cluster took the writes, if any were made.
     load: Option<Load>,
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome<PerfReport>, Failure> {
+pub fn run(params: MemberPerfRequest, context: &Context) -> Result<Outcome<MemberPerfReport>, Failure> {
     let session = Session::new(&params.connection)?;
     let mut warnings = Vec::new();
     let perf = measure(&session, &params, context.check_mode, &mut warnings);
@@ -57,7 +57,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome<PerfReport>, Fai
     let load = if active { load::write(&session, params.load, params.seconds, free(&params.data_dir)) } else { None };
     let changed = load.as_ref().is_some_and(|load| load.writes > 0);
     // A member that is down is part of the result.
-    let outcome = Outcome::of(changed, PerfReport { perf: perf.into(), load });
+    let outcome = Outcome::of(changed, MemberPerfReport { perf: perf.into(), load });
     Ok(Outcome { warnings, ..outcome })
 }
 
@@ -67,7 +67,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome<PerfReport>, Fai
 ///
 /// Fails if the member does not answer.
 pub fn measured(
-    params: &Params,
+    params: &MemberPerfRequest,
     connection: &Connection,
     check_mode: bool,
     warnings: &mut Vec<String>,
@@ -76,7 +76,12 @@ pub fn measured(
 }
 
 /// How fast the member is in comparison with the previous counters. Replaces those if there is enough to compare.
-fn measure(session: &Session, params: &Params, check_mode: bool, warnings: &mut Vec<String>) -> Result<Perf, Failure> {
+fn measure(
+    session: &Session,
+    params: &MemberPerfRequest,
+    check_mode: bool,
+    warnings: &mut Vec<String>,
+) -> Result<Perf, Failure> {
     let metrics = counters::excerpt(&load::metrics(session)?, clock::now().as_second());
     // A file that cannot be read is replaced, like a missing one.
     let previous = std::fs::read_to_string(&params.state_file).ok();

@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct HostPreflightRequest {
     paths: Vec<PathBuf>,
     listen: Vec<String>,
     peers: Vec<String>,
@@ -35,7 +35,7 @@ pub struct HostPreflightReport {
 const REMAIN: Duration = Duration::from_millis(500);
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, _context: &Context) -> Result<Outcome<HostPreflightReport>, Failure> {
+pub fn run(params: HostPreflightRequest, _context: &Context) -> Result<Outcome<HostPreflightReport>, Failure> {
     network::listen(&params.listen);
     let connections = network::connect(&params.peers, Duration::from_secs(params.timeout));
     let connected = Instant::now();

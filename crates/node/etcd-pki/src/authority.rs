@@ -2,7 +2,7 @@
 
 use crate::certificate::Certificate;
 use crate::key::Key;
-use crate::params::Params;
+use crate::params::PkiRequest;
 use crate::report::{AuthorityReport, PkiReport};
 use crate::{chain, issue, pem, renewal};
 use etcd_errors::{Failure, Fault, Force, Playbook, refused};
@@ -39,7 +39,7 @@ pub(crate) struct Authority {
 }
 
 /// Creates the missing CAs, and returns all of them.
-pub(crate) fn ensure(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
+pub(crate) fn ensure(params: &PkiRequest, now: Timestamp, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     // Checks all directories before it creates anything.
     let mut problems = Vec::new();
     for dir in params.ca_dirs() {
@@ -96,7 +96,7 @@ pub(crate) fn ensure(params: &Params, now: Timestamp, context: &Context) -> Resu
 
 fn ensure_one(
     dir: &Path,
-    params: &Params,
+    params: &PkiRequest,
     now: Timestamp,
     context: &Context,
 ) -> Result<(Option<Authority>, bool), Failure> {
@@ -119,7 +119,7 @@ fn ensure_one(
 }
 
 /// Replaces the first certificate of `ca.crt` if it expires soon.
-fn renew(dir: &Path, params: &Params, now: Timestamp, context: &Context) -> Result<Option<Diff>, Failure> {
+fn renew(dir: &Path, params: &PkiRequest, now: Timestamp, context: &Context) -> Result<Option<Diff>, Failure> {
     let _lock = lock(dir)?;
     let due = |found: &Authority| found.certificate.remaining_days(now) < ENDS_SOON_DAYS;
     let Some(old) = load(dir, params.ca_key.as_deref(), now)?.filter(due) else { return Ok(None) };
@@ -195,7 +195,7 @@ fn is_ours(dir: &Path, name: &str) -> bool {
     read(dir.join(name)).is_some_and(|content| read(dir.join(STAGING).join(name)) == Some(content))
 }
 
-fn make(dir: &Path, params: &Params, now: Timestamp) -> Result<(), Failure> {
+fn make(dir: &Path, params: &PkiRequest, now: Timestamp) -> Result<(), Failure> {
     let internal =
         |problem: String| Failure::new(Fault::Io, format!("cannot create a CA in {}: {problem}", dir.display()));
     let key = Key::generate().map_err(internal)?;
@@ -333,6 +333,6 @@ fn summary(certificate: &Certificate) -> String {
     format!("subject: {}\nnot_after: {}\n", certificate.subject, certificate.not_after)
 }
 
-fn predicted(params: &Params) -> String {
+fn predicted(params: &PkiRequest) -> String {
     format!("subject: CN={}\nvalid for: {} days\n", params.ca_common_name, params.ca_validity_days)
 }

@@ -148,7 +148,7 @@ pub fn installed(certificate: &Path, trusted: &Path) -> Option<Fact<Installed>> 
 
 /// When a certificate and its chain expire, in seconds since 1970.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Expiry {
+pub struct ChainExpiry {
     /// The certificate itself.
     pub certificate: i64,
     /// The first of the CAs above it. `None` if the files have none.
@@ -157,8 +157,8 @@ pub struct Expiry {
 
 /// The expiry of the certificate on a host, if it can be read. Trusted CAs that have not issued it do not count.
 #[must_use]
-pub fn expiry(certificate: &Path, trusted: &Path) -> Option<Expiry> {
+pub fn expiry(certificate: &Path, trusted: &Path) -> Option<ChainExpiry> {
     let all = [disk::certificates(certificate)?, disk::certificates(trusted).unwrap_or_default()].concat();
     let mut ends = crate::chain::path(&all).into_iter().map(|one| one.not_after.as_second());
-    Some(Expiry { certificate: ends.next()?, authority: ends.min() })
+    Some(ChainExpiry { certificate: ends.next()?, authority: ends.min() })
 }

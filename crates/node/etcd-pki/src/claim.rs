@@ -25,7 +25,7 @@ impl Holder {
 
 /// A cluster's claim to its name.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Claim {
+pub struct NameClaim {
     /// The directory of the CA.
     pub ca_dir: PathBuf,
     /// The name.
@@ -34,7 +34,7 @@ pub struct Claim {
     pub holder: Holder,
 }
 
-impl Claim {
+impl NameClaim {
     /// The file with the note.
     #[must_use]
     pub fn path(&self) -> PathBuf {

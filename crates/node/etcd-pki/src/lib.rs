@@ -68,7 +68,7 @@ mod source_addresses;
 pub mod throwaway;
 
 pub use origin::are_own_client_files;
-pub use params::Params;
+pub use params::PkiRequest;
 pub use report::{AuthorityReport, MissingFile, PkiReport, TrustedCertificates};
 
 use etcd_errors::Failure;
@@ -89,7 +89,7 @@ pub struct Comparison {
 /// # Errors
 ///
 /// Returns the problems of the parameters, or why the certificate must not be replaced.
-pub fn preview(params: &Params) -> Result<Comparison, Failure> {
+pub fn preview(params: &PkiRequest) -> Result<Comparison, Failure> {
     let context = Context { check_mode: true, ..Context::default() };
     params.check(&context)?;
     let outcome = on_host(params, &params.files(&context)?.0, &context)?;
@@ -98,7 +98,7 @@ pub fn preview(params: &Params) -> Result<Comparison, Failure> {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
+pub fn run(params: PkiRequest, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     let now = clock::now();
     params.check(context)?;
     match params.state {
@@ -114,7 +114,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome<PkiReport>, Fail
     }
 }
 
-fn on_host(params: &Params, files: &disk::Files, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
+fn on_host(params: &PkiRequest, files: &disk::Files, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     let now = clock::now();
     match params.state {
         State::Copied => copied::run(&params.texts()?, &params.wanted()?, files, now, context),

@@ -1,7 +1,7 @@
 //! The module's options, and their conversion to what each state needs.
 
 use crate::certificate::Certificate;
-use crate::claim::Claim;
+use crate::claim::NameClaim;
 use crate::decide::Wanted;
 use crate::disk::Files;
 use crate::issue::Subject;
@@ -47,11 +47,11 @@ pub(crate) enum State {
 
 /// The options, as the table describes them.
 #[derive(Clone, Debug, Default, Deserialize)]
-pub struct Params {
+pub struct PkiRequest {
     pub(crate) state: State,
     ca_dirs: Option<Vec<PathBuf>>,
     pub(crate) ca_dir: Option<PathBuf>,
-    pub(crate) claims: Vec<Claim>,
+    pub(crate) claims: Vec<NameClaim>,
     pub(crate) ca_common_name: String,
     pub(crate) ca_validity_days: i64,
     pub(crate) renew_ca: bool,
@@ -107,7 +107,7 @@ pub(crate) struct Texts {
     pub(crate) originals: Option<Originals>,
 }
 
-impl From<desired::Certificate> for Params {
+impl From<desired::Certificate> for PkiRequest {
     /// The parameters that request this certificate.
     fn from(desired: desired::Certificate) -> Self {
         let files = desired.files.unwrap_or_else(|| CertificateFiles {
@@ -145,7 +145,7 @@ impl From<desired::Certificate> for Params {
     }
 }
 
-impl Params {
+impl PkiRequest {
     /// Reports all invalid options, before anything is changed.
     pub(crate) fn check(&self, context: &Context) -> Result<(), Failure> {
         let mut problems = Vec::new();

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 /// The parameters.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct PasswordRequest {
     path: PathBuf,
     password: SecretString,
     hosts: Vec<String>,
@@ -25,8 +25,8 @@ pub struct Params {
 /// # Errors
 ///
 /// Fails if the file cannot be written, unless the project is read-only and has none: runs then ask the members each time.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let Params { path, password, hosts } = params;
+pub fn run(params: PasswordRequest, context: &Context) -> Result<Outcome, Failure> {
+    let PasswordRequest { path, password, hosts } = params;
     let content = format!("{}\n", password.expose_secret());
     let mut outcome = Outcome::new(!std::fs::read_to_string(&path).is_ok_and(|found| found == content));
     if outcome.changed {

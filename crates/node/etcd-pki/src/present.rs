@@ -4,7 +4,7 @@ use crate::certificate::Certificate;
 use crate::decide::{Found, Observed, Wanted, decide};
 use crate::disk::{self, Files};
 use crate::key::Key;
-use crate::params::Params;
+use crate::params::PkiRequest;
 use crate::pem;
 use crate::report::PkiReport;
 use crate::requested::{refuse_foreign, remove_pending_key};
@@ -37,7 +37,7 @@ impl Write {
 
 /// Verifies all files, then writes those that differ. Without a certificate in the options, keeps the one on the host.
 pub(crate) fn run(
-    params: &Params,
+    params: &PkiRequest,
     host: &Files,
     now: Timestamp,
     context: &Context,

@@ -6,7 +6,7 @@ use crate::decide::{Decision, Found, Observed, Wanted, decide, expires_with_ca};
 use crate::disk::{self, Files};
 use crate::issue::{self, Subject};
 use crate::key::Key;
-use crate::params::Params;
+use crate::params::PkiRequest;
 use crate::report::{MissingFile, PkiReport, TrustedCertificates};
 use crate::{names, origin, pem};
 use etcd_errors::{Failure, Fault, Force, Playbook, refused};
@@ -16,7 +16,7 @@ use jiff::Timestamp;
 
 /// Decides what the host needs, creates a new key if necessary, and corrects owners and modes.
 pub(crate) fn run(
-    params: &Params,
+    params: &PkiRequest,
     host: &Files,
     now: Timestamp,
     context: &Context,

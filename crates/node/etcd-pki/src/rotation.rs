@@ -6,7 +6,7 @@
 use crate::authority::{self, CERTIFICATE, KEY, ROTATION};
 use crate::certificate::Certificate;
 use crate::key::Key;
-use crate::params::Params;
+use crate::params::PkiRequest;
 use crate::report::PkiReport;
 use crate::{disk, issue, pem};
 use etcd_errors::{Failure, refused};
@@ -37,7 +37,7 @@ pub(crate) fn progress(dir: &Path, all: &[Certificate]) -> Option<Rotation> {
 }
 
 /// Takes the next step in each directory. The caller has made sure that all hosts and applications have the previous one.
-pub(crate) fn advance(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
+pub(crate) fn advance(params: &PkiRequest, now: Timestamp, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     let mut outcome = Outcome::of(true, PkiReport::Rotated {});
     let mut due = Vec::new();
     for dir in params.ca_dirs() {
@@ -73,7 +73,7 @@ pub(crate) fn advance(params: &Params, now: Timestamp, context: &Context) -> Res
     Ok(outcome)
 }
 
-fn create(dir: &Path, params: &Params, now: Timestamp) -> io::Result<()> {
+fn create(dir: &Path, params: &PkiRequest, now: Timestamp) -> io::Result<()> {
     let key = Key::generate().map_err(io::Error::other)?;
     // Some clients choose among the CAs that they trust by the name alone.
     let name = format!("{} {}", params.ca_common_name, clock::compact(now));

@@ -1,7 +1,7 @@
 //! The state `signed`: signs a host's request on the controller.
 
 use crate::names::Name;
-use crate::params::Params;
+use crate::params::PkiRequest;
 use crate::report::PkiReport;
 use crate::{authority, chain, external, issue, pem};
 use etcd_errors::{Failure, Fault, Playbook, refused};
@@ -10,7 +10,7 @@ use jiff::Timestamp;
 use std::path::Path;
 
 /// Signs the request with the CA, or has the user's command sign it. Changes no files.
-pub(crate) fn run(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
+pub(crate) fn run(params: &PkiRequest, now: Timestamp, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     let subject = &params.subject_to_sign()?;
     // Hosts add the addresses from which they connect.
     if let Some(peer) = params.peers()?.into_iter().find(|peer| subject.names.contains(&Name::Ip(*peer))) {

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 /// The parameters of `state=described`.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct DescribeRequest {
     observed: BTreeMap<String, Inspected>,
     connections: BTreeMap<String, Object>,
     dest: PathBuf,
@@ -50,7 +50,7 @@ const SINGLE_PODS: &str = "several static pods are clusters of one member: if th
 /// The members of a cluster, by host.
 pub(crate) type Members<'a> = BTreeMap<&'a str, &'a Instance>;
 
-pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome<AdoptionReport>, Failure> {
+pub(crate) fn run(request: &DescribeRequest, context: &Context) -> Result<Outcome<AdoptionReport>, Failure> {
     let mut remarks = Vec::new();
     let clusters = clusters(&request.observed, &mut remarks);
     let mut findings = Findings::new(Progress::Unchanged);
@@ -249,7 +249,12 @@ fn authentication(members: &Members<'_>) -> Option<bool> {
 }
 
 /// The variables of each host of a cluster.
-fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<String>) -> BTreeMap<String, Object> {
+fn hosts(
+    name: &str,
+    members: &Members<'_>,
+    request: &DescribeRequest,
+    lines: &mut Vec<String>,
+) -> BTreeMap<String, Object> {
     let mut hosts = BTreeMap::new();
     let mut remarks: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     let authentication = authentication(members);

@@ -13,14 +13,14 @@ use std::collections::BTreeMap;
 
 /// The parameters of `state=found`.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct RepairRequest {
     observed: BTreeMap<String, Inspected>,
 }
 
 /// Variables that describe one member, and no other one of its cluster.
 const OWN: [&str; 4] = ["etcd_name", "etcd_address", "etcd_peer_address", "etcd_learner"];
 
-pub(crate) fn run(mut request: Request) -> Result<Outcome<AdoptionReport>, Failure> {
+pub(crate) fn run(mut request: RepairRequest) -> Result<Outcome<AdoptionReport>, Failure> {
     request.observed.values_mut().flat_map(|seen| seen.etcd.iter_mut().flatten()).for_each(forget_default_url);
     let observed = &request.observed;
     let mut found = with_strays(clusters(observed, &mut Vec::new()));

@@ -29,28 +29,28 @@ use std::path::PathBuf;
 /// The parameters, with a variant for each `state`.
 #[derive(Debug, Deserialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
-pub enum Params {
+pub enum AdoptionRequest {
     /// On a host.
     Inspected {
         /// Where the user says that the data is.
         data_dir: Option<PathBuf>,
     },
     /// On the controller.
-    Described(describe::Request),
+    Described(describe::DescribeRequest),
     /// On the controller.
-    Found(found::Request),
+    Found(found::RepairRequest),
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome<AdoptionReport>, Failure> {
+pub fn run(params: AdoptionRequest, context: &Context) -> Result<Outcome<AdoptionReport>, Failure> {
     match params {
-        Params::Inspected { data_dir } => {
+        AdoptionRequest::Inspected { data_dir } => {
             let data_dirs = unsupervised::data_dirs(data_dir);
             let etcd = inspect::instances(&data_dirs)?;
             let (installer, own_unit) = (installer::kubernetes(), installer::is_own());
             Ok(Outcome::of(false, AdoptionReport::Inspected { etcd, data_dirs, installer, own_unit }))
         }
-        Params::Found(request) => found::run(request),
-        Params::Described(request) => describe::run(&request, context),
+        AdoptionRequest::Found(request) => found::run(request),
+        AdoptionRequest::Described(request) => describe::run(&request, context),
     }
 }

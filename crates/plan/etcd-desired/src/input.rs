@@ -3,7 +3,7 @@
 use crate::{ineffective, steps};
 use etcd_errors::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Object, Unloaded};
-use etcd_variables::readers::{self, Reader, Runs};
+use etcd_variables::readers::{self, Runs, VariableReader};
 use etcd_variables::{named, tags};
 use itertools::Itertools;
 use serde::Deserialize;
@@ -51,7 +51,7 @@ pub(crate) struct Run<'a> {
 
 impl Run<'_> {
     fn reads(self, name: &str) -> bool {
-        let is_included = |reader: &Reader| self.cleans && reader.role == "etcd_remove";
+        let is_included = |reader: &VariableReader| self.cleans && reader.role == "etcd_remove";
         readers::of(name).iter().any(|reader| reader.includes(self.role, self.tags) || is_included(reader))
     }
 
@@ -96,8 +96,9 @@ impl Input {
     }
 
     fn ignored_tag(&self, name: &str, run: Run<'_>) -> Option<String> {
-        let owners =
-            tags::named(name).map(|(role, tag)| Reader { role, runs: Runs::Tagged(tag.names[0]) }).collect_vec();
+        let owners = tags::named(name)
+            .map(|(role, tag)| VariableReader { role, runs: Runs::Tagged(tag.names[0]) })
+            .collect_vec();
         // Every role checks the inventory, and Pigsty's other roles share the names without our prefix.
         if name == "etcd_assert" || !name.starts_with("etcd_") || owners.iter().any(|owner| self.has(owner.role)) {
             return None;
@@ -115,11 +116,11 @@ impl Input {
     }
 
     /// The one that reads most of the variables; of those, one in the playbook that the user has chosen.
-    fn likely(&self, readers: &[Reader]) -> Option<Reader> {
+    fn likely(&self, readers: &[VariableReader]) -> Option<VariableReader> {
         readers.iter().rev().copied().max_by_key(|reader| (self.read_by(*reader).len(), self.has(reader.role)))
     }
 
-    fn read_by(&self, reader: Reader) -> Object {
+    fn read_by(&self, reader: VariableReader) -> Object {
         let tags = [if let Runs::Tagged(tag) = reader.runs { tag } else { "all" }.to_owned()];
         let run = Run { role: reader.role, tags: &tags, cleans: false, check_mode: false };
         let mut variables = self.extra.clone();
@@ -129,7 +130,7 @@ impl Input {
     }
 
     /// It is only a guess, so one that could destroy data has `--check`.
-    fn command(&self, reader: Reader, run: Run<'_>) -> Option<String> {
+    fn command(&self, reader: VariableReader, run: Run<'_>) -> Option<String> {
         let command = Command { variables: self.read_by(reader), ..Playbook::of_role(reader.role)?.run().same_limit() };
         let command = if let Runs::Tagged(tag) = reader.runs { command.tag(tag) } else { command };
 

@@ -80,7 +80,7 @@ use unreadable::Unreadable;
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct InventoryRequest {
     /// The hosts of each group of the inventory.
     groups: BTreeMap<String, Vec<String>>,
     /// Each host's variables.
@@ -148,7 +148,7 @@ pub struct Params {
     round: usize,
 }
 
-impl Params {
+impl InventoryRequest {
     /// The tags that select the steps.
     fn selecting_tags(&self) -> Vec<String> {
         // Role `etcd` passes its tag `etcd_clean` on to a removal, which must not select the other steps of that role.
@@ -184,7 +184,7 @@ impl Params {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(mut params: Params, schema: VariableSchema, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(mut params: InventoryRequest, schema: VariableSchema, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::new(if params.round > 0 { Progress::LaterRound } else { Progress::Unchanged });
     findings.problems.extend(play::strategy(&context.strategy));
     let unloaded = params.check_input(context.check_mode, &mut findings);

@@ -5,7 +5,7 @@ use crate::identity::Inventory;
 use etcd_errors::{Findings, listed, refusal};
 use etcd_facts::desired::Certificate;
 use etcd_facts::{Cluster, Member, Monitor, Monitored, Object};
-use etcd_monitoring::alerts::Settings;
+use etcd_monitoring::alerts::AlertSettings;
 use etcd_variables::{flag, text, text_or_default, value_or_default};
 use serde::Serialize;
 use serde_json::json;
@@ -91,7 +91,7 @@ pub(crate) fn of(
             files: files.try_into().ok(),
             interval: value_or_default(own, "etcd_monitor_interval").as_u64().unwrap_or_default(),
             node_exporter_port: port.unwrap_or_default(),
-            alerts: json!(Settings::new(|name| text_or_default(own, name), overrides.unwrap_or_default())),
+            alerts: json!(AlertSettings::new(|name| text_or_default(own, name), overrides.unwrap_or_default())),
         };
         found.clusters.insert(name.clone(), monitored);
     }

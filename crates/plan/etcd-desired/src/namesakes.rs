@@ -4,14 +4,14 @@ use crate::identity::Inventory;
 use etcd_errors::{Findings, Playbook, Refusal, listed, quoted, refusal};
 use etcd_facts::{CertMethod, Cluster};
 use etcd_os::files;
-use etcd_pki::claim::{Claim, Holder};
+use etcd_pki::claim::{Holder, NameClaim};
 use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The names that the clusters of a run claim.
 pub(crate) struct Claims<'a> {
     inventory: &'a Inventory,
-    all: Vec<(&'a Cluster, Claim)>,
+    all: Vec<(&'a Cluster, NameClaim)>,
 }
 
 impl<'a> Claims<'a> {
@@ -25,7 +25,7 @@ impl<'a> Claims<'a> {
                 inventory: sources.iter().map(|source| portable(source, &ca_dir)).collect(),
                 hosts: inventory.machines(&cluster.hosts),
             };
-            Some((cluster, Claim { ca_dir, cluster: cluster.name.clone(), holder }))
+            Some((cluster, NameClaim { ca_dir, cluster: cluster.name.clone(), holder }))
         };
         Self { inventory, all: clusters.values().filter_map(claim).collect() }
     }
@@ -48,11 +48,11 @@ impl<'a> Claims<'a> {
     }
 
     /// The claims whose CA does not exist yet. The task that creates it notes them.
-    pub(crate) fn of_missing_authorities(&self) -> Vec<&Claim> {
+    pub(crate) fn of_missing_authorities(&self) -> Vec<&NameClaim> {
         self.all.iter().map(|(_, claim)| claim).filter(|claim| self.is_missing(claim)).collect()
     }
 
-    fn is_missing(&self, claim: &Claim) -> bool {
+    fn is_missing(&self, claim: &NameClaim) -> bool {
         self.inventory.authorities.missing().contains(&claim.ca_dir.as_path())
     }
 }
@@ -63,7 +63,7 @@ fn portable(source: &str, ca_dir: &Path) -> String {
     below.map_or(source.to_owned(), |below| below.display().to_string())
 }
 
-fn shared(claim: &Claim, rival: &Holder) -> Refusal {
+fn shared(claim: &NameClaim, rival: &Holder) -> Refusal {
     let (name, ca_dir) = (&claim.cluster, claim.ca_dir.display());
     let own_dir = format!("files/pki-{}", claim.holder.hosts[0]);
     let hosts = Vec::from_iter(rival.hosts.iter().map(String::as_str));

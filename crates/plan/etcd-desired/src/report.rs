@@ -7,7 +7,7 @@ use crate::places::Files;
 use crate::removal::Scope;
 use etcd_facts::consumers::Consumers;
 use etcd_facts::{Cluster, File, Monitor, Monitoring, Steps};
-use etcd_pki::claim::Claim;
+use etcd_pki::claim::NameClaim;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -32,7 +32,7 @@ pub(crate) struct InventoryReport<'a> {
     pub(crate) resolved: Option<Resolved>,
     pub(crate) removal: Option<Scope<'a>>,
     pub(crate) missing_authorities: Vec<&'a Path>,
-    pub(crate) claims: Vec<&'a Claim>,
+    pub(crate) claims: Vec<&'a NameClaim>,
     pub(crate) clusters: &'a BTreeMap<String, Cluster>,
     pub(crate) hosts: BTreeMap<&'a str, Host<'a>>,
     pub(crate) releases: BTreeSet<String>,

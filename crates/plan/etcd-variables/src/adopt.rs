@@ -1,9 +1,9 @@
 //! The variables of role `etcd_adopt`.
 
 use crate::kind::VariableType;
-use crate::{Read, Role, Variable};
+use crate::{Read, RoleSpec, Variable};
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_adopt",
     summary: "Describes etcd clusters that others have installed, and takes them over",
     description: &[

@@ -1,9 +1,9 @@
 //! The variables of role `etcd_backup`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, Role, Unit, Values, Variable};
+use crate::{Read, RoleSpec, Unit, Values, Variable};
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_backup",
     summary: "Scheduled backups of etcd clusters",
     description: &["Installs a systemd timer on every member. At each of its times, one member of the cluster saves a verified snapshot.", "The parameters of role C(etcd) apply too."],
@@ -23,7 +23,7 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_recording", VariableType::Bool, &[
             "With V(true), each voter records all changes of keys, so that a restore can go back to any second.",
             "The recording is in C(etcd_backup_dir), and in each destination of C(etcd_backup_copy_to).",
-            "Role C(etcd) then installs the recorder too. V(false) removes it, and keeps its files.",
+            "RoleSpec C(etcd) then installs the recorder too. V(false) removes it, and keeps its files.",
         ]),
         Variable::new("etcd_recording_keep", VariableType::Str, &[
             "How far back the recording reaches: a number of days, or a duration such as V(36h) or V(2w).",

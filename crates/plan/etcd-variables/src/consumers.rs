@@ -1,9 +1,9 @@
 //! The variables of role `etcd_consumers`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, Role, Values, Variable};
+use crate::{Read, RoleSpec, Values, Variable};
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_consumers",
     summary: "Keeps the applications that use etcd connected",
     description: &["Gives each application of C(etcd_consumers) its user, its certificate and the endpoints of the cluster, and reloads or restarts it if it needs that, one host at a time.", "Roles C(etcd) and C(etcd_restore) do this at their end, and role C(etcd_remove) before a member leaves. The parameters of role C(etcd) apply."],

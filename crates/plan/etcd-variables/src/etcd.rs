@@ -1,10 +1,10 @@
 //! The variables of role `etcd`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, Role, Unit, Values, Variable};
+use crate::{Read, RoleSpec, Unit, Values, Variable};
 use etcd_errors::Force;
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd",
     summary: "Creates etcd clusters and keeps them up to date",
     description: &["Makes the hosts of a group the members of a cluster with TLS and authentication, and keeps their configuration up to date.", "The hosts of a cluster are those with the same C(etcd_cluster). Several clusters are handled side by side."],

@@ -35,7 +35,7 @@ pub use value::{flag, full_path, plain, text, words};
 
 /// A role, and its variables.
 #[derive(Clone, Copy, Debug)]
-pub struct Role {
+pub struct RoleSpec {
     /// Its name, without the collection.
     pub name: &'static str,
     /// One line without a period.
@@ -47,7 +47,7 @@ pub struct Role {
 }
 
 /// All roles, in the order of the manual.
-pub const ROLES: [Role; 11] = [
+pub const ROLES: [RoleSpec; 11] = [
     etcd::ROLE,
     status::ROLE,
     monitor::ROLE,

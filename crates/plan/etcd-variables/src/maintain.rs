@@ -1,9 +1,9 @@
 //! The variables of role `etcd_maintain`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, Role, Unit, Values, Variable};
+use crate::{Read, RoleSpec, Unit, Values, Variable};
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_maintain",
     summary: "Defragments etcd clusters that need it; on request compacts, stops and starts them, or reboots their hosts",
     description: &[

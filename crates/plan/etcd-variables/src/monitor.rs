@@ -1,9 +1,9 @@
 //! The variables of role `etcd_monitor`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, Role, Unit, Values, Variable};
+use crate::{Read, RoleSpec, Unit, Values, Variable};
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_monitor",
     summary: "Sets up the monitoring of etcd clusters with Prometheus or VictoriaMetrics",
     description: &[include_str!("../docs/description.txt")],

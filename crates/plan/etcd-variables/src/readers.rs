@@ -4,7 +4,7 @@ use crate::{ROLES, tags};
 
 /// The runs of one role that read a variable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Reader {
+pub struct VariableReader {
     /// The role.
     pub role: &'static str,
     /// Its runs.
@@ -22,38 +22,38 @@ pub enum Runs {
     Tagged(&'static str),
 }
 
-const fn all(role: &'static str) -> Reader {
-    Reader { role, runs: Runs::All }
+const fn all(role: &'static str) -> VariableReader {
+    VariableReader { role, runs: Runs::All }
 }
 
-const fn main(role: &'static str) -> Reader {
-    Reader { role, runs: Runs::Main }
+const fn main(role: &'static str) -> VariableReader {
+    VariableReader { role, runs: Runs::Main }
 }
 
-const fn tagged(role: &'static str, tag: &'static str) -> Reader {
-    Reader { role, runs: Runs::Tagged(tag) }
+const fn tagged(role: &'static str, tag: &'static str) -> VariableReader {
+    VariableReader { role, runs: Runs::Tagged(tag) }
 }
 
-const ADOPT: Reader = all("etcd_adopt");
-const BACKUP: Reader = all("etcd_backup");
-const BACKUP_HISTORY: Reader = tagged("etcd_backup", "etcd_history");
-const DRILL: Reader = tagged("etcd_backup", "etcd_drill");
-const ETCD: Reader = all("etcd");
-const FETCH: Reader = tagged("etcd_backup", "etcd_fetch");
-const HISTORY: Reader = tagged("etcd_restore", "etcd_history");
-const KEYS: Reader = tagged("etcd_restore", "etcd_keys");
-const LIST: Reader = tagged("etcd_backup", "etcd_list");
-const MAINTAIN: Reader = all("etcd_maintain");
-const RECOVER: Reader = all("etcd_recover");
-const REMOVE: Reader = all("etcd_remove");
-const RESTORE: Reader = all("etcd_restore");
-const STATUS: Reader = all("etcd_status");
-const UPGRADE: Reader = all("etcd_upgrade");
-const USAGE: Reader = tagged("etcd_status", "etcd_usage");
-const WHOLE_RESTORE: Reader = main("etcd_restore");
+const ADOPT: VariableReader = all("etcd_adopt");
+const BACKUP: VariableReader = all("etcd_backup");
+const BACKUP_HISTORY: VariableReader = tagged("etcd_backup", "etcd_history");
+const DRILL: VariableReader = tagged("etcd_backup", "etcd_drill");
+const ETCD: VariableReader = all("etcd");
+const FETCH: VariableReader = tagged("etcd_backup", "etcd_fetch");
+const HISTORY: VariableReader = tagged("etcd_restore", "etcd_history");
+const KEYS: VariableReader = tagged("etcd_restore", "etcd_keys");
+const LIST: VariableReader = tagged("etcd_backup", "etcd_list");
+const MAINTAIN: VariableReader = all("etcd_maintain");
+const RECOVER: VariableReader = all("etcd_recover");
+const REMOVE: VariableReader = all("etcd_remove");
+const RESTORE: VariableReader = all("etcd_restore");
+const STATUS: VariableReader = all("etcd_status");
+const UPGRADE: VariableReader = all("etcd_upgrade");
+const USAGE: VariableReader = tagged("etcd_status", "etcd_usage");
+const WHOLE_RESTORE: VariableReader = main("etcd_restore");
 
 /// Variables, and their readers with the most likely one first. A name that ends with `_` stands for all that begin with it.
-type Row = (&'static [&'static str], &'static [Reader]);
+type Row = (&'static [&'static str], &'static [VariableReader]);
 
 /// These say what one run is to do, so a suggested command does not inherit them.
 const REQUESTS: &[Row] = &[
@@ -124,7 +124,7 @@ const SETTINGS: &[Row] = &[
     (&["etcd_usage_"], &[USAGE]),
 ];
 
-const EVERY_ROLE: &[Reader] = &[
+const EVERY_ROLE: &[VariableReader] = &[
     ETCD,
     STATUS,
     all("etcd_monitor"),
@@ -138,7 +138,7 @@ const EVERY_ROLE: &[Reader] = &[
     ADOPT,
 ];
 
-impl Reader {
+impl VariableReader {
     /// Whether a run of this role with these `--tags` is among its runs.
     #[must_use]
     pub fn includes(self, role: &str, run_tags: &[String]) -> bool {
@@ -160,13 +160,13 @@ fn matches(pattern: &str, name: &str) -> bool {
     pattern == name || pattern.ends_with('_') && name.starts_with(pattern)
 }
 
-fn find(rows: &[Row], name: &str) -> Option<&'static [Reader]> {
+fn find(rows: &[Row], name: &str) -> Option<&'static [VariableReader]> {
     rows.iter().find(|(patterns, _)| patterns.iter().any(|pattern| matches(pattern, name))).map(|(_, readers)| *readers)
 }
 
 /// The readers of a variable, the most likely one first.
 #[must_use]
-pub fn of(name: &str) -> &'static [Reader] {
+pub fn of(name: &str) -> &'static [VariableReader] {
     find(REQUESTS, name).or_else(|| find(SETTINGS, name)).unwrap_or(EVERY_ROLE)
 }
 

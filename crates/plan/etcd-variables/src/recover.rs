@@ -1,9 +1,9 @@
 //! The variables of role `etcd_recover`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Role, Variable};
+use crate::{RoleSpec, Variable};
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_recover",
     summary: "Finds and repairs problems of etcd clusters",
     description: &["Inspects the hosts, reports what it found and what it will do, and does it. Without a problem, it changes nothing.", "Lost and damaged members are replaced with the data of the others. A cluster that has a quorum keeps it.", "The parameters of role C(etcd) apply too."],

@@ -1,9 +1,9 @@
 //! The variables of role `etcd_remove`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, Role, Variable};
+use crate::{Read, RoleSpec, Variable};
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_remove",
     summary: "Removes members of etcd clusters, and whole clusters",
     description: &[

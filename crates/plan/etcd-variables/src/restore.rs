@@ -1,7 +1,7 @@
 //! The variables of role `etcd_restore`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, Role, Values, Variable};
+use crate::{Read, RoleSpec, Values, Variable};
 
 /// Role `etcd_recover` has it too.
 pub(crate) const WORKERS: Variable = Variable::new(
@@ -79,7 +79,7 @@ const HISTORY_LIMIT: Variable = Variable::new(
 )
 .values(Values::AtLeast(1));
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_restore",
     summary: "Restores an etcd cluster from a snapshot",
     description: &["Restores all members of one cluster from the same snapshot, and proves that they form one cluster with its contents.", "The previous data is moved to another directory; the tag C(etcd_rollback) puts it back.", "The parameters of role C(etcd) apply too."],

@@ -1,9 +1,9 @@
 //! The variables of role `etcd_status`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, Role, Unit, Values, Variable};
+use crate::{Read, RoleSpec, Unit, Values, Variable};
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_status",
     summary: "Tells how etcd clusters are, and what they need",
     description: &[

@@ -1,9 +1,9 @@
 //! The variables of role `etcd_upgrade`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Role, Variable};
+use crate::{RoleSpec, Variable};
 
-pub(crate) const ROLE: Role = Role {
+pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_upgrade",
     summary: "Upgrades etcd clusters",
     description: &["Upgrades one member of each cluster at a time to C(etcd_version), the leader last. A member that does not serve with the new release gets the old one back.", "The parameters of role C(etcd) apply too. C(etcd_install_method) must be C(archive)."],

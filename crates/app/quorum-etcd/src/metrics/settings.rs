@@ -6,7 +6,7 @@ use etcd_facts::{Facts, Job, JobMember};
 use etcd_host::access::read_settings;
 use etcd_observed::info;
 use etcd_os::files::existing;
-use etcd_pki::ca::{Expiry, expiry};
+use etcd_pki::ca::{ChainExpiry, expiry};
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 
@@ -45,7 +45,7 @@ impl Settings {
     }
 
     /// When the member's certificates expire, by their kind. Empty without TLS.
-    pub(crate) fn expiries(&self) -> Vec<(&'static str, Expiry)> {
+    pub(crate) fn expiries(&self) -> Vec<(&'static str, ChainExpiry)> {
         if !self.own.endpoints.first().is_some_and(|own| own.starts_with("https:")) {
             return Vec::new();
         }
@@ -76,7 +76,7 @@ impl Settings {
             dial_timeout: DEFAULT_DIAL_SECONDS.into(),
             ..Connection::default()
         };
-        info::observe(&mut info::Params {
+        info::observe(&mut info::InfoRequest {
             cert_file: self.certificate().into(),
             binary: self.own.etcd.clone(),
             data_dir: self.own.data_dir.clone(),
@@ -85,7 +85,7 @@ impl Settings {
             hash: extent.hashes,
             hash_dirs: vec![self.status_dir.clone(), self.own.data_dir.clone()],
             logins: extent.logins,
-            ..info::Params::new(connection)
+            ..info::InfoRequest::new(connection)
         })
     }
 }

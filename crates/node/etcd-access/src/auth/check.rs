@@ -1,7 +1,7 @@
 //! Checks users and roles without a cluster, so that a run can refuse them before it starts members.
 
 use crate::auth::model::Current;
-use crate::auth::params::Params;
+use crate::auth::params::AuthRequest;
 use crate::auth::plan;
 
 /// Why users and roles would be refused.
@@ -15,7 +15,7 @@ pub struct AccountProblems {
 
 /// Checks the users, roles and consumers. The messages name `users` and `roles` after the `prefix`.
 #[must_use]
-pub fn check(params: &Params, prefix: &'static str) -> AccountProblems {
+pub fn check(params: &AuthRequest, prefix: &'static str) -> AccountProblems {
     match params.desired(prefix) {
         Ok(desired) => AccountProblems {
             always: Vec::new(),

@@ -1,7 +1,7 @@
 //! Reads users, roles and permissions of a cluster.
 
 use crate::auth::model::{Credential, Current, Desired, LoginMethod, ROOT, User, new_role};
-use crate::auth::params::Params;
+use crate::auth::params::AuthRequest;
 use crate::auth::range::{Access, Range};
 use etcd_client::{Permission, PermissionType};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
@@ -57,7 +57,10 @@ async fn first_that_serves(session: &Session) -> Result<MemberClient, Failure> {
 }
 
 /// Logs in as root or as `login_user`, if authentication is enabled. Returns none if it is disabled.
-pub(crate) async fn authenticate(client: &mut MemberClient, params: &Params) -> Result<Option<Credential>, Failure> {
+pub(crate) async fn authenticate(
+    client: &mut MemberClient,
+    params: &AuthRequest,
+) -> Result<Option<Credential>, Failure> {
     match client.auth_state().await? {
         AuthState::On => log_in(client, params).await.map(Some),
         AuthState::Off => Ok(None),
@@ -121,7 +124,7 @@ fn permission(permission: &Permission) -> (Range, Access) {
 }
 
 /// Logs in with the first credential that works, and compares root's password with the desired one.
-async fn log_in(client: &mut MemberClient, params: &Params) -> Result<Credential, Failure> {
+async fn log_in(client: &mut MemberClient, params: &AuthRequest) -> Result<Credential, Failure> {
     let login = |user: &str, password: &SecretString| Login { user: user.to_owned(), password: password.clone() };
     let mut root = Credential::Unknown;
     if let Some(password) = params.root_password() {
@@ -155,7 +158,7 @@ async fn log_in(client: &mut MemberClient, params: &Params) -> Result<Credential
     Err(Failure::new(Fault::Auth, refusal(client.endpoint(), params)))
 }
 
-fn refusal(endpoint: &str, params: &Params) -> String {
+fn refusal(endpoint: &str, params: &AuthRequest) -> String {
     let start = format!("authentication is enabled on {endpoint}, and");
     let (password, previous) = (Setting::RootPassword, Setting::PreviousPassword);
     match (params.admin(), params.root_password()) {

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct AuthRequest {
     /// The connection to the cluster.
     #[serde(flatten)]
     pub connection: Connection,
@@ -62,7 +62,7 @@ struct Permission {
     prefix: bool,
 }
 
-impl Params {
+impl AuthRequest {
     /// The path of the record.
     pub(crate) fn record(&self) -> Option<&Path> {
         // Up to ansible-core 2.18, a template cannot return null.

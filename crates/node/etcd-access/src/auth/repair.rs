@@ -1,7 +1,7 @@
 //! Sets passwords again that differ between the members, or that are empty on one of them.
 
 use crate::auth::model::{Desired, LoginMethod, ROOT, Step};
-use crate::auth::params::Params;
+use crate::auth::params::AuthRequest;
 use crate::auth::{apply, consumers, observe};
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::Session;
@@ -14,7 +14,7 @@ use secrecy::SecretString;
 pub(crate) async fn repair(
     session: &Session,
     client: &MemberClient,
-    params: &Params,
+    params: &AuthRequest,
     desired: &Desired,
     check_mode: bool,
 ) -> Result<Vec<String>, Failure> {

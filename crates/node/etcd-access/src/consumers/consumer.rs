@@ -58,7 +58,7 @@ pub struct Consumer {
     #[serde(default)]
     pub hosts: Vec<String>,
     /// Its user in etcd.
-    pub user: Option<User>,
+    pub user: Option<ConsumerUser>,
     pub(crate) certificate: Option<Certificate>,
     pub(crate) endpoints: Option<Endpoints>,
     preset: Option<Preset>,
@@ -72,7 +72,7 @@ pub struct Consumer {
 
 /// Its user in etcd.
 #[derive(Clone, Debug, Deserialize)]
-pub struct User {
+pub struct ConsumerUser {
     /// None if it logs in by the name in its certificate.
     pub password: Option<SecretString>,
     /// The prefixes that it reads and writes.

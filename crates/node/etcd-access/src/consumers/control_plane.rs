@@ -24,7 +24,7 @@ const GRACE: Duration = Duration::from_secs(3);
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct ControlPlaneRequest {
     state: State,
     unit: String,
     timeout: u64,
@@ -58,7 +58,7 @@ struct Node {
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome<ControlPlaneReport>, Failure> {
+pub fn run(params: ControlPlaneRequest, context: &Context) -> Result<Outcome<ControlPlaneReport>, Failure> {
     let node = Node { manifests: Manifests::read(), units: Units::observe(&params.unit)? };
     let acts = !context.check_mode;
     let actions = match params.state {

@@ -68,7 +68,7 @@ mod tests {
     use std::path::Path;
     use test_case::test_case;
 
-    fn params(consumer: &Value, endpoints: &[&str], state_dir: &Path) -> crate::consumers::Params {
+    fn params(consumer: &Value, endpoints: &[&str], state_dir: &Path) -> crate::consumers::ConsumerRequest {
         let options = json!({
             "consumer": consumer, "endpoints": endpoints, "state_dir": state_dir,
             "login": true, "restarts": false, "restored_at": "", "etcd_version": "", "timeout": 60,

@@ -12,14 +12,14 @@ const VARIABLES: [&str; 3] = ["etcd_cert_renew_before", "etcd_defrag_megabytes",
 
 /// What the inventory says about the alerts of a cluster.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Settings {
+pub struct AlertSettings {
     overrides: BTreeMap<String, Override>,
     variables: BTreeMap<String, String>,
     /// The page with a section for each alert.
     runbook_url: String,
 }
 
-impl Settings {
+impl AlertSettings {
     /// `value_of` returns the value of a variable, or its default.
     #[must_use]
     pub fn new(value_of: impl Fn(&str) -> String, overrides: BTreeMap<String, Override>) -> Self {
@@ -33,7 +33,7 @@ impl Settings {
 
 /// The clusters that a file is for.
 #[derive(Clone, Copy, Debug)]
-pub enum Scope<'a> {
+pub enum AlertScope<'a> {
     /// All that have the label `cls`.
     All,
     /// One.
@@ -47,7 +47,7 @@ pub enum Scope<'a> {
     },
 }
 
-impl Scope<'_> {
+impl AlertScope<'_> {
     /// The name that a group of rules has in the file.
     #[must_use]
     pub fn group(self, group: &str) -> String {
@@ -67,7 +67,7 @@ impl Scope<'_> {
 
 /// The file, in YAML.
 #[must_use]
-pub fn rules(scope: Scope<'_>, settings: &Settings) -> String {
+pub fn rules(scope: AlertScope<'_>, settings: &AlertSettings) -> String {
     let (mut text, mut group) = (String::new(), String::new());
     for alert in alerts() {
         let changes = settings.overrides.get(&alert.name).cloned().unwrap_or_default();
@@ -78,7 +78,7 @@ pub fn rules(scope: Scope<'_>, settings: &Settings) -> String {
         if group != alert.group {
             group.clone_from(&alert.group);
             let _ = writeln!(text, "  - name: {}", quoted(&scope.group(&group)));
-            if let Scope::Cluster { interval, .. } = scope {
+            if let AlertScope::Cluster { interval, .. } = scope {
                 let _ = writeln!(text, "    interval: {interval}s");
             }
             text.push_str("    rules:\n");
@@ -88,12 +88,15 @@ pub fn rules(scope: Scope<'_>, settings: &Settings) -> String {
     if text.is_empty() { "groups: []\n".to_owned() } else { format!("groups:\n{text}") }
 }
 
-fn rule(alert: &Alert, changes: Override, scope: Scope<'_>, settings: &Settings) -> String {
+fn rule(alert: &Alert, changes: Override, scope: AlertScope<'_>, settings: &AlertSettings) -> String {
     // The metrics of etcd itself have their cluster in the label of the targets.
     let has_cls = alert.group == "etcd";
     let cluster = if has_cls { "{{ $labels.cls }}" } else { "{{ $labels.cluster }}" };
-    let limit =
-        if matches!(scope, Scope::Cluster { has_group: false, .. }) { String::new() } else { format!(" -l {cluster}") };
+    let limit = if matches!(scope, AlertScope::Cluster { has_group: false, .. }) {
+        String::new()
+    } else {
+        format!(" -l {cluster}")
+    };
     let mut words = vec![
         ("@threshold".to_owned(), changes.threshold.or(alert.threshold).unwrap_or_default().to_string()),
         ("@run".to_owned(), "ansible-playbook -i hosts.yml quorum.etcd".to_owned()),
@@ -136,8 +139,8 @@ mod tests {
 
     fn rendered(has_group: bool, variables: &Value, changes: &Value) -> BTreeMap<String, Value> {
         let value_of = |name: &str| variables[name].as_str().unwrap_or("1").to_owned();
-        let settings = Settings::new(value_of, overrides(changes.as_object().unwrap()).unwrap());
-        let text = rules(Scope::Cluster { name: "main", has_group, interval: 15 }, &settings);
+        let settings = AlertSettings::new(value_of, overrides(changes.as_object().unwrap()).unwrap());
+        let text = rules(AlertScope::Cluster { name: "main", has_group, interval: 15 }, &settings);
         assert!(!text.contains('@'), "{text}");
         let file = etcd_config::file::parse(&text).unwrap();
         let rules = file["groups"].as_array().unwrap().iter().flat_map(|group| group["rules"].as_array().unwrap());

@@ -1,11 +1,11 @@
 //! What only reading all of the member's data shows.
 
-use crate::info::request::Params;
+use crate::info::request::InfoRequest;
 use etcd_facts::{DataState, Facts, LaterWrites};
 use etcd_salvage::Directory;
 
 /// Adds the facts that the parameters ask for.
-pub(super) fn add(facts: &mut Facts, params: &Params) {
+pub(super) fn add(facts: &mut Facts, params: &InfoRequest) {
     if facts.data.state == DataState::Absent {
         return;
     }

@@ -1,6 +1,6 @@
 //! The etcd that the member's unit starts.
 
-use crate::info::request::Params;
+use crate::info::request::InfoRequest;
 use etcd_config::version::{KNOWN, Version};
 use etcd_facts::UnitEtcd;
 use etcd_host::unit_file;
@@ -11,7 +11,12 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 /// The etcd of the unit, unless that is `binary`. `running` is the version that the member reports.
-pub(crate) fn of_unit(params: &Params, unit: &Unit, binary: Option<&Path>, running: Option<&str>) -> Option<UnitEtcd> {
+pub(crate) fn of_unit(
+    params: &InfoRequest,
+    unit: &Unit,
+    binary: Option<&Path>,
+    running: Option<&str>,
+) -> Option<UnitEtcd> {
     let text = std::fs::read_to_string(&unit.fragment_path).ok()?;
     let started = unit_file::executable(&text).filter(|started| Some(started.as_path()) != binary)?;
     // The unit of a package may never have run the member. Another one may start a script, which would start a server
@@ -44,7 +49,7 @@ pub(crate) fn of_deleted(pid: u32, binary: &Path) -> Option<String> {
 }
 
 /// The release of the member, if `installed` is of another series. During an upgrade, data is one series behind the release.
-pub(crate) fn replaced(params: &Params, installed: Version, running: Option<&str>) -> Option<String> {
+pub(crate) fn replaced(params: &InfoRequest, installed: Version, running: Option<&str>) -> Option<String> {
     if let Some(running) = running {
         return (running.parse::<Version>().ok()?.series() != installed.series()).then(|| running.to_owned());
     }
@@ -53,6 +58,6 @@ pub(crate) fn replaced(params: &Params, installed: Version, running: Option<&str
     ((major, minor) >= KNOWN.oldest && (major, minor + 1) < installed.series()).then(|| format!("{major}.{minor}"))
 }
 
-fn cluster_version(params: &Params) -> Option<String> {
+fn cluster_version(params: &InfoRequest) -> Option<String> {
     etcd_database::read_cluster_version(&File::open(params.data_dir.join("member/snap/db")).ok()?).ok()?
 }

@@ -1,7 +1,7 @@
 //! Observes the host: installed version, unit, data directory and pending changes.
 
 use crate::info::own::Own;
-use crate::info::{Params, Said, executable, supervised};
+use crate::info::{InfoRequest, Said, executable, supervised};
 use etcd_catalog::Lineage;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
@@ -42,7 +42,7 @@ pub(crate) struct Host {
 }
 
 /// Observes the host. Missing files are no errors, and neither is a missing systemd.
-pub(crate) fn observe(params: &Params) -> Host {
+pub(crate) fn observe(params: &InfoRequest) -> Host {
     let binary = etcd_host::executable::etcd(&params.binary);
     let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
     let supervisor = etcd_host::supervisor::of_data(&params.data_dir);
@@ -114,14 +114,14 @@ pub(crate) fn observe(params: &Params) -> Host {
 }
 
 /// The member's certificate. That of another installer is not where runs put theirs.
-fn certificate(params: &Params, facts: &etcd_facts::Host, supervisor: &dyn Supervisor) -> Option<Fact<Installed>> {
+fn certificate(params: &InfoRequest, facts: &etcd_facts::Host, supervisor: &dyn Supervisor) -> Option<Fact<Installed>> {
     let read = |path: &Path| etcd_pki::ca::installed(path, &params.files.ca_file);
     let config = facts.supervised.as_ref().and_then(|_| supervisor.settings(&params.data_dir).ok()?);
     let named = config.as_ref().and_then(|config| config.get("client-transport-security")?["cert-file"].as_str());
     read(named.map_or(&params.cert_file, Path::new)).or_else(|| read(&instance::cert_file(facts.unmanaged()?.pid)?))
 }
 
-fn stopped_members(params: &Params, facts: &etcd_facts::Host) -> Vec<StoppedMember> {
+fn stopped_members(params: &InfoRequest, facts: &etcd_facts::Host) -> Vec<StoppedMember> {
     let running = facts.processes.known().into_iter().flatten().map(|process| &process.data_dir);
     let known = Vec::from_iter(running.chain([&params.data_dir]).map(|path| file_id(path)));
     let found = installer::data_directories(Path::new("/")).into_iter();
@@ -135,7 +135,7 @@ impl Host {
     }
 
     /// Converts the facts for the result, and adds those from querying the member and its cluster (`said`).
-    pub(crate) fn facts(mut self, params: &Params, said: Said) -> Facts {
+    pub(crate) fn facts(mut self, params: &InfoRequest, said: Said) -> Facts {
         let version = self.version(said.running.as_deref());
         let was_in_use = self.data.identity().is_some_and(|identity| identity.had_leader);
         if was_in_use && !self.facts.has_other_installer() {
@@ -274,7 +274,7 @@ fn backups(directory: &Path, config: &Path, data: &DataDir) -> Option<Backups> {
 }
 
 /// Only the status lists the directory of the snapshots, whose disk may hang.
-fn with_storage(params: &Params, backups: Backups) -> Backups {
+fn with_storage(params: &InfoRequest, backups: Backups) -> Backups {
     let settings = params.files.config_file.with_file_name("backup.json");
     Backups { storage: params.timers.then(|| etcd_scheduled::storage(&settings)).flatten(), ..backups }
 }

@@ -1,6 +1,6 @@
 //! Reads the record of the host's member and its configuration, which are stored outside of the data directory.
 
-use crate::info::request::Params;
+use crate::info::request::InfoRequest;
 use etcd_config::file;
 use etcd_facts::{Fact, Founding, MemberRecord, Mismatch, Note};
 use etcd_host::own::{self, Contradiction};
@@ -16,19 +16,19 @@ pub(crate) struct Own {
 }
 
 impl Own {
-    pub(crate) fn observe(params: &Params) -> Self {
+    pub(crate) fn observe(params: &InfoRequest) -> Self {
         let file = &params.files.config_file;
         let founding = read_parsed(file, founding).transpose().map(Fact::from);
         Self { note: own::read(&own::path(file)), founding }
     }
 
-    fn contradiction(&self, params: &Params, data: &DataDir) -> Option<Contradiction> {
+    fn contradiction(&self, params: &InfoRequest, data: &DataDir) -> Option<Contradiction> {
         let note = self.note.as_ref().ok()?.as_ref()?;
         own::contradiction(note, data, &params.data_dir, params.wal_dir.as_deref())
     }
 
     /// The recorded mount point of the data, if nothing is mounted there now.
-    pub(crate) fn unmounted(&self, params: &Params, data: &DataDir) -> Option<PathBuf> {
+    pub(crate) fn unmounted(&self, params: &InfoRequest, data: &DataDir) -> Option<PathBuf> {
         match self.contradiction(params, data)? {
             Contradiction::Unmounted(point) => Some(point),
             Contradiction::Absent(_) | Contradiction::Other(..) => None,
@@ -36,7 +36,7 @@ impl Own {
     }
 
     /// The record, whether it matches the current data, and how the data contradicts it.
-    pub(crate) fn note(&self, params: &Params, data: &DataDir) -> Option<Fact<Note>> {
+    pub(crate) fn note(&self, params: &InfoRequest, data: &DataDir) -> Option<Fact<Note>> {
         let note = match &self.note {
             Ok(None) => return None,
             Err(problem) => return Some(Fact::Unknown(problem.clone())),

@@ -19,7 +19,7 @@ pub const BACKUP_STATUS_DIR: &str = "/var/lib/etcd-backup";
 
 /// What to observe.
 #[derive(Debug, Default, Deserialize)]
-pub struct Params {
+pub struct InfoRequest {
     /// The connection, with the host's own member as its first endpoint.
     #[serde(flatten)]
     pub connection: Connection,
@@ -82,7 +82,7 @@ pub struct Params {
     pub wait: bool,
 }
 
-impl Params {
+impl InfoRequest {
     /// Observes a member with the default paths, and its cluster, without the checks that cost more.
     #[must_use]
     pub fn new(connection: Connection) -> Self {

@@ -70,7 +70,7 @@ fn configured_disk() -> Option<Disk> {
 
 /// The facts of the host, as the playbook and the metrics get them.
 fn facts(connection: &Connection, disk: Option<&Disk>) -> Option<Facts> {
-    let mut request = info::Params::new(Connection {
+    let mut request = info::InfoRequest::new(Connection {
         endpoints: connection.endpoints.clone(),
         ca_cert: connection.ca_cert.clone(),
         client_cert: connection.client_cert.clone(),
