@@ -5,9 +5,9 @@ use crate::root;
 use ansible_protocol::{Default, Opt};
 use anyhow::{Context, Result};
 use etcd_errors::{Code, Force};
+use etcd_modules::MODULES;
 use etcd_variables::tags::BY_ROLE;
 use etcd_variables::{ROLES, RoleSpec, Unit};
-use quorum_etcd::MODULES;
 use serde_json::Value;
 use std::path::PathBuf;
 

@@ -3,9 +3,9 @@
 use super::markdown::{anchor, parse, plain};
 use super::{pages, sources};
 use crate::{files, root};
+use etcd_modules::MODULES;
 use etcd_variables::ROLES;
 use pulldown_cmark::{Event, Tag};
-use quorum_etcd::MODULES;
 use std::collections::BTreeSet;
 use std::fs::read_to_string;
 use std::path::{Path, PathBuf};

@@ -352,6 +352,17 @@ macro_rules! module {
     };
 }
 
+/// Declares each [`Module`], and the table `MODULES` with all of them.
+#[macro_export]
+macro_rules! modules {
+    ($($name:ident: $spec:expr, $params:ty => $run:path;)+) => {
+        $($crate::module!($name, $spec, $params, $run);)+
+
+        /// The table that the executable dispatches on.
+        pub const MODULES: &[$crate::Entry] = &[$($crate::Entry::of::<$name>()),+];
+    };
+}
+
 /// A module in the table of the multi-call executable.
 #[derive(Clone, Copy)]
 pub struct Entry {

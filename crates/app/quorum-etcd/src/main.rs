@@ -2,8 +2,9 @@
 //! After the last module of a removal, it deletes itself.
 
 use etcd_errors::Invocation;
+use etcd_modules::MODULES;
 use etcd_os::signals;
-use quorum_etcd::{MODULES, check, invocation_of_task, metrics, scripts};
+use quorum_etcd::{check, invocation_of_task, metrics, scripts};
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 use std::process::ExitCode;

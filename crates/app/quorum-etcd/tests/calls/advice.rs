@@ -2,7 +2,7 @@
 
 use crate::support::{call, quorum_etcd};
 use etcd_errors::{Command, Force, Invocation, Playbook, Setting};
-use quorum_etcd::MODULES;
+use etcd_modules::MODULES;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,7 +1,7 @@
 //! Calls by hand: help, documentation, mistakes on the command line.
 
 use super::{program, quorum_etcd};
-use quorum_etcd::MODULES;
+use etcd_modules::MODULES;
 use std::path::Path;
 use std::process::{Output, Stdio};
 use test_case::test_case;

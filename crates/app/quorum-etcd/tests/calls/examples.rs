@@ -2,7 +2,7 @@
 
 use ansible_protocol::{Kind, read_arguments};
 use etcd_facts::Object;
-use quorum_etcd::MODULES;
+use etcd_modules::MODULES;
 use serde_json::{Value, json};
 
 /// What every call to a cluster that the roles created needs.
