@@ -17,7 +17,7 @@ use serde_json::Value;
 use std::path::Path;
 
 /// What was written or removed.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub struct FilesReport {
     #[serde(skip_serializing_if = "Option::is_none")]
     config: Option<PathReport>,

@@ -1,12 +1,12 @@
 //! The desired state of a run, as the roles get it.
 
-use crate::file::Location;
 use crate::host::Host;
 use crate::identity::Resolved;
+use crate::monitoring::Monitoring;
 use crate::places::Files;
 use crate::removal::Scope;
 use etcd_facts::consumers::Consumers;
-use etcd_facts::{Cluster, File, Monitor, Monitoring, Steps};
+use etcd_facts::{Cluster, File, Location, Monitor, Steps};
 use etcd_pki::claim::NameClaim;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};

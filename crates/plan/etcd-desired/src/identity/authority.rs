@@ -2,7 +2,6 @@
 
 use super::addresses::Addresses;
 use super::security;
-use etcd_config::peers;
 use etcd_errors::{Force, Refusal, refusal};
 use etcd_facts::{CertMethod, Object};
 use etcd_pki::ca::{self, Authority, CaDirectory};
@@ -180,7 +179,7 @@ mod tests {
     #[test_case(&serde_json::json!({ "allowed-cn": ["x"] }), true; "other names")]
     #[test_case(&serde_json::json!({ "allowed-hostname": [] }), true; "any name")]
     fn own_settings_for_peers_replace_the_peer_name(section: &Value, own: bool) {
-        let variables = serde_json::json!({ "etcd_config_extra": { peers::SECTION: section } });
+        let variables = serde_json::json!({ "etcd_config_extra": { etcd_config::peers::SECTION: section } });
         assert_eq!(security::has_own_peers(variables.as_object().unwrap()), own);
     }
 

@@ -6,7 +6,6 @@ use super::{Inventory, jobs, security};
 use crate::archive::VERSION;
 use crate::variables::{self, extra, urls};
 use etcd_cluster::membership::address;
-use etcd_config::catalogue;
 use etcd_errors::{Code, Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::{Member, Object, Presence, Trust};
 use etcd_pki::ca::Authority;
