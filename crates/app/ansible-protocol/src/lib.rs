@@ -5,7 +5,7 @@
 //! and the generated Python stubs for `ansible-doc` and the linters.
 //!
 //! The protocol: one JSON object with the arguments as input (a file named by `argv[1]`, or standard input for `-`), one JSON
-//! object as output, exit status 0 or 1. ModuleArguments that start with `_ansible_` are set by Ansible itself.
+//! object as output, exit status 0 or 1. Arguments that start with `_ansible_` are set by Ansible itself.
 
 /// Reads, checks and converts the arguments.
 mod args;

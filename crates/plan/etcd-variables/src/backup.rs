@@ -23,7 +23,7 @@ pub(crate) const ROLE: RoleSpec = RoleSpec {
         Variable::new("etcd_recording", VariableType::Bool, &[
             "With V(true), each voter records all changes of keys, so that a restore can go back to any second.",
             "The recording is in C(etcd_backup_dir), and in each destination of C(etcd_backup_copy_to).",
-            "RoleSpec C(etcd) then installs the recorder too. V(false) removes it, and keeps its files.",
+            "Role C(etcd) then installs the recorder too. V(false) removes it, and keeps its files.",
         ]),
         Variable::new("etcd_recording_keep", VariableType::Str, &[
             "How far back the recording reaches: a number of days, or a duration such as V(36h) or V(2w).",
