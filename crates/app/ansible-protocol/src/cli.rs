@@ -2,7 +2,7 @@
 //! `quorum-etcd MODULE -`, with the arguments on standard input. Users can do both.
 
 use crate::task::{self, Prepare};
-use crate::{Entry, doc, failure_result, log, read_arguments, success_result};
+use crate::{ModuleEntry, doc, failure_result, log, read_arguments, success_result};
 use clap::error::ErrorKind as Usage;
 use clap::{Arg, Command, value_parser};
 use etcd_errors::{Failure, Fault, Masker};
@@ -27,7 +27,12 @@ pub struct Hooks {
 }
 
 /// Runs the multi-call executable. The module is the name of the executable's file, or the first argument.
-pub fn main(executable: &'static str, version: &'static str, modules: &'static [Entry], hooks: Hooks) -> ExitCode {
+pub fn main(
+    executable: &'static str,
+    version: &'static str,
+    modules: &'static [ModuleEntry],
+    hooks: Hooks,
+) -> ExitCode {
     std::panic::set_hook(Box::new(|info| {
         // The panic decides the exit code.
         let _ = print(failure_result(panic_failure(&info.to_string())));
@@ -44,7 +49,7 @@ pub fn main(executable: &'static str, version: &'static str, modules: &'static [
     overview(executable, version, modules, &words)
 }
 
-impl Entry {
+impl ModuleEntry {
     /// Checks the options and runs the module, for other programs in the same executable.
     ///
     /// # Errors
@@ -63,7 +68,7 @@ pub fn module_of(word: &OsStr) -> Option<&OsStr> {
     Some(name.to_str().and_then(|name| name.strip_prefix("AnsiballZ_")).map_or(name, OsStr::new))
 }
 
-fn overview(executable: &'static str, version: &'static str, modules: &[Entry], words: &[OsString]) -> ExitCode {
+fn overview(executable: &'static str, version: &'static str, modules: &[ModuleEntry], words: &[OsString]) -> ExitCode {
     let subcommands = modules.iter().map(|entry| Command::new(entry.spec.name).about(entry.spec.summary));
     let mut command = Command::new(executable)
         .version(version)
@@ -90,7 +95,13 @@ fn usage(error: &clap::Error) -> ExitCode {
     ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2))
 }
 
-fn run_words(entry: &Entry, version: &'static str, words: Vec<OsString>, modules: &[Entry], hooks: Hooks) -> ExitCode {
+fn run_words(
+    entry: &ModuleEntry,
+    version: &'static str,
+    words: Vec<OsString>,
+    modules: &[ModuleEntry],
+    hooks: Hooks,
+) -> ExitCode {
     let command = Command::new(entry.spec.name)
         .version(version)
         .about(entry.spec.summary)
@@ -141,7 +152,7 @@ fn read_json(source: &Path, hooks: Hooks) -> Result<Object, Failure> {
 }
 
 /// One call: checks the options, runs the module, and masks the result.
-fn run(entry: &Entry, given: Object) -> Result<Object, Failure> {
+fn run(entry: &ModuleEntry, given: Object) -> Result<Object, Failure> {
     let (arguments, masker) = read_arguments(entry.spec, given);
     *MASKER.lock().unwrap_or_else(PoisonError::into_inner) = Some(masker);
     let arguments = arguments?;

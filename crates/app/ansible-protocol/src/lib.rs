@@ -36,5 +36,5 @@ pub use args::{ModuleArguments, read_arguments};
 pub use cli::{Hooks, main, module_of};
 pub use doc::paragraphs;
 pub use result::{failure_result, success_result};
-pub use table::{Default, Entry, Fragment, Kind, Module, ModuleSpec, Opt, Ret, Rule, Support};
+pub use table::{Default, Fragment, Kind, Module, ModuleEntry, ModuleSpec, Opt, Ret, Rule, Support};
 pub use task::Prepare;

@@ -359,19 +359,19 @@ macro_rules! modules {
         $($crate::module!($name, $spec, $params, $run);)+
 
         /// The table that the executable dispatches on.
-        pub const MODULES: &[$crate::Entry] = &[$($crate::Entry::of::<$name>()),+];
+        pub const MODULES: &[$crate::ModuleEntry] = &[$($crate::ModuleEntry::of::<$name>()),+];
     };
 }
 
 /// A module in the table of the multi-call executable.
 #[derive(Clone, Copy)]
-pub struct Entry {
+pub struct ModuleEntry {
     /// The option table and documentation.
     pub spec: &'static ModuleSpec,
     pub(crate) call: fn(Object, &Context) -> Result<Outcome, Failure>,
 }
 
-impl Entry {
+impl ModuleEntry {
     /// The entry of module `M`.
     #[must_use]
     pub const fn of<M: Module>() -> Self {

@@ -17,7 +17,7 @@ mod verify;
 use crate::output::Stop;
 use crate::run::Run;
 use crate::{Arguments, NAME};
-use ansible_protocol::Entry;
+use ansible_protocol::ModuleEntry;
 use clap::{CommandFactory, Subcommand};
 use clap_complete::Shell;
 use etcd_facts::text::columns;
@@ -52,7 +52,7 @@ pub(crate) enum Command {
 }
 
 impl Command {
-    pub(crate) fn run(&self, run: &Run, modules: &[Entry]) -> Result<u8, Stop> {
+    pub(crate) fn run(&self, run: &Run, modules: &[ModuleEntry]) -> Result<u8, Stop> {
         match self {
             Self::Status(command) => return Ok(command.run(run)),
             Self::Verify(command) => return command.run(run),
@@ -80,7 +80,7 @@ fn completions(run: &Run, shell: Shell) -> Result<(), Stop> {
     run.output.bytes(&script)
 }
 
-fn list_modules(run: &Run, modules: &[Entry]) -> Result<(), Stop> {
+fn list_modules(run: &Run, modules: &[ModuleEntry]) -> Result<(), Stop> {
     let public = modules.iter().filter(|entry| !entry.spec.private);
     let rows = Vec::from_iter(public.map(|entry| vec![entry.spec.name.to_owned(), entry.spec.summary.to_owned()]));
     run.output

@@ -23,7 +23,7 @@ mod run;
 /// The directory for temporary files.
 mod scratch;
 
-use ansible_protocol::Entry;
+use ansible_protocol::ModuleEntry;
 use clap::{CommandFactory, FromArgMatches, Parser};
 use commands::Command;
 use etcd_errors::Invocation;
@@ -75,7 +75,7 @@ struct Arguments {
 }
 
 /// Runs a command. `words` begin with the name of the executable, whose `modules` one command lists.
-pub fn main(words: impl Iterator<Item = OsString>, modules: &'static [Entry]) -> ExitCode {
+pub fn main(words: impl Iterator<Item = OsString>, modules: &'static [ModuleEntry]) -> ExitCode {
     let words = Vec::from_iter(words);
     let parsed = Arguments::command().try_get_matches_from(&words);
     let (arguments, matches) = match parsed.and_then(|matches| Ok((Arguments::from_arg_matches(&matches)?, matches))) {

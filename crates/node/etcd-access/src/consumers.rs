@@ -47,7 +47,7 @@ use secrecy::SecretString;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
-use unit::{Application, News};
+use unit::{Application, FileChanges};
 
 /// The options.
 #[derive(Debug, Deserialize)]
@@ -205,7 +205,7 @@ impl ConsumerRequest {
         }
         let adds = |word: &str| change.as_ref().is_some_and(|change| change.adds(word));
         let is_new = |url: &String| adds(etcd_http::address::without_scheme(url));
-        let news = News {
+        let news = FileChanges {
             user: adds(&username),
             any_endpoint: self.endpoints.iter().any(is_new),
             all_endpoints: self.endpoints.iter().all(is_new),

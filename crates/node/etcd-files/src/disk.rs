@@ -1,7 +1,7 @@
 //! The files and directories on the host.
 
 use crate::content::{Content, is_executable};
-use crate::params::{Attributes, Wanted};
+use crate::params::{Attributes, DesiredPaths};
 use etcd_os::mounts::is_mount_point;
 use etcd_os::{files, temporary};
 use std::collections::{BTreeMap, BTreeSet};
@@ -46,7 +46,7 @@ pub(crate) struct Disk {
 
 impl Disk {
     /// Inspects the paths of the options.
-    pub(crate) fn observe(wanted: &Wanted) -> Self {
+    pub(crate) fn observe(wanted: &DesiredPaths) -> Self {
         let mut disk = Self::default();
         for directory in &wanted.directories {
             disk.inspect(&directory.path, directory.attributes.is_some(), None);

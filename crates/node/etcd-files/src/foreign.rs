@@ -2,7 +2,7 @@
 
 use crate::apply::Backups;
 use crate::disk::{Disk, Entry};
-use crate::params::{Attributes, Wanted, WantedFile};
+use crate::params::{Attributes, DesiredFile, DesiredPaths};
 use etcd_errors::Failure;
 use etcd_facts::{ForeignFile, Found, PROGRAM, Part, Policy};
 use etcd_host::{access, mark};
@@ -18,14 +18,14 @@ pub(crate) struct Foreign {
 
 impl Foreign {
     /// Finds them, and takes those that stay out of the desired state.
-    pub(crate) fn sort_out(desired: &mut Wanted, policy: Policy) -> Self {
+    pub(crate) fn sort_out(desired: &mut DesiredPaths, policy: Policy) -> Self {
         let mut foreign = Self::default();
         desired.files.retain_mut(|file| foreign.admits(file, policy));
         desired.config.take_if(|file| !foreign.admits(file, policy));
         foreign
     }
 
-    fn admits(&mut self, file: &mut WantedFile, policy: Policy) -> bool {
+    fn admits(&mut self, file: &mut DesiredFile, policy: Policy) -> bool {
         let Some(found) = mark::foreign(&file.path) else { return true };
         // A removal has no reason to touch a job of others. It needs the member's files gone.
         let is_needed = file.present.is_some() || matches!(mark::part(&file.path), Some(Part::Unit | Part::Config));
@@ -46,7 +46,7 @@ impl Foreign {
     }
 
     /// The removal that frees a path for a job, if a file of others is there and may go.
-    pub(crate) fn reserve(&mut self, path: &Path, policy: Policy) -> Option<WantedFile> {
+    pub(crate) fn reserve(&mut self, path: &Path, policy: Policy) -> Option<DesiredFile> {
         let found = mark::foreign(path)?;
         match policy {
             Policy::Replace | Policy::Keep => None,
@@ -56,13 +56,13 @@ impl Foreign {
             }
             Policy::Backup => {
                 self.replaced.push(found);
-                Some(WantedFile { path: path.to_owned(), present: None, sensitive: true, backup: true })
+                Some(DesiredFile { path: path.to_owned(), present: None, sensitive: true, backup: true })
             }
         }
     }
 
     /// Lets the plan treat links like files: those of others that it replaces, and our own that it removes.
-    pub(crate) fn unlink(&self, desired: &Wanted, disk: &mut Disk) {
+    pub(crate) fn unlink(&self, desired: &DesiredPaths, disk: &mut Disk) {
         let attributes = Attributes { uid: 0, gid: 0, mode: 0o777 };
         for found in self.replaced.iter().filter(|found| found.path.is_symlink()) {
             disk.entries.insert(found.path.clone(), Entry::File(attributes, found.to_string().into_bytes().into()));
@@ -101,7 +101,7 @@ impl Foreign {
 }
 
 /// Refuses to install timers, which run the collection's executable as root, if another user could replace that.
-pub(crate) fn refuse_exposed(desired: &Wanted) -> Result<(), Failure> {
+pub(crate) fn refuse_exposed(desired: &DesiredPaths) -> Result<(), Failure> {
     let mut parts = desired
         .files
         .iter()

@@ -60,7 +60,7 @@ pub use report::FilesReport;
 use crate::desired::Desired;
 use crate::disk::Disk;
 use crate::foreign::Foreign;
-use crate::params::{Findings, Wanted};
+use crate::params::{DesiredPaths, Findings};
 use crate::steps::Step;
 use etcd_errors::{Failure, Fault};
 use etcd_facts::{Context, Object, Outcome, Policy, Preview};
@@ -125,7 +125,7 @@ pub fn check_schedule(variable: &str, schedule: &str) -> Result<(), Failure> {
 pub struct Prepared {
     params: FilesRequest,
     comparison: Comparison,
-    timers: units::Plan,
+    timers: units::UnitPlan,
 }
 
 impl Prepared {
@@ -176,7 +176,7 @@ impl Prepared {
         outcome.changed |= !actions.is_empty();
         outcome.values.actions = (!params.units.is_empty()).then_some(actions);
         outcome.warnings = [comparison.warnings.clone(), comparison.foreign.warnings(&backups)].concat();
-        let timers = if context.check_mode { units::Plan::default() } else { timers };
+        let timers = if context.check_mode { units::UnitPlan::default() } else { timers };
         timers.unload(systemctl).map_err(after_change)?;
         if !params.restarts_follow {
             outcome.warnings.extend(comparison.pending());
@@ -188,7 +188,7 @@ impl Prepared {
 /// Files that are written, and whose units have yet to be loaded and started.
 pub struct Written {
     outcome: Outcome<FilesReport>,
-    timers: units::Plan,
+    timers: units::UnitPlan,
 }
 
 impl Written {
@@ -199,7 +199,7 @@ impl Written {
     /// Kind `io`, with the message of systemctl.
     pub fn reload<'a>(all: impl IntoIterator<Item = &'a Self>) -> Result<(), Failure> {
         let plans = Vec::from_iter(all.into_iter().map(|written| &written.timers));
-        units::Plan::load(&plans, systemctl).map_err(after_change)
+        units::UnitPlan::load(&plans, systemctl).map_err(after_change)
     }
 
     /// Starts the units after [`Self::reload`], and returns all changes.
@@ -248,7 +248,7 @@ pub fn changes(mut params: FilesRequest) -> Option<(Preview, Vec<String>)> {
 struct Comparison {
     /// The configuration, if there is to be one.
     desired: Option<Desired>,
-    wanted: Wanted,
+    wanted: DesiredPaths,
     disk: Disk,
     steps: Vec<Step>,
     foreign: Foreign,

@@ -82,22 +82,22 @@ fn exists(file: &File) -> bool {
 
 /// The desired files and directories.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Wanted {
-    pub(crate) directories: Vec<WantedDirectory>,
-    pub(crate) files: Vec<WantedFile>,
+pub(crate) struct DesiredPaths {
+    pub(crate) directories: Vec<DesiredDirectory>,
+    pub(crate) files: Vec<DesiredFile>,
     /// The configuration file.
-    pub(crate) config: Option<WantedFile>,
+    pub(crate) config: Option<DesiredFile>,
 }
 
-impl Wanted {
+impl DesiredPaths {
     /// The files in the order in which they are written: the configuration last.
-    pub(crate) fn all_files(&self) -> impl Iterator<Item = &WantedFile> {
+    pub(crate) fn all_files(&self) -> impl Iterator<Item = &DesiredFile> {
         self.files.iter().chain(&self.config)
     }
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct WantedDirectory {
+pub(crate) struct DesiredDirectory {
     pub(crate) path: PathBuf,
     /// None if it is to be absent.
     pub(crate) attributes: Option<Attributes>,
@@ -106,7 +106,7 @@ pub(crate) struct WantedDirectory {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct WantedFile {
+pub(crate) struct DesiredFile {
     pub(crate) path: PathBuf,
     /// None if it is to be absent.
     pub(crate) present: Option<Present>,
@@ -160,15 +160,20 @@ impl FilesRequest {
     }
 
     /// The desired state. `config_text` is the content of the configuration file, if it is to be present.
-    pub(crate) fn wanted(&self, config_text: Option<String>, check_mode: bool, findings: &mut Findings) -> Wanted {
+    pub(crate) fn wanted(
+        &self,
+        config_text: Option<String>,
+        check_mode: bool,
+        findings: &mut Findings,
+    ) -> DesiredPaths {
         let mut read = Reader { check_mode, findings, seen: Vec::new() };
-        let mut wanted = Wanted::default();
+        let mut wanted = DesiredPaths::default();
         for item in &self.directories {
             let existing = item.path.metadata().ok().filter(|_| item.preserve).map(|found| Attributes::of(&found));
             let attributes = (item.state == State::Present)
                 .then(|| existing.unwrap_or_else(|| read.attributes(&item.path, &item.owner, &item.group, &item.mode)));
             let directory =
-                read.path(&item.path).map(|path| WantedDirectory { path, attributes, recurse: item.recurse });
+                read.path(&item.path).map(|path| DesiredDirectory { path, attributes, recurse: item.recurse });
             wanted.directories.extend(directory);
         }
         for item in self.files.iter().filter(|item| !is_skipped(item)) {
@@ -179,7 +184,7 @@ impl FilesRequest {
                 Present { content: read.content(item, self), attributes }
             });
             let (sensitive, backup) = (item.sensitive, self.backup && !item.sensitive);
-            let file = read.path(&item.path).map(|path| WantedFile { path, present, sensitive, backup });
+            let file = read.path(&item.path).map(|path| DesiredFile { path, present, sensitive, backup });
             wanted.files.extend(file);
         }
         let absent = self.config_state == Some(State::Absent);
@@ -192,7 +197,7 @@ impl FilesRequest {
                 Present { content: text.into_bytes().into(), attributes }
             });
             let path = read.path(&self.config_file);
-            wanted.config = path.map(|path| WantedFile { path, present, sensitive: false, backup: self.backup });
+            wanted.config = path.map(|path| DesiredFile { path, present, sensitive: false, backup: self.backup });
         }
         wanted
     }

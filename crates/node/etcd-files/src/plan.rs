@@ -1,16 +1,16 @@
 //! Plans the steps from the current state to the desired one. Pure.
 
 use crate::disk::{Disk, Entry};
-use crate::params::{Attributes, Present, Wanted, WantedFile};
+use crate::params::{Attributes, DesiredFile, DesiredPaths, Present};
 use crate::removal;
-use crate::steps::{Plan, Step};
+use crate::steps::{FilePlan, Step};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 /// Plans the steps: first it creates directories, parents first, then handles files in the order of the options, and
 /// finally removes directories, the deepest first.
-pub(crate) fn plan(wanted: &Wanted, disk: &Disk) -> Plan {
-    let mut plan = Plan::default();
+pub(crate) fn plan(wanted: &DesiredPaths, disk: &Disk) -> FilePlan {
+    let mut plan = FilePlan::default();
     plan.steps.extend(disk.leftovers.iter().cloned().map(Step::RemoveLeftover));
     let mut directories: Vec<_> =
         wanted.directories.iter().filter_map(|directory| Some((&directory.path, directory.attributes?))).collect();
@@ -32,7 +32,7 @@ pub(crate) fn plan(wanted: &Wanted, disk: &Disk) -> Plan {
     plan
 }
 
-impl Plan {
+impl FilePlan {
     fn directory(&mut self, path: &Path, attributes: Attributes, disk: &Disk, made: &mut BTreeSet<PathBuf>) {
         match disk.at(path) {
             Entry::Directory(present) if *present == attributes => {}
@@ -58,7 +58,7 @@ impl Plan {
         }
     }
 
-    fn file(&mut self, file: &WantedFile, present: &Present, disk: &Disk, made: &BTreeSet<PathBuf>) {
+    fn file(&mut self, file: &DesiredFile, present: &Present, disk: &Disk, made: &BTreeSet<PathBuf>) {
         let parent = file.path.parent().unwrap_or(Path::new("/"));
         match disk.at(parent) {
             Entry::Directory(_) => {}

@@ -1,8 +1,8 @@
 //! Plans the removal of files and directories. Pure.
 
 use crate::disk::{Disk, Entry};
-use crate::params::{Wanted, WantedFile};
-use crate::steps::{Plan, Step};
+use crate::params::{DesiredFile, DesiredPaths};
+use crate::steps::{FilePlan, Step};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -16,7 +16,7 @@ pub(crate) fn is_private_key(content: &[u8]) -> bool {
 }
 
 /// Plans the removal of a file.
-pub(crate) fn file(plan: &mut Plan, file: &WantedFile, disk: &Disk) {
+pub(crate) fn file(plan: &mut FilePlan, file: &DesiredFile, disk: &Disk) {
     match disk.at(&file.path) {
         Entry::Missing => {}
         Entry::File(_, content) => {
@@ -34,7 +34,7 @@ pub(crate) fn file(plan: &mut Plan, file: &WantedFile, disk: &Disk) {
 
 /// Plans the removal of directories that are empty after the steps planned so far, the deepest first. Others are kept,
 /// with a reason.
-pub(crate) fn directories(plan: &mut Plan, wanted: &Wanted, disk: &Disk) {
+pub(crate) fn directories(plan: &mut FilePlan, wanted: &DesiredPaths, disk: &Disk) {
     let unwanted = wanted.directories.iter().filter(|directory| directory.attributes.is_none());
     let mut unwanted: Vec<&PathBuf> = unwanted.map(|directory| &directory.path).collect();
     unwanted.sort_by_key(|path| std::cmp::Reverse(path.components().count()));
@@ -58,21 +58,21 @@ pub(crate) fn directories(plan: &mut Plan, wanted: &Wanted, disk: &Disk) {
     }
 }
 
-impl Plan {
+impl FilePlan {
     fn keep(&mut self, directory: &Path, why: impl std::fmt::Display) {
         self.kept.push(format!("{} is not removed, because it {why}", directory.display()));
     }
 }
 
 /// A path that is to be present, in a directory that is to be absent.
-fn wanted_inside<'a>(wanted: &'a Wanted, directory: &Path) -> Option<&'a Path> {
+fn wanted_inside<'a>(wanted: &'a DesiredPaths, directory: &Path) -> Option<&'a Path> {
     let files = wanted.all_files().filter(|file| file.present.is_some()).map(|file| file.path.as_path());
     let directories = wanted.directories.iter().filter(|directory| directory.attributes.is_some());
     files.chain(directories.map(|directory| directory.path.as_path())).find(|path| path.starts_with(directory))
 }
 
 /// What the directory contains after the steps planned so far; none if it is empty.
-fn remaining(plan: &Plan, disk: &Disk, directory: &Path) -> Option<String> {
+fn remaining(plan: &FilePlan, disk: &Disk, directory: &Path) -> Option<String> {
     let backups = |step: &&Step| matches!(step, Step::RemoveFile { path, keep_previous: true } if path.parent() == Some(directory));
     let backups = plan.steps.iter().filter(backups).count();
     let removes =

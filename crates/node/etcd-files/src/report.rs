@@ -5,7 +5,7 @@ use crate::apply::Backups;
 use crate::content::Content;
 use crate::desired::Desired;
 use crate::disk::{Disk, Entry};
-use crate::params::{Attributes, NOT_YET, WantedFile};
+use crate::params::{Attributes, DesiredFile, NOT_YET};
 use crate::removal::is_private_key;
 use crate::steps::Step;
 use etcd_config::file::{changed_keys, parse, restart_keys};
@@ -60,7 +60,7 @@ fn present_config(disk: &Disk, path: &Path) -> Object {
 
 impl Comparison {
     /// The desired configuration and its file, if there is to be one.
-    pub(crate) fn config(&self) -> Option<(&Desired, &WantedFile)> {
+    pub(crate) fn config(&self) -> Option<(&Desired, &DesiredFile)> {
         self.desired.as_ref().zip(self.wanted.config.as_ref())
     }
 

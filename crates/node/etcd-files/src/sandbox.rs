@@ -6,7 +6,7 @@
 /// The paths and ports in a configuration.
 mod needs;
 
-use crate::params::WantedFile;
+use crate::params::DesiredFile;
 use etcd_facts::Object;
 use etcd_os::programs;
 use itertools::Itertools;
@@ -58,9 +58,9 @@ const TMP: &str = "PrivateTmp=yes";
 /// Puts the directives into the files that have the placeholder.
 ///
 /// To find those that the host supports, it starts a service. With `is_preview`, it saves that for a file that changes in any case.
-pub(crate) fn fill(files: &mut [WantedFile], config: Option<&Object>, binary: &str, is_preview: bool) {
+pub(crate) fn fill(files: &mut [DesiredFile], config: Option<&Object>, binary: &str, is_preview: bool) {
     let has_sandbox = |path: &Path| std::fs::read_to_string(path).is_ok_and(|unit| unit.contains(HEADER));
-    for WantedFile { path, present, .. } in files.iter_mut().filter(|file| !file.sensitive) {
+    for DesiredFile { path, present, .. } in files.iter_mut().filter(|file| !file.sensitive) {
         let Some(present) = present else { continue };
         let text = String::from_utf8_lossy(present.content.bytes());
         if text.contains(PLACEHOLDER) && (!is_preview || has_sandbox(path)) {

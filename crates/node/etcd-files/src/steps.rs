@@ -36,7 +36,7 @@ impl Step {
 
 /// The steps, and the problems that prevent them.
 #[derive(Debug, Default)]
-pub(crate) struct Plan {
+pub(crate) struct FilePlan {
     pub(crate) steps: Vec<Step>,
     /// Problems that make the run fail.
     pub(crate) problems: Vec<String>,
@@ -46,7 +46,7 @@ pub(crate) struct Plan {
     pub(crate) kept: Vec<String>,
 }
 
-impl Plan {
+impl FilePlan {
     pub(crate) fn problem(&mut self, path: &Path, what: impl std::fmt::Display) {
         self.problems.push(format!("{} {what}", path.display()));
     }

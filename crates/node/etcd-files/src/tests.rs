@@ -3,7 +3,7 @@
 use crate::apply::apply;
 use crate::disk::{Disk, Entry};
 use crate::merge::merged;
-use crate::params::{Attributes, Present, Wanted, WantedDirectory, WantedFile};
+use crate::params::{Attributes, DesiredDirectory, DesiredFile, DesiredPaths, Present};
 use crate::plan::plan;
 use crate::steps::Step;
 use etcd_facts::Object;
@@ -70,8 +70,8 @@ fn targets(count: usize) -> impl Strategy<Value = Vec<Target>> {
 
 /// The desired state that the targets describe, with all directories that the files need. No directory is absent if
 /// something in it is to be present.
-fn want(root: &Path, directories: &[Target], files: &[Target]) -> Wanted {
-    let mut wanted = Wanted::default();
+fn want(root: &Path, directories: &[Target], files: &[Target]) -> DesiredPaths {
+    let mut wanted = DesiredPaths::default();
     let file_inside = |name: &str| {
         let mut present = FILES.iter().zip(files).filter(|(_, target)| matches!(target, Some(Some(_))));
         present.any(|(file, _)| Path::new(file).starts_with(name))
@@ -89,18 +89,18 @@ fn want(root: &Path, directories: &[Target], files: &[Target]) -> Wanted {
             None => continue,
         };
         let attributes = node.map(|node| Attributes { mode: attributes(&node).mode | 0o700, ..attributes(&node) });
-        wanted.directories.push(WantedDirectory { path: root.join(name), attributes, recurse: false });
+        wanted.directories.push(DesiredDirectory { path: root.join(name), attributes, recurse: false });
     }
     for (name, target) in FILES.iter().zip(files) {
         let Some(node) = target else { continue };
         let present = node.map(|node| Present { content: vec![node.2; 10].into(), attributes: attributes(&node) });
         let sensitive = node.is_some_and(|node| node.2 == 0);
-        wanted.files.push(WantedFile { path: root.join(name), present, sensitive, backup: false });
+        wanted.files.push(DesiredFile { path: root.join(name), present, sensitive, backup: false });
     }
     wanted
 }
 
-fn assert_reached(wanted: &Wanted) -> Result<(), TestCaseError> {
+fn assert_reached(wanted: &DesiredPaths) -> Result<(), TestCaseError> {
     let disk = Disk::observe(wanted);
     for directory in &wanted.directories {
         match directory.attributes {
@@ -281,9 +281,9 @@ fn recurse_changes_owners_and_keeps_permissions() {
     fs::set_permissions(data.join("member/snap/db"), fs::Permissions::from_mode(0o600)).unwrap();
     let own = data.metadata().unwrap();
     let attributes = Attributes { uid: own.uid() + 1, gid: own.gid() + 1, mode: 0o700 };
-    let directory = |recurse| WantedDirectory { path: data.clone(), attributes: Some(attributes), recurse };
+    let directory = |recurse| DesiredDirectory { path: data.clone(), attributes: Some(attributes), recurse };
     let steps = |recurse| {
-        let wanted = Wanted { directories: vec![directory(recurse)], ..Wanted::default() };
+        let wanted = DesiredPaths { directories: vec![directory(recurse)], ..DesiredPaths::default() };
         plan(&wanted, &Disk::observe(&wanted)).steps
     };
     assert_eq!(steps(false), [Step::SetAttributes(data.clone(), attributes)]);

@@ -1,7 +1,7 @@
 //! The timers and long-running services among the files. They are enabled after their files are written,
 //! and disabled before those are removed.
 
-use crate::params::WantedFile;
+use crate::params::DesiredFile;
 use crate::steps::Step;
 use etcd_errors::Failure;
 use etcd_os::files;
@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 /// The actions on units.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) struct Plan {
+pub(crate) struct UnitPlan {
     /// The timers to disable before the files change.
     disable: Vec<String>,
     /// The timers that systemd has to forget before they start. It would count from their last run, and start a drill or a
@@ -59,11 +59,11 @@ fn sexagesimal(number: &str) -> Option<String> {
 /// Returns a failure if systemd does not answer.
 pub(crate) fn plan(
     units: &[String],
-    files: &[WantedFile],
+    files: &[DesiredFile],
     steps: &[Step],
     show: impl FnOnce(&[&str]) -> Result<BTreeMap<String, Unit>, Failure>,
-) -> Result<Plan, Failure> {
-    let mut plan = Plan::default();
+) -> Result<UnitPlan, Failure> {
+    let mut plan = UnitPlan::default();
     if units.is_empty() {
         return Ok(plan);
     }
@@ -103,7 +103,7 @@ fn dangling_link(unit: &str) -> Option<PathBuf> {
     links.into_iter().find(|link| link.is_symlink() && !link.exists())
 }
 
-impl Plan {
+impl UnitPlan {
     /// Runs the actions that precede the changes of files.
     ///
     /// # Errors
@@ -187,10 +187,10 @@ mod tests {
     /// Plans with a systemd that answers for each unit with `show`.
     fn plan(
         units: &[String],
-        files: &[WantedFile],
+        files: &[DesiredFile],
         steps: &[Step],
         show: fn(&str) -> Result<Unit, Failure>,
-    ) -> Result<Plan, Failure> {
+    ) -> Result<UnitPlan, Failure> {
         super::plan(units, files, steps, |names| {
             names.iter().map(|name| Ok(((*name).to_owned(), show(name)?))).collect()
         })
@@ -201,9 +201,9 @@ mod tests {
         plan(&[TIMER.into()], &if gone { absent() } else { Vec::new() }, &steps, show).unwrap().descriptions()
     }
 
-    fn absent() -> Vec<WantedFile> {
+    fn absent() -> Vec<DesiredFile> {
         let path = format!("{UNITS}/{TIMER}").into();
-        vec![WantedFile { path, present: None, sensitive: false, backup: false }]
+        vec![DesiredFile { path, present: None, sensitive: false, backup: false }]
     }
 
     #[test_case(&["/etc/systemd/system/etcd-backup.timer"], |_| Ok(shown(false, false, false)), &["daemon-reload", "enable etcd-backup.timer", "start etcd-backup.timer"]; "new")]
@@ -234,7 +234,7 @@ mod tests {
     #[test]
     fn systemd_reloads_files_of_an_interrupted_run() {
         let attributes = Attributes { uid: 0, gid: 0, mode: 0o644 };
-        let files = ["etcd-backup.service", TIMER].map(|name| WantedFile {
+        let files = ["etcd-backup.service", TIMER].map(|name| DesiredFile {
             path: format!("{UNITS}/{name}").into(),
             present: Some(Present { content: Vec::new().into(), attributes }),
             sensitive: false,
@@ -274,7 +274,7 @@ mod tests {
             ["disable etcd-backup.timer", "daemon-reload"]
         );
         assert!(planned(true, &[], |_| Ok(shown(false, false, false))).is_empty());
-        assert_eq!(plan(&[], &[], &[written(files[0])], |_| panic!("unexpected call")).unwrap(), Plan::default());
+        assert_eq!(plan(&[], &[], &[written(files[0])], |_| panic!("unexpected call")).unwrap(), UnitPlan::default());
         let plan = plan(&[TIMER.into()], &absent(), &[], |_| Ok(shown(true, true, false))).unwrap();
         plan.before(|words| {
             let wanted: [&[&str]; 2] = [&["disable", "--now", TIMER], &["reset-failed", "etcd-backup.*"]];
@@ -283,7 +283,7 @@ mod tests {
         })
         .unwrap();
         plan.unload(|_| panic!("unexpected call")).unwrap();
-        Plan::load(&[&plan], |_| panic!("unexpected call")).unwrap();
+        UnitPlan::load(&[&plan], |_| panic!("unexpected call")).unwrap();
         plan.start(|_| panic!("unexpected call")).unwrap();
     }
 }

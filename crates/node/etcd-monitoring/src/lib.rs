@@ -33,7 +33,7 @@ use etcd_errors::{Failure, Fault, Findings, listed};
 use etcd_facts::desired::Certificate;
 use etcd_facts::{Context, File, Monitored, Outcome, Policy};
 use etcd_os::wait::Wait;
-use plan::Plan;
+use plan::ServerPlan;
 use serde::{Deserialize, Serialize};
 use server::Server;
 use std::collections::{BTreeMap, BTreeSet};
@@ -112,7 +112,8 @@ pub fn run(mut params: MonitorRequest, context: &Context) -> Result<Outcome<Moni
         None => Default::default(),
     };
     let mut findings = Findings::default();
-    let plans: Vec<Plan<'_>> = servers.iter().filter_map(|server| Plan::of(server, &params, &mut findings)).collect();
+    let plans: Vec<ServerPlan<'_>> =
+        servers.iter().filter_map(|server| ServerPlan::of(server, &params, &mut findings)).collect();
     // A monitoring host does not stop a run that is about the members.
     if !params.create {
         findings.only_warn();
@@ -154,7 +155,11 @@ pub fn run(mut params: MonitorRequest, context: &Context) -> Result<Outcome<Moni
 }
 
 /// Waits until each server reports that the targets are up and the rules are loaded. Returns a line about each.
-fn verify(plans: &[Plan<'_>], params: &MonitorRequest, outcome: &mut Outcome<()>) -> Result<Vec<String>, Failure> {
+fn verify(
+    plans: &[ServerPlan<'_>],
+    params: &MonitorRequest,
+    outcome: &mut Outcome<()>,
+) -> Result<Vec<String>, Failure> {
     // Prometheus takes up to five seconds for new targets, then up to one interval for their first scrape, and one for the rules.
     let interval = params.clusters.values().map(|cluster| cluster.interval).max().unwrap_or_default();
     let wait = Wait::timeout(Duration::from_secs(params.timeout + 2 * interval)).every(Duration::from_millis(500));

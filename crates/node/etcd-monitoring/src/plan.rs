@@ -23,7 +23,7 @@ use std::path::{Path, PathBuf};
 const CLIENT_FILES: [&str; 3] = ["ca.crt", "client.crt", "client.key"];
 
 /// The changes for a server.
-pub(crate) struct Plan<'a> {
+pub(crate) struct ServerPlan<'a> {
     pub server: &'a Server,
     /// The certificates that are missing or due.
     pub certificates: Vec<Certificate>,
@@ -42,7 +42,7 @@ pub(crate) struct Plan<'a> {
     pub expected: Expected,
 }
 
-impl<'a> Plan<'a> {
+impl<'a> ServerPlan<'a> {
     /// `None` if it is refused.
     pub(crate) fn of(server: &'a Server, params: &MonitorRequest, findings: &mut Findings) -> Option<Self> {
         let mut plan = Self {

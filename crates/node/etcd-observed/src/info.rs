@@ -93,7 +93,7 @@ pub fn observe(params: &mut InfoRequest) -> Result<Facts, Failure> {
             return Ok(ask_with_any_password(params, &mut host).await);
         }
         let (running, learner) = serving(params, &host).await.ok().unzip();
-        Ok(Said { running, learner: learner.unwrap_or(false), ..Said::default() })
+        Ok(MemberAnswers { running, learner: learner.unwrap_or(false), ..MemberAnswers::default() })
     })?;
     let mut facts = host.facts(params, said);
     examined::add(&mut facts, params);
@@ -144,7 +144,7 @@ async fn dump(connection: &Connection, serving: bool) -> MemberDump {
 
 /// The results of querying the member and its cluster.
 #[derive(Default)]
-struct Said {
+struct MemberAnswers {
     /// The version of the member. `None` if it does not serve.
     running: Option<String>,
     learner: bool,
@@ -154,7 +154,7 @@ struct Said {
 }
 
 /// With `logins`, a rejected password is reported there, so the previous one may show the cluster.
-async fn ask_with_any_password(params: &mut InfoRequest, host: &mut Host) -> Said {
+async fn ask_with_any_password(params: &mut InfoRequest, host: &mut Host) -> MemberAnswers {
     let said = Box::pin(ask_cluster(params, host)).await;
     let is_rejected = params.logins && said.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Auth);
     let Some(previous) = params.previous_password.clone().filter(|_| is_rejected) else { return said };
@@ -165,7 +165,7 @@ async fn ask_with_any_password(params: &mut InfoRequest, host: &mut Host) -> Sai
 }
 
 /// Queries the cluster, which includes the host's member.
-async fn ask_cluster(params: &InfoRequest, host: &mut Host) -> Said {
+async fn ask_cluster(params: &InfoRequest, host: &mut Host) -> MemberAnswers {
     let seen = observe_cluster(params, host).await;
     // An initial member may have created its data meanwhile.
     if host.data == DataDir::Absent {
@@ -195,7 +195,7 @@ async fn ask_cluster(params: &InfoRequest, host: &mut Host) -> Said {
     {
         (running, learner) = (Some(version), is_learner);
     }
-    Said {
+    MemberAnswers {
         running,
         learner,
         // Nothing may be planned for a cluster that would reject its steps, or whose data could not be compared.

@@ -2,10 +2,10 @@
 
 use crate::certificate::Certificate;
 use crate::chain::anchor;
-use crate::decide::{Observed, Wanted};
+use crate::decide::{DesiredCertificate, Observed};
 use crate::disk::{self, Files};
 use crate::linked;
-use crate::params::Texts;
+use crate::params::ProvidedTexts;
 use crate::pem;
 use crate::present::{self, Write};
 use crate::provided::Provided;
@@ -22,8 +22,8 @@ const RUNTIME_DIR: &str = "/run/etcd";
 
 /// Checks the files, then writes those that differ.
 pub(crate) fn run(
-    texts: &Texts,
-    wanted: &Wanted,
+    texts: &ProvidedTexts,
+    wanted: &DesiredCertificate,
     host: &Files,
     now: Timestamp,
     context: &Context,

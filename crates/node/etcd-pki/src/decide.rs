@@ -52,7 +52,7 @@ impl Observed {
 
 /// What a host should have.
 #[derive(Clone, Debug)]
-pub(crate) struct Wanted {
+pub(crate) struct DesiredCertificate {
     /// The subject's common name; none to accept any.
     pub(crate) common_name: Option<String>,
     /// The subject alternative names; none to accept any.
@@ -129,7 +129,7 @@ pub(crate) struct Decision {
 }
 
 /// Compares the observed with the desired state.
-pub(crate) fn decide(wanted: &Wanted, observed: &Observed) -> Decision {
+pub(crate) fn decide(wanted: &DesiredCertificate, observed: &Observed) -> Decision {
     let authority = match (&wanted.authorities, &observed.trusted) {
         (Some(wanted), Found::Present(trusted)) => !same_set(wanted, trusted),
         _ => true,
@@ -148,7 +148,7 @@ pub(crate) fn decide(wanted: &Wanted, observed: &Observed) -> Decision {
     decision
 }
 
-fn key_reasons(wanted: &Wanted, observed: &Observed) -> Vec<Reason> {
+fn key_reasons(wanted: &DesiredCertificate, observed: &Observed) -> Vec<Reason> {
     let mut reasons = Vec::new();
     let leaf = observed.leaf();
     match &observed.public {
@@ -163,7 +163,7 @@ fn key_reasons(wanted: &Wanted, observed: &Observed) -> Vec<Reason> {
     reasons
 }
 
-fn leaf_reasons(wanted: &Wanted, now: Timestamp, leaf: &Certificate) -> Vec<Reason> {
+fn leaf_reasons(wanted: &DesiredCertificate, now: Timestamp, leaf: &Certificate) -> Vec<Reason> {
     let mut reasons = Vec::new();
     if now > leaf.not_after {
         reasons.push(Reason::Expired(leaf.not_after));
@@ -197,7 +197,7 @@ fn leaf_reasons(wanted: &Wanted, now: Timestamp, leaf: &Certificate) -> Vec<Reas
 }
 
 /// Whether the certificate expires with its CA, so that a renewal would not extend its validity.
-pub(crate) fn expires_with_ca(wanted: &Wanted, leaf: &Certificate) -> bool {
+pub(crate) fn expires_with_ca(wanted: &DesiredCertificate, leaf: &Certificate) -> bool {
     let first = wanted.authorities.as_deref().and_then(<[_]>::first);
     first.is_some_and(|authority| leaf.not_after >= authority.not_after)
 }
@@ -205,7 +205,7 @@ pub(crate) fn expires_with_ca(wanted: &Wanted, leaf: &Certificate) -> bool {
 /// Handles a certificate that is not from the issuing CA. Other members reject certificates of a new CA until they have
 /// restarted with it, so a valid certificate is not replaced before that, unless requested.
 fn issuer_reasons(
-    wanted: &Wanted,
+    wanted: &DesiredCertificate,
     observed: &Observed,
     chain: &[Certificate],
     leaf: &Certificate,

@@ -34,10 +34,10 @@ fn subject(name: &str, names: &[&str]) -> Subject {
 }
 
 /// A host that is in the desired state.
-fn up_to_date(ca: &Ca, subject: &Subject, days: i64) -> (Wanted, Observed) {
+fn up_to_date(ca: &Ca, subject: &Subject, days: i64) -> (DesiredCertificate, Observed) {
     let key = Key::generate().unwrap();
     let leaf = issue(ca, &key, subject, days);
-    let wanted = Wanted {
+    let wanted = DesiredCertificate {
         common_name: Some(subject.common_name.clone()),
         names: Some(subject.names.clone()),
         usage: subject.usage,

@@ -73,7 +73,7 @@ pub use report::{AuthorityReport, MissingFile, PkiReport, TrustedCertificates};
 
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome, clock};
-use params::State;
+use params::PkiState;
 
 /// How the files on this host compare with a desired certificate.
 #[derive(Debug)]
@@ -102,10 +102,10 @@ pub fn run(params: PkiRequest, context: &Context) -> Result<Outcome<PkiReport>, 
     let now = clock::now();
     params.check(context)?;
     match params.state {
-        State::Authority => authority::ensure(&params, now, context),
-        State::Rotated => rotation::advance(&params, now, context),
-        State::Signed => signed::run(&params, now, context),
-        State::Requested | State::Present | State::Copied => {
+        PkiState::Authority => authority::ensure(&params, now, context),
+        PkiState::Rotated => rotation::advance(&params, now, context),
+        PkiState::Signed => signed::run(&params, now, context),
+        PkiState::Requested | PkiState::Present | PkiState::Copied => {
             let (files, warning) = params.files(context)?;
             let mut outcome = on_host(&params, &files, context)?;
             outcome.warnings.extend(warning);
@@ -117,8 +117,8 @@ pub fn run(params: PkiRequest, context: &Context) -> Result<Outcome<PkiReport>, 
 fn on_host(params: &PkiRequest, files: &disk::Files, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     let now = clock::now();
     match params.state {
-        State::Copied => copied::run(&params.texts()?, &params.wanted()?, files, now, context),
-        State::Present => present::run(params, files, now, context),
+        PkiState::Copied => copied::run(&params.texts()?, &params.wanted()?, files, now, context),
+        PkiState::Present => present::run(params, files, now, context),
         _ => requested::run(params, files, now, context),
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::certificate::Certificate;
 use crate::claim::NameClaim;
-use crate::decide::Wanted;
+use crate::decide::DesiredCertificate;
 use crate::disk::Files;
 use crate::issue::Subject;
 use crate::linked::Originals;
@@ -29,7 +29,7 @@ const LONGEST_NAME: usize = 64;
 /// The option `state`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum State {
+pub(crate) enum PkiState {
     /// Create the CA.
     Authority,
     /// Create the signing request.
@@ -48,7 +48,7 @@ pub(crate) enum State {
 /// The options, as the table describes them.
 #[derive(Clone, Debug, Default, Deserialize)]
 pub struct PkiRequest {
-    pub(crate) state: State,
+    pub(crate) state: PkiState,
     ca_dirs: Option<Vec<PathBuf>>,
     pub(crate) ca_dir: Option<PathBuf>,
     pub(crate) claims: Vec<NameClaim>,
@@ -94,7 +94,7 @@ pub struct PkiRequest {
 }
 
 /// The content of the user's files.
-pub(crate) struct Texts {
+pub(crate) struct ProvidedTexts {
     pub(crate) certificate: String,
     pub(crate) authorities: String,
     /// Whether the certificate need not be valid for clients.
@@ -118,7 +118,7 @@ impl From<desired::Certificate> for PkiRequest {
             group: defaults::GROUP.into(),
         });
         Self {
-            state: State::Requested,
+            state: PkiState::Requested,
             ca_dir: Some(desired.ca_dir.into()),
             ca_common_name: defaults::CA_COMMON_NAME.into(),
             ca_validity_days: defaults::CA_VALIDITY_DAYS,
@@ -155,7 +155,7 @@ impl PkiRequest {
             }
         }
         // Other states do not use renew_before_days, and may have only one of the two options set.
-        if self.state == State::Requested && !(0..self.validity_days.max(1)).contains(&self.renew_before_days) {
+        if self.state == PkiState::Requested && !(0..self.validity_days.max(1)).contains(&self.renew_before_days) {
             let (days, validity) = (self.renew_before_days, self.validity_days);
             problems
                 .push(format!("renew_before_days must be from 0 to less than validity_days ({validity}), got {days}"));
@@ -186,7 +186,7 @@ impl PkiRequest {
         }
         problems
             .extend([("key_mode", &self.key_mode), ("mode", &self.mode)].iter().filter_map(|(n, v)| mode(n, v).err()));
-        if self.state == State::Present && self.ca_certificate.is_none() && !context.check_mode {
+        if self.state == PkiState::Present && self.ca_certificate.is_none() && !context.check_mode {
             problems.push("ca_certificate is required when state is present".into());
         }
         if problems.is_empty() {
@@ -206,7 +206,7 @@ impl PkiRequest {
     }
 
     /// The user's own files, from the options or from the host.
-    pub(crate) fn texts(&self) -> Result<Texts, Failure> {
+    pub(crate) fn texts(&self) -> Result<ProvidedTexts, Failure> {
         let text = |content: Option<&str>, path: Option<&PathBuf>| match content {
             Some(content) => Ok(Some(content.to_owned())),
             None => {
@@ -217,7 +217,7 @@ impl PkiRequest {
         let originals = self.certificate_src.clone().zip(self.key_src.clone());
         let originals =
             originals.filter(|(certificate, key)| self.link && certificate.is_absolute() && key.is_absolute());
-        Ok(Texts {
+        Ok(ProvidedTexts {
             originals: originals.map(|(certificate, key)| Originals { certificate, key }),
             certificate: text(self.certificate.as_deref(), self.certificate_src.as_ref())?
                 .ok_or_else(|| missing("certificate or certificate_src"))?,
@@ -246,7 +246,7 @@ impl PkiRequest {
 
     /// The desired state of this host, including the addresses from which it connects to other members. Also returns a
     /// warning about those addresses that its CA cannot certify.
-    pub(crate) fn with_sources(&self) -> Result<(Wanted, Subject, Option<String>), Failure> {
+    pub(crate) fn with_sources(&self) -> Result<(DesiredCertificate, Subject, Option<String>), Failure> {
         let (mut wanted, mut subject) = (self.wanted()?, self.subject()?);
         let sources = source_addresses::towards(&self.peers()?);
         let authorities = wanted.authorities.as_deref().unwrap_or_default();
@@ -267,7 +267,7 @@ impl PkiRequest {
         Ok(Subject { common_name: self.common_name.clone().unwrap_or_default(), names, usage: self.usage })
     }
 
-    pub(crate) fn wanted(&self) -> Result<Wanted, Failure> {
+    pub(crate) fn wanted(&self) -> Result<DesiredCertificate, Failure> {
         let strings = self.subject_alt_names.as_deref();
         let authorities = self.ca_certificate.as_deref().map(Certificate::all_from_pem).transpose();
         let authorities =
@@ -277,7 +277,7 @@ impl PkiRequest {
             let msg = format!("cannot use ca_certificate: {what} is not the certificate of a CA: {why}");
             return Err(Failure::new(Fault::Tls, msg));
         }
-        Ok(Wanted {
+        Ok(DesiredCertificate {
             common_name: self.common_name.clone(),
             names: strings.map(names::parse).transpose().map_err(Failure::invalid_option)?,
             usage: self.usage,

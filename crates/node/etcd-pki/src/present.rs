@@ -1,7 +1,7 @@
 //! The state `present`: installs key, certificate and CA file together.
 
 use crate::certificate::Certificate;
-use crate::decide::{Found, Observed, Wanted, decide};
+use crate::decide::{DesiredCertificate, Found, Observed, decide};
 use crate::disk::{self, Files};
 use crate::key::Key;
 use crate::params::PkiRequest;
@@ -43,7 +43,7 @@ pub(crate) fn run(
     context: &Context,
 ) -> Result<Outcome<PkiReport>, Failure> {
     // `requested` has already decided whether to renew.
-    let wanted = &Wanted { renew_before_days: 0, ..params.wanted()? };
+    let wanted = &DesiredCertificate { renew_before_days: 0, ..params.wanted()? };
     let authorities = params.ca_certificate.as_deref();
     let observed = host.observe(now);
     let decision = decide(wanted, &observed);
@@ -96,7 +96,7 @@ fn given_chain(text: &str) -> Result<Vec<Certificate>, Failure> {
 }
 
 /// Verifies that clients and members that trust the CA file will accept this certificate now.
-fn verify(chain: &[Certificate], wanted: &Wanted, host: &Files, now: Timestamp) -> Result<(), Failure> {
+fn verify(chain: &[Certificate], wanted: &DesiredCertificate, host: &Files, now: Timestamp) -> Result<(), Failure> {
     let Some(leaf) = chain.first() else { return Ok(()) };
     let observed = Observed {
         now,
@@ -104,7 +104,7 @@ fn verify(chain: &[Certificate], wanted: &Wanted, host: &Files, now: Timestamp) 
         public: Found::Present(leaf.public.clone()),
         trusted: Found::Absent,
     };
-    let strict = Wanted { new_key: false, replace_foreign: true, ..wanted.clone() };
+    let strict = DesiredCertificate { new_key: false, replace_foreign: true, ..wanted.clone() };
     let problems: Vec<String> = decide(&strict, &observed).reasons.iter().map(ToString::to_string).collect();
     if problems.is_empty() {
         return Ok(());
@@ -157,13 +157,13 @@ pub(crate) fn list(all: &[Certificate]) -> String {
     all.iter().map(|one| one.describe() + "\n").collect()
 }
 
-fn authority_write(text: Option<&str>, wanted: &Wanted, host: &Files, observed: &Observed) -> Write {
+fn authority_write(text: Option<&str>, wanted: &DesiredCertificate, host: &Files, observed: &Observed) -> Write {
     let after = wanted.authorities.as_deref().map_or_else(|| "a new CA\n".to_owned(), list);
     let content = text.map(pem::certificates_only).unwrap_or_default();
     Write::new(&host.authority, content, host.mode, &summary(&observed.trusted, list), &after)
 }
 
-fn predicted(wanted: &Wanted, host: &Files, observed: &Observed) -> Diff {
+fn predicted(wanted: &DesiredCertificate, host: &Files, observed: &Observed) -> Diff {
     let mut after = String::from("a new certificate\n");
     if let Some(name) = &wanted.common_name {
         after.push_str(&format!("subject: CN={name}\n"));

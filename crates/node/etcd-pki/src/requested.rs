@@ -2,7 +2,7 @@
 
 use crate::certificate::Certificate;
 use crate::chain::anchor;
-use crate::decide::{Decision, Found, Observed, Wanted, decide, expires_with_ca};
+use crate::decide::{Decision, DesiredCertificate, Found, Observed, decide, expires_with_ca};
 use crate::disk::{self, Files};
 use crate::issue::{self, Subject};
 use crate::key::Key;
@@ -90,7 +90,7 @@ pub(crate) fn run(
 /// Refuses to replace a valid certificate with one of another CA.
 pub(crate) fn refuse_foreign(
     decision: &Decision,
-    wanted: &Wanted,
+    wanted: &DesiredCertificate,
     observed: &Observed,
     host: &Files,
 ) -> Result<(), Failure> {

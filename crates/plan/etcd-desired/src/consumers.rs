@@ -19,7 +19,7 @@ const COMMON_NAMES: &str = "client-transport-security: {client-cert-auth: true}"
 pub(crate) const VARIABLE: &str = "etcd_consumers";
 
 /// A consumer of any cluster, with its hosts.
-struct Known<'a> {
+struct PlacedConsumer<'a> {
     cluster: &'a str,
     consumer: Consumer,
     /// The options of its certificate on each host. None if it has none, or should not exist.
@@ -60,7 +60,7 @@ pub(crate) fn of(
     findings: &mut Findings,
 ) -> BTreeMap<String, Consumers> {
     let mut found = BTreeMap::new();
-    let mut known: Vec<Known<'_>> = Vec::new();
+    let mut known: Vec<PlacedConsumer<'_>> = Vec::new();
     for (name, cluster) in clusters {
         let items = match list(cluster, secrets) {
             Ok(items) => items,
@@ -83,7 +83,7 @@ pub(crate) fn of(
                     continue;
                 }
             };
-            let one = Known {
+            let one = PlacedConsumer {
                 cluster: name,
                 certificates: hosts_of(&consumer, groups)
                     .into_iter()
@@ -159,7 +159,7 @@ fn list<'a>(cluster: &Cluster, secrets: &'a Secrets) -> Result<&'a [Value], Refu
         .ok_or_else(|| refusal!(InvalidConsumer, cluster.name; "{VARIABLE} of cluster {} is not a list", cluster.name))
 }
 
-impl Known<'_> {
+impl PlacedConsumer<'_> {
     /// Why this one and an earlier one exclude each other.
     fn conflict(&self, other: &Self) -> Option<String> {
         let name = &other.consumer.name;

@@ -1,6 +1,6 @@
 //! Calls a module through its option table: in this process, or in the executable that `ETCD_EXECUTABLE` names.
 
-use ansible_protocol::{Entry, Module};
+use ansible_protocol::{Module, ModuleEntry};
 use etcd_errors::Failure;
 use etcd_facts::{Diff, Object, Outcome};
 use etcd_trial::executable;
@@ -9,7 +9,7 @@ use serde_json::{Value, from_value, json};
 pub(crate) fn run<M: Module>(options: impl Into<Value>) -> Result<Outcome, Failure> {
     let mut options: Object = from_value(options.into()).unwrap();
     if executable::chosen().is_none() {
-        return Entry::of::<M>().run(options);
+        return ModuleEntry::of::<M>().run(options);
     }
     options.insert("_ansible_diff".into(), true.into());
     options.insert("_ansible_command_line".into(), json!({ "installed": false, "inventories": [], "scripts": "" }));

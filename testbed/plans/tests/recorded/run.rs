@@ -2,7 +2,7 @@
 
 use crate::HOSTS;
 use crate::recording::Recording;
-use ansible_protocol::{Entry, Module};
+use ansible_protocol::{Module, ModuleEntry};
 use etcd_errors::Failure;
 use etcd_facts::{Object, Outcome};
 use etcd_modules::EtcdInventory;
@@ -151,7 +151,7 @@ impl Run {
 }
 
 pub(crate) fn call<M: Module>(options: Value) -> Result<Outcome, Failure> {
-    Entry::of::<M>().run(serde_json::from_value(options).unwrap())
+    ModuleEntry::of::<M>().run(serde_json::from_value(options).unwrap())
 }
 
 pub(crate) fn merged(mut object: Value, more: &Value) -> Value {

@@ -25,14 +25,14 @@ const GRACE: Duration = Duration::from_secs(3);
 /// The options.
 #[derive(Debug, Deserialize)]
 pub struct ControlPlaneRequest {
-    state: State,
+    state: ControlPlaneState,
     unit: String,
     timeout: u64,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum State {
+enum ControlPlaneState {
     Inspected,
     Stopped,
     Started,
@@ -62,12 +62,12 @@ pub fn run(params: ControlPlaneRequest, context: &Context) -> Result<Outcome<Con
     let node = Node { manifests: Manifests::read(), units: Units::observe(&params.unit)? };
     let acts = !context.check_mode;
     let actions = match params.state {
-        State::Inspected => return Ok(Outcome::of(false, ControlPlaneReport::Facts(node.facts()?))),
-        State::Stopped => node.stop(acts)?,
-        State::Started => node.start(acts)?,
-        State::Ready if acts => ready::wait(&node, params.timeout).map(|()| Vec::new())?,
-        State::Ready => Vec::new(),
-        State::KubeletRestarted => restart_kubelet(acts)?,
+        ControlPlaneState::Inspected => return Ok(Outcome::of(false, ControlPlaneReport::Facts(node.facts()?))),
+        ControlPlaneState::Stopped => node.stop(acts)?,
+        ControlPlaneState::Started => node.start(acts)?,
+        ControlPlaneState::Ready if acts => ready::wait(&node, params.timeout).map(|()| Vec::new())?,
+        ControlPlaneState::Ready => Vec::new(),
+        ControlPlaneState::KubeletRestarted => restart_kubelet(acts)?,
     };
     let mut outcome = Outcome::of(!actions.is_empty(), ());
     outcome.diff.extend(outcome.changed.then(|| Diff::of("Kubernetes", "", actions.join("\n") + "\n")));

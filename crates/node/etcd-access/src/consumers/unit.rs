@@ -35,7 +35,7 @@ pub(crate) struct Application<'a> {
 
 /// What is new in the application's file.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct News {
+pub(crate) struct FileChanges {
     pub(crate) user: bool,
     pub(crate) any_endpoint: bool,
     pub(crate) all_endpoints: bool,
@@ -161,7 +161,7 @@ impl<'a> Application<'a> {
     }
 
     /// Lets it read its files, and waits until it works again, and no longer needs its former user. Returns what that took.
-    pub(crate) fn react(&self, reaction: Reaction, news: News, timeout: u64) -> Result<Reaction, Failure> {
+    pub(crate) fn react(&self, reaction: Reaction, news: FileChanges, timeout: u64) -> Result<Reaction, Failure> {
         let Some((verb, unit)) = verb(reaction).zip(self.consumer.unit()) else { return Ok(reaction) };
         let failed = |error| Failure::io(format!("write {}", self.stamp.display()), error);
         create_directories(parent(&self.stamp), 0o777).map_err(failed)?;
@@ -200,7 +200,7 @@ impl<'a> Application<'a> {
 
     /// Waits for the reload of Patroni where that matters. Returns whether it has lost all members that it knows, because only a start
     /// reads the endpoints.
-    fn needs_restart(&self, news: News, timeout: u64) -> Result<bool, Failure> {
+    fn needs_restart(&self, news: FileChanges, timeout: u64) -> Result<bool, Failure> {
         let (consumer, timing) = (self.consumer, Timing::observe(self.consumer));
         // An earlier run may have written the new user.
         let changes_user = news.user || !self.has_read[0] || self.pending != Reaction::Nothing;

@@ -1,7 +1,7 @@
 //! Observes the host: installed version, unit, data directory and pending changes.
 
 use crate::info::own::Own;
-use crate::info::{InfoRequest, Said, executable, supervised};
+use crate::info::{InfoRequest, MemberAnswers, executable, supervised};
 use etcd_catalog::Lineage;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
@@ -135,7 +135,7 @@ impl Host {
     }
 
     /// Converts the facts for the result, and adds those from querying the member and its cluster (`said`).
-    pub(crate) fn facts(mut self, params: &InfoRequest, said: Said) -> Facts {
+    pub(crate) fn facts(mut self, params: &InfoRequest, said: MemberAnswers) -> Facts {
         let version = self.version(said.running.as_deref());
         let was_in_use = self.data.identity().is_some_and(|identity| identity.had_leader);
         if was_in_use && !self.facts.has_other_installer() {
