@@ -24,7 +24,7 @@ pub struct Retention {
 
 impl Retention {
     /// The files to delete, out of those of one cluster ID. Never includes `good`, which was just verified, or the snapshots of a
-    /// history that has [ended](etcd_catalog::ended).
+    /// history that has [ended](crate::ended).
     #[must_use]
     pub fn expired(self, entries: &[Entry], good: &str, now: Timestamp) -> Vec<String> {
         let mut division = Division::of(entries, good);
