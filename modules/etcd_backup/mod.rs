@@ -1,5 +1,8 @@
 //! The Ansible module `etcd_backup`: backups on a member's host, as the program `etcd-backup` takes and restores them.
 
+/// Calls the library, and shapes the result.
+pub(crate) mod run;
+
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {

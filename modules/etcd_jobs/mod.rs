@@ -1,5 +1,8 @@
 //! The Ansible module `etcd_jobs`: installs, updates and removes the scheduled jobs of a member.
 
+/// Calls the library, and shapes the result.
+pub(crate) mod run;
+
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {

@@ -1,5 +1,8 @@
 //! The Ansible module `etcd_keys`: puts keys back into a running etcd cluster.
 
+/// Calls the library, and shapes the result.
+pub(crate) mod run;
+
 use crate::fragments::CONNECTION;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 

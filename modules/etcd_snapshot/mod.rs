@@ -1,5 +1,10 @@
 //! The Ansible module `etcd_snapshot`: saves, verifies, restores and expires snapshots of a cluster.
 
+/// The states that read keys.
+mod keys;
+/// Calls the library, and shapes the result.
+pub(crate) mod run;
+
 use crate::fragments::CONNECTION;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 

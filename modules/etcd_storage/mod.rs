@@ -1,5 +1,8 @@
 //! The Ansible module `etcd_storage`: finds snapshots in directories and object stores, and unpacks them.
 
+/// Calls the library, and shapes the result.
+pub(crate) mod run;
+
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
 const CREDENTIALS: &[Opt] = &[

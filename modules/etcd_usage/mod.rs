@@ -1,5 +1,8 @@
 //! The Ansible module `etcd_usage`: shows what fills the database of etcd.
 
+/// Calls the library, and shapes the result.
+pub(crate) mod run;
+
 use crate::fragments::CONNECTION;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 

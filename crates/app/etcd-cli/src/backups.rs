@@ -82,10 +82,9 @@ impl<'a> Backups<'a> {
 
     fn list(&mut self) -> Result<(), Failure> {
         self.run.output.working("listing the backups");
-        let (index, warnings) =
-            Search::new(self.settings.clone(), self.dirs.clone(), self.status_file.clone()).everywhere()?;
-        self.run.output.warn_all(&warnings);
-        self.index = index;
+        let listed = Search::new(self.settings.clone(), self.dirs.clone(), self.status_file.clone()).everywhere()?;
+        self.run.output.warn_all(&listed.warnings);
+        self.index = listed.values;
         Ok(())
     }
 

@@ -169,6 +169,7 @@ fn settings(run: &Run, flags: &SourceFlags) -> Result<Settings, Failure> {
         identity: flags.identity.as_ref().map(read).transpose()?.map(Into::into),
         max_size: flags.max_size,
         timeout: run.flags.timeout(),
+        member_etcd: etcd_host::executable::etcd("etcd"),
         ..Settings::default()
     })
 }

@@ -131,7 +131,7 @@ impl Replay<'_> {
     /// An older etcd would ignore the parts of requests that it does not know.
     fn check_version(&self, needed: Option<Version>) -> Result<(), Failure> {
         let etcd = self.etcd.display();
-        let Some(version) = etcd_host::executable::etcd_version(self.etcd) else {
+        let Some(version) = etcd_local::executable::etcd_version(self.etcd) else {
             let msg = format!("{etcd} cannot be run, or is not etcd: name the executable that the member ran");
             return Err(Failure::new(Fault::Io, msg));
         };

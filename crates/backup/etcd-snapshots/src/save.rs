@@ -1,4 +1,4 @@
-//! The state `saved`: saves the database of a member to a file.
+//! Saves the database of a member to a file.
 
 use crate::chosen::Chosen;
 use crate::continuity;
@@ -18,7 +18,6 @@ use etcd_os::part::{Part, sweep};
 use itertools::Itertools;
 use jiff::Timestamp;
 use serde::Serialize;
-use serde_json::json;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::thread;
@@ -27,9 +26,18 @@ use std::time::{Duration, Instant};
 /// The longest accepted pause while a member sends a snapshot.
 pub(crate) const SILENCE: Duration = Duration::from_secs(30);
 
+/// What [`save`] has done.
+#[derive(Debug, Serialize)]
+pub struct SaveReport {
+    /// The snapshots that have expired.
+    pub deleted: Vec<PathBuf>,
+    /// The new snapshot.
+    pub snapshot: SavedSnapshot,
+}
+
 /// A snapshot that was saved or, in check mode, would be.
 #[derive(Debug, Serialize)]
-pub struct Saved {
+pub struct SavedSnapshot {
     /// The file.
     pub path: PathBuf,
     size: u64,
@@ -42,12 +50,12 @@ pub struct Saved {
     pub taken_at: String,
     /// None in check mode.
     #[serde(flatten)]
-    pub written: Option<Written>,
+    pub written: Option<WrittenSnapshot>,
 }
 
 /// What only the file itself shows.
 #[derive(Debug, Serialize)]
-pub struct Written {
+pub struct WrittenSnapshot {
     /// In hexadecimal.
     pub sha256: String,
     total_keys: u64,
@@ -59,7 +67,7 @@ pub struct Written {
 }
 
 /// Saves a snapshot and deletes the expired ones or, in check mode, predicts that.
-pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), Failure> {
+pub async fn save(params: &Save, context: &Context) -> Result<Outcome<SaveReport>, Failure> {
     let wanted = params.wanted()?;
     match params.path {
         Some(_) => Content::Snapshot.check_name(&wanted.path).and_then(|()| crate::target::check_file(&wanted.path))?,
@@ -71,7 +79,7 @@ pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), 
     let lock = if context.check_mode { None } else { target.prepare(&session).await? };
     let before = target.names()?;
     let (begin, taken) = (Instant::now(), clock::now());
-    let mut outcome = Outcome::new(true);
+    let mut outcome = Outcome::of(true, ());
     let (name, size, revision, written) = if context.check_mode {
         let size = source.database + SEAL_LENGTH as u64;
         check_room(&target.dir, size)?;
@@ -84,12 +92,19 @@ pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), 
         let name = place(part, &target, taken, revision)?;
         let duration_seconds = (begin.elapsed().as_secs_f64() * 1000.0).round() / 1000.0;
         outcome.warnings = source.doubts();
-        (name, size, revision, Some(Written { sha256, total_keys, cluster_version, duration_seconds, _lock: lock }))
+        (
+            name,
+            size,
+            revision,
+            Some(WrittenSnapshot { sha256, total_keys, cluster_version, duration_seconds, _lock: lock }),
+        )
     };
     let expired = target.expired(params, &wanted, &name, &mut outcome.warnings)?;
     let deleted = if context.check_mode { expired } else { delete(&target.dir, expired, &mut outcome.warnings) };
-    report(&target, &before, &name, deleted, &mut outcome);
-    let saved = Saved {
+    outcome.diff.push(diff(&target, &before, &name, &deleted));
+
+    let deleted = deleted.iter().map(|name| target.dir.join(name)).collect();
+    let snapshot = SavedSnapshot {
         path: target.dir.join(name),
         size,
         revision,
@@ -100,7 +115,7 @@ pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), 
         taken_at: taken.to_string(),
         written,
     };
-    Ok((saved, outcome))
+    Ok(outcome.map(|()| SaveReport { deleted, snapshot }))
 }
 
 /// The target of a snapshot.
@@ -263,14 +278,13 @@ impl Sink for ToDisk<'_> {
     }
 }
 
-fn report(target: &Target, before: &[String], name: &str, deleted: Vec<String>, outcome: &mut Outcome) {
+/// The names in the directory, before and after.
+fn diff(target: &Target, before: &[String], name: &str, deleted: &[String]) -> Diff {
     let list = |names: Vec<&str>| names.iter().map(|name| format!("{name}\n")).collect::<String>();
     let old = || before.iter().map(String::as_str);
     let kept = old().filter(|old| *old != name && !deleted.iter().any(|deleted| deleted == old));
     let after = list(std::iter::once(name).chain(kept).collect());
-    outcome.diff.push(Diff::of(target.dir.to_string_lossy(), list(old().collect()), after));
-    let deleted: Vec<PathBuf> = deleted.iter().map(|name| target.dir.join(name)).collect();
-    outcome.values.insert("deleted".into(), json!(deleted));
+    Diff::of(target.dir.to_string_lossy(), list(old().collect()), after)
 }
 
 /// Deletes expired snapshots. Returns their names. No backup depends on that, so errors are only warnings.

@@ -7,10 +7,9 @@ use etcd_client::Client;
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
 use etcd_database::Keys as Stored;
-use etcd_database::kubernetes::ENCRYPTED;
+use etcd_database::kubernetes::{ENCRYPTED, fingerprints};
 use etcd_errors::Failure;
 use etcd_facts::kubernetes::Keys;
-use etcd_host::kubernetes::{Component, Manifests, keys};
 use std::path::Path;
 
 /// The key with the fingerprints, below [`BACKUPS`].
@@ -19,13 +18,7 @@ const RECORD: &str = "kubernetes";
 const AUTHORITY: &[u8] = b"/configmaps/kube-system/kube-root-ca.crt";
 const NAMESPACE: &[u8] = b"/namespaces/kube-system";
 
-/// The keys of this host's API server, if that is a static pod.
-#[must_use]
-pub fn of_host() -> Option<Keys> {
-    Manifests::read().of(Component::KubeApiserver).map(|server| keys::of(&server.arguments))
-}
-
-/// Writes them into the cluster, unless they are there.
+/// Writes the fingerprints of an API server into the cluster, unless they are there.
 ///
 /// # Errors
 ///
@@ -58,13 +51,11 @@ pub(crate) fn needed(stored: &Stored) -> Option<Keys> {
     let prefix = stored.keys().find_map(|key| key.strip_suffix(NAMESPACE))?;
     let record = stored.get(format!("{BACKUPS}{RECORD}").as_bytes());
     let recorded: Keys = record.and_then(|record| serde_json::from_slice(&record.value).ok()).unwrap_or_default();
-    let fingerprints = recorded.encryption.unwrap_or_default();
+    let known = recorded.encryption.unwrap_or_default();
     let names = stored.values().filter_map(|object| name(&object.value));
-    let authority = stored.get(&[prefix, AUTHORITY].concat()).and_then(|object| keys::of_pem(&object.value));
+    let authority = stored.get(&[prefix, AUTHORITY].concat()).and_then(|object| fingerprints::of_pem(&object.value));
     Some(Keys {
-        encryption: Some(
-            names.map(|name| (name.clone(), fingerprints.get(&name).cloned().unwrap_or_default())).collect(),
-        ),
+        encryption: Some(names.map(|name| (name.clone(), known.get(&name).cloned().unwrap_or_default())).collect()),
         authorities: recorded.authorities.or(authority),
         service_accounts: recorded.service_accounts,
     })
@@ -73,5 +64,5 @@ pub(crate) fn needed(stored: &Stored) -> Option<Keys> {
 /// `PROVIDER:NAME` of an encrypted value.
 fn name(value: &[u8]) -> Option<String> {
     let mut parts = str::from_utf8(value.strip_prefix(ENCRYPTED)?).ok()?.split(':');
-    Some(keys::name(parts.next()?, parts.next()?, parts.next()?))
+    Some(fingerprints::name(parts.next()?, parts.next()?, parts.next()?))
 }

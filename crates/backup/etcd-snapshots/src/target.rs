@@ -38,7 +38,7 @@ pub fn replace(part: Part, path: &Path) -> Result<(), Failure> {
 }
 
 /// Refuses a path that is not a directory, or cannot become one.
-pub(crate) fn check_dir(dir: &Path) -> Result<(), Failure> {
+pub fn check_dir(dir: &Path) -> Result<(), Failure> {
     let missing = |path: &&Path| std::fs::metadata(path).is_err_and(|error| is_missing(&error));
     let Some(there) = dir.ancestors().find(|path| !missing(path)) else { return Ok(()) };
     match std::fs::metadata(there) {

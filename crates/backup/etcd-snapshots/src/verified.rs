@@ -1,22 +1,32 @@
-//! The state `verified`.
+//! Verifies and describes a file.
 
 use crate::origin;
 use crate::server_keys;
 use etcd_database::Snapshot;
 use etcd_errors::Failure;
 use etcd_facts::Outcome;
-use serde_json::json;
+use serde::Serialize;
 use std::path::Path;
 
-pub(crate) fn verify(path: &Path, without_hash: bool) -> Result<Outcome, Failure> {
-    let found = etcd_database::verify(path, without_hash)?;
-    let mut outcome = Outcome::new(false);
-    describe(path, &found, &server_keys::read(path)?, &mut outcome);
-    Ok(outcome.with("applied_index", etcd_database::member::applied(path)))
+/// A file that is a whole snapshot.
+#[derive(Debug, Serialize)]
+pub struct VerifiedSnapshot {
+    /// What it contains.
+    pub snapshot: etcd_facts::Snapshot,
+    /// The index of the last entry of the log that it has.
+    pub applied_index: Option<u64>,
 }
 
-/// A file that was found whole, in the result.
-pub(crate) fn describe(path: &Path, found: &Snapshot, keys: &etcd_database::Keys, outcome: &mut Outcome) {
+/// Reads and checks all of a file.
+pub fn verify(path: &Path, without_hash: bool) -> Result<Outcome<VerifiedSnapshot>, Failure> {
+    let found = etcd_database::verify(path, without_hash)?;
+    let described = describe(path, &found, &server_keys::read(path)?);
+    Ok(described.map(|snapshot| VerifiedSnapshot { snapshot, applied_index: etcd_database::member::applied(path) }))
+}
+
+/// The facts of a verified file, with a warning if it has no SHA-256. Its history is read from `keys`.
+#[must_use]
+pub fn describe(path: &Path, found: &Snapshot, keys: &etcd_database::Keys) -> Outcome<etcd_facts::Snapshot> {
     let contents = &found.contents;
     let snapshot = etcd_facts::Snapshot {
         path: path.display().to_string(),
@@ -34,9 +44,11 @@ pub(crate) fn describe(path: &Path, found: &Snapshot, keys: &etcd_database::Keys
         history: origin::in_keys(keys).ids().to_vec(),
         kubernetes: server_keys::needed(keys),
     };
-    outcome.values.insert("snapshot".into(), json!(snapshot));
+
+    let mut outcome = Outcome::of(false, snapshot);
     if !found.sealed {
         let name = path.display();
         outcome.warn(format!("{name} has no SHA-256: its structure is valid, but changed values cannot be detected"));
     }
+    outcome
 }

@@ -70,8 +70,10 @@ impl Cluster<'_> {
 
     async fn breakdown(&self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
         let session = Session::new(self.connection)?;
-        let (client, file) = self.stream(&session, scratch).await.map_err(|mut failure| {
-            if failure.kind == ErrorKind::Io && failure.msg.contains("temporary snapshot") {
+        let client = session.connect_any().await?;
+        let saved = Box::pin(scratch::save(&client, &[scratch.to_owned()], session.deadline())).await;
+        let file = saved.map_err(|mut failure| {
+            if failure.kind == ErrorKind::Io {
                 failure.msg += &format!("; or set {} to a directory that has room for the database", Setting::UsageDir);
             }
             failure

@@ -6,6 +6,7 @@ mod archived;
 
 pub use archived::with_archived_log;
 
+use crate::settings::Settings;
 use crate::snapshot::Snapshot;
 use crate::source::Saved;
 use etcd_errors::{Failure, quoted, refused};
@@ -32,7 +33,7 @@ impl DataDirectory {
     }
 
     /// A temporary snapshot with the writes that only the log has. `None` if the database has all of them.
-    pub(crate) fn with_log(&self, scratch: &Path) -> Result<Option<Snapshot>, Failure> {
+    pub(crate) fn with_log(&self, settings: &Settings, scratch: &Path) -> Result<Option<Snapshot>, Failure> {
         let wal = self.directory.wal();
         if !wal.exists() {
             let cause = format!("its log, which may have writes that the database lacks, is not in {}", wal.display());
@@ -43,7 +44,7 @@ impl DataDirectory {
         if let Some(damage) = self.directory.damage() {
             return Err(self.refusal(&damage, ""));
         }
-        let Some(etcd) = find_etcd() else {
+        let Some(etcd) = etcd_on_path().or_else(|| settings.member_etcd.clone()) else {
             let cause = format!("{lag}, and this machine has no etcd to apply the log with");
             return Err(self.refusal(&cause, " --etcd PROGRAM"));
         };
@@ -78,8 +79,8 @@ impl DataDirectory {
     }
 }
 
-fn find_etcd() -> Option<PathBuf> {
+fn etcd_on_path() -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let mut on_path = std::env::split_paths(&path).filter(|dir| dir.is_absolute()).map(|dir| dir.join("etcd"));
-    on_path.find(|file| file.is_file()).or_else(|| etcd_host::executable::etcd("etcd"))
+    on_path.find(|file| file.is_file())
 }

@@ -36,43 +36,44 @@ pub struct Search {
 }
 
 impl Search {
-    /// That of the command line: directories, and the destinations in the settings. `status_file` is that of this host's backups.
+    /// A search of directories, and the destinations in the settings. `status_file` is that of this host's backups.
     #[must_use]
     pub fn new(settings: Settings, dirs: Vec<PathBuf>, status_file: Option<PathBuf>) -> Self {
         Self { settings, dirs, data_dir: None, wal_dir: None, status_file, dest: None }
     }
 
-    /// What all places have, and warnings.
+    /// What all places have.
     ///
     /// # Errors
     ///
     /// If a destination is invalid. Those that do not answer are problems of the index.
-    pub fn everywhere(&self) -> Result<(Index, Vec<String>), Failure> {
+    pub fn everywhere(&self) -> Result<Outcome<Index>, Failure> {
         let restored = self.status_file.iter().flat_map(|_| origin::last_restore().ids().to_vec()).collect();
         self.list(Index { last: self.last_backup(), restored, ..Index::default() }, |_| true)
     }
 
-    /// What only this host reaches, and what it knows of its cluster's past.
-    pub(crate) fn on_host(&self) -> Result<Outcome, Failure> {
+    /// What only this host reaches, and what it knows of its cluster's past. `is_supervised` is whether another tool
+    /// configures its member.
+    pub fn on_host(&self, is_supervised: bool) -> Result<Outcome<Index>, Failure> {
         let disk = self.dirs.first().and_then(|dir| FileSystem::of(dir).ok().flatten());
         let index = Index {
             room: Some(disk.map_or(u64::MAX, |disk| disk.free.saturating_sub(disk.reserve()))),
-            cluster_id: self.cluster_id(),
+            cluster_id: self.cluster_id(is_supervised),
             last: self.last_backup(),
             restored: origin::last_restore().ids().to_vec(),
             last_restore: recorded(Path::new(origin::RESTORE_RECORD)),
             rolled_back: origin::rolled_back(),
             ..Index::default()
         };
-        self.list(index, |place| !place.is_bucket()).map(outcome)
+        self.list(index, |place| !place.is_bucket())
     }
 
     /// What the controller reaches itself.
-    pub(crate) fn in_buckets(&self) -> Result<Outcome, Failure> {
-        self.list(Index::default(), Place::is_bucket).map(outcome)
+    pub fn in_buckets(&self) -> Result<Outcome<Index>, Failure> {
+        self.list(Index::default(), Place::is_bucket)
     }
 
-    fn list(&self, mut index: Index, is_meant: fn(&Place) -> bool) -> Result<(Index, Vec<String>), Failure> {
+    fn list(&self, mut index: Index, is_meant: fn(&Place) -> bool) -> Result<Outcome<Index>, Failure> {
         let destinations = destinations(&self.settings.copy_to)?;
         index.read_only = destinations
             .iter()
@@ -105,7 +106,7 @@ impl Search {
         }
 
         index.peer_urls = members.peer_urls(&index.snapshots, &answered);
-        Ok((index, warnings))
+        Ok(Outcome { warnings, ..Outcome::of(false, index) })
     }
 
     fn add_snapshots(&self, index: &mut Index, place: &Place) -> Result<(), Failure> {
@@ -118,10 +119,10 @@ impl Search {
         snapshots::add(index, store.as_ref(), &address, &self.settings.cluster_in(&address))
     }
 
-    fn cluster_id(&self) -> Option<String> {
+    fn cluster_id(&self, is_supervised: bool) -> Option<String> {
         let (data_dir, wal_dir) = (self.data_dir.as_ref()?, self.wal_dir.as_deref());
         // A member of another tool that has lost its data creates a cluster with the ID that it began with, which looks like a rollback.
-        let status = self.status_file.as_ref().filter(|_| etcd_host::supervisor::of_host().supervised().is_some());
+        let status = self.status_file.as_ref().filter(|_| is_supervised);
         if status.is_some_and(|status| origin::contradiction(data_dir, wal_dir, status).is_some()) {
             return origin::last_restore().id().map(str::to_owned);
         }
@@ -138,8 +139,4 @@ impl Search {
     fn database_size(&self) -> u64 {
         self.data_dir.as_ref().and_then(|dir| dir.join("member/snap/db").metadata().ok()).map_or(0, |found| found.len())
     }
-}
-
-fn outcome((index, warnings): (Index, Vec<String>)) -> Outcome {
-    Outcome { warnings, ..Outcome::new(false) }.with("etcd", index)
 }

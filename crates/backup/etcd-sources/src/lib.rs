@@ -1,7 +1,8 @@
 //! Keys and their changes, wherever they are kept, and what is done with them.
 //!
 //! [`open`] gives a [`Source`] for a file, a data directory, an object in a store, or a moment of a recording; [`Cluster`] is one too.
-//! [`put_back`], [`usage`] and [`storage`] take any of them, and are the only parts that know the options and results of modules.
+//! Whatever reads keys, such as [`put_back`], takes any of them. Reading changes no source. Which backup to open is decided by
+//! `etcd-catalog`, and callers pass in what they know of the member on this host.
 
 /// Carries files of a recording from a host to the controller.
 mod archive;
@@ -41,18 +42,18 @@ mod settings;
 mod snapshot;
 /// The interface.
 mod source;
-/// The work of the module `etcd_storage`.
-pub mod storage;
+/// Reads a source on this machine, or for another one.
+mod storage;
 /// A snapshot in a store.
 mod stored;
-/// The work of the module `etcd_usage`.
-pub mod usage;
 
 pub use cluster::Cluster;
 pub use data_directory::with_archived_log;
 pub use index::Search;
 pub use open::{open, open_carried};
+pub use plain::PlainSource;
 pub use scope::Scope;
 pub use settings::Settings;
 pub use snapshot::Snapshot;
-pub use source::{Saved, Scan, Source, Visit};
+pub use source::{Rebuild, Saved, Scan, Source, Visit};
+pub use storage::SourceRequest;

@@ -1,6 +1,6 @@
 //! Chooses the kind of a source.
 
-use crate::plain::Plain;
+use crate::plain::PlainSource;
 use crate::recorded::Recorded;
 use crate::settings::Settings;
 use crate::source::Source;
@@ -19,7 +19,7 @@ pub fn open<'a>(location: &Location, settings: &'a Settings) -> Result<Box<dyn S
     let (name, path) = (location.origin(), &location.path);
     Ok(match &location.selection {
         Some(selection) => Box::new(Recorded::open(selection, &location.host, None, settings)?),
-        None if location.form == Form::Plain => Box::new(Plain::new(path.as_ref(), Some(&name), settings)),
+        None if location.form == Form::Plain => Box::new(PlainSource::new(path.as_ref(), Some(&name), settings)),
         None => Box::new(Stored::open(path, name, settings)?),
     })
 }

@@ -9,14 +9,17 @@ use etcd_facts::usage::Breakdown;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-pub(crate) struct Plain<'a> {
+/// A snapshot file that is not packed, or a data directory.
+pub struct PlainSource<'a> {
     path: PathBuf,
     name: String,
     settings: &'a Settings,
 }
 
-impl<'a> Plain<'a> {
-    pub(crate) fn new(path: &Path, name: Option<&str>, settings: &'a Settings) -> Self {
+impl<'a> PlainSource<'a> {
+    /// Messages call it `name`, or else by its path.
+    #[must_use]
+    pub fn new(path: &Path, name: Option<&str>, settings: &'a Settings) -> Self {
         let name = name.map_or_else(|| path.display().to_string(), str::to_owned);
         let database = Some(path.join("member/snap/db")).filter(|database| database.is_file());
         Self { path: database.unwrap_or_else(|| path.to_owned()), name, settings }
@@ -27,7 +30,7 @@ impl<'a> Plain<'a> {
     }
 }
 
-impl Source for Plain<'_> {
+impl Source for PlainSource<'_> {
     fn name(&self) -> String {
         self.name.clone()
     }
@@ -43,7 +46,7 @@ impl Source for Plain<'_> {
 
     fn snapshot(&mut self, scratch: &Path) -> Result<Snapshot, Failure> {
         let directory = DataDirectory::around(&self.path, &self.name).filter(|_| self.settings.without_hash);
-        let replayed = directory.map(|directory| directory.with_log(scratch)).transpose()?.flatten();
+        let replayed = directory.map(|directory| directory.with_log(self.settings, scratch)).transpose()?.flatten();
         Ok(replayed.unwrap_or_else(|| self.file()))
     }
 

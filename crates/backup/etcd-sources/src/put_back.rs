@@ -1,7 +1,5 @@
 //! Puts keys back into a running cluster, from a snapshot or from an earlier revision.
 
-/// The work of the module `etcd_keys`.
-mod module;
 /// What becomes of each key.
 mod report;
 /// The changes after `until_revision`.
@@ -11,12 +9,10 @@ use crate::scope::Scope;
 use crate::source::Source;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
-use etcd_cluster::keyspace::{Difference, Left, Live, Unwritten, Writer, differences};
+use etcd_cluster::keyspace::{Difference, Left, Live, QuotaRemedy, Unwritten, Writer, differences};
 use etcd_database::Keys;
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Changes;
-use etcd_host::supervisor::applying_quota;
-pub use module::{Params, run};
 use report::Fates;
 pub use report::{Allowed, Fate, Report};
 use std::path::Path;
@@ -39,6 +35,8 @@ pub struct PutBack<'a> {
     pub show_values: bool,
     /// The quota of members that report none.
     pub quota: u64,
+    /// How a user applies a higher quota to these members.
+    pub quota_remedy: QuotaRemedy,
 }
 
 /// Whether keys are written.
@@ -185,7 +183,7 @@ impl PutBack<'_> {
             let lines = intro.iter().cloned().chain(fates.lines(is_predicted, self.show_values, until)).chain(notes);
             fates.report(lines.collect(), is_predicted, &spared.doubt)
         };
-        let writer = Box::pin(Writer::check(&live, &due, self.quota, own_revision, applying_quota)).await?;
+        let writer = Box::pin(Writer::check(&live, &due, self.quota, own_revision, self.quota_remedy)).await?;
         match mode {
             Mode::Predict => return Ok(report(&Box::pin(writer.predict()).await?, true)),
             Mode::Ask(agrees) if !due.is_empty() => {

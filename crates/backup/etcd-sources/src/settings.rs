@@ -6,6 +6,7 @@ use secrecy::SecretString;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::time::Duration;
 
 /// The settings.
@@ -27,6 +28,9 @@ pub struct Settings {
     pub without_hash: bool,
     /// Seconds for the calls of a store, and for a pause in a download.
     pub timeout: u64,
+    /// The executable of this host's member. It applies the log of a data directory if `PATH` has no etcd.
+    #[serde(skip)]
+    pub member_etcd: Option<PathBuf>,
 }
 
 impl Settings {

@@ -93,13 +93,14 @@ pub struct Saved {
     /// What the user should know about it.
     #[serde(skip)]
     pub warnings: Vec<String>,
+    /// How it came from a recording, if it did.
     #[serde(skip)]
-    pub(crate) rebuild: Option<Rebuild>,
+    pub rebuild: Option<Rebuild>,
 }
 
 /// How a snapshot came from a recording.
 #[derive(Debug, Serialize)]
-pub(crate) struct Rebuild {
+pub struct Rebuild {
     /// The file name that a backup of that state would have.
     pub(crate) name: String,
     pub(crate) recipe: Recipe,

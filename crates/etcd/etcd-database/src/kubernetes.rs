@@ -1,5 +1,7 @@
 //! How the API server of Kubernetes stores objects in etcd.
 
+/// The fingerprints of the keys of an API server.
+pub mod fingerprints;
 /// The layout of keys.
 mod key;
 /// The metadata in values.

@@ -6,6 +6,8 @@ pub mod beside;
 pub mod datadir;
 /// Directories for large files.
 pub mod disk;
+/// The version of an executable.
+pub mod executable;
 /// What etcd's log says about a start.
 pub mod log;
 /// The directories of scratch servers.

@@ -1,6 +1,6 @@
 //! The command line.
 
-use crate::config::{self, NAME};
+use crate::config::NAME;
 use clap::{Arg, ArgAction, Command, value_parser};
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -30,7 +30,7 @@ fn command() -> Command {
     let flag = |name: &'static str, help: &'static str| Arg::new(name).long(name).action(ArgAction::SetTrue).help(help);
     Command::new(NAME)
         .version(env!("CARGO_PKG_VERSION"))
-        .about(config::SPEC.summary)
+        .about("Takes a snapshot of the cluster, on one member of those where it is called")
         .after_help("Exit codes: 0 done, or another member's turn; 1 failed; 2 wrong arguments.")
         .arg(
             Arg::new("config")

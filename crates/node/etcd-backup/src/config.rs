@@ -3,7 +3,7 @@
 use crate::destinations::retention_of;
 use crate::direct::Given;
 use crate::reports::Reports;
-use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Rule, Support, read_arguments};
+use crate::settings_file::SettingsFile;
 use etcd_catalog::Retention;
 use etcd_catalog::series::Series;
 use etcd_cluster::connection::Connection;
@@ -11,7 +11,6 @@ use etcd_errors::{Failure, Setting};
 use etcd_facts::Object;
 use etcd_host::running;
 use etcd_stores::{Access, Credentials, Destination, Store};
-use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -22,99 +21,29 @@ pub const NAME: &str = "etcd-backup";
 /// What a name in the names of files must be.
 const WORD: &str = "must consist of letters, digits, . _ and -, and start with a letter or digit";
 
-const OPTIONS: &[Opt] = &[
-    // The cluster's name, which is part of file names.
-    Opt::new("cluster", Kind::Str, &[]).required(),
-    // This member's name.
-    Opt::new("member", Kind::Str, &[]).required(),
-    // Client URLs: this member's first, then the others'.
-    Opt::new("endpoints", Kind::List(&Kind::Str), &[]).required(),
-    // The certificate authority of the members, the client certificate, and its key.
-    Opt::new("ca_cert", Kind::Path, &[]),
-    Opt::new("client_cert", Kind::Path, &[]),
-    Opt::new("client_key", Kind::Path, &[]),
-    // The etcd user, which has the role root, if authentication is on; and the file with the password.
-    Opt::new("login_user", Kind::Str, &[]),
-    Opt::new(etcd_facts::Job::SCHEDULED, Kind::Bool, &[]),
-    Opt::new("password_file", Kind::Path, &[]),
-    // The directory for snapshots, the prefix of their names, how many to keep, and for how many days.
-    Opt::new("dir", Kind::Path, &[]).required(),
-    Opt::new("prefix", Kind::Str, &[]).default(Default::Str("etcd")),
-    Opt::new("keep", Kind::Int, &[]),
-    Opt::new("keep_days", Kind::Int, &[]),
-    // Destinations of copies: a directory that is a mount point, {path, anywhere: true} for any other, [USER@]HOST:/DIR,
-    // s3://BUCKET/PREFIX. See `Destination`.
-    Opt::new("copy_to", Kind::List(&Kind::Raw), &[]),
-    // The keys for object stores, as a list in JSON that only root reads.
-    Opt::new("credentials_file", Kind::Path, &[]).default(Default::Str(etcd_facts::BACKUP_CREDENTIALS)),
-    // The directories for the status of backups and drills, as JSON and as metrics.
-    Opt::new("status_dir", Kind::Path, &[]),
-    Opt::new("metrics_dir", Kind::Path, &[]),
-    // The same files one by one, as in configurations that release 0.1 wrote.
-    Opt::new("status_file", Kind::Path, &[]),
-    Opt::new("metrics_file", Kind::Path, &[]),
-    Opt::new("drill_status_file", Kind::Path, &[]),
-    Opt::new("drill_metrics_file", Kind::Path, &[]),
-    // For drills: the user that etcd runs as, etcd itself, and etcdutl or etcdctl, if it is in another directory.
-    Opt::new("user", Kind::Str, &[]),
-    Opt::new("etcd", Kind::Str, &[]).default(Default::Str("etcd")),
-    Opt::new("tool", Kind::Path, &[]),
-    // The time limit in seconds for one member to save, verify and copy the snapshot.
-    Opt::new("timeout", Kind::Int, &[]).default(Default::Int(600)),
-    // Runs within this many seconds after a backup are part of the same one.
-    Opt::new("window", Kind::Int, &[]).default(Default::Int(300)),
-    // Seconds to wait for the leader, or for a sign of life from the member that takes the snapshot.
-    Opt::new("grace", Kind::Int, &[]).default(Default::Int(30)),
-    // The window of the recorder, in seconds.
-    Opt::new("recording_keep", Kind::Int, &[]).default(Default::Int(7 * 24 * 60 * 60)),
-];
-
-/// The table of the keys.
-pub(crate) const SPEC: ModuleSpec = ModuleSpec {
-    name: NAME,
-    summary: "Takes a snapshot of the cluster, on one member of those where it is called",
-    options: OPTIONS,
-    rules: &[
-        Rule::RequiredTogether(&["client_cert", "client_key"]),
-        Rule::RequiredTogether(&["login_user", "password_file"]),
-        Rule::RequiredOneOf(&["status_dir", "status_file"]),
-    ],
-    check_mode: Support::NotApplicable,
-    diff_mode: Support::NotApplicable,
-    ..ModuleSpec::EMPTY
-};
-
 /// The configuration, checked.
-#[serde_with::apply(Duration => #[serde(deserialize_with = "seconds")])]
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug)]
 pub struct Config {
     /// The name of the cluster.
     pub cluster: String,
     pub(crate) member: String,
     /// The configuration file of a member that the collection manages, beside this one.
-    #[serde(skip)]
     pub(crate) member_file: Option<PathBuf>,
     /// Without the password, which is read for each connection.
     connection: Connection,
     password_file: Option<PathBuf>,
     credentials_file: PathBuf,
     /// The keys for buckets, instead of that file.
-    #[serde(skip)]
     credentials: Option<Vec<Credentials>>,
     /// The directory for snapshots.
     pub dir: PathBuf,
     pub(crate) prefix: String,
-    #[serde(skip)]
     pub(crate) retention: Retention,
-    #[serde(skip)]
     pub(crate) copy_to: Vec<Destination>,
     /// All items of `copy_to`, also those that are only read.
-    #[serde(skip)]
     pub destinations: Vec<Value>,
     /// What is wrong with the other items of `copy_to`. They fail a backup only after the snapshot is saved and copied.
-    #[serde(skip)]
     pub(crate) unusable: Vec<String>,
-    #[serde(skip)]
     pub(crate) reports: Reports,
     pub(crate) user: Option<String>,
     pub(crate) etcd: String,
@@ -149,39 +78,75 @@ impl Config {
     }
 
     /// Options of the snapshots are checked when one is saved.
-    fn check(mut object: Object) -> Result<Self, Failure> {
-        // Templates write an empty string for an unset option.
-        object.retain(|_, value| value != "");
-        let given = read_arguments(&SPEC, object).0?.options;
+    fn check(object: Object) -> Result<Self, Failure> {
+        let reports = Reports::of(&object);
+        let file = SettingsFile::read(object).map_err(|problems| invalid(&problems))?;
+
         let mut problems = Vec::new();
-        for name in ["timeout", "window", "grace", "recording_keep"] {
-            if count(&given, name).unwrap_or(0) == 0 {
-                problems.push(format!("{name} must be 1 or more"));
-            }
-        }
-        let is_scheduled = given.get(etcd_facts::Job::SCHEDULED).is_none_or(|value| value != false);
-        let retention = Retention { keep: count(&given, "keep"), days: count(&given, "keep_days"), tiers: [0; 4] };
-        let items = given.get("copy_to").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-        let (copy_to, unusable) = etcd_stores::read_destinations("copy_to", items);
-        for name in ["cluster", "member"] {
-            if !given.get(name).and_then(Value::as_str).is_some_and(Series::is_word) {
+        let times = [
+            ("timeout", file.timeout),
+            ("window", file.window),
+            ("grace", file.grace),
+            ("recording_keep", file.recording_keep),
+        ];
+        let [timeout, window, grace, recording_keep] = times.map(|(name, seconds)| {
+            let seconds = count(seconds).unwrap_or(0);
+            problems.extend((seconds == 0).then(|| format!("{name} must be 1 or more")));
+            Duration::from_secs(seconds.into())
+        });
+        for (name, value) in [("cluster", &file.cluster), ("member", &file.member)] {
+            if !Series::is_word(value) {
                 problems.push(format!("{name} {WORD}"));
             }
         }
         if !problems.is_empty() {
-            return Err(Failure::invalid_option(format!("invalid options of {NAME}: {}", problems.join("; "))));
+            return Err(invalid(&problems));
         }
 
-        let mut fields = Value::from(given.clone());
-        fields["connection"] = fields.clone();
-        fields["connection"]["dial_timeout"] = 5.into();
-        fields["is_scheduled"] = is_scheduled.into();
-        let read = Self::deserialize(fields)
-            .map_err(|error| Failure::invalid_option(format!("invalid options of {NAME}: {error}")))?;
-        Ok(Self { reports: Reports::of(&given), retention, copy_to, destinations: items.to_vec(), unusable, ..read })
+        let connection = Connection {
+            endpoints: file.endpoints,
+            ca_cert: file.ca_cert,
+            client_cert: file.client_cert,
+            client_key: file.client_key,
+            fallback_files: None,
+            login_user: file.login_user,
+            login_password: None,
+            timeout: timeout.as_secs(),
+            dial_timeout: 5,
+            policy: Default::default(),
+        };
+        let (copy_to, unusable) = etcd_stores::read_destinations("copy_to", &file.copy_to);
+        Ok(Self {
+            reports: Reports { cluster: file.cluster.clone(), member: file.member.clone(), ..reports },
+            cluster: file.cluster,
+            member: file.member,
+            member_file: None,
+            connection,
+            password_file: file.password_file,
+            credentials_file: file.credentials_file,
+            credentials: None,
+            dir: file.dir,
+            prefix: file.prefix,
+            retention: Retention {
+                keep: file.keep.and_then(count),
+                days: file.keep_days.and_then(count),
+                tiers: [0; 4],
+            },
+            copy_to,
+            destinations: file.copy_to,
+            unusable,
+            user: file.user,
+            etcd: file.etcd,
+            tool: file.tool,
+            timeout,
+            window,
+            grace,
+            recording_keep,
+            is_scheduled: file.scheduled,
+        })
     }
 
-    /// That of the command line. It has no file, and writes no status.
+    /// The configuration of the command line. It has no file, and writes no status.
     pub(crate) fn given(given: Given) -> Result<Self, Failure> {
         let Given { cluster, connection, dir, copy_to, credentials, keep, keep_days, recording_keep } = given;
         if !Series::is_word(&cluster) {
@@ -216,7 +181,7 @@ impl Config {
         self.reports.backup.status.as_deref()
     }
 
-    /// The same for the recorder.
+    /// The file in which the recorder reports its status.
     #[must_use]
     pub fn recorder_status_file(&self) -> Option<&Path> {
         self.reports.recorder.status.as_deref()
@@ -244,7 +209,7 @@ impl Config {
         self.credentials.clone().map_or_else(|| Credentials::read(&self.credentials_file), Ok)
     }
 
-    /// Those that a destination may need. A file that is invalid concerns only buckets.
+    /// The keys that a destination may need. A file that is invalid concerns only buckets.
     pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure> {
         if destination.place.is_bucket() { self.credentials() } else { Ok(Vec::new()) }
     }
@@ -268,12 +233,12 @@ impl Config {
     }
 }
 
-fn seconds<'de, D: Deserializer<'de>>(number: D) -> Result<Duration, D::Error> {
-    u64::deserialize(number).map(Duration::from_secs)
+fn invalid(problems: &[String]) -> Failure {
+    Failure::invalid_option(format!("invalid options of {NAME}: {}", problems.join("; ")))
 }
 
-fn count(given: &Object, name: &str) -> Option<u32> {
-    given.get(name).and_then(Value::as_u64).and_then(|number| u32::try_from(number).ok())
+fn count(number: i64) -> Option<u32> {
+    u32::try_from(number).ok()
 }
 
 #[cfg(test)]
@@ -298,6 +263,16 @@ mod tests {
     }
 
     #[test]
+    fn the_files_of_all_formats_open() {
+        for path in etcd_releases::written("etc/etcd/backup.json").unwrap() {
+            let object = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
+            assert!(Config::check(object).unwrap().status_file().is_some(), "{}", path.display());
+        }
+        let config = check(json!({ "cluster": 7, "keep": "100", "timeout": "60" })).unwrap();
+        assert_eq!((config.cluster.as_str(), config.retention.keep, config.timeout.as_secs()), ("7", Some(100), 60));
+    }
+
+    #[test]
     fn an_invalid_destination_leaves_the_others() {
         let config = check(json!({ "copy_to": ["backups", "/mnt/nas"] })).unwrap();
         assert!(config.unusable[0].starts_with(r#"copy_to has "backups", but must have absolute directories"#));
@@ -308,6 +283,7 @@ mod tests {
     #[test_case(json!({ "member": null }), "member is required"; "missing")]
     #[test_case(json!({ "login_user": "root" }), "login_user, password_file are required together"; "one of two")]
     #[test_case(json!({ "status_dir": null }), "one of status_dir, status_file is required"; "no status")]
+    #[test_case(json!({ "keep": "many" }), "keep: invalid type"; "type")]
     #[test_case(json!({ "grace": -1 }), "grace must be 1 or more"; "grace")]
     fn problems_are_reported(more: Value, wanted: &str) {
         let problem = check(more).unwrap_err();

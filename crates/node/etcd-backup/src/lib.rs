@@ -15,7 +15,7 @@
 //! With `--drill` it takes no backup, but checks that the newest one on this host can be restored ([`drill`]). With `--record` it
 //! runs the recorder ([`record`]).
 //!
-//! The Ansible module `etcd_backup` starts the program's services, and reads their status ([`module`]).
+//! A playbook starts the program's services, and reads their status ([`BackupRequest`]).
 
 /// What is known about the copies in each destination.
 mod arrivals;
@@ -43,14 +43,16 @@ mod expiry;
 pub mod exposure;
 /// The keys through which the members agree.
 mod keys;
-/// The work of the Ansible module.
-pub mod module;
 /// Runs the recorder.
 mod record;
 /// Where runs report their results.
 mod reports;
 /// One run.
 mod run;
+/// Starts the program's services for a playbook.
+mod services;
+/// The keys of the configuration file.
+mod settings_file;
 /// The status after a run, as JSON and as metrics.
 mod status;
 /// The snapshots in the directory.
@@ -71,6 +73,7 @@ pub use drill::{drill_file, drill_status};
 use etcd_facts::backup::{Backup, Drill};
 pub use record::bases::look_for_bases;
 use reports::Reports;
+pub use services::{BackupRequest, RunReport};
 use status::Failed;
 pub use status::{backup_status, storage};
 use std::ffi::OsString;

@@ -12,8 +12,9 @@ use etcd_database::Snapshot;
 use etcd_errors::{ErrorKind, Failure, Fault};
 use etcd_facts::backup::Backup;
 use etcd_facts::{Context, clock, hex};
+use etcd_host::kubernetes::{self, Component, Manifests};
 use etcd_os::files;
-use etcd_snapshots::{Save, Saved, Written, continuity, origin, server_keys};
+use etcd_snapshots::{Save, SavedSnapshot, WrittenSnapshot, continuity, origin, server_keys};
 use jiff::Timestamp;
 use std::path::Path;
 use std::time::Instant;
@@ -29,7 +30,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
             .push(format!("the name of the snapshot does not say whether the cluster was restored: {failure}"));
         config.label(mine.cluster_id)
     });
-    if let Some(server) = server_keys::of_host().filter(|_| mine.claim.is_some()) {
+    if let Some(server) = api_server_keys().filter(|_| mine.claim.is_some()) {
         let recorded =
             block_on(async { server_keys::record(&keys::connect(config, keys::LOOK).await?, &server).await });
         notes.warnings.extend(recorded.err().map(|failure| failure.msg));
@@ -40,11 +41,12 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
     }
     let params = Save::in_dir(connection, config.dir.clone(), config.prefix.clone(), label);
     let save = || block_on(etcd_snapshots::save(&params, &Context::default()));
-    let (Saved { path, taken_at, written, .. }, mut outcome) = save().or_else(|failure| {
+    let mut outcome = save().or_else(|failure| {
         let is_freed = failure.kind == ErrorKind::Io
             && expiry::make_room(&config.dir, config.retention, &series, Series::entry, &mut notes);
         if is_freed { save() } else { Err(failure) }
     })?;
+    let SavedSnapshot { path, taken_at, written, .. } = outcome.values.snapshot;
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
     let found = check(&path, written.as_ref())?;
     let taken = Taken {
@@ -99,7 +101,7 @@ fn label(config: &Config, mine: &Mine) -> Result<String, Failure> {
 }
 
 /// Verifies the snapshot on the disk, and deletes a damaged one.
-fn check(path: &Path, written: Option<&Written>) -> Result<Snapshot, Failed> {
+fn check(path: &Path, written: Option<&WrittenSnapshot>) -> Result<Snapshot, Failed> {
     let trouble = match stored::verify(path) {
         Ok(found) if written.is_some_and(|written| written.sha256 == found.sha256) => return Ok(found),
         Ok(found) => format!("{} differs from what was written to it: its SHA-256 is {}", path.display(), found.sha256),
@@ -117,4 +119,9 @@ fn check(path: &Path, written: Option<&Written>) -> Result<Snapshot, Failed> {
     };
     let msg = format!("the disk has damaged the snapshot, {gone}: {trouble}; check that disk");
     Err(Failed { damaged: true, ..Failure::new(Fault::Io, msg).into() })
+}
+
+/// The keys of this host's API server, if that is a static pod.
+fn api_server_keys() -> Option<etcd_facts::kubernetes::Keys> {
+    Manifests::read().of(Component::KubeApiserver).map(|server| kubernetes::keys::of(&server.arguments))
 }

@@ -2,10 +2,8 @@
 
 use crate::release::Releases;
 use crate::unit_file;
-use etcd_config::version::Version;
 use etcd_os::programs::{directories, find};
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 /// The full path of the member's etcd. A name without a path stands for the first of these that has that name: the
 /// release that this collection has installed, the executable in the member's unit, and one in [`directories`].
@@ -31,16 +29,10 @@ pub fn used(binary: &str, bin_dir: &Path) -> PathBuf {
     paths.find(|path| *path == own || path.is_file()).unwrap_or_else(|| PathBuf::from(binary))
 }
 
-/// The version of an etcd executable. `None` if its output has none. This takes about 15 ms.
-#[must_use]
-pub fn etcd_version(binary: &Path) -> Option<Version> {
-    let output = Command::new(binary).arg("--version").env_clear().output().ok()?;
-    Version::from_output(&String::from_utf8_lossy(&output.stdout))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use etcd_config::version::Version;
 
     #[test]
     fn the_first_directory_of_the_search_path_counts() {

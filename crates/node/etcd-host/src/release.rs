@@ -126,7 +126,7 @@ impl Releases {
     /// unchanged.
     pub fn adopt(&self, etcd: &Path) -> io::Result<Version> {
         let etcd = etcd.canonicalize()?;
-        let version = crate::executable::etcd_version(&etcd)
+        let version = etcd_local::executable::etcd_version(&etcd)
             .ok_or_else(|| io::Error::other(format!("{} does not report its version", etcd.display())))?;
         if !self.has(version) {
             create(&self.directory.join(version.to_string()))?;
@@ -244,7 +244,7 @@ mod tests {
         }
         assert_eq!(releases.adopt(&place("bin/etcd")).unwrap(), OLD);
         releases.link_programs(NEW).unwrap();
-        let linked = || crate::executable::etcd_version(&place("local/bin/etcd"));
+        let linked = || etcd_local::executable::etcd_version(&place("local/bin/etcd"));
         assert_eq!((releases.current(), linked()), (Some(OLD), Some(OLD)));
         // etcdutl exists only once the new release is the current one.
         assert!(!place("local/bin/etcdutl").exists());

@@ -1,16 +1,16 @@
 //! Compares the jobs of a host with the desired ones, and installs, updates and removes them.
 //!
-//! One comparison serves both: [`differences`] reports it for plans and the status, and [`run`] applies it. What each job consists of is
+//! One comparison serves both: [`differences`] reports it for plans and the status, and [`apply()`] applies it. What each job consists of is
 //! in the table of [`etcd_facts::Job`].
 
+/// Installs, updates and removes jobs.
+mod apply;
 /// What backups need beyond their row of the table.
 mod backup;
 /// The files and units of a job.
 mod files;
 /// The jobs that the host has.
 mod installed;
-/// The options of the modules.
-mod modules;
 /// node_exporter on the host.
 mod node_exporter;
 /// The comparison.
@@ -22,8 +22,8 @@ mod settings;
 /// The settings that an installation depends on.
 mod values;
 
+pub use apply::{CREDENTIALS, JobsReport, JobsRequest, apply, remove_all};
 pub use etcd_backup_program::{look_for_bases, storage};
 pub use installed::{Installed, timers};
-pub use modules::{CREDENTIALS, Params, run};
 pub use plan::{Host, differences};
 pub use recorder::recorder_status;

@@ -8,5 +8,7 @@ pub mod firewall;
 pub mod maintenance;
 pub mod member;
 pub mod release;
+pub mod replay;
+pub mod restore;
 pub mod salvage;
 pub mod service;

@@ -46,7 +46,7 @@ pub fn run(params: ReleaseParams, context: &Context) -> Result<Outcome<ReleaseRe
         let outcome = packages::run(names, &params, context)?;
         let installed = etcd_host::executable::etcd(&params.binary).filter(|_| params.new_cluster);
         return params
-            .check_defect(installed.as_deref().and_then(etcd_host::executable::etcd_version))
+            .check_defect(installed.as_deref().and_then(etcd_local::executable::etcd_version))
             .map(|()| outcome);
     }
     let plan = plan::plan(&params, &observe::observe(&params), None)?;

@@ -113,7 +113,7 @@ fn of_files(supervisor: &dyn Supervisor, member: &Supervised, version: Option<Ve
 
 /// A member that only another tool configures, running or not.
 fn of_definition(supervisor: &dyn Supervisor, member: Supervised, pid: Option<u32>) -> Result<Instance, Failure> {
-    let running = pid.and_then(|pid| etcd_host::executable::etcd_version(Path::new(&format!("/proc/{pid}/exe"))));
+    let running = pid.and_then(|pid| etcd_local::executable::etcd_version(Path::new(&format!("/proc/{pid}/exe"))));
     let version = running.or_else(|| member.version.as_ref()?.parse().ok());
     let mut instance = of_files(supervisor, &member, version)?;
     instance.static_pod = MemberPod::find().is_some();
@@ -130,7 +130,7 @@ fn of_definition(supervisor: &dyn Supervisor, member: Supervised, pid: Option<u3
 fn instance(mut running: Running) -> Result<Option<Instance>, Failure> {
     let Holds::Member { member_id, cluster_id } = running.process.holds.clone() else { return Ok(None) };
     let executable = PathBuf::from(format!("/proc/{}/exe", running.process.pid));
-    let version = etcd_host::executable::etcd_version(&executable);
+    let version = etcd_local::executable::etcd_version(&executable);
     let (given, ignored) = if running.config.is_none() {
         let ignored = remove_ignored(&executable, version, &mut running.environment);
         (given(&running)?, ignored)

@@ -104,8 +104,16 @@ impl PutBack {
             (false, false) => Mode::Ask(&mut ask),
         };
         run.output.working("comparing with the cluster");
-        let report = put_back::PutBack { connection, scope, recorded, allowed, show_values: self.values, quota: 0 }
-            .run(past, mode)?;
+        let report = put_back::PutBack {
+            connection,
+            scope,
+            recorded,
+            allowed,
+            show_values: self.values,
+            quota: 0,
+            quota_remedy: etcd_host::supervisor::applying_quota,
+        }
+        .run(past, mode)?;
         if has_declined {
             return Err(refused!(KeysNotFound; "nothing was written").into());
         }

@@ -62,7 +62,7 @@ pub fn with_archived_log(
         quoted(&within.to_string_lossy())
     );
     let directory = Directory { data_dir, wal_dir: None, host: Some(address.to_owned()) };
-    Ok(DataDirectory { directory, name: address.to_owned(), salvage }.with_log(scratch)?.unwrap_or(snapshot))
+    Ok(DataDirectory { directory, name: address.to_owned(), salvage }.with_log(settings, scratch)?.unwrap_or(snapshot))
 }
 
 /// A zip ends with the names of its entries.

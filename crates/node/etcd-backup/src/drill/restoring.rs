@@ -10,8 +10,8 @@ use etcd_errors::{Failure, refused};
 use etcd_facts::backup::Drill;
 use etcd_facts::{Context, clock};
 use etcd_local::scratch::Scratch;
+use etcd_operations::restore::Restore;
 use etcd_os::files::resolve_user;
-use etcd_snapshots::{Params, Restore};
 use std::path::Path;
 use std::time::Instant;
 
@@ -98,7 +98,7 @@ pub(super) fn restore(config: &Config, path: &Path, scratch: &Scratch) -> Result
         binary: config.etcd.clone(),
         ..Restore::default()
     };
-    etcd_snapshots::run(Params::Restored(params), &Context::default()).map(drop)
+    etcd_operations::restore::restore(&params, &Context::default()).map(drop)
 }
 
 /// `etcd-1 restored /x/a.db in 1.2 s, and the restored data matches the snapshot: 3 keys at revision 7, 1 user, 1 role`.

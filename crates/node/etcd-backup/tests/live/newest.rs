@@ -109,8 +109,8 @@ fn names_say_which_clusters_the_data_came_from() {
     site.configure(0, &json!({ "window": 1, "keep": 1 }));
     let first = site.take();
     let id = site.newest().newest.unwrap().cluster_id;
-    let verified = etcd_snapshots::Params::Verified { path: first.clone(), without_hash: false };
-    assert_eq!(etcd_snapshots::run(verified, &Default::default()).unwrap().values["snapshot"]["history"], json!([id]));
+    let verified = etcd_snapshots::verified::verify(&first, false).unwrap();
+    assert_eq!(json!(verified.values.snapshot.history), json!([id]));
     let earlier = first.with_file_name("etcd-main-0000000b-20200102T030405Z-1.db");
     fs::copy(&first, &earlier).unwrap();
     let history = json!({ "cluster_id": "0000000b", "restored_from": ["0000000a"] });

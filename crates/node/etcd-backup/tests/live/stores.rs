@@ -2,7 +2,7 @@
 
 use super::{Site, wait};
 use etcd_errors::Failure;
-use etcd_facts::{Context, Outcome};
+use etcd_facts::Outcome;
 use etcd_testbed::{Options, Store, Version, free_port, wait_for};
 use etcd_trial::chance::Chance;
 use serde_json::{Value, json};
@@ -100,11 +100,16 @@ impl Offsite {
     /// Like [`Self::storage`], with these settings of the destination.
     pub(super) fn storage_with(&self, state: &str, src: &str, more: &Value) -> Result<Outcome, Failure> {
         let options = json!({
-            "state": state, "src": src, "dest": self.path("unpacked.db"), "cluster": "main", "dirs": [], "copy_to": [self.destination(more)],
+            "src": src, "dest": self.path("unpacked.db"), "cluster": "main", "dirs": [], "copy_to": [self.destination(more)],
             "credentials": keys(Store::SECRET), "identity": fs::read_to_string(self.path("identity")).unwrap(),
             "max_size": 1 << 30, "without_hash": false, "timeout": 60, "damaged": [],
         });
-        etcd_sources::storage::run(serde_json::from_value(options).unwrap(), &Context::default())
+        if state == "buckets_listed" {
+            let listed = serde_json::from_value::<etcd_sources::Search>(options).unwrap().in_buckets()?;
+            return Ok(Outcome::new(false).with("etcd", listed.values));
+        }
+        let saved = serde_json::from_value::<etcd_sources::SourceRequest>(options).unwrap().save()?;
+        Ok(Outcome::new(!saved.is_unchanged).with("snapshot", saved))
     }
 
     /// Puts empty objects there with the names of a cluster's snapshots, one for each hour before 2020.

@@ -72,7 +72,7 @@ fn cache(pod: &MemberPod) -> io::Result<()> {
 }
 
 fn check_series(pod: &MemberPod) -> io::Result<()> {
-    let copied = crate::executable::etcd_version(&Path::new(CACHE).join("etcd"));
+    let copied = etcd_local::executable::etcd_version(&Path::new(CACHE).join("etcd"));
     let copied = copied.ok_or_else(|| io::Error::other(format!("its etcd does not run from {CACHE}")))?;
     let fits = pod.version().is_none_or(|version| version.series() == copied.series());
     if fits { Ok(()) } else { Err(io::Error::other(format!("the pod still runs etcd {copied}"))) }

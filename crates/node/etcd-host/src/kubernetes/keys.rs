@@ -2,9 +2,9 @@
 
 use super::Arguments;
 use etcd_config::file;
+use etcd_database::kubernetes::fingerprints::{self, fingerprint, of_pem};
 use etcd_facts::kubernetes::Keys;
 use serde_json::Value;
-use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
@@ -27,13 +27,6 @@ fn of_files(paths: &[PathBuf]) -> Option<BTreeSet<String>> {
     of_pem(&contents.join(&b'\n'))
 }
 
-/// One for each PEM block, whatever is around it. `None` without any.
-#[must_use]
-pub fn of_pem(bytes: &[u8]) -> Option<BTreeSet<String>> {
-    let blocks = pem::parse_many(bytes).ok().filter(|blocks| !blocks.is_empty())?;
-    Some(blocks.iter().map(|block| fingerprint(block.contents())).collect())
-}
-
 /// Those in an `EncryptionConfiguration`. Each resource may have its own key of a name.
 fn of_providers(text: &str) -> Option<BTreeMap<String, BTreeSet<String>>> {
     let config = file::parse(text).ok()?;
@@ -46,21 +39,10 @@ fn of_providers(text: &str) -> Option<BTreeMap<String, BTreeSet<String>>> {
             let secret = key["secret"].as_str().map(|secret| fingerprint(secret.trim().as_bytes()));
             // Stored values end the name with a colon.
             let version = settings["apiVersion"].as_str().unwrap_or("v1");
-            found.entry(self::name(provider, version, name.split(':').next()?)).or_default().extend(secret);
+            found.entry(fingerprints::name(provider, version, name.split(':').next()?)).or_default().extend(secret);
         }
     }
     Some(found)
-}
-
-/// `PROVIDER:NAME`. The versions of a provider cannot read each other's values, so one after the first is a part of it.
-#[must_use]
-pub fn name(provider: &str, version: &str, key: &str) -> String {
-    if version == "v1" { format!("{provider}:{key}") } else { format!("{provider}:{version}:{key}") }
-}
-
-/// Long enough to tell keys apart, and too short to stand in for one.
-fn fingerprint(key: &[u8]) -> String {
-    base16ct::lower::encode_string(&Sha256::new_with_prefix("quorum.etcd").chain_update(key).finalize()[..6])
 }
 
 #[cfg(test)]
@@ -79,12 +61,5 @@ resources:
         assert_eq!(counts, [("aescbc:a", 2), ("aescbc:b", 1), ("kms:v2:vault", 0)]);
         assert!(found["aescbc:a"].is_superset(&found["aescbc:b"]) && !format!("{found:?}").contains("dHdv"));
         assert_eq!(of_providers("resources: ["), None);
-    }
-
-    #[test]
-    fn a_certificate_is_the_same_in_a_file_and_in_an_object() {
-        let file = of_pem(b"-----BEGIN CERTIFICATE-----\r\nb25l\r\n-----END CERTIFICATE-----\r\n").unwrap();
-        assert_eq!(of_pem(b"k8s\0\xff-----BEGIN CERTIFICATE-----\nb25l\n-----END CERTIFICATE-----\n\x1a"), Some(file));
-        assert_eq!(of_pem(b"k8s:enc:"), None);
     }
 }

@@ -166,7 +166,7 @@ impl Foreign {
             kind: "unit".into(),
             file: file.clone().unwrap_or_else(|| unit.fragment_path.clone().into()),
             tool: "its installer".into(),
-            version: crate::executable::etcd_version(program).map(|version| version.to_string()),
+            version: etcd_local::executable::etcd_version(program).map(|version| version.to_string()),
             settings: settings::of_config(config),
             runs: Self::stays_up(unit),
             stopped: self.is_fenced(),

@@ -7,12 +7,12 @@ pub(crate) mod command;
 /// Large parts of the log.
 mod journal;
 
-use crate::executable::etcd_version;
 use crate::supervisor::dead_peers;
 use crate::supervisor::supervisor::{Definition, Exit, Log, Phase, State, Supervisor};
 use async_trait::async_trait;
 use etcd_errors::Failure;
 use etcd_facts::Object;
+use etcd_local::executable::etcd_version;
 use etcd_os::systemd::{self, ALONE, Unit, systemctl};
 use etcd_os::wait::{Wait, nothing_pending};
 use nix::errno::Errno;

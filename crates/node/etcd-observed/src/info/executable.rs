@@ -27,7 +27,7 @@ pub(crate) fn of_unit(
         return None;
     }
     Some(UnitEtcd {
-        version: etcd_host::executable::etcd_version(&started).map(|version| version.to_string()),
+        version: etcd_local::executable::etcd_version(&started).map(|version| version.to_string()),
         running: running.map(ToOwned::to_owned),
         cluster: cluster_version(params),
         binary: started,
@@ -45,7 +45,7 @@ pub(crate) fn of_deleted(pid: u32, binary: &Path) -> Option<String> {
     if !was_there || file.metadata().ok()?.uid() != is.metadata().ok()?.uid() {
         return None;
     }
-    etcd_host::executable::etcd_version(&link).map(|version| version.to_string())
+    etcd_local::executable::etcd_version(&link).map(|version| version.to_string())
 }
 
 /// The release of the member, if `installed` is of another series. During an upgrade, data is one series behind the release.

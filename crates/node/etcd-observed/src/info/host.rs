@@ -235,7 +235,7 @@ impl Host {
         running
             .filter(|_| same)
             .and_then(|version| version.parse().ok())
-            .or_else(|| etcd_host::executable::etcd_version(binary))
+            .or_else(|| etcd_local::executable::etcd_version(binary))
     }
 }
 

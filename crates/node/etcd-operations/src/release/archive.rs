@@ -76,7 +76,7 @@ pub(crate) fn unpack(path: &Path, sha256: Option<&str>, into: &Path) -> Result<R
         )));
     }
     let etcd = into.join("etcd");
-    let version = etcd_host::executable::etcd_version(&etcd).ok_or_else(|| {
+    let version = etcd_local::executable::etcd_version(&etcd).ok_or_else(|| {
         let ended = Command::new(&etcd).arg("--version").env_clear().output();
         let cause = ended.map_or_else(|error| error.to_string(), |output| output.status.to_string());
         refusal(format!(

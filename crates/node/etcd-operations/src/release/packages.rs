@@ -74,7 +74,7 @@ pub(crate) fn run(
         }
     }
     let etcd = etcd_host::executable::etcd(&params.binary);
-    let version = etcd.as_deref().and_then(etcd_host::executable::etcd_version);
+    let version = etcd.as_deref().and_then(etcd_local::executable::etcd_version);
     if missing.is_empty() || !context.check_mode {
         check(etcd.as_deref(), version, params).map_err(|failure| failure.with("changed", !missing.is_empty()))?;
     }

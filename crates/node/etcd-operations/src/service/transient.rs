@@ -107,7 +107,7 @@ pub(super) fn refuse_running(state: &State) -> Result<(), Failure> {
 /// The member's settings, as keys of a configuration file for this etcd.
 fn configuration(params: &ServiceParams, supervisor: &dyn Supervisor, etcd: &Path) -> Result<Object, Failure> {
     if let Some(settings) = supervisor.settings(&params.data_dir)? {
-        let mut config = flags::split(etcd_host::executable::etcd_version(etcd), &settings).0;
+        let mut config = flags::split(etcd_local::executable::etcd_version(etcd), &settings).0;
         // A failure quotes what it has written to stderr.
         config.remove("log-outputs");
         return Ok(config);

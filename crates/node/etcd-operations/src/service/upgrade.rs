@@ -48,7 +48,7 @@ impl BeforeUpgrade {
     async fn observe(supervisor: &dyn Supervisor, session: &Session) -> Result<Self, Failure> {
         let state = supervisor.state()?;
         let file = UnitFile::read(state.configurable()?)?;
-        let installed = etcd_host::executable::etcd_version(&file.etcd);
+        let installed = etcd_local::executable::etcd_version(&file.etcd);
         Ok(Self { state, file, installed, serves: own_version(session).await })
     }
 

@@ -121,7 +121,7 @@ impl Supervisor for Host<'_> {
 
 /// The exact version of a series.
 fn release(version: Version) -> Release {
-    etcd_host::executable::etcd_version(&version.executable("etcd")).unwrap()
+    etcd_local::executable::etcd_version(&version.executable("etcd")).unwrap()
 }
 
 #[test]

@@ -265,17 +265,17 @@ fn keys_that_list_only_snapshots_get_a_warning_and_another_name_is_noticed_with_
     wait_for("the base", || !offsite.objects().is_empty());
     let list = |keys: Value| {
         let options = json!({
-            "state": "buckets_listed", "cluster": "renamed", "dirs": [], "damaged": [], "copy_to": destination,
+            "cluster": "renamed", "dirs": [], "damaged": [], "copy_to": destination,
             "credentials": keys, "timeout": 60, "max_size": 1 << 30, "without_hash": false,
         });
-        etcd_sources::storage::run(serde_json::from_value(options).unwrap(), &etcd_facts::Context::default()).unwrap()
+        serde_json::from_value::<etcd_sources::Search>(options).unwrap().in_buckets().unwrap()
     };
     let id = timelines(&offsite.site.dir(0))[0].lineage.label();
-    assert_eq!(list(all).values["etcd"]["other_recordings"], json!({ "main": [id] }));
+    assert_eq!(json!(list(all).values.other_recordings), json!({ "main": [id] }));
     let limited = list(offsite.limited_keys(&json!({
         "Effect": "Allow", "Action": ["s3:ListBucket"], "Resource": ["arn:aws:s3:::*"],
         "Condition": { "StringEquals": { "s3:prefix": "site/etcd/" } },
     })));
-    assert_eq!(limited.values["etcd"]["problems"], json!([]));
+    assert_eq!(json!(limited.values.problems), json!([]));
     assert!(limited.warnings.concat().contains("recording: AccessDenied"), "{:?}", limited.warnings);
 }

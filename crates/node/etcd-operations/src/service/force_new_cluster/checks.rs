@@ -36,7 +36,7 @@ fn fenced_in(units: &Path, unit: &str) -> Option<PathBuf> {
 /// Kind `conflict`, with another way that loses nothing.
 pub(super) fn no_loss(params: &ServiceParams, etcd: &Path) -> Result<(), Failure> {
     let end = member::log_end(&params.data_dir, params.wal_dir.as_deref());
-    let version = etcd_host::executable::etcd_version(etcd);
+    let version = etcd_local::executable::etcd_version(etcd);
     let Some(loss) = end.and_then(|end| loss(end, version)) else { return Ok(()) };
     let (host, data_dir) = (&params.host, params.data_dir.display());
     let restore = Playbook::Recover.run().set("etcd_snapshot", format!("{host}:{data_dir}/member/snap/db"));

@@ -1,4 +1,4 @@
-//! The state `restored`: restores a file to a member's data directory.
+//! Restores a file to a member's data directory.
 //!
 //! The new data is created and checked in a temporary directory next to its target. Then the existing data is renamed,
 //! and the new directory gets its name. After an interruption there is therefore the old data, no data, or the new
@@ -27,7 +27,7 @@ use etcd_facts::{Context, Diff, Outcome, Restored, clock, hex, parse_id};
 use etcd_local::datadir::{self, DataDir};
 use etcd_local::storage::{self, Asked, Guard, Plan, Seen, State, Step};
 use place::Target;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::io;
 use std::path::Path;
 use std::time::Instant;
@@ -36,7 +36,17 @@ use v2_keys::V2Keys;
 pub use wanted::Restore;
 use wanted::Wanted;
 
-pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Failure> {
+/// What [`restore`] has done.
+#[derive(Debug, Serialize)]
+pub struct RestoreReport {
+    /// The file that was restored.
+    pub snapshot: etcd_facts::Snapshot,
+    /// The member that it has become.
+    pub restored: Restored,
+}
+
+/// Restores the file unless the data directory has that restore already or, in check mode, predicts that.
+pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreReport>, Failure> {
     let begin = Instant::now();
     // In check mode, an earlier task may only have predicted the installation of the package that creates the user.
     let wanted = Wanted::read(params, context.check_mode && !params.strict_check)?;
@@ -47,8 +57,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
     };
     let seen = Seen::observe(&wanted.data_dir, wanted.wal_dir.as_deref())?;
     let target = Target::of(&seen);
-    let mut outcome = Outcome::new(false);
-    crate::verified::describe(path, &snapshot, &etcd_database::Keys::new(), &mut outcome);
+    let mut outcome = etcd_snapshots::verified::describe(path, &snapshot, &etcd_database::Keys::new());
     let mut restored = Restored {
         data_dir: wanted.data_dir.clone(),
         wal_dir: wanted.wal_dir.clone(),
@@ -67,7 +76,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
         }
         // Not yet started, it is at the revision that it begins with; one that runs is not read.
         restored.revision = member::revision(&seen.data.path).ok();
-        return Ok(outcome.with("restored", restored));
+        return Ok(outcome.map(|snapshot| RestoreReport { snapshot, restored }));
     }
     check_token(&wanted, &snapshot, path)?;
     let tool = Tool::predicted(params).filter(|_| context.check_mode).map_or_else(|| Tool::of(params), Ok)?;
@@ -121,7 +130,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
     let after = format!("data of {}\n", wanted.identity());
     outcome.diff.push(Diff::of(wanted.data_dir.to_string_lossy(), before, after));
     outcome.changed = true;
-    Ok(outcome.with("restored", restored))
+    Ok(outcome.map(|snapshot| RestoreReport { snapshot, restored }))
 }
 
 /// The file as an earlier task has verified it elsewhere, and would have copied it here.

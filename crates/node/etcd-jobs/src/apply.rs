@@ -1,4 +1,4 @@
-//! The work of the module `etcd_jobs`.
+//! Installs, updates and removes jobs.
 
 use crate::installed::Installed;
 use crate::plan::{Host, Plan, compare};
@@ -11,32 +11,35 @@ use etcd_host::facts::{self, Wanted};
 use etcd_host::mark;
 use etcd_os::systemd;
 use secrecy::{ExposeSecret, SecretString};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 
 /// The option with the keys for object stores.
 pub const CREDENTIALS: Opt =
     Opt::new("credentials", Kind::Str, &["For O(jobs): C(etcd_backup_credentials) as JSON."]).no_log();
 
-/// The parameters of `etcd_jobs`, with a variant for each `state`.
+/// The desired jobs, and the secrets that they need.
 #[derive(Debug, Deserialize)]
-#[serde(tag = "state", rename_all = "snake_case")]
-#[expect(missing_docs, reason = "the module documents its options")]
-pub enum Params {
-    Present {
-        jobs: Box<Jobs>,
-        inherited: Installed,
-        credentials: Option<SecretString>,
-        root_password: Option<SecretString>,
-    },
-    Absent {},
+pub struct JobsRequest {
+    jobs: Box<Jobs>,
+    inherited: Installed,
+    credentials: Option<SecretString>,
+    root_password: Option<SecretString>,
 }
 
-/// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let Params::Present { jobs, inherited, credentials, root_password } = params else {
-        return remove(&Job::ALL, context);
-    };
+/// What [`apply`] has done.
+#[derive(Debug, Default, Serialize)]
+pub struct JobsReport {
+    /// The file with the status as metrics, if a job exports it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    path: Option<PathBuf>,
+    /// The jobs that could not be made as desired.
+    left: Vec<Job>,
+}
+
+/// Installs, updates and removes jobs or, in check mode, predicts that.
+pub fn apply(request: JobsRequest, context: &Context) -> Result<Outcome<JobsReport>, Failure> {
+    let JobsRequest { jobs, inherited, credentials, root_password } = request;
     let host = Host {
         has_other_installer: observe(&jobs.member)?.has_other_installer(),
         root_password: root_password.as_ref().map(ExposeSecret::expose_secret),
@@ -55,14 +58,13 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let written = Vec::from_iter(plans.into_iter().map(|(job, plan)| (job, plan.and_then(|plan| write(job, plan)))));
     Written::reload(written.iter().filter_map(|(_, job)| Some(&job.as_ref().ok()?.files)))?;
 
-    let (mut outcome, mut failures) = (Outcome::new(false), Vec::new());
+    let (mut outcome, mut failures) = (Outcome::of(false, JobsReport::default()), Vec::new());
     for (job, unstarted) in written {
         let Err(failure) = unstarted.and_then(|one| start(&jobs, job, one, context, &mut outcome)) else { continue };
         outcome.changed |= failure.details.get("changed").is_some_and(|changed| changed == true);
         failures.push((job, failure));
     }
 
-    let mut left = Vec::new();
     for (job, failure) in failures {
         if jobs.run == JobRun::OwnRole {
             return Err(failure.with("changed", outcome.changed));
@@ -73,9 +75,9 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             jobs.member.member,
             failure.cause.unwrap_or(failure.msg)
         ));
-        left.push(job);
+        outcome.values.left.push(job);
     }
-    Ok(outcome.with("left", left))
+    Ok(outcome)
 }
 
 /// A job whose files are written.
@@ -100,7 +102,13 @@ impl Unstarted {
     }
 }
 
-fn start(jobs: &Jobs, job: Job, unstarted: Unstarted, context: &Context, outcome: &mut Outcome) -> Result<(), Failure> {
+fn start(
+    jobs: &Jobs,
+    job: Job,
+    unstarted: Unstarted,
+    context: &Context,
+    outcome: &mut Outcome<JobsReport>,
+) -> Result<(), Failure> {
     let Unstarted { files, has_new_settings, exported, recording } = unstarted;
     let started = files.start()?;
     let has_changed = started.changed;
@@ -120,7 +128,7 @@ fn start(jobs: &Jobs, job: Job, unstarted: Unstarted, context: &Context, outcome
         }
     }
     let Some(file) = exported else { return Ok(()) };
-    outcome.values.insert("path".into(), file.to_string_lossy().into());
+    outcome.values.path = Some(file.clone());
     if context.check_mode { Ok(()) } else { node_exporter::export(jobs, &file) }
 }
 
@@ -138,13 +146,14 @@ fn runs(member: &JobMember) -> Result<bool, Failure> {
     Ok(processes.known().is_some_and(|all| all.iter().any(|process| process.place == Place::Here)))
 }
 
-fn remove(jobs: &[Job], context: &Context) -> Result<Outcome, Failure> {
+/// Removes all jobs or, in check mode, predicts that.
+pub fn remove_all(context: &Context) -> Result<Outcome<()>, Failure> {
     let installed = Installed::read();
     let remove = |job: &Job| Plan::removal(*job, &installed, job.is_base())?.write(context);
-    let removed = jobs.iter().rev().map(remove).collect::<Result<Vec<_>, _>>()?;
+    let removed = Job::ALL.iter().rev().map(remove).collect::<Result<Vec<_>, _>>()?;
     Written::reload(&removed)?;
 
-    let mut outcome = Outcome::new(false);
+    let mut outcome = Outcome::of(false, ());
     for files in removed {
         outcome.add(files.start()?);
     }

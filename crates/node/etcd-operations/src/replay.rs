@@ -1,15 +1,14 @@
-//! The state `replayed`: saves a stopped member, with the writes that only its log has.
+//! Saves a stopped member, with the writes that only its log has.
 
 use etcd_catalog::series::Series;
 use etcd_errors::{Failure, Fault, refused};
-use etcd_facts::{Context, Outcome, clock};
+use etcd_facts::{Context, clock};
 use etcd_local::scratch::Scratch;
 use etcd_local::{datadir, disk};
 use etcd_os::files;
 use etcd_os::part::Part;
 use etcd_salvage::{Directory, Report, Verdict};
-use serde::Deserialize;
-use serde_json::json;
+use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 
 /// The options.
@@ -22,16 +21,25 @@ pub struct Replay {
     binary: String,
 }
 
-/// Writes a new snapshot into the directory. Check mode reads nothing.
-pub(crate) fn replay(params: &Replay, context: &Context) -> Result<Outcome, Failure> {
+/// The snapshot of a stopped member.
+#[derive(Debug, Serialize)]
+pub struct ReplayedSnapshot {
+    path: PathBuf,
+    revision: i64,
+    total_keys: u64,
+    cluster_id: String,
+}
+
+/// Writes a new snapshot into the directory. Check mode reads nothing, and returns none.
+pub fn replay(params: &Replay, context: &Context) -> Result<Option<ReplayedSnapshot>, Failure> {
     if !Series::is_word(&params.prefix) {
         return Err(Failure::invalid_option(
             "prefix must be letters, digits, . _ and -, and begin with a letter or digit",
         ));
     }
-    crate::target::check_dir(&params.dir)?;
+    etcd_snapshots::target::check_dir(&params.dir)?;
     if context.check_mode {
-        return Ok(Outcome::new(true));
+        return Ok(None);
     }
 
     let data_dir = params.data_dir.display();
@@ -47,8 +55,7 @@ pub(crate) fn replay(params: &Replay, context: &Context) -> Result<Outcome, Fail
     let path = keep(&unnamed, &params.dir, &Series::new(&params.prefix, &cluster_id), revision)?;
     scratch.remove()?;
 
-    let snapshot = json!({ "path": path, "revision": revision, "total_keys": total_keys, "cluster_id": cluster_id });
-    Ok(Outcome::new(true).with("snapshot", snapshot))
+    Ok(Some(ReplayedSnapshot { path, revision, total_keys, cluster_id }))
 }
 
 impl Replay {

@@ -1,4 +1,4 @@
-//! The work of the Ansible module `etcd_backup`.
+//! Starts the program's services for a playbook, and reads their status.
 //!
 //! The program runs as a service, so that it comes to its end whatever becomes of the connection. What came of it is in the
 //! status files, which both sides read with the types of [`etcd_facts::backup`].
@@ -10,8 +10,8 @@ use crate::status::backup_status;
 use crate::stored::list;
 use crate::untried::check_destinations;
 use etcd_errors::{Failure, Fault, Playbook, refused};
-use etcd_facts::backup::{Backup, Status};
-use etcd_facts::{Context, Outcome};
+use etcd_facts::Outcome;
+use etcd_facts::backup::{Backup, Drill, Listing, Status};
 use etcd_os::systemd;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -19,10 +19,9 @@ use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// What is to be done.
+/// The settings file of the job, the destinations of the inventory, and the file for a drill.
 #[derive(Debug, Deserialize)]
-pub struct Params {
-    state: State,
+pub struct BackupRequest {
     config: PathBuf,
     path: Option<PathBuf>,
     origin: Option<String>,
@@ -32,72 +31,82 @@ pub struct Params {
     timeout: u64,
 }
 
-impl Params {
+/// What came of a backup or a drill.
+#[derive(Debug)]
+pub struct RunReport<T> {
+    /// A sentence for the user.
+    pub message: Option<String>,
+    /// The last backup or drill that has succeeded. None in check mode.
+    pub last: Option<T>,
+}
+
+impl<T> RunReport<T> {
+    fn predicted(message: &str) -> Self {
+        Self { message: Some(message.to_owned()), last: None }
+    }
+}
+
+impl BackupRequest {
+    /// Has one member take a backup or, in check mode, predicts whether its copies would fail.
+    pub fn take(&self, check_mode: bool) -> Result<Outcome<RunReport<Backup>>, Failure> {
+        self.take_with(check_mode, systemd::systemctl)
+    }
+
+    fn take_with(
+        &self,
+        check_mode: bool,
+        systemctl: impl Fn(&[&str]) -> Result<String, Failure>,
+    ) -> Result<Outcome<RunReport<Backup>>, Failure> {
+        if check_mode {
+            let warnings = self.desired()?.predict(Config::read(&self.config).ok().as_ref())?;
+            let message = "one member would take a backup, unless each destination has one that is younger than etcd_backup_window";
+            return Ok(Outcome { warnings, ..Outcome::of(false, RunReport::predicted(message)) });
+        }
+
+        let config = read(&self.config)?;
+        let ended = start("etcd-backup", &systemctl, || backup_status(&config));
+        let status = ended.map_err(|failure| failure.context(format_args!("no backup on {}", config.member)))?;
+
+        // Others may have taken it, or this member an earlier one.
+        let took = |last: &Backup| last.member == status.member && last.begun_at == status.last_attempt;
+        let changed = status.last.as_ref().is_some_and(took);
+        let warnings = if changed { Vec::new() } else { check_destinations(&config, status.last.as_ref())? };
+        Ok(Outcome { warnings, ..Outcome::of(changed, RunReport { message: status.message, last: status.last }) })
+    }
+
+    /// Restores the file of the request, or else the newest snapshot, on a scratch server.
+    pub fn drill(&self, check_mode: bool) -> Result<RunReport<Drill>, Failure> {
+        if check_mode {
+            return Ok(RunReport::predicted("the newest snapshot would be restored on a scratch server"));
+        }
+
+        let config = read(&self.config)?;
+        if let Some(path) = &self.path {
+            let (message, drill) =
+                drill_file(&config, path, self.origin.as_deref().unwrap_or(&path.to_string_lossy()))?;
+            return Ok(RunReport { message: Some(message), last: Some(drill) });
+        }
+        let ended = start("etcd-drill", systemd::systemctl, || drill_status(&config));
+        let status = ended.map_err(|failure| failure.context(format_args!("the drill on {} failed", config.member)))?;
+        Ok(RunReport { message: status.message, last: status.last })
+    }
+
+    /// Refuses destinations that could only fail. Returns warnings.
+    pub fn check(&self) -> Result<Vec<String>, Failure> {
+        self.desired()?.check(self.dir.as_deref(), &self.config, false)
+    }
+
+    /// The newest undamaged snapshot on this host.
+    pub fn list(&self) -> Result<Listing, Failure> {
+        list(&read(&self.config)?)
+    }
+
     fn desired(&self) -> Result<DesiredCopies, Failure> {
         // Installed keys stay if the inventory has none.
         let installed = std::fs::read_to_string(etcd_facts::BACKUP_CREDENTIALS).ok();
         let given = self.credentials.as_ref().map(ExposeSecret::expose_secret).filter(|keys| *keys != "[]");
         let credentials = given.or(installed.as_deref()).unwrap_or("[]");
         DesiredCopies::read(&self.copy_to, credentials, Duration::from_secs(self.timeout))
-    }
-}
-
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-enum State {
-    Taken,
-    Drilled,
-    Listed,
-    Checked,
-}
-
-/// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    run_with(&params, context.check_mode, systemd::systemctl)
-}
-
-fn run_with(
-    params: &Params,
-    check_mode: bool,
-    systemctl: impl Fn(&[&str]) -> Result<String, Failure>,
-) -> Result<Outcome, Failure> {
-    let predicted = |message: &str| Ok::<_, Failure>(Outcome::new(false).with("message", message));
-    match params.state {
-        State::Taken if check_mode => {
-            let warnings = params.desired()?.predict(Config::read(&params.config).ok().as_ref())?;
-            let message = "one member would take a backup, unless each destination has one that is younger than etcd_backup_window";
-            Ok(Outcome { warnings, ..predicted(message)? })
-        }
-        State::Checked => {
-            let warnings = params.desired()?.check(params.dir.as_deref(), &params.config, false)?;
-            Ok(Outcome { warnings, ..Outcome::new(false) })
-        }
-        State::Drilled if check_mode => predicted("the newest snapshot would be restored on a scratch server"),
-        State::Taken => {
-            let config = read(&params.config)?;
-            let ended = start("etcd-backup", &systemctl, || backup_status(&config));
-            let status = ended.map_err(|failure| failure.context(format_args!("no backup on {}", config.member)))?;
-            // Others may have taken it, or this member an earlier one.
-            let took = |last: &Backup| last.member == status.member && last.begun_at == status.last_attempt;
-            let changed = status.last.as_ref().is_some_and(took);
-            let warnings = if changed { Vec::new() } else { check_destinations(&config, status.last.as_ref())? };
-            Ok(Outcome { warnings, ..Outcome::new(changed) }
-                .with("message", status.message)
-                .with("backup", status.last))
-        }
-        State::Drilled => {
-            let config = read(&params.config)?;
-            if let Some(path) = &params.path {
-                let (message, drill) =
-                    drill_file(&config, path, params.origin.as_deref().unwrap_or(&path.to_string_lossy()))?;
-                return Ok(Outcome::new(false).with("message", message).with("drill", drill));
-            }
-            let ended = start("etcd-drill", &systemctl, || drill_status(&config));
-            let status =
-                ended.map_err(|failure| failure.context(format_args!("the drill on {} failed", config.member)))?;
-            Ok(Outcome::new(false).with("message", status.message).with("drill", status.last))
-        }
-        State::Listed => Ok(Outcome::new(false).with("snapshots", list(&read(&params.config)?)?)),
     }
 }
 
@@ -190,9 +199,8 @@ mod tests {
         fs::write(host.path().join("status.json"), serde_json::to_string(&status).unwrap()).unwrap();
     }
 
-    fn params(state: State, config: &Path) -> Params {
-        Params {
-            state,
+    fn request(config: &Path) -> BackupRequest {
+        BackupRequest {
             config: config.into(),
             path: None,
             origin: None,
@@ -203,9 +211,11 @@ mod tests {
         }
     }
 
-    fn call(host: &TempDir, state: State, systemctl: impl Fn() -> Result<String, Failure>) -> Result<Outcome, Failure> {
-        let params = params(state, &host.path().join("backup.json"));
-        run_with(&params, false, |words| {
+    fn take(
+        host: &TempDir,
+        systemctl: impl Fn() -> Result<String, Failure>,
+    ) -> Result<Outcome<RunReport<Backup>>, Failure> {
+        request(&host.path().join("backup.json")).take_with(false, |words| {
             assert_eq!(words, ["start", "etcd-backup.service"]);
             systemctl()
         })
@@ -219,13 +229,13 @@ mod tests {
     #[test_case("etcd-2", false; "another one")]
     fn who_took_it_has_changed_something(taker: &str, changed: bool) {
         let host = host();
-        let outcome = call(&host, State::Taken, || {
+        let outcome = take(&host, || {
             write(&host, NOW, None, taker);
             Ok(String::new())
         });
         let outcome = outcome.unwrap();
-        assert_eq!((outcome.changed, &outcome.values["backup"]["member"]), (changed, &json!(taker)));
-        assert_eq!(outcome.values["message"], format!("{taker} took it"));
+        assert_eq!((outcome.changed, outcome.values.last.unwrap().member.as_str()), (changed, taker));
+        assert_eq!(outcome.values.message.unwrap(), format!("{taker} took it"));
     }
 
     #[test_case(false; "a new destination")]
@@ -242,7 +252,7 @@ mod tests {
         edit("status.json", &|status| {
             status["last"]["copies"] = json!(Vec::from_iter(copied.then(|| host.path().join("a.db"))));
         });
-        let result = call(&host, State::Taken, || Ok(String::new()));
+        let result = take(&host, || Ok(String::new()));
         assert_eq!(result.is_ok(), copied);
         let told = result.map_or_else(|failure| failure.msg, |outcome| outcome.warnings.join(""));
         assert!(told.starts_with("the backups of etcd-1 will fail: nothing is mounted on "), "{told}");
@@ -253,10 +263,10 @@ mod tests {
     fn check_mode_predicts_a_copy_that_fails_which_is_installed_nevertheless(path: &str, anywhere: bool, cause: &str) {
         let host = host();
         let copy_to = vec![json!({ "path": host.path().join(path), "anywhere": anywhere })];
-        let taken = Params { copy_to, ..params(State::Taken, &host.path().join("backup.json")) };
-        let failure = run_with(&taken, true, |_| panic!("nothing is started")).unwrap_err();
+        let taken = BackupRequest { copy_to, ..request(&host.path().join("backup.json")) };
+        let failure = taken.take_with(true, |_| panic!("nothing is started")).unwrap_err();
         assert!(failure.msg.contains(cause), "{failure}");
-        assert!(run_with(&Params { state: State::Checked, ..taken }, false, |_| panic!("nothing is started")).is_ok());
+        assert!(taken.check().is_ok());
     }
 
     #[test]
@@ -266,18 +276,18 @@ mod tests {
         let mut config: Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
         config["copy_to"] = json!(["/mnt/kept", "/mnt/dropped"]);
         fs::write(&path, config.to_string()).unwrap();
-        let checked = Params { copy_to: vec![json!("/mnt/kept")], ..params(State::Checked, &path) };
-        let warnings = run_with(&checked, false, |_| panic!("nothing is started")).unwrap().warnings;
+        let checked = BackupRequest { copy_to: vec![json!("/mnt/kept")], ..request(&path) };
+        let warnings = checked.check().unwrap();
         assert!(matches!(&warnings[..], [one] if one.starts_with("copies to /mnt/dropped end")), "{warnings:?}");
     }
 
     #[test]
     fn a_failure_says_why() {
         let host = host();
-        let earlier = call(&host, State::Taken, failed).unwrap_err();
+        let earlier = take(&host, failed).unwrap_err();
         let wanted = "no backup on etcd-1: the job failed; more is in its journal: journalctl -u etcd-backup";
         assert_eq!(earlier.msg, wanted, "what an earlier run has left is not told");
-        let own = call(&host, State::Taken, || {
+        let own = take(&host, || {
             write(&host, NOW, Some("no room"), "etcd-2");
             failed()
         });
@@ -287,7 +297,7 @@ mod tests {
     #[test]
     fn what_cannot_be_read_is_no_backup() {
         let host = host();
-        let failure = call(&host, State::Taken, || {
+        let failure = take(&host, || {
             fs::write(host.path().join("status.json"), r#"{"last_run_success": true}"#).unwrap();
             Ok(String::new())
         });
@@ -297,19 +307,19 @@ mod tests {
     #[test]
     fn lists_what_there_is() {
         let host = host();
-        let outcome = call(&host, State::Listed, || panic!("nothing is started")).unwrap();
-        let listed = &outcome.values["snapshots"];
+        let request = request(&host.path().join("backup.json"));
+        let listed = json!(request.list().unwrap());
         assert_eq!((&listed["newest"], &listed["last"]["member"]), (&Value::Null, &json!("etcd-1")));
         fs::remove_file(host.path().join("backup.json")).unwrap();
-        let failure = call(&host, State::Listed, || panic!("nothing is started")).unwrap_err();
+        let failure = request.list().unwrap_err();
         assert!(failure.msg.contains("backups are not set up on this host"), "{failure}");
     }
 
-    #[test_case(State::Taken)]
-    #[test_case(State::Drilled)]
-    fn check_mode_starts_nothing_and_needs_nothing(state: State) {
-        let params = params(state, Path::new("/nowhere"));
-        let outcome = run_with(&params, true, |_| panic!("nothing is started")).unwrap();
-        assert!(!outcome.changed && outcome.values["message"].as_str().unwrap().contains(" would "));
+    #[test]
+    fn check_mode_starts_nothing_and_needs_nothing() {
+        let request = request(Path::new("/nowhere"));
+        let taken = request.take_with(true, |_| panic!("nothing is started")).unwrap();
+        assert!(!taken.changed && taken.values.message.unwrap().contains(" would "));
+        assert!(request.drill(true).unwrap().message.unwrap().contains(" would "));
     }
 }

@@ -1,12 +1,12 @@
-//! The work of the module `etcd_usage`: what fills the database of a snapshot file, or of a member.
+//! Reads what fills the database of a snapshot file, or of a member.
 
-use crate::cluster::Cluster;
-use crate::plain::Plain;
-use crate::settings::Settings;
-use crate::source::Source;
 use etcd_cluster::connection::Connection;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
+use etcd_sources::Cluster;
+use etcd_sources::PlainSource;
+use etcd_sources::Settings;
+use etcd_sources::Source;
 use serde::Deserialize;
 use std::path::PathBuf;
 
@@ -23,14 +23,14 @@ pub struct Params {
 }
 
 /// Reads the database, also in check mode.
-pub fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
     let Ok(top @ 1..) = usize::try_from(params.top) else {
         return Err(Failure::invalid_option(format!("top must be 1 or more, got {}", params.top)));
     };
 
     let settings = Settings { without_hash: params.without_hash, ..Settings::default() };
     let source: &mut dyn Source = match &params.path {
-        Some(path) => &mut Plain::new(path, params.origin.as_deref(), &settings),
+        Some(path) => &mut PlainSource::new(path, params.origin.as_deref(), &settings),
         None => &mut Cluster { connection: &params.connection, revision: None },
     };
     Ok(Outcome::new(false).with("etcd", source.usage(top, &params.scratch_dir)?))

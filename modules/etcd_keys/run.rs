@@ -1,14 +1,14 @@
-//! The work of the module `etcd_keys`: its options, and its result.
+//! Opens the sources that the options name, puts their keys back, and shapes the result.
 
-use super::{Allowed, Mode, Past, PutBack, Report, Until};
-use crate::cluster::Cluster;
-use crate::plain::Plain;
-use crate::settings::Settings;
-use crate::source::Source;
 use etcd_cluster::connection::Connection;
 use etcd_errors::Failure;
 use etcd_facts::changes::Changes;
 use etcd_facts::{Context, KeySelection, Outcome};
+use etcd_sources::Cluster;
+use etcd_sources::PlainSource;
+use etcd_sources::Settings;
+use etcd_sources::Source;
+use etcd_sources::put_back::{Allowed, Mode, Past, PutBack, Report, Until};
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 
@@ -32,10 +32,9 @@ pub struct Params {
     same_history: bool,
 }
 
-/// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let Params { connection, selection, recorded, revision, allowed, show_values, quota, .. } = &params;
-    let scope = crate::Scope::new(selection)?;
+    let scope = etcd_sources::Scope::new(selection)?;
     if selection.is_unset() {
         return Err(Failure::invalid_option("prefix is empty: name the start of the keys to put back, such as /app/"));
     }
@@ -47,8 +46,9 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         etcd_snapshots::origin::refuse_foreign(connection, path, origin)?;
     }
 
-    let (settings, scratch) =
-        (Settings { without_hash: params.without_hash, ..Settings::default() }, std::env::temp_dir());
+    let member_etcd = etcd_host::executable::etcd("etcd");
+    let settings = Settings { without_hash: params.without_hash, member_etcd, ..Settings::default() };
+    let scratch = std::env::temp_dir();
     let mut past =
         Past::read(params.source(params.path.as_deref(), *revision, &settings).as_mut(), origin, &scope, &scratch)?;
     if let Some(until) = selection.until_revision {
@@ -57,8 +57,15 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         past.until = Some(Until { revision: until, keys, is_own: params.until_path.is_none() });
     }
 
-    let put_back =
-        PutBack { connection, scope: &scope, recorded, allowed: *allowed, show_values: *show_values, quota: *quota };
+    let put_back = PutBack {
+        connection,
+        scope: &scope,
+        recorded,
+        allowed: *allowed,
+        show_values: *show_values,
+        quota: *quota,
+        quota_remedy: etcd_host::supervisor::applying_quota,
+    };
     let Report { lines, differences, changed, failure } =
         put_back.run(past, if context.check_mode { Mode::Predict } else { Mode::Write })?;
     match failure {
@@ -76,7 +83,7 @@ impl Params {
         settings: &'a Settings,
     ) -> Box<dyn Source + 'a> {
         match path {
-            Some(path) => Box::new(Plain::new(path, None, settings)),
+            Some(path) => Box::new(PlainSource::new(path, None, settings)),
             None => Box::new(Cluster { connection: &self.connection, revision }),
         }
     }

@@ -22,15 +22,10 @@ pub struct Params {
 
 impl Params {
     fn read(&self, path: &Path) -> Result<Keys, Failure> {
-        Ok(read(path, &|key| key.starts_with(self.key_prefix.as_bytes()), self.without_hash)?.1)
+        etcd_database::verify(path, self.without_hash)?;
+        let prefix = self.key_prefix.as_bytes();
+        read_file(path, |file| read_parts(file, |key, value| key.starts_with(prefix).then_some(value)))
     }
-}
-
-/// Verifies a file, and reads the keys that match. Returns its revision too.
-pub fn read(path: &Path, matches: &dyn Fn(&[u8]) -> bool, without_hash: bool) -> Result<(i64, Keys), Failure> {
-    let revision = etcd_database::verify(path, without_hash)?.contents.revision;
-    let keys = read_file(path, |file| read_parts(file, |key, value| matches(key).then_some(value)))?;
-    Ok((revision, keys))
 }
 
 fn described(stored: &Stored, values: bool) -> Value {
