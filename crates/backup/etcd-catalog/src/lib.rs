@@ -17,6 +17,8 @@ mod lineage;
 pub mod recording;
 /// Which snapshots have expired.
 mod retention;
+/// Which backups a salvage is offered.
+pub mod salvage;
 /// File names.
 pub mod series;
 

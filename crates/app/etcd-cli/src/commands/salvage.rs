@@ -99,10 +99,8 @@ impl Salvage {
         let mut all = vec![origin.at(run, Target::Latest)?.source.snapshot(scratch)?];
 
         let Origin::Backups(backups) = &origin else { return Ok(all) };
-        let snapshots = &backups.index.snapshots;
-        let last = snapshots.iter().max_by_key(|one| (&one.taken_at, one.revision));
-        if let Some(last) = last.filter(|last| snapshots.iter().any(|other| other.revision > last.revision)) {
-            let flags = self.source.or_from(Some(&last.place));
+        if let Some(place) = backups.catalog().taken_after_newest() {
+            let flags = self.source.or_from(Some(&place));
             all.push(origin::open(run, &flags, Target::Latest)?.source.snapshot(scratch)?);
         }
         Ok(all)

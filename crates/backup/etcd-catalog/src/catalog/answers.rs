@@ -4,13 +4,15 @@
 //! itself gets an [`Explained`] answer, or a failure.
 
 use super::listed::Catalog;
-use super::listing::{Listing, address, location};
+use super::listing::{Listing, address, found, location};
 use super::source::ChosenSource;
 use super::timelines::Recorded;
 use crate::recording::Target;
+use crate::salvage;
 use etcd_errors::{Failure, Findings, Refusal, Setting, refusal};
 use etcd_facts::backup::Form;
 use etcd_facts::changes::Query;
+use etcd_facts::clock;
 use etcd_facts::location::Location;
 use itertools::Itertools;
 
@@ -105,6 +107,17 @@ impl Catalog {
             let asked = Location { form, path, ..Location::default() };
             listing.choice(&asked, findings).map(|choice| (choice.location, choice.lines))
         })
+    }
+
+    /// The place of the snapshot that was taken last, if others have higher revisions. A salvage needs it besides the newest one.
+    #[must_use]
+    pub fn taken_after_newest(&self) -> Option<String> {
+        let snapshots =
+            self.indexes.iter().flat_map(|(host, index)| index.snapshots.iter().map(|one| (host.as_str(), one)));
+        let all = salvage::ordered(snapshots.filter_map(found), clock::now());
+
+        let (last, others) = all.split_first()?;
+        others.iter().any(|other| other.entry.revision > last.entry.revision).then(|| last.entry.name.clone())
     }
 
     /// The parts of timelines to read for a query, oldest first.
