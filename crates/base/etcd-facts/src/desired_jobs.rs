@@ -1,8 +1,10 @@
 //! The jobs that belong on a host, and how the installed ones differ.
 
+use crate::job_variable::JobVariable;
 use crate::{ClientFiles, Job, Policy};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// The jobs of a host that a run manages.
@@ -44,6 +46,8 @@ pub struct DesiredJob {
     pub presence: Presence,
     /// Those of its variables that are set, in their plain form.
     pub variables: Map<String, Value>,
+    /// The defaults and notations of all its variables.
+    pub definitions: BTreeMap<String, JobVariable>,
     /// Why one of them cannot be used.
     pub invalid: Option<String>,
 }

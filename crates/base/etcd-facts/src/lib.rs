@@ -37,6 +37,8 @@ mod instance;
 mod inventory;
 /// The table of jobs.
 mod job;
+/// The variables of jobs as keys of their settings.
+mod job_variable;
 /// Keys of any bytes as text.
 pub mod key_names;
 /// The parts of Kubernetes on a host.
@@ -117,6 +119,7 @@ pub use installer::{Installer, StoppedMember};
 pub use instance::{Access, Instance};
 pub use inventory::{Cluster, GeneratedPassword, InstallMethod, Member, Steps, Trust, Unloaded};
 pub use job::{Activation, Job, JobRole, JobSpec};
+pub use job_variable::{JobVariable, KeyNotation, written_window};
 pub use logins::Logins;
 pub use lookup::Lookup;
 pub use monitoring::{Monitor, Monitored};

@@ -1,19 +1,15 @@
 //! The settings and the schedule of a job, from its variables and from what is installed. Pure.
 
 use crate::installed::Installed;
-use etcd_facts::{DesiredJob, Job, Jobs, Object};
-use etcd_variables::VariableType;
-use etcd_variables::{Unit, Values, named, value_or_default, window};
+use etcd_facts::{DesiredJob, Job, JobVariable, Jobs, Object};
 use serde_json::Value;
-
-const MEGABYTE: u64 = 1_000_000;
 
 /// What a job runs with.
 #[derive(Debug, Default)]
 pub(crate) struct Settings {
     /// The content of its file.
     pub keys: Object,
-    /// The same as a type, once it is complete.
+    /// The keys as a type, once they are complete.
     pub values: crate::values::Values,
     /// Empty if the template has one.
     pub schedule: String,
@@ -64,11 +60,12 @@ impl Settings {
     fn of_variables(desired: &DesiredJob, present: &Object) -> Self {
         let mut part = Self::default();
         for (key, name) in desired.job.spec().variables {
-            let implied = (!desired.job.is_base()).then(|| value_or_default(&Object::new(), name));
-            let installed = present.get(*key).map(|value| as_variable(name, value)).or_else(|| implied.clone());
+            let JobVariable { default, notation } = definition(desired, name);
+            let implied = (!desired.job.is_base()).then_some(default);
+            let installed = present.get(*key).map(|value| notation.to_variable(value)).or_else(|| implied.clone());
             let value = part.choose(desired, name, installed);
             if implied.as_ref() != Some(&value) {
-                part.keys.insert((*key).to_owned(), as_key(name, value));
+                part.keys.insert((*key).to_owned(), notation.to_key(value));
             }
         }
         part
@@ -76,7 +73,8 @@ impl Settings {
 
     /// The value of a variable, which is the inventory's, or else the installed one, or else the default.
     fn choose(&mut self, desired: &DesiredJob, name: &str, installed: Option<Value>) -> Value {
-        let value = value_or_default(&desired.variables, name);
+        let given = desired.variables.get(name).filter(|value| !value.is_null());
+        let value = given.cloned().unwrap_or_else(|| definition(desired, name).default);
         let Some(installed) = installed.filter(|installed| *installed != value) else { return value };
         if desired.variables.contains_key(name) {
             self.changed.push(name.to_owned());
@@ -90,39 +88,9 @@ impl Settings {
     }
 }
 
-/// Settings count bytes.
-fn scale(name: &str) -> u64 {
-    if named(name).is_some_and(|variable| variable.unit == Some(Unit::Megabytes)) { MEGABYTE } else { 1 }
-}
-
-/// Settings have a window in seconds.
-fn is_window(name: &str) -> bool {
-    named(name).is_some_and(|variable| variable.values == Values::Window)
-}
-
-/// An empty string stands for an unset key.
-fn as_key(name: &str, value: Value) -> Value {
-    if is_window(name) {
-        return value.as_str().and_then(|text| Unit::Seconds.count(text)).map_or(value, Value::from);
-    }
-    match value.as_u64() {
-        Some(number) => number.saturating_mul(scale(name)).into(),
-        None if value.is_null() => "".into(),
-        None => value,
-    }
-}
-
-/// With ansible-core up to 2.18, earlier releases wrote numbers as strings.
-fn as_variable(name: &str, value: &Value) -> Value {
-    if let Some(seconds) = value.as_u64().filter(|_| is_window(name)) {
-        return window::written(seconds).into();
-    }
-    let is_number = named(name).is_some_and(|variable| variable.kind == VariableType::Int);
-    match value.as_u64().or_else(|| value.as_str()?.parse().ok()).filter(|_| is_number) {
-        Some(number) => (number / scale(name)).into(),
-        None if value == "" => Value::Null,
-        None => value.clone(),
-    }
+/// The default and the notation of a variable.
+fn definition(desired: &DesiredJob, name: &str) -> JobVariable {
+    desired.definitions.get(name).cloned().unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -134,7 +102,19 @@ pub(crate) mod tests {
         first(run, json!([{ "job": "backup", "presence": "present", "variables": variables }]), installed)
     }
 
-    pub(crate) fn jobs(run: &str, desired: Value) -> Jobs {
+    pub(crate) fn jobs(run: &str, mut desired: Value) -> Jobs {
+        let number = |default: Value| json!({ "default": default, "notation": "number" });
+        for job in desired.as_array_mut().unwrap() {
+            job["definitions"] = json!({
+                "etcd_backup_keep": number(24.into()),
+                "etcd_backup_keep_days": number(Value::Null),
+                "etcd_backup_timeout": number(600.into()),
+                "etcd_backup_window": number(300.into()),
+                "etcd_backup_copy_to": { "default": [], "notation": "plain" },
+                "etcd_backup_schedule": { "default": "hourly", "notation": "plain" },
+                "etcd_recording_keep": { "default": "7d", "notation": "window" },
+            });
+        }
         let member = json!({
             "member": "new", "endpoints": ["https://new:2379"], "ca_cert": "a", "client_cert": "b", "client_key": "c",
             "authentication": true, "etcd": "etcd", "data_dir": "/data", "learners": [],

@@ -151,6 +151,23 @@ impl Variable {
         self.default.map(Value::from).unwrap_or_default()
     }
 
+    /// What a job on a host has to know about it.
+    #[must_use]
+    pub fn for_jobs(&self) -> etcd_facts::JobVariable {
+        use etcd_facts::KeyNotation;
+
+        let notation = if self.values == Values::Window {
+            KeyNotation::Window
+        } else if self.unit == Some(Unit::Megabytes) {
+            KeyNotation::Megabytes
+        } else if self.option.kind == Kind::Int {
+            KeyNotation::Number
+        } else {
+            KeyNotation::Plain
+        };
+        etcd_facts::JobVariable { default: self.default_value(), notation }
+    }
+
     const fn read(mut self, read: Read) -> Self {
         self.read = read;
         self

@@ -56,7 +56,9 @@ impl Variable {
             (Values::Version, _) => {
                 version(word).ok_or_else(|| "a version such as 3.6.14, or a series such as 3.6".to_owned())
             }
-            (Values::Window, _) => Ok(window::written(window::seconds(word).ok_or(window::DESCRIBED)?).into()),
+            (Values::Window, _) => {
+                Ok(etcd_facts::written_window(window::seconds(word).ok_or(window::DESCRIBED)?).into())
+            }
             (Values::Schedule, _) if word != "0" && boolean(&word.into()) == Some(false) => Ok(false.into()),
             (_, VariableType::Bool) => boolean(&word.into()).map(Value::from).ok_or_else(|| "true or false".to_owned()),
             (_, VariableType::Path) => {

@@ -17,11 +17,3 @@ pub fn seconds(text: &str) -> Option<u64> {
     };
     seconds.filter(|seconds| (HOUR..=5 * 365 * DAY).contains(seconds))
 }
-
-/// The plain form, in the largest unit that needs no fraction.
-#[must_use]
-pub fn written(seconds: u64) -> String {
-    let mut units = [(DAY, 'd'), (HOUR, 'h'), (60, 'm')].into_iter();
-    let (length, unit) = units.find(|(length, _)| seconds.is_multiple_of(*length)).unwrap_or((1, 's'));
-    format!("{}{unit}", seconds / length)
-}

@@ -40,7 +40,13 @@ pub(super) fn of(
 }
 
 fn desired(job: Job, given: &Object, run: JobRun) -> DesiredJob {
-    let mut desired = DesiredJob { job, presence: presence(job, given, run), variables: Object::new(), invalid: None };
+    let definitions = job
+        .variables()
+        .chain(job.schedule())
+        .filter_map(|name| Some((name.to_owned(), named(name)?.for_jobs())))
+        .collect();
+    let mut desired =
+        DesiredJob { job, presence: presence(job, given, run), variables: Object::new(), definitions, invalid: None };
     for name in job.variables() {
         match parsed(given, name) {
             Ok(Value::Null) if !is_cleared(job, given, name) => {}
