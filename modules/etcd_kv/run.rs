@@ -1,12 +1,12 @@
 //! Gives keys the state that a play asks for, or reads them.
 
+use super::report;
+use super::request::{Params, Request, State};
 use etcd_cluster::block_on;
 use etcd_cluster::keyspace::{Live, kv};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
 use etcd_host::supervisor::applying_quota;
-use etcd_sources::put_back::report;
-use etcd_sources::put_back::request::{Params, Request, State};
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {

@@ -140,7 +140,7 @@ impl<'a> Backups<'a> {
         self.run.output.working(format_args!("reading {}", location.origin()));
         let snapshot = etcd_sources::open(&location, &self.settings)?.snapshot(self.run.scratch.path()?)?;
         self.run.output.warn_all(&snapshot.warnings);
-        Ok(snapshot.at(crate::origin::revision_of(target).filter(|_| location.selection.is_none())))
+        Ok(snapshot.at(target.revision().filter(|_| location.selection.is_none())))
     }
 
     /// What each part of the recording has for a query, oldest first. Other timelines stand in for damaged files.

@@ -105,10 +105,10 @@ impl<'a> Origin<'a> {
         let snapshot = match (self, target) {
             (Self::Backups(backups), _) => backups.snapshot(target)?,
             (Self::Single(snapshot), Target::Time(_)) => return Err(without_times(&snapshot.name())),
-            (Self::Single(snapshot), _) => snapshot.clone().at(revision_of(target)),
+            (Self::Single(snapshot), _) => snapshot.clone().at(target.revision()),
             (Self::Cluster, Target::Time(_)) => return Err(without_times("a cluster")),
             (Self::Cluster, _) => {
-                let revision = revision_of(target);
+                let revision = target.revision();
                 run.output.working("reading the cluster");
                 if let Some(connection) = run.serving()? {
                     let (name, source) = ("the cluster".into(), Box::new(Cluster { connection, revision }));
@@ -145,13 +145,6 @@ fn is_live_at(run: &Run, target: Target) -> bool {
         Target::Latest => true,
         Target::Time(_) => false,
         Target::Revision(revision) => read(Some(revision)).is_ok(),
-    }
-}
-
-pub(crate) fn revision_of(target: Target) -> Option<i64> {
-    match target {
-        Target::Revision(revision) => Some(revision),
-        Target::Latest | Target::Time(_) => None,
     }
 }
 

@@ -6,7 +6,7 @@ use etcd_catalog::recording::{Piece, Timeline};
 use etcd_database::Snapshot;
 use etcd_errors::{Failure, refused};
 use etcd_os::part::Part;
-use etcd_snapshots::unpack::Unpacking;
+use etcd_snapshots::Unpacking;
 use etcd_stores::layers;
 use itertools::Itertools;
 use secrecy::SecretString;

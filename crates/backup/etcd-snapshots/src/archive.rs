@@ -5,9 +5,9 @@
 /// The entries of a zip.
 mod zip;
 
-use crate::unpack::Unpacking;
+use crate::unpacking::{Unpacking, too_large};
 use etcd_database::packing::{AGE, GZIP, Packing, START, TAR, ZIP, ZSTD};
-use etcd_errors::{Failure, Setting, listed};
+use etcd_errors::{Failure, listed};
 use etcd_facts::key_names::shown;
 use etcd_stores::{damaged, layers};
 use std::io::{Cursor, Read};
@@ -166,8 +166,4 @@ fn begins_like_database(start: &[u8], name: &str) -> bool {
 
 fn has_database_name(name: &str) -> bool {
     name.as_bytes().ends_with(b".db") || name.ends_with("snap/db")
-}
-
-pub(crate) fn too_large(max_size: u64) -> String {
-    format!("it has more than {max_size} bytes; if the database is that large, raise {}", Setting::MaxSize)
 }

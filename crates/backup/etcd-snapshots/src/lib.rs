@@ -26,9 +26,12 @@ pub mod server_keys;
 /// The path that a snapshot is written to.
 pub mod target;
 /// Makes a snapshot of a packed copy.
-pub mod unpack;
+mod unpack;
+/// The limits and the key with which a copy is unpacked.
+mod unpacking;
 /// Verifies and describes a file.
 pub mod verified;
 
 pub use params::Save;
 pub use save::{SaveReport, SavedSnapshot, WrittenSnapshot, delete, save};
+pub use unpacking::Unpacking;

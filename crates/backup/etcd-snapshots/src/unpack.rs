@@ -1,34 +1,20 @@
 //! Makes a plain, verified snapshot of a copy.
 
 use crate::archive;
+use crate::unpacking::{Unpacking, too_large};
 use etcd_database::bolt::Bolt;
-use etcd_errors::{Failure, refused};
+use etcd_errors::Failure;
 use etcd_local::disk;
 use etcd_local::space::FileSystem;
 use etcd_os::part::{Part, sweep};
 use etcd_os::{files, progress};
 use etcd_stores::{BUFFER, damaged};
-use secrecy::SecretString;
-use std::fmt::Display;
 use std::fs::File;
 use std::io::{self, BufWriter, Read, Write};
 use std::path::Path;
 
 /// The unpacked size is unknown in advance, so room is checked for so many bytes at a time.
 const STEP: u64 = 4 << 20;
-
-/// How to unpack a snapshot.
-#[derive(Debug)]
-pub struct Unpacking<'a> {
-    /// What to call it in messages.
-    pub origin: &'a str,
-    /// The private keys of age.
-    pub identity: Option<&'a SecretString>,
-    /// At how many bytes to stop.
-    pub max_size: u64,
-    /// Whether to accept a copy of a member's database.
-    pub without_hash: bool,
-}
 
 impl Unpacking<'_> {
     /// Unpacks it to a temporary file in the directory of `dest`, and verifies that.
@@ -52,10 +38,6 @@ impl Unpacking<'_> {
         Ok((part, found))
     }
 
-    pub(crate) fn unreadable(&self, cause: impl Display) -> Failure {
-        refused!(InvalidSnapshot; "cannot unpack {}: {cause}", self.origin)
-    }
-
     fn unwritable(&self, directory: &Path, error: io::Error) -> Failure {
         Failure::io(format_args!("unpack {} into {}", self.origin, directory.display()), error)
     }
@@ -69,7 +51,7 @@ impl Unpacking<'_> {
             let count = input.read(&mut buffer).map_err(|error| self.unreadable(damaged(&error)))?;
             size += count as u64;
             if size > self.max_size {
-                return Err(self.unreadable(archive::too_large(self.max_size)));
+                return Err(self.unreadable(too_large(self.max_size)));
             }
             // The rest of a file that does not begin like a database would change nothing about the result.
             if count == 0 || size > allowed && allowed == STEP && !begins_like_database(part.file()) {

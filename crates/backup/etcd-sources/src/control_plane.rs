@@ -2,27 +2,13 @@
 //!
 //! Controllers and kubelets act on what they have cached. All objects go back together only in a restore, which stops them.
 
+use crate::control_state::{COMPACTION, USUAL_ROOTS, is_control_state};
 use crate::listing::{Change, Listing};
-use etcd_database::kubernetes::{Root, Roots};
+use etcd_database::kubernetes::Root;
 use etcd_facts::KeySelection;
-use std::sync::LazyLock;
 
-/// Where the API servers note their last compaction.
-const COMPACTION: &[u8] = b"compact_rev_key";
 /// The namespaces of the control plane itself.
 const SYSTEM: [&str; 2] = ["kube-system", "kube-node-lease"];
-
-static USUAL_ROOTS: LazyLock<Roots> = LazyLock::new(|| Roots::new(""));
-
-/// Whether the control plane keeps its own state in this key, such as a leader or a heartbeat.
-pub(crate) fn is_control_state(key: &[u8]) -> bool {
-    key == COMPACTION || USUAL_ROOTS.parse(key).is_some_and(|key| key.is_control_state())
-}
-
-/// Whether an API server has written this value, as protobuf or encrypted.
-pub(crate) fn is_object(value: &[u8]) -> bool {
-    value.starts_with(b"k8s\0") || etcd_database::kubernetes::is_encrypted(value)
-}
 
 /// Whether undoing these changes of a selection would rewind more of Kubernetes than one object, or the namespace of an application.
 /// `listing` has the keys of that selection.

@@ -2,7 +2,7 @@
 //!
 //! A fingerprint covers the selected keys before and after the change. It is a part of commands, so a value adds only 16 bits to it.
 
-use crate::listing::Listing;
+use crate::listing::{Listing, checksum};
 use crate::selector::Selector;
 use etcd_database::{Keys, read_file, walk_changes};
 use etcd_errors::Failure;
@@ -13,11 +13,6 @@ use std::path::Path;
 
 /// The digest of a set of keys. It is a sum, so their order does not matter.
 type Digest = Wrapping<u32>;
-
-/// What a value adds to a fingerprint.
-pub(crate) fn checksum(value: &[u8]) -> u16 {
-    crc32fast::hash(value) as u16
-}
 
 fn of_key(key: &[u8], mod_revision: i64, checksum: u16) -> Digest {
     let mut hasher = crc32fast::Hasher::new();

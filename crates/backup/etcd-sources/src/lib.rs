@@ -14,6 +14,8 @@ pub mod changes;
 mod cluster;
 /// The keys of a running Kubernetes.
 pub mod control_plane;
+/// The keys in which Kubernetes keeps its own state.
+mod control_state;
 /// The data directory of a stopped member, with its log.
 mod data_directory;
 /// Tells a change from another one with the same revisions.

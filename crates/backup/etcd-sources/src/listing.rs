@@ -1,7 +1,5 @@
 //! The keys of a selection without their values, so that those of two large databases fit into memory.
 
-use crate::control_plane::is_object;
-use crate::fingerprint::checksum;
 use crate::scope::Scope;
 use crate::source::Source;
 use etcd_database::Stored;
@@ -134,4 +132,14 @@ fn keep_latest(versions: &mut Vec<(Box<[u8]>, Option<Entry>)>) {
         is_same
     });
     versions.retain(|(_, entry)| entry.is_some());
+}
+
+/// Whether an API server has written this value, as protobuf or encrypted.
+fn is_object(value: &[u8]) -> bool {
+    value.starts_with(b"k8s\0") || etcd_database::kubernetes::is_encrypted(value)
+}
+
+/// What a value adds to a fingerprint.
+pub(crate) fn checksum(value: &[u8]) -> u16 {
+    crc32fast::hash(value) as u16
 }

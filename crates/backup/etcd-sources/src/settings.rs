@@ -1,6 +1,6 @@
 //! What it takes to read the sources of a cluster.
 
-use etcd_snapshots::unpack::Unpacking;
+use etcd_snapshots::Unpacking;
 use etcd_stores::{Access, Credentials};
 use secrecy::SecretString;
 use serde::Deserialize;

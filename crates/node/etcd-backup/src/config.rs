@@ -1,7 +1,5 @@
 //! The program's configuration file: a JSON object, written by the role.
 
-use crate::destinations::retention_of;
-use crate::direct::Given;
 use crate::reports::Reports;
 use crate::settings_file::SettingsFile;
 use etcd_catalog::Retention;
@@ -20,6 +18,27 @@ pub const NAME: &str = "etcd-backup";
 
 /// What a name in the names of files must be.
 const WORD: &str = "must consist of letters, digits, . _ and -, and start with a letter or digit";
+
+/// What takes the place of the configuration file.
+#[derive(Debug)]
+pub struct Given {
+    /// The name in the names of files.
+    pub cluster: String,
+    /// How to reach it. Its timeout is that for saving and copying a snapshot.
+    pub connection: Connection,
+    /// The absolute directory of this machine that is written first.
+    pub dir: PathBuf,
+    /// The destinations, as in `etcd_backup_copy_to`.
+    pub copy_to: Vec<Value>,
+    /// The keys for buckets.
+    pub credentials: Vec<Credentials>,
+    /// How many snapshots to keep. Without this and the next, none is deleted.
+    pub keep: Option<u32>,
+    /// For how many days.
+    pub keep_days: Option<u32>,
+    /// The window of a recording, if it is not the usual one.
+    pub recording_keep: Option<Duration>,
+}
 
 /// The configuration, checked.
 #[derive(Clone, Debug)]
@@ -231,6 +250,12 @@ impl Config {
     pub(crate) fn series(&self, cluster_id: u64) -> Series {
         Series::new(&self.prefix, &self.label(cluster_id))
     }
+}
+
+/// The retention that a destination has of its own.
+pub(crate) fn retention_of(destination: &Destination) -> Option<Retention> {
+    let own = Retention { keep: destination.keep, days: destination.keep_days, tiers: destination.tiers };
+    Some(own).filter(|own| *own != Retention::default())
 }
 
 fn invalid(problems: &[String]) -> Failure {

@@ -1,10 +1,9 @@
 //! Copies a snapshot to each destination, in its form, and deletes what has expired there.
 
-use crate::config::Config;
+use crate::config::{Config, retention_of};
 use crate::expiry::{self, Notes};
 use crate::status::Failed;
 use crate::taken::Taken;
-use etcd_catalog::Retention;
 use etcd_errors::{Failure, Fault, Setting};
 use etcd_facts::backup::Copied;
 use etcd_local::disk;
@@ -98,12 +97,6 @@ fn copy_to(
 
     let sent = store.write(&name, content)?;
     rotate(store.as_ref(), &Taken { size: sent.size, ..taken }, place, notes)
-}
-
-/// The retention that a destination has of its own.
-pub(crate) fn retention_of(destination: &Destination) -> Option<Retention> {
-    let own = Retention { keep: destination.keep, days: destination.keep_days, tiers: destination.tiers };
-    Some(own).filter(|own| *own != Retention::default())
 }
 
 /// Gives a store the markers of new histories that it lacks, so that no member's retention deletes the copies before them.

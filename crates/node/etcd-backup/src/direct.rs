@@ -2,7 +2,7 @@
 //! on, and no key is written.
 
 use crate::cluster::Mine;
-use crate::config::Config;
+use crate::config::{Config, Given};
 use crate::{record, take};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
@@ -12,32 +12,9 @@ use etcd_facts::backup::Backup;
 use etcd_facts::clock;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_recording::recorder::Recorder;
-use etcd_stores::{Credentials, check_recipients};
+use etcd_stores::check_recipients;
 use itertools::Itertools;
-use serde_json::Value;
-use std::path::PathBuf;
-use std::time::{Duration, Instant};
-
-/// What takes the place of the configuration file.
-#[derive(Debug)]
-pub struct Given {
-    /// The name in the names of files.
-    pub cluster: String,
-    /// How to reach it. Its timeout is that for saving and copying a snapshot.
-    pub connection: Connection,
-    /// The absolute directory of this machine that is written first.
-    pub dir: PathBuf,
-    /// The destinations, as in `etcd_backup_copy_to`.
-    pub copy_to: Vec<Value>,
-    /// The keys for buckets.
-    pub credentials: Vec<Credentials>,
-    /// How many snapshots to keep. Without this and the next, none is deleted.
-    pub keep: Option<u32>,
-    /// For how many days.
-    pub keep_days: Option<u32>,
-    /// The window of a recording, if it is not the usual one.
-    pub recording_keep: Option<Duration>,
-}
+use std::time::Instant;
 
 impl Given {
     /// The places and the retention of a host's scheduled backups.

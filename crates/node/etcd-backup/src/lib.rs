@@ -55,6 +55,8 @@ mod services;
 mod settings_file;
 /// The status after a run, as JSON and as metrics.
 mod status;
+/// Whether the backups of a host would outlive it.
+mod storage;
 /// The snapshots in the directory.
 mod stored;
 /// Saves, verifies and copies a snapshot.
@@ -67,7 +69,7 @@ mod turn;
 mod untried;
 
 use command::What;
-pub use config::{Config, NAME};
+pub use config::{Config, Given, NAME};
 pub use desired::DesiredCopies;
 pub use drill::{drill_file, drill_status};
 use etcd_facts::backup::{Backup, Drill};
@@ -75,11 +77,12 @@ pub use record::bases::look_for_bases;
 use reports::Reports;
 pub use services::{BackupRequest, RunReport};
 use status::Failed;
-pub use status::{backup_status, storage};
+pub use status::backup_status;
 use std::ffi::OsString;
 use std::io::Write;
 use std::path::Path;
 use std::process::ExitCode;
+pub use storage::storage;
 pub use stored::list;
 
 /// Does the task, and returns what to print.

@@ -1,16 +1,12 @@
 //! The status after a run, as JSON and as metrics.
 
 use crate::config::Config;
-use crate::ended::ended_histories;
 use crate::reports::{Files, Reports};
-use etcd_catalog::Saved;
 use etcd_errors::Failure;
-use etcd_facts::backup::{Backup, Copied, Status, Storage};
+use etcd_facts::backup::{Backup, Copied, Status};
 use etcd_facts::clock;
-use etcd_local::disk::file_names;
 use etcd_os::exposition::{exposition, family};
-use etcd_os::files::{existing, recorded, write_public};
-use etcd_stores::Place;
+use etcd_os::files::{recorded, write_public};
 use jiff::Timestamp;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -36,17 +32,6 @@ impl From<Failure> for Failed {
 #[must_use]
 pub fn backup_status(config: &Config) -> Option<Status<Backup>> {
     read(&config.reports)
-}
-
-/// What the directory and the destinations in the settings show. `None` if those cannot be read.
-#[must_use]
-pub fn storage(settings: &Path) -> Option<Storage> {
-    let config = Config::read(settings).ok()?;
-    let has_copies_off_host = config.copy_to.iter().any(|copies| copies.place.is_off_host());
-    let is_local = !has_copies_off_host && !Place::local(&config.dir).is_off_host();
-    let names = existing(file_names(&config.dir)).ok().map(Option::unwrap_or_default);
-    let has_snapshot = names.map(|names| names.iter().any(|name| Saved::of_path(name).is_some()));
-    Some(Storage { is_local, has_snapshot, ended_histories: ended_histories(&config) })
 }
 
 /// The record of a successful backup or drill.

@@ -4,7 +4,7 @@ use crate::flags::TargetFlags;
 use crate::output::Stop;
 use crate::run::Run;
 use clap::{Args, value_parser};
-use etcd_backup_program::direct::Given;
+use etcd_backup_program::Given;
 use etcd_errors::Failure;
 use etcd_facts::size;
 use serde_json::json;

@@ -1,7 +1,7 @@
 //! `history`: the changes of some keys, or the largest deletions, each with the command that undoes it.
 
 use crate::flags::{KeyFlags, Moment, SourceFlags, key_name};
-use crate::origin::{Origin, revision_of, without_times};
+use crate::origin::{Origin, without_times};
 use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
@@ -76,8 +76,8 @@ impl History {
         let query = Query {
             since: time(since),
             until: time(until),
-            after: since.and_then(revision_of).map(|first| first - 1),
-            last: until.and_then(revision_of),
+            after: since.and_then(Target::revision).map(|first| first - 1),
+            last: until.and_then(Target::revision),
             limit: self.limit.map_or_else(|| Query::usual_limit(&selection), NonZeroUsize::get),
             show_values: self.values,
             selection,

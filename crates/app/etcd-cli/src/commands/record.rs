@@ -4,7 +4,7 @@ use crate::flags::{TargetFlags, duration};
 use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
-use etcd_backup_program::direct::Given;
+use etcd_backup_program::Given;
 use etcd_errors::Failure;
 use etcd_facts::recorder::RecorderStatus;
 use std::collections::BTreeSet;

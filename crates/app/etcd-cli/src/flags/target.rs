@@ -3,7 +3,7 @@
 use super::BucketFlags;
 use crate::run::Run;
 use clap::Args;
-use etcd_backup_program::direct::Given;
+use etcd_backup_program::Given;
 use etcd_backup_program::exposure::refuse_exposed_flag;
 use etcd_errors::Failure;
 use etcd_local::disk;

@@ -24,6 +24,15 @@ pub enum Target {
 }
 
 impl Target {
+    /// The revision, if it is one.
+    #[must_use]
+    pub fn revision(self) -> Option<i64> {
+        match self {
+            Self::Revision(revision) => Some(revision),
+            Self::Latest | Self::Time(_) => None,
+        }
+    }
+
     /// Whether the point is not after it.
     #[must_use]
     pub fn admits(self, point: Point) -> bool {

@@ -2,7 +2,7 @@
 
 use super::collector::{Collector, OWN, Revision};
 use super::text::Excerpt;
-use crate::control_plane::is_control_state;
+use crate::control_state::is_control_state;
 use crate::selector::Selector;
 use etcd_database::KeyValue;
 use etcd_database::objects::Content;
