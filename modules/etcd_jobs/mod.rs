@@ -5,6 +5,10 @@ pub(crate) mod run;
 
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 
+/// The option with the keys for object stores.
+pub(crate) const CREDENTIALS: Opt =
+    Opt::new("credentials", Kind::Str, &["For O(jobs): C(etcd_backup_credentials) as JSON."]).no_log();
+
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_jobs",
     version_added: "1.1.0",
@@ -34,7 +38,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             &["For a host that joins, or has lost files of its jobs: C(etcd.schedules) of M(quorum.etcd.etcd_info) on another member."],
         )
         .default(Default::EmptyDict),
-        etcd_scheduled::CREDENTIALS,
+        CREDENTIALS,
         Opt::new(
             "root_password",
             Kind::Str,

@@ -91,8 +91,7 @@ pub fn verify_with<T: Send>(
     let file = File::open(path).map_err(unreadable)?;
     let size = file.metadata().map_err(unreadable)?.len();
     let troubled = |trouble: Trouble, what: String| {
-        let next = "do not restore from it, use another one";
-        refused!(InvalidSnapshot; "{name} {what}; {next}").with("trouble", trouble)
+        refusal(trouble, format!("{name} {what}"), "do not restore from it, use another one")
     };
     let damaged = |damage: Damage| match damage {
         Damage::Io(error) => unreadable(error),
@@ -113,10 +112,15 @@ pub fn verify_with<T: Send>(
         Shape::Sealed => true,
         Shape::Copy if without_hash => false,
         Shape::Copy => {
-            return Err(refused!(InvalidSnapshot;
+            let cause = format!(
                 "{name} is a copy of a member's database (member/snap/db), or a snapshot without its end: it has no \
-                 SHA-256 to check its content; use a snapshot instead, or accept the file without a check")
-            .with("trouble", Trouble::WithoutHash));
+                 SHA-256 to check its content"
+            );
+            return Err(refusal(
+                Trouble::WithoutHash,
+                cause,
+                "use a snapshot instead, or accept the file without a check",
+            ));
         }
         Shape::Short(whole) => {
             let what = format!("is truncated: {size} of {whole} bytes exist");
@@ -289,6 +293,12 @@ fn hash(file: &File, body: u64, size: u64) -> io::Result<Hashed> {
         progress::report("verified", at, Some(size));
     }
     Ok(Hashed { fits, hex: seal.hex() })
+}
+
+/// Refuses a file. Callers that give other advice take the cause alone.
+fn refusal(trouble: Trouble, cause: String, next: &str) -> Failure {
+    let failure = refused!(InvalidSnapshot; "{cause}; {next}").with("trouble", trouble);
+    Failure { cause: Some(cause), ..failure }
 }
 
 #[cfg(test)]

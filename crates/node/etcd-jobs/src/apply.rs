@@ -3,7 +3,6 @@
 use crate::installed::Installed;
 use crate::plan::{Host, Plan, compare};
 use crate::{node_exporter, recorder};
-use ansible_protocol::{Kind, Opt};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Job, JobMember, JobRun, Jobs, Outcome, Place, Presence};
 use etcd_files::Written;
@@ -13,10 +12,6 @@ use etcd_os::systemd;
 use secrecy::{ExposeSecret, SecretString};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
-
-/// The option with the keys for object stores.
-pub const CREDENTIALS: Opt =
-    Opt::new("credentials", Kind::Str, &["For O(jobs): C(etcd_backup_credentials) as JSON."]).no_log();
 
 /// The desired jobs, and the secrets that they need.
 #[derive(Debug, Deserialize)]

@@ -22,7 +22,7 @@ mod settings;
 /// The settings that an installation depends on.
 mod values;
 
-pub use apply::{CREDENTIALS, JobsReport, JobsRequest, apply, remove_all};
+pub use apply::{JobsReport, JobsRequest, apply, remove_all};
 pub use etcd_backup_program::{look_for_bases, storage};
 pub use installed::{Installed, timers};
 pub use plan::{Host, differences};

@@ -160,7 +160,7 @@ impl Variable {
             KeyNotation::Window
         } else if self.unit == Some(Unit::Megabytes) {
             KeyNotation::Megabytes
-        } else if self.option.kind == Kind::Int {
+        } else if self.kind == VariableType::Int {
             KeyNotation::Number
         } else {
             KeyNotation::Plain
