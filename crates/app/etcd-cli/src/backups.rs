@@ -27,7 +27,7 @@ pub(crate) struct Backups<'a> {
 }
 
 impl<'a> Backups<'a> {
-    /// Those in `dir`, or without one in the destination of the settings. The flags name the cluster if there are several.
+    /// The backups in `dir`, or without one in the destination of the settings. The flags name the cluster if there are several.
     pub(crate) fn in_place(
         run: &'a Run,
         flags: &SourceFlags,
@@ -58,7 +58,7 @@ impl<'a> Backups<'a> {
         Ok(backups)
     }
 
-    /// Those of this host's jobs.
+    /// The backups of this host's jobs.
     pub(crate) fn of_host(
         run: &'a Run,
         flags: &SourceFlags,

@@ -1,6 +1,8 @@
 //! The command line for people: looks into any etcd, snapshot or moment, over the same sources and selections of keys as the playbooks.
 //!
 //! It changes no host and no member. Each command has a file with its flags, its examples and its output; the work is in the libraries.
+//!
+//! It changes no host and no member, and has no rule that a playbook needs too.
 
 /// The snapshots and recordings in directories and buckets.
 mod backups;

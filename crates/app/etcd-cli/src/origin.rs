@@ -88,7 +88,7 @@ impl<'a> Origin<'a> {
         Ok(Self::Backups(Backups::in_place(run, flags, settings, None)?.into()))
     }
 
-    /// The same, with this host's backups in place of the cluster. `None` if it has none.
+    /// Finds the source, with this host's backups in place of the cluster. `None` if it has none.
     pub(crate) fn find_saved(run: &'a Run, flags: &SourceFlags) -> Result<Option<Self>, Failure> {
         match Self::find(run, flags)? {
             Self::Cluster => {

@@ -50,7 +50,7 @@ impl Run {
         Ok(self.connection.get_or_init(|| connection))
     }
 
-    /// The same for reading. `None` if no endpoint has a leader.
+    /// The connection for reading. `None` if no endpoint has a leader.
     pub(crate) fn serving(&self) -> Result<Option<&Connection>, Failure> {
         if let Some(serving) = self.serving.get() {
             return Ok(serving.as_ref());

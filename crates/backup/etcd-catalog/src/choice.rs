@@ -157,7 +157,7 @@ impl<T> Histories<T> {
         newest
     }
 
-    /// The same, without the IDs that a restore has ended.
+    /// The newest snapshot of each ID that no restore has ended.
     #[must_use]
     pub fn tips(&self) -> Vec<&Saved<T>> {
         let mut tips = self.newest();

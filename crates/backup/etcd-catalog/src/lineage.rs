@@ -51,7 +51,7 @@ impl Lineage {
         (lineage.id().is_some() && lineage.label() == label).then_some(lineage)
     }
 
-    /// The same, followed by the IDs of the other one.
+    /// These IDs, followed by the IDs of the other one.
     #[must_use]
     pub fn then(&self, earlier: &Self) -> Self {
         Self::of(self.0.iter().chain(&earlier.0))

@@ -32,7 +32,7 @@ impl Retention {
         self.apply(&division, good, now)
     }
 
-    /// The same for names without a cluster ID. They may span restores, so only the clock orders them. Ignores times in the future.
+    /// The expired snapshots among names without a cluster ID. They may span restores, so only the clock orders them. Ignores times in the future.
     #[must_use]
     pub fn expired_by_time(self, entries: &[Entry], good: &str, now: Timestamp) -> Vec<String> {
         let mut division = Division::of(entries, good);

@@ -84,7 +84,7 @@ impl RecordingFiles {
         }
     }
 
-    /// The same with this name of its place in messages.
+    /// These files, with this name of their place in messages.
     #[must_use]
     pub fn known_as(self, place: &str) -> Self {
         Self::with(&self.cluster, place, self.store, self.timeout)

@@ -11,9 +11,9 @@ use std::io;
 /// The files that may have parts of a base.
 pub(crate) struct Copies<'a> {
     pub(crate) log: &'a Log,
-    /// Those of this cluster.
+    /// The backups of this cluster.
     pub(crate) backups: Vec<&'a Base<'a>>,
-    /// Those with other members.
+    /// The backups with other members.
     pub(crate) foreign: Vec<&'a Base<'a>>,
     pub(crate) databases: &'a [&'a Database],
 }

@@ -165,7 +165,7 @@ impl Log {
         self.merged.through(last)
     }
 
-    /// The same for those after this one.
+    /// The indexes of its entries after this one.
     pub(crate) fn indexes_after(&self, index: u64) -> impl Iterator<Item = u64> {
         self.merged.after(index)
     }

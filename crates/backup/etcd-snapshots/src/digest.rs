@@ -13,7 +13,7 @@ use tokio::time::Instant;
 /// The largest database that a job asks a member to hash. With the smallest keys, that takes about half a heartbeat.
 pub const SMALL: u64 = 4 << 20;
 
-/// That of its keys at a revision. `None` if the member does not have that.
+/// The digest of its keys at a revision. `None` if the member does not have that.
 ///
 /// # Errors
 ///

@@ -94,7 +94,7 @@ pub(crate) fn saved(path: &Path) -> Result<Lineage, Failure> {
     Ok(in_keys(&etcd_database::read_file(path, |file| etcd_database::read_keys(file, BACKUPS.as_bytes()))?))
 }
 
-/// The same in keys that were read from it.
+/// The history of a snapshot, from keys that were read from it.
 pub(crate) fn in_keys(keys: &etcd_database::Keys) -> Lineage {
     let [history, last] = [HISTORY, LAST].map(|name| {
         let key = keys.get(format!("{BACKUPS}{name}").as_bytes());

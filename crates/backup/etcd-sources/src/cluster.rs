@@ -33,7 +33,7 @@ pub struct Cluster<'a> {
 }
 
 impl Cluster<'_> {
-    /// The same connection with an endpoint first that has a leader. `None` if members answer, and none of them has one. They still send
+    /// The connection with an endpoint first that has a leader. `None` if members answer, and none of them has one. They still send
     /// snapshots.
     ///
     /// # Errors

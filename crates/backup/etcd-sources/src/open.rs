@@ -24,7 +24,7 @@ pub fn open<'a>(location: &Location, settings: &'a Settings) -> Result<Box<dyn S
     })
 }
 
-/// The same from the file that [`Source::export`] has made of it on its host.
+/// The source in the file that [`Source::export`] has made on its host.
 ///
 /// # Errors
 ///

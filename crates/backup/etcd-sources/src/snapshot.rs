@@ -52,7 +52,7 @@ impl Snapshot {
         Ok(Self { _temporary: Some(Rc::new(directory)), warnings, ..file })
     }
 
-    /// The same at this revision, or without one at its last.
+    /// The database at this revision, or without one at its last.
     #[must_use]
     pub fn at(self, revision: Option<i64>) -> Self {
         Self { revision, ..self }

@@ -80,7 +80,7 @@ pub enum Scan {
 pub struct Saved {
     /// In bytes.
     pub size: u64,
-    /// That of the whole file.
+    /// The SHA-256 of the whole file.
     pub sha256: String,
     /// Its revision.
     pub revision: i64,

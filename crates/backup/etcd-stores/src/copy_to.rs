@@ -35,7 +35,7 @@ pub fn check_destinations(items: &[Value]) -> Result<(), String> {
     ))
 }
 
-/// The same without those that are only read. All that writes or deletes copies takes its destinations from here.
+/// The destinations, without those that are only read. All that writes or deletes copies takes its destinations from here.
 #[must_use]
 pub fn read_destinations(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
     let (mut destinations, problems) = read_all(option, items);

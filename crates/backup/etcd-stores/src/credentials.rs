@@ -72,7 +72,7 @@ impl Credentials {
         (&self.access_key_id, self.secret_access_key.expose_secret(), token)
     }
 
-    /// Those with the longest path that the bucket begins with. They take precedence over `instance_credentials`.
+    /// The keys with the longest path that the bucket begins with. They take precedence over `instance_credentials`.
     pub(crate) fn of<'a>(all: &'a [Self], bucket: &Place) -> Option<&'a Self> {
         let address = Path::new(&bucket.address);
         let applies = |one: &&Self| {

@@ -33,7 +33,7 @@ pub fn open(place: &Place, access: Access<'_>) -> Result<Box<dyn Store>, Failure
     open_below(place, None, access)
 }
 
-/// The same for a subdirectory of the place.
+/// The store in a subdirectory of a place.
 pub fn open_below(place: &Place, below: Option<&str>, access: Access<'_>) -> Result<Box<dyn Store>, Failure> {
     (of(&place.address).open)(place, below, access)
 }

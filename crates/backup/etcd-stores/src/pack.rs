@@ -36,7 +36,7 @@ pub struct Digest {
 }
 
 impl Digest {
-    /// That of an open file, from its position to its end.
+    /// The digest of an open file, from its position to its end.
     ///
     /// # Errors
     ///
@@ -127,7 +127,7 @@ pub(crate) fn pack(file: &File, sha256: &str, packing: &Packing, output: &mut dy
     Ok(packed)
 }
 
-/// The same for any input.
+/// Packs any input into `output`.
 pub(crate) fn pack_stream(mut input: impl Read, packing: &Packing, output: &mut dyn Write) -> io::Result<Digest> {
     let mut output = BufWriter::with_capacity(BUFFER, Hashing::new(output));
     let mut compress = |output: &mut dyn Write| {

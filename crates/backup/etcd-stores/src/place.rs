@@ -14,7 +14,7 @@ const NETWORK_FILE_SYSTEMS: &str =
 pub struct Place {
     /// In the form that its kind has given it.
     pub(crate) address: String,
-    /// Those of its kind.
+    /// The options of its kind.
     pub(crate) options: Options,
     /// Whether a directory need not be a mount point.
     pub(crate) anywhere: bool,

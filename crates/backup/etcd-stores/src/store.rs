@@ -23,7 +23,7 @@ pub(crate) struct Kind {
     pub(crate) options: &'static [&'static str],
     /// Checks a place as the user has written it, and returns its address in one form. `None` if it does not have the notation.
     pub(crate) address: fn(&Place) -> Result<Option<String>, String>,
-    /// Those options with which the same address has other copies, such as a server. Hosts keep a digest of this.
+    /// The options with which the same address has other copies, such as a server. Hosts keep a digest of this.
     pub(crate) identity: fn(&Place) -> serde_json::Value,
     pub(crate) open: Open,
 }

@@ -16,6 +16,8 @@
 //! runs the recorder ([`record`]).
 //!
 //! A playbook starts the program's services, and reads their status ([`BackupRequest`]).
+//!
+//! It needs no Ansible on a host.
 
 /// What is known about the copies in each destination.
 mod arrivals;

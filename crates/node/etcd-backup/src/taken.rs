@@ -28,7 +28,7 @@ impl Taken<'_> {
         self.series.entry(self.name).is_none()
     }
 
-    /// Those of these files to delete, once this one is among them. Where nothing is packed, packed files are the user's. Warns of
+    /// Which of these files to delete, once this one is among them. Where nothing is packed, packed files are the user's. Warns of
     /// those of a history that has ended.
     pub(crate) fn expired<'a>(&self, names: impl Iterator<Item = &'a str>, warnings: &mut Vec<String>) -> Vec<String> {
         let names: Vec<&str> = names.collect();

@@ -9,7 +9,7 @@ use etcd_files::templates::render;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 
-/// Those of a job that is installed. `text` is the content of its settings.
+/// The files of a job that is installed. `text` is the content of its settings.
 pub(crate) fn present(job: Job, settings: &Settings, text: String, installed: &Installed) -> Result<FileSet, Failure> {
     let mut set = FileSet {
         units: vec![job.unit()],
@@ -46,7 +46,7 @@ pub(crate) fn add_directory(set: &mut FileSet, path: Option<PathBuf>, mode: &str
     set.directories.extend(new.map(|path| Directory::new(path, "root", mode).preserved()));
 }
 
-/// Those of a job that is removed. Snapshots and recordings stay.
+/// The files of a job that is removed. Snapshots and recordings stay.
 /// The settings go last, because only they know where the metrics are.
 pub(crate) fn absent(job: Job, installed: &Installed, with_settings: bool) -> FileSet {
     let mut paths = metrics(job, installed.metrics_dir(job).as_deref());

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 pub struct Installed(pub BTreeMap<PathBuf, String>);
 
 impl Installed {
-    /// Those of this host.
+    /// Reads the files of this host's jobs.
     #[must_use]
     pub fn read() -> Self {
         let paths = Job::ALL.into_iter().flat_map(|job| [job.settings_file(), job.service_file(), job.unit_file()]);

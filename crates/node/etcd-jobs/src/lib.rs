@@ -2,6 +2,8 @@
 //!
 //! One comparison serves both: [`differences`] reports it for plans and the status, and [`apply()`] applies it. What each job consists of is
 //! in the table of [`etcd_facts::Job`].
+//!
+//! It never changes a member, and knows of variables only what the desired jobs carry.
 
 /// Installs, updates and removes jobs.
 mod apply;

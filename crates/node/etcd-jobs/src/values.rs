@@ -11,9 +11,9 @@ use std::path::PathBuf;
 pub(crate) struct Values {
     /// The directory of its snapshots.
     pub dir: Option<PathBuf>,
-    /// That of its results.
+    /// The directory of its results.
     pub status_dir: Option<PathBuf>,
-    /// That of its metrics.
+    /// The directory of its metrics.
     pub metrics_dir: Option<PathBuf>,
     /// Its time limit on one member, in seconds.
     pub timeout: Option<u64>,

@@ -63,7 +63,7 @@ impl BucketFlags {
     }
 }
 
-/// Those of the destination that has the address.
+/// The settings of the destination that has the address.
 fn settings_for(address: &str, config: &Config) -> Option<Value> {
     let items =
         config.destinations.iter().map(|item| if item.is_string() { json!({ "path": item }) } else { item.clone() });

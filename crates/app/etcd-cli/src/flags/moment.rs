@@ -30,7 +30,7 @@ impl FromStr for Moment {
 }
 
 impl Moment {
-    /// The same as the start of a period, which includes all of a day.
+    /// The moment as the start of a period, which includes all of a day.
     pub(crate) fn as_start(&self) -> Target {
         match self.target {
             Target::Time(time) => Target::Time(clock::start_of(&self.written, time)),

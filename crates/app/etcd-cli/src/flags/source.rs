@@ -74,7 +74,7 @@ impl From<&str> for Side {
 }
 
 impl SourceFlags {
-    /// The same with the source that an argument names, if there is one.
+    /// These flags with the source that an argument names, if there is one.
     pub(crate) fn or_from(&self, argument: Option<&str>) -> Self {
         if argument == Some("") {
             return Self { from: None, cluster_id: None, timeline: None, ..self.clone() };

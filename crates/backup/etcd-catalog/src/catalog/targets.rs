@@ -269,7 +269,7 @@ impl<'a> Listing<'a> {
         lines
     }
 
-    /// Those of a history.
+    /// The timelines of a history.
     fn timelines_in(&self, lineage: &Lineage) -> Vec<&Recorded<'a>> {
         let began = |one: &Recorded<'_>| one.first().map_or(jiff::Timestamp::MIN, |first| first.time);
         self.timelines.iter().filter(|one| self.histories.is_past(lineage, one.id(), began(one))).collect()

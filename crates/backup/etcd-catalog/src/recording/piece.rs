@@ -81,7 +81,7 @@ impl Piece {
         name.match_indices('-').find_map(|(end, _)| Some((&name[..end], Self::read(&name[..end], name, 0)?)))
     }
 
-    /// The same with the name that its other fields give it. `suffix` is that of its packing.
+    /// This file with the name that its other fields give it. `suffix` is that of its packing.
     #[must_use]
     pub fn named(self, cluster: &str, suffix: &str) -> Self {
         let Self { timeline, after, last, tag, .. } = &self;

@@ -11,7 +11,7 @@ use std::path::Path;
 /// A rebuild from one base.
 pub(super) struct Attempt<'a> {
     pub(super) base: Piece,
-    /// That of the base.
+    /// The address of the base.
     pub(super) address: String,
     pub(super) dest: &'a Path,
     pub(super) max_size: u64,

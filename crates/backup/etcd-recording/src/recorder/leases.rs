@@ -9,7 +9,7 @@ const MOST: usize = 50_000;
 pub(crate) struct Leases {
     questions: Sender<i64>,
     asked: HashSet<i64>,
-    /// Those that were used again after a delete, since the last refresh. None without a delete.
+    /// The leases that were used again after a delete, since the last refresh. None without a delete.
     doubtful: Option<HashSet<i64>>,
 }
 

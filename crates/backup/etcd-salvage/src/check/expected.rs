@@ -41,7 +41,7 @@ pub(super) struct Expected {
     pub(super) keys: HashMap<Vec<u8>, Key>,
     /// By [`hash_put`].
     pub(super) puts: HashMap<u64, Logged>,
-    /// The same for the entries after the applied index.
+    /// The puts of the entries after the applied index.
     pub(super) later_puts: HashSet<u64>,
     /// The keys that were put without a value, which keeps the one they have.
     pub(super) touched: HashSet<u64>,

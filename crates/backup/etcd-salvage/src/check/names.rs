@@ -10,7 +10,7 @@ use std::collections::HashSet;
 /// explains one difference.
 #[derive(Debug, Default)]
 pub(super) struct Names {
-    /// Those that a later request adds or removes, by bucket and name.
+    /// The entries that a later request adds or removes, by bucket and name.
     decided: HashSet<(&'static str, Vec<u8>)>,
     grants: Grants,
     /// How many lost entries are left to explain a difference in the leases, and in the users and roles.

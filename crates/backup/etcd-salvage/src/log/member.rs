@@ -81,7 +81,7 @@ pub(crate) struct MemberLog {
     pub(crate) name: String,
     pub(crate) owner: Option<Metadata>,
     pub(super) runs: Vec<Run>,
-    /// Those in the log, and those in `.snap` files.
+    /// The snapshots in the log, and those in `.snap` files.
     pub(super) snapshots: Vec<Snapshot>,
     pub(super) commit: u64,
     /// How many entries the damage after the last readable one can hide. `None` for any number.

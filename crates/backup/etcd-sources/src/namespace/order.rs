@@ -21,7 +21,7 @@ const FIRST: [&str; 10] = [
 ];
 
 impl Namespace<'_> {
-    /// Those of [`FIRST`] that have no owner, then the rest as it was created; but each owner before its dependents.
+    /// First the objects of [`FIRST`] that have no owner, then the rest as it was created; but each owner before its dependents.
     /// The owners of an encrypted object are unknown, and were most likely created before it. Deletions come last.
     pub(crate) fn order(&self, due: &mut [&Difference<'_>]) {
         due.sort_by_cached_key(|one| (self.rank(one), one.then.map_or(i64::MAX, |then| then.create_revision)));

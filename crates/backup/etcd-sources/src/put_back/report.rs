@@ -50,7 +50,7 @@ pub enum Fate {
 /// What has become of the keys, or would.
 #[derive(Debug)]
 pub struct Report {
-    /// The same as text.
+    /// The report as text.
     pub lines: Vec<String>,
     /// The names of the keys that differ.
     pub differences: BTreeMap<Fate, Vec<String>>,

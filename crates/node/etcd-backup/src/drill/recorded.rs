@@ -36,7 +36,7 @@ fn bases(timelines: &[Timeline]) -> impl Iterator<Item = &Piece> {
     timelines.iter().flat_map(Timeline::bases)
 }
 
-/// Those with the cluster ID of the member's data, or else of the newest one; oldest first.
+/// The timelines with the cluster ID of the member's data, or else of the newest one; oldest first.
 fn timelines(config: &Config) -> Result<Vec<Timeline>, Failure> {
     let mut all = store(config).timelines()?;
     let own = stored::held(config).or_else(|| all.last().map(|newest| newest.lineage.clone())).unwrap_or_default();

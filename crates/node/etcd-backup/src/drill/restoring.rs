@@ -20,7 +20,7 @@ pub(super) fn restore_and_compare(config: &Config, path: &Path, taken_at: &str) 
     restore_in(Scratch::create(&config.dir, "drill", owner(config)?)?, config, path, taken_at, Instant::now())
 }
 
-/// The same in a scratch directory that exists, for a drill that has started at `begin`.
+/// Restores and compares in a scratch directory that exists, for a drill that has started at `begin`.
 pub(super) fn restore_in(
     scratch: Scratch,
     config: &Config,

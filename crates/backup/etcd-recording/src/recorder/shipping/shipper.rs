@@ -334,7 +334,7 @@ impl<'a> Shipper<'a> {
         }
     }
 
-    /// That of an own revision; 0 if it is unknown.
+    /// The tag of an own revision; 0 if it is unknown.
     fn tag(&mut self, own: &Timeline, revision: i64) -> u32 {
         if let Some(piece) = own.pieces().iter().rfind(|piece| piece.last == revision && piece.tag != 0) {
             return piece.tag;

@@ -70,7 +70,7 @@ impl Page {
         }
     }
 
-    /// Those directly below the prefix, by their names there.
+    /// The objects directly below the prefix, by their names there.
     fn below(mut self, prefix: &str) -> Vec<Object> {
         let mut objects = std::mem::take(&mut self.contents);
         objects.append(&mut self.version);

@@ -71,7 +71,7 @@ impl<'a> Recorded<'a> {
         all.iter().copied().zip(all.iter().copied().skip(1)).filter(|(one, next)| one + 1 < *next).collect()
     }
 
-    /// Those that no compaction explains.
+    /// The holes that no compaction explains.
     fn needless_holes(&self) -> Vec<(i64, i64)> {
         let mut holes = self.holes();
         holes.retain(|(after, before)| self.era.log.compactions.range(after + 1..=*before).next().is_none());

@@ -42,7 +42,7 @@ pub(super) enum Fault {
     Upgrade,
     /// To a recorded revision, with a new cluster ID.
     Restore,
-    /// The same as by hand: the ID stays, and revisions are used again.
+    /// A restore as by hand: the ID stays, and revisions are used again.
     RestoreWithSameId,
 }
 
@@ -247,7 +247,7 @@ impl System {
         .unwrap()
     }
 
-    /// Those whose first base is from these times.
+    /// The timelines whose first base is from these times.
     pub(super) fn timelines(&self, place: Place, times: &std::ops::Range<Timestamp>) -> Vec<Timeline> {
         let mut timelines = self.store(place).timelines().unwrap();
         timelines.retain(|timeline| timeline.bases().next().is_some_and(|base| times.contains(&base.time)));
