@@ -101,7 +101,7 @@ fn authentication(options: Object, facts: &mut Facts, request: &InfoRequest) -> 
 
 fn add_jobs(facts: &mut Facts, request: &InfoRequest, credentials: Option<&SecretString>) {
     let Some(jobs) = &request.jobs else { return };
-    let host = etcd_scheduled::Host {
+    let host = etcd_scheduled::JobHost {
         has_other_installer: facts.host.has_other_installer(),
         root_password: request.connection.login_password.as_ref().map(ExposeSecret::expose_secret),
         credentials: credentials.map(ExposeSecret::expose_secret),

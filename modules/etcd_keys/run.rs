@@ -4,11 +4,11 @@ use etcd_cluster::connection::Connection;
 use etcd_errors::Failure;
 use etcd_facts::changes::Changes;
 use etcd_facts::{Context, KeySelection, Outcome};
-use etcd_sources::Cluster;
+use etcd_sources::ClusterSource;
 use etcd_sources::PlainSource;
-use etcd_sources::Settings;
 use etcd_sources::Source;
-use etcd_sources::put_back::{Allowed, Mode, Past, PutBack, Report, Until};
+use etcd_sources::SourceSettings;
+use etcd_sources::put_back::{Allowed, Mode, Past, PutBack, PutBackReport, Until};
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 
@@ -34,7 +34,7 @@ pub struct Params {
 
 pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let Params { connection, selection, recorded, revision, allowed, show_values, quota, .. } = &params;
-    let scope = etcd_sources::Scope::new(selection)?;
+    let scope = etcd_sources::KeyScope::new(selection)?;
     if selection.is_unset() {
         return Err(Failure::invalid_option("prefix is empty: name the start of the keys to put back, such as /app/"));
     }
@@ -47,7 +47,7 @@ pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure>
     }
 
     let member_etcd = etcd_host::executable::etcd("etcd");
-    let settings = Settings { without_hash: params.without_hash, member_etcd, ..Settings::default() };
+    let settings = SourceSettings { without_hash: params.without_hash, member_etcd, ..SourceSettings::default() };
     let scratch = std::env::temp_dir();
     let mut past =
         Past::read(params.source(params.path.as_deref(), *revision, &settings).as_mut(), origin, &scope, &scratch)?;
@@ -66,7 +66,7 @@ pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure>
         quota: *quota,
         quota_remedy: etcd_host::supervisor::applying_quota,
     };
-    let Report { lines, differences, changed, failure } =
+    let PutBackReport { lines, differences, changed, failure } =
         put_back.run(past, if context.check_mode { Mode::Predict } else { Mode::Write })?;
     match failure {
         Some(failure) => Err(failure.with("changed", changed).with("differences", differences).with("report", lines)),
@@ -80,11 +80,11 @@ impl Params {
         &'a self,
         path: Option<&Path>,
         revision: Option<i64>,
-        settings: &'a Settings,
+        settings: &'a SourceSettings,
     ) -> Box<dyn Source + 'a> {
         match path {
             Some(path) => Box::new(PlainSource::new(path, None, settings)),
-            None => Box::new(Cluster { connection: &self.connection, revision }),
+            None => Box::new(ClusterSource { connection: &self.connection, revision }),
         }
     }
 }

@@ -5,7 +5,7 @@ use etcd_facts::backup::Index;
 use etcd_facts::location::Location;
 use etcd_facts::{Context, Outcome};
 use etcd_host::{executable, supervisor};
-use etcd_snapshots::file_name::Content;
+use etcd_snapshots::file_name::FileContent;
 use etcd_sources::{Scan, Search, SourceRequest};
 use serde::Deserialize;
 use serde_json::json;
@@ -32,7 +32,7 @@ pub enum Params {
 
 pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     if let Params::Saved(request) = &params {
-        Content::Snapshot.check_name(&request.dest)?;
+        FileContent::Snapshot.check_name(&request.dest)?;
     }
     match params {
         Params::Listed(search) => search.on_host(supervisor::of_host().supervised().is_some()).map(listed),

@@ -3,10 +3,10 @@
 use etcd_cluster::connection::Connection;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
-use etcd_sources::Cluster;
+use etcd_sources::ClusterSource;
 use etcd_sources::PlainSource;
-use etcd_sources::Settings;
 use etcd_sources::Source;
+use etcd_sources::SourceSettings;
 use serde::Deserialize;
 use std::path::PathBuf;
 
@@ -28,10 +28,10 @@ pub(crate) fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
         return Err(Failure::invalid_option(format!("top must be 1 or more, got {}", params.top)));
     };
 
-    let settings = Settings { without_hash: params.without_hash, ..Settings::default() };
+    let settings = SourceSettings { without_hash: params.without_hash, ..SourceSettings::default() };
     let source: &mut dyn Source = match &params.path {
         Some(path) => &mut PlainSource::new(path, params.origin.as_deref(), &settings),
-        None => &mut Cluster { connection: &params.connection, revision: None },
+        None => &mut ClusterSource { connection: &params.connection, revision: None },
     };
     Ok(Outcome::new(false).with("etcd", source.usage(top, &params.scratch_dir)?))
 }

@@ -18,7 +18,7 @@ pub mod judge;
 pub mod scene;
 
 use anyhow::{Context as _, Result, ensure};
-use etcd_salvage::{Backup, Directory, Report, Salvage, Verdict};
+use etcd_salvage::{MemberFiles, Salvage, SalvageBackup, SalvageReport, SalvageVerdict};
 use fastrand::Rng;
 use image::Image;
 use judge::Judge;
@@ -97,11 +97,11 @@ impl Sample {
         for (number, image) in self.members.iter().enumerate() {
             let data_dir = dir.join(format!("member-{number}"));
             image.write(&data_dir)?;
-            directories.push(Directory { data_dir, wal_dir: None, host: None });
+            directories.push(MemberFiles { data_dir, wal_dir: None, host: None });
         }
         Ok(Salvage {
             directories,
-            backups: self.backups.iter().cloned().map(Backup::from).collect(),
+            backups: self.backups.iter().cloned().map(SalvageBackup::from).collect(),
             etcd: scene.version.executable("etcd"),
         })
     }
@@ -111,10 +111,10 @@ impl Sample {
     /// # Errors
     ///
     /// When an original has changed, the result cannot be restored, or its verdict is not true.
-    pub fn salvage(&self, scene: &Scene, judge: &mut Judge) -> Result<Option<Report>> {
+    pub fn salvage(&self, scene: &Scene, judge: &mut Judge) -> Result<Option<SalvageReport>> {
         let dir = tempfile::tempdir()?;
         let (salvage, target) = (self.write(scene, dir.path())?, dir.path().join("out/salvaged.db"));
-        let seen: Vec<String> = salvage.directories.iter().filter_map(Directory::damage).collect();
+        let seen: Vec<String> = salvage.directories.iter().filter_map(MemberFiles::damage).collect();
         ensure!(seen.is_empty() || !self.damage.is_empty(), "sound data counts as damaged: {seen:?}");
         let outcome = salvage.write(&target);
         for (directory, image) in salvage.directories.iter().zip(&self.members) {
@@ -145,8 +145,8 @@ impl Sample {
         Ok(dir)
     }
 
-    fn check(&self, scene: &Scene, judge: &mut Judge, snapshot: &Path, report: &Report) -> Result<()> {
-        let found = judge.read(snapshot, report.verdict != Verdict::Partial)?;
+    fn check(&self, scene: &Scene, judge: &mut Judge, snapshot: &Path, report: &SalvageReport) -> Result<()> {
+        let found = judge.read(snapshot, report.verdict != SalvageVerdict::Partial)?;
         let Some(found) = found else { return Ok(()) };
         ensure!(
             (found.revision, found.keys.len() as u64) == (report.revision, report.total_keys),
@@ -158,7 +158,10 @@ impl Sample {
         ensure!(differences.contains(&None), "the cluster never had this state: {differences:?}");
 
         let is_last = scene.journal.last().is_some_and(|last| last.difference(&found).is_none());
-        ensure!(report.verdict != Verdict::Complete || is_last || self.hides_writes, "acknowledged writes are missing");
+        ensure!(
+            report.verdict != SalvageVerdict::Complete || is_last || self.hides_writes,
+            "acknowledged writes are missing"
+        );
         Ok(())
     }
 }
@@ -171,7 +174,7 @@ impl Sample {
 pub fn run(scene: &Scene, samples: u32, seed: u64, outcomes: &mut Outcomes) -> Result<()> {
     let mut judge = Judge::new(scene.version);
     let whole = Sample::whole(scene).salvage(scene, &mut judge).context("without damage")?.context("no data")?;
-    ensure!(whole.verdict == Verdict::Complete && whole.damage.is_empty(), "without damage: {whole}");
+    ensure!(whole.verdict == SalvageVerdict::Complete && whole.damage.is_empty(), "without damage: {whole}");
 
     let mut wrong = Vec::new();
     for number in 0..samples {
@@ -179,10 +182,10 @@ pub fn run(scene: &Scene, samples: u32, seed: u64, outcomes: &mut Outcomes) -> R
         let outcome = match sample.salvage(scene, &mut judge) {
             Ok(None) => "without data",
             Ok(Some(report)) => match report.verdict {
-                Verdict::Complete if report.revision < whole.revision => UNNOTICED,
-                Verdict::Complete => "complete",
-                Verdict::Consistent => "consistent",
-                Verdict::Partial => "partial",
+                SalvageVerdict::Complete if report.revision < whole.revision => UNNOTICED,
+                SalvageVerdict::Complete => "complete",
+                SalvageVerdict::Consistent => "consistent",
+                SalvageVerdict::Partial => "partial",
             },
             Err(error) => {
                 let files = sample.keep(scene)?;

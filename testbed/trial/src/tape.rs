@@ -2,11 +2,11 @@
 
 use anyhow::{Context as _, Result, ensure};
 use etcd_catalog::Lineage;
-use etcd_catalog::recording::{Kind, Piece};
+use etcd_catalog::recording::{TimelineFile, TimelineFileKind};
 use etcd_client::{Client, EventType, WatchOptions};
-use etcd_recording::segment::{Header, Link, Record, Writer};
+use etcd_recording::segment::{Header, Link, SegmentRecord, SegmentWriter};
 use etcd_recording::{DIRECTORY, Recording, RecordingFiles};
-use etcd_stores::Packing;
+use etcd_stores::CopyPacking;
 use etcd_testbed::Cluster;
 use jiff::Timestamp;
 use prost::Message;
@@ -55,7 +55,7 @@ pub struct Tape {
     pub client: Client,
     dir: PathBuf,
     header: Header,
-    writer: Writer<Vec<u8>>,
+    writer: SegmentWriter<Vec<u8>>,
 }
 
 impl Tape {
@@ -65,7 +65,7 @@ impl Tape {
         let status = client.status().await?.take_header().context("a header")?;
         let (cluster_id, after) = (status.cluster_id(), status.revision());
         let header = Header { cluster_id, timeline: TIMELINE.into(), after, previous: Link::default() };
-        let tape = Self { client, dir: dir.to_owned(), writer: Writer::new(Vec::new(), &header)?, header };
+        let tape = Self { client, dir: dir.to_owned(), writer: SegmentWriter::new(Vec::new(), &header)?, header };
         tape.base(cluster)?;
         Ok(tape)
     }
@@ -80,7 +80,7 @@ impl Tape {
     pub fn base(&self, cluster: &Cluster) -> Result<PathBuf> {
         let path = cluster.directory().join("base.db");
         cluster.etcdctl(&["snapshot", "save", &path.to_string_lossy()]);
-        self.store(Kind::Base, self.revision(), File::open(path)?)
+        self.store(TimelineFileKind::Base, self.revision(), File::open(path)?)
     }
 
     /// Records the revisions up to the current one.
@@ -94,14 +94,14 @@ impl Tape {
             let events = response.events().iter().filter_map(|event| Some((event.event_type(), event.kv()?)));
             for changes in Vec::from_iter(events).chunk_by(|a, b| a.1.mod_revision() == b.1.mod_revision()) {
                 let (revision, now) = (changes[0].1.mod_revision(), Timestamp::now());
-                self.write(Record::Begin { revision, earliest: now, latest: now })?;
+                self.write(SegmentRecord::Begin { revision, earliest: now, latest: now })?;
                 for (kind, found) in changes {
                     match kind {
-                        EventType::Put => self.write(Record::Put(&KeyValue::from(*found).encode_to_vec()))?,
-                        EventType::Delete => self.write(Record::Delete(found.key()))?,
+                        EventType::Put => self.write(SegmentRecord::Put(&KeyValue::from(*found).encode_to_vec()))?,
+                        EventType::Delete => self.write(SegmentRecord::Delete(found.key()))?,
                     }
                 }
-                self.write(Record::Commit(Link::default()))?;
+                self.write(SegmentRecord::Commit(Link::default()))?;
             }
         }
         Ok(())
@@ -110,11 +110,15 @@ impl Tape {
     /// Records the answer to `HashKV` of this revision, which is 0 or the last recorded one.
     pub async fn hash(&mut self, revision: i64) -> Result<()> {
         let answer = self.client.hash_kv(revision).await?;
-        self.write(Record::Hash { revision: self.revision(), compacted: answer.compact_version(), hash: answer.hash() })
+        self.write(SegmentRecord::Hash {
+            revision: self.revision(),
+            compacted: answer.compact_version(),
+            hash: answer.hash(),
+        })
     }
 
     /// Adds a record.
-    pub fn write(&mut self, record: Record<'_>) -> Result<()> {
+    pub fn write(&mut self, record: SegmentRecord<'_>) -> Result<()> {
         Ok(self.writer.write(record)?)
     }
 
@@ -122,8 +126,8 @@ impl Tape {
     pub fn cut(&mut self) -> Result<PathBuf> {
         let after = self.header.after;
         self.header.after = self.revision();
-        let content = std::mem::replace(&mut self.writer, Writer::new(Vec::new(), &self.header)?).finish()?;
-        self.store(Kind::Segment, after, &content[..])
+        let content = std::mem::replace(&mut self.writer, SegmentWriter::new(Vec::new(), &self.header)?).finish()?;
+        self.store(TimelineFileKind::Segment, after, &content[..])
     }
 
     /// The bases and the ended segments.
@@ -131,12 +135,22 @@ impl Tape {
         Ok(Recording::open(RecordingFiles::local(CLUSTER, &self.dir), TIMELINE, None)?)
     }
 
-    fn store(&self, kind: Kind, after: i64, content: impl std::io::Read + Send) -> Result<PathBuf> {
+    fn store(&self, kind: TimelineFileKind, after: i64, content: impl std::io::Read + Send) -> Result<PathBuf> {
         let lineage = Lineage::of([format!("{:016x}", self.header.cluster_id)]);
         let (timeline, time, last) = (TIMELINE.into(), Timestamp::now(), self.revision());
-        let piece =
-            Piece { lineage, timeline, kind, time, after, last, tag: 0, unwatched: None, name: String::new(), size: 0 };
-        let packing = Packing { compresses: true, recipients: Vec::new() };
+        let piece = TimelineFile {
+            lineage,
+            timeline,
+            kind,
+            time,
+            after,
+            last,
+            tag: 0,
+            unwatched: None,
+            name: String::new(),
+            size: 0,
+        };
+        let packing = CopyPacking { compresses: true, recipients: Vec::new() };
         let piece = RecordingFiles::local(CLUSTER, &self.dir).put(piece, &packing, || Ok(content))?;
         Ok(self.dir.join(DIRECTORY).join(piece.name))
     }

@@ -3,12 +3,12 @@
 use crate::flags::SourceFlags;
 use crate::run::Run;
 use etcd_backup_program::Config;
-use etcd_catalog::recording::Target;
+use etcd_catalog::recording::RestorePoint;
 use etcd_catalog::{Catalog, Explained};
 use etcd_errors::{Command, Failure, refused};
 use etcd_facts::backup::Index;
 use etcd_facts::changes::{Changes, Query};
-use etcd_sources::{Scan, Search, Settings, Snapshot};
+use etcd_sources::{Scan, Search, SnapshotSource, SourceSettings};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -20,7 +20,7 @@ const NAMED: usize = 3;
 pub(crate) struct Backups<'a> {
     run: &'a Run,
     flags: SourceFlags,
-    pub(crate) settings: Settings,
+    pub(crate) settings: SourceSettings,
     dirs: Vec<PathBuf>,
     status_file: Option<PathBuf>,
     pub(crate) index: Index,
@@ -31,7 +31,7 @@ impl<'a> Backups<'a> {
     pub(crate) fn in_place(
         run: &'a Run,
         flags: &SourceFlags,
-        settings: Settings,
+        settings: SourceSettings,
         dir: Option<PathBuf>,
     ) -> Result<Self, Failure> {
         let (dirs, place) = (Vec::from_iter(dir), flags.from.as_deref().unwrap_or_default());
@@ -62,12 +62,12 @@ impl<'a> Backups<'a> {
     pub(crate) fn of_host(
         run: &'a Run,
         flags: &SourceFlags,
-        settings: Settings,
+        settings: SourceSettings,
         config: &Config,
     ) -> Result<Self, Failure> {
         let cluster = flags.cluster.clone().unwrap_or_else(|| config.cluster.clone());
         // Only buckets need keys, and then say that there are none.
-        let settings = Settings {
+        let settings = SourceSettings {
             cluster,
             copy_to: config.destinations.clone(),
             credentials: config.credentials().unwrap_or_default(),
@@ -101,7 +101,7 @@ impl<'a> Backups<'a> {
             return refused!(NoBackup; "{}", self.index.problems.join("; "));
         }
         let store = etcd_stores::place_of(place, &self.settings.copy_to).ok().filter(|_| self.dirs.is_empty());
-        let store = store.or_else(|| self.dirs.first().map(etcd_stores::Place::local));
+        let store = store.or_else(|| self.dirs.first().map(etcd_stores::StorePlace::local));
         let objects = store
             .and_then(|store| etcd_stores::open(&store, self.settings.access()).ok()?.list().ok())
             .unwrap_or_default();
@@ -135,7 +135,7 @@ impl<'a> Backups<'a> {
     }
 
     /// The state at a moment.
-    pub(crate) fn snapshot(&self, target: Target) -> Result<Snapshot, Failure> {
+    pub(crate) fn snapshot(&self, target: RestorePoint) -> Result<SnapshotSource, Failure> {
         let location = self.announced(self.catalog().choose(target)?);
         self.run.output.working(format_args!("reading {}", location.origin()));
         let snapshot = etcd_sources::open(&location, &self.settings)?.snapshot(self.run.scratch.path()?)?;

@@ -4,13 +4,13 @@ use crate::backups::Backups;
 use crate::flags::SourceFlags;
 use crate::run::Run;
 use crate::scratch::Scratch;
-use etcd_catalog::recording::Target;
+use etcd_catalog::recording::RestorePoint;
 use etcd_errors::{Failure, quoted, refused};
 use etcd_facts::KeySelection;
 use etcd_facts::backup::Form;
 use etcd_facts::location::Location;
-use etcd_salvage::Directory;
-use etcd_sources::{Cluster, Scope, Settings, Snapshot, Source};
+use etcd_salvage::MemberFiles;
+use etcd_sources::{ClusterSource, KeyScope, SnapshotSource, Source, SourceSettings};
 use std::fs::{File, TryLockError};
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -20,7 +20,7 @@ pub(crate) enum Origin<'a> {
     /// It is not given.
     Cluster,
     /// A snapshot, or a data directory.
-    Single(Snapshot),
+    Single(SnapshotSource),
     Backups(Box<Backups<'a>>),
 }
 
@@ -62,10 +62,10 @@ impl<'a> Origin<'a> {
     }
 
     /// An object or a place in a bucket, or on another host.
-    fn remote(run: &'a Run, flags: &SourceFlags, address: &str, mut settings: Settings) -> Result<Self, Failure> {
+    fn remote(run: &'a Run, flags: &SourceFlags, address: &str, mut settings: SourceSettings) -> Result<Self, Failure> {
         let (parent, name) =
             address.rsplit_once('/').filter(|(parent, _)| !parent.ends_with('/')).unwrap_or((address, ""));
-        let reach = |place: &str, settings: &mut Settings| {
+        let reach = |place: &str, settings: &mut SourceSettings| {
             let (item, credentials) = flags.bucket.destination(address, run.own_backups())?;
             (settings.copy_to, settings.credentials) = (vec![item], credentials);
             settings.copy_to[0]["path"] = place.into();
@@ -101,21 +101,21 @@ impl<'a> Origin<'a> {
     }
 
     /// Its state at a moment.
-    pub(crate) fn at(&self, run: &'a Run, target: Target) -> Result<Opened<'a>, Failure> {
+    pub(crate) fn at(&self, run: &'a Run, target: RestorePoint) -> Result<Opened<'a>, Failure> {
         let snapshot = match (self, target) {
             (Self::Backups(backups), _) => backups.snapshot(target)?,
-            (Self::Single(snapshot), Target::Time(_)) => return Err(without_times(&snapshot.name())),
+            (Self::Single(snapshot), RestorePoint::Time(_)) => return Err(without_times(&snapshot.name())),
             (Self::Single(snapshot), _) => snapshot.clone().at(target.revision()),
-            (Self::Cluster, Target::Time(_)) => return Err(without_times("a cluster")),
+            (Self::Cluster, RestorePoint::Time(_)) => return Err(without_times("a cluster")),
             (Self::Cluster, _) => {
                 let revision = target.revision();
                 run.output.working("reading the cluster");
                 if let Some(connection) = run.serving()? {
-                    let (name, source) = ("the cluster".into(), Box::new(Cluster { connection, revision }));
+                    let (name, source) = ("the cluster".into(), Box::new(ClusterSource { connection, revision }));
                     return Ok(Opened { name, source, is_live: true, scratch: Scratch::parent() });
                 }
                 run.output.warn("no endpoint has a leader, so this is the data of the first one that answers: other members may have later writes");
-                Cluster { connection: run.connection()?, revision }.snapshot(run.scratch.path()?)?
+                ClusterSource { connection: run.connection()?, revision }.snapshot(run.scratch.path()?)?
             }
         };
         run.output.working(format_args!("reading {}", snapshot.name()));
@@ -124,7 +124,7 @@ impl<'a> Origin<'a> {
 }
 
 /// The source of a command.
-pub(crate) fn open<'a>(run: &'a Run, flags: &SourceFlags, target: Target) -> Result<Opened<'a>, Failure> {
+pub(crate) fn open<'a>(run: &'a Run, flags: &SourceFlags, target: RestorePoint) -> Result<Opened<'a>, Failure> {
     let is_narrowed = flags.timeline.is_some() || flags.cluster_id.is_some();
     let needs_backups =
         flags.from.is_none() && run.own_backups().is_some() && (is_narrowed || !is_live_at(run, target));
@@ -137,14 +137,15 @@ pub(crate) fn open<'a>(run: &'a Run, flags: &SourceFlags, target: Target) -> Res
 }
 
 /// Whether the cluster can answer for a moment.
-fn is_live_at(run: &Run, target: Target) -> bool {
+fn is_live_at(run: &Run, target: RestorePoint) -> bool {
     let one = KeySelection { keys: vec!["/".into()], ..KeySelection::default() };
-    let read =
-        |revision| Cluster { connection: run.connection()?, revision }.keys(&Scope::new(&one)?, &Scratch::parent());
+    let read = |revision| {
+        ClusterSource { connection: run.connection()?, revision }.keys(&KeyScope::new(&one)?, &Scratch::parent())
+    };
     match target {
-        Target::Latest => true,
-        Target::Time(_) => false,
-        Target::Revision(revision) => read(Some(revision)).is_ok(),
+        RestorePoint::Latest => true,
+        RestorePoint::Time(_) => false,
+        RestorePoint::Revision(revision) => read(Some(revision)).is_ok(),
     }
 }
 
@@ -153,17 +154,17 @@ pub(crate) fn without_times(name: &str) -> Failure {
         directory of backups with --from")
 }
 
-fn settings(run: &Run, flags: &SourceFlags) -> Result<Settings, Failure> {
+fn settings(run: &Run, flags: &SourceFlags) -> Result<SourceSettings, Failure> {
     let read = |path: &PathBuf| {
         std::fs::read_to_string(path).map_err(|error| Failure::io(format_args!("read {}", path.display()), error))
     };
-    Ok(Settings {
+    Ok(SourceSettings {
         cluster: flags.cluster.clone().unwrap_or_else(|| "etcd".into()),
         identity: flags.identity.as_ref().map(read).transpose()?.map(Into::into),
         max_size: flags.max_size,
         timeout: run.flags.timeout(),
         member_etcd: etcd_host::executable::etcd("etcd"),
-        ..Settings::default()
+        ..SourceSettings::default()
     })
 }
 
@@ -187,7 +188,7 @@ fn database_in(path: &Path) -> Result<Option<PathBuf>, Failure> {
 }
 
 /// Its content decides how a file is read, not its name.
-fn single(run: &Run, path: &Path, settings: &Settings) -> Result<Snapshot, Failure> {
+fn single(run: &Run, path: &Path, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {
     let name = path.to_string_lossy();
     let unreadable = |error| Failure::io(format_args!("read {name}"), error);
     let file = File::open(path).map_err(unreadable)?;
@@ -206,7 +207,7 @@ fn single(run: &Run, path: &Path, settings: &Settings) -> Result<Snapshot, Failu
 
     let location = Location { path: name.to_string(), ..Location::default() };
     let mut source = etcd_sources::open(&location, settings)?;
-    let Some(directory) = Directory::around(path) else {
+    let Some(directory) = MemberFiles::around(path) else {
         return source.snapshot(&Scratch::parent()).inspect(|snapshot| warn_of_hash(run, snapshot));
     };
     run.data_dir.get_or_init(|| directory.data_dir);
@@ -220,7 +221,7 @@ fn is_plain(file: &File) -> std::io::Result<bool> {
     Ok(start.iter().all(|byte| *byte == 0))
 }
 
-fn unpacked(run: &Run, location: &Location, settings: &Settings) -> Result<Snapshot, Failure> {
+fn unpacked(run: &Run, location: &Location, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {
     run.output.working(format_args!("unpacking {}", location.path));
     let snapshot = etcd_sources::open(location, settings)?.snapshot(run.scratch.path()?)?;
     run.output.warn_all(&snapshot.warnings);
@@ -229,7 +230,7 @@ fn unpacked(run: &Run, location: &Location, settings: &Settings) -> Result<Snaps
     Ok(snapshot)
 }
 
-fn warn_of_hash(run: &Run, snapshot: &Snapshot) {
+fn warn_of_hash(run: &Run, snapshot: &SnapshotSource) {
     if snapshot.lacks_hash() {
         run.output
             .warn(format_args!("{} has no SHA-256 at its end, so only its structure can be checked", snapshot.name()));

@@ -7,7 +7,7 @@ use crate::scratch::Scratch;
 use etcd_backup_program::Config;
 use etcd_cluster::connection::Connection;
 use etcd_errors::{Code, Failure};
-use etcd_sources::Cluster;
+use etcd_sources::ClusterSource;
 use std::cell::OnceCell;
 use std::path::PathBuf;
 
@@ -55,7 +55,7 @@ impl Run {
         if let Some(serving) = self.serving.get() {
             return Ok(serving.as_ref());
         }
-        let serving = Cluster::serving_first(self.connection()?)?;
+        let serving = ClusterSource::serving_first(self.connection()?)?;
         Ok(self.serving.get_or_init(|| serving).as_ref())
     }
 

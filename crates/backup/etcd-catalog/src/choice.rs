@@ -1,23 +1,23 @@
 //! Which snapshot `latest` or a time stands for, among those of all clusters with one name.
 
 use crate::Lineage;
-use crate::series::Entry;
+use crate::series::SeriesEntry;
 use jiff::Timestamp;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// A snapshot, as its name describes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Saved<T> {
+pub struct NamedSnapshot<T> {
     /// The cluster that it was taken from.
     pub lineage: Lineage,
     /// Its time and revision.
-    pub entry: Entry,
+    pub entry: SeriesEntry,
     /// What the caller knows besides, such as where it is.
     pub item: T,
 }
 
-impl Saved<()> {
+impl NamedSnapshot<()> {
     /// What the name of a snapshot says, with any directory before it.
     #[must_use]
     pub fn of_path(path: &str) -> Option<Self> {
@@ -26,7 +26,7 @@ impl Saved<()> {
     }
 }
 
-impl<T> Saved<T> {
+impl<T> NamedSnapshot<T> {
     /// Its cluster ID.
     pub fn id(&self) -> &str {
         self.lineage.id().unwrap_or_default()
@@ -35,7 +35,7 @@ impl<T> Saved<T> {
 
 /// What is asked for.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Query<'a> {
+pub struct SnapshotQuery<'a> {
     /// The cluster ID that the hosts have, if they have any.
     pub own: Option<&'a str>,
     /// The cluster ID that the user has chosen.
@@ -50,7 +50,7 @@ pub struct Query<'a> {
 #[derive(Debug)]
 pub struct Choice<'a, T> {
     /// The snapshot. Of its copies, the one that was given first.
-    pub snapshot: &'a Saved<T>,
+    pub snapshot: &'a NamedSnapshot<T>,
     /// The cluster ID that it was chosen for, and the earlier ones.
     pub lineage: Lineage,
 }
@@ -61,18 +61,18 @@ pub enum Undecided<'a, T> {
     /// There is no snapshot at all.
     Nothing,
     /// The history has none up to that time; its earliest one.
-    TooEarly(&'a Saved<T>),
+    TooEarly(&'a NamedSnapshot<T>),
     /// The history that was asked for has no snapshots; the newest one of each that has.
-    Foreign(Vec<&'a Saved<T>>),
+    Foreign(Vec<&'a NamedSnapshot<T>>),
     /// Several fit; the newest snapshot of each.
-    Several(Vec<&'a Saved<T>>),
+    Several(Vec<&'a NamedSnapshot<T>>),
 }
 
 /// All snapshots, by cluster ID.
 #[derive(Debug)]
 pub struct Histories<T> {
     /// Newest first.
-    snapshots: BTreeMap<String, Vec<Saved<T>>>,
+    snapshots: BTreeMap<String, Vec<NamedSnapshot<T>>>,
     lineages: Vec<Lineage>,
     /// When each recording has begun, with its ID.
     recorded: Vec<(String, Timestamp)>,
@@ -81,8 +81,8 @@ pub struct Histories<T> {
 
 impl<T> Histories<T> {
     /// Orders the snapshots; copies of one keep their order. `known` are restores of which no name tells yet.
-    pub fn new(all: impl IntoIterator<Item = Saved<T>>, known: Vec<Lineage>, now: Timestamp) -> Self {
-        let (mut snapshots, mut lineages) = (BTreeMap::<String, Vec<Saved<T>>>::new(), known);
+    pub fn new(all: impl IntoIterator<Item = NamedSnapshot<T>>, known: Vec<Lineage>, now: Timestamp) -> Self {
+        let (mut snapshots, mut lineages) = (BTreeMap::<String, Vec<NamedSnapshot<T>>>::new(), known);
         for saved in all {
             if !lineages.contains(&saved.lineage) {
                 lineages.push(saved.lineage.clone());
@@ -136,12 +136,12 @@ impl<T> Histories<T> {
 
     /// The snapshots of one ID, newest first.
     #[must_use]
-    pub fn of(&self, id: &str) -> &[Saved<T>] {
+    pub fn of(&self, id: &str) -> &[NamedSnapshot<T>] {
         self.snapshots.get(id).map(Vec::as_slice).unwrap_or_default()
     }
 
     /// The snapshots of an ID, and then those of the earlier ones until the history left them, newest first.
-    pub fn line(&self, id: &str) -> impl Iterator<Item = &Saved<T>> + Clone + use<'_, T> {
+    pub fn line(&self, id: &str) -> impl Iterator<Item = &NamedSnapshot<T>> + Clone + use<'_, T> {
         let lineage = self.lineage(id);
         lineage.ids().to_vec().into_iter().flat_map(move |id| {
             let until = self.parted(&lineage, &id);
@@ -151,15 +151,15 @@ impl<T> Histories<T> {
 
     /// The newest snapshot of each ID. Those of one history are together, and earlier IDs come first.
     #[must_use]
-    pub fn newest(&self) -> Vec<&Saved<T>> {
-        let mut newest: Vec<&Saved<T>> = self.snapshots.values().filter_map(|all| all.first()).collect();
+    pub fn newest(&self) -> Vec<&NamedSnapshot<T>> {
+        let mut newest: Vec<&NamedSnapshot<T>> = self.snapshots.values().filter_map(|all| all.first()).collect();
         newest.sort_by_cached_key(|saved| Vec::from_iter(self.lineage(saved.id()).ids().iter().rev().cloned()));
         newest
     }
 
     /// The newest snapshot of each ID that no restore has ended.
     #[must_use]
-    pub fn tips(&self) -> Vec<&Saved<T>> {
+    pub fn tips(&self) -> Vec<&NamedSnapshot<T>> {
         let mut tips = self.newest();
         tips.retain(|tip| !self.snapshots.keys().any(|other| self.succeeds(other, tip.id())));
         tips
@@ -167,16 +167,19 @@ impl<T> Histories<T> {
 
     /// The ID with the latest snapshot, of those that no restore has ended. A guess, for callers that change no cluster and name the others.
     fn likeliest(&self) -> Option<&str> {
-        self.tips().into_iter().max_by_key(|tip| (!tip.entry.is_ahead(self.now), tip.entry.taken)).map(Saved::id)
+        self.tips()
+            .into_iter()
+            .max_by_key(|tip| (!tip.entry.is_ahead(self.now), tip.entry.taken))
+            .map(NamedSnapshot::id)
     }
 
     /// The snapshots that a drill or a fetch may take, newest first: those in the history of the ID that the members hold, or else of their
     /// last backup. Without those that this backup has abandoned.
     #[must_use]
-    pub fn usable(&self, held: Option<&str>, last: Option<&Saved<()>>) -> Vec<&Saved<T>> {
+    pub fn usable(&self, held: Option<&str>, last: Option<&NamedSnapshot<()>>) -> Vec<&NamedSnapshot<T>> {
         let held = held.filter(|id| self.line(id).next().is_some());
-        let Some(id) = held.or(last.map(Saved::id)).or_else(|| self.likeliest()) else { return Vec::new() };
-        let is_abandoned = |saved: &Saved<T>| {
+        let Some(id) = held.or(last.map(NamedSnapshot::id)).or_else(|| self.likeliest()) else { return Vec::new() };
+        let is_abandoned = |saved: &NamedSnapshot<T>| {
             last.is_some_and(|last| {
                 last.id() == saved.id() && !last.entry.is_ahead(self.now) && saved.entry.is_abandoned_by(&last.entry)
             })
@@ -198,7 +201,7 @@ impl<T> Histories<T> {
     /// # Errors
     ///
     /// If it has no snapshot, or the user has to choose.
-    pub fn history(&self, query: Query<'_>) -> Result<Choice<'_, T>, Undecided<'_, T>> {
+    pub fn history(&self, query: SnapshotQuery<'_>) -> Result<Choice<'_, T>, Undecided<'_, T>> {
         let tips = self.tips();
         let id = match (query.named.or(query.own), &tips[..]) {
             (_, []) => return Err(Undecided::Nothing),
@@ -222,7 +225,7 @@ impl<T> Histories<T> {
     /// # Errors
     ///
     /// If there is none, or the user has to choose.
-    pub fn choose(&self, query: Query<'_>) -> Result<Choice<'_, T>, Undecided<'_, T>> {
+    pub fn choose(&self, query: SnapshotQuery<'_>) -> Result<Choice<'_, T>, Undecided<'_, T>> {
         let Choice { snapshot: earliest, lineage } = self.history(query)?;
         let id = lineage.id().unwrap_or_default();
         let snapshot = self.line(id).find(|saved| query.admits(saved)).ok_or(Undecided::TooEarly(earliest))?;
@@ -236,7 +239,7 @@ impl<T> Histories<T> {
     }
 
     /// The newest snapshot of each other branch of the history that is closer to the time than the chosen one.
-    fn rivals(&self, chosen: &Saved<T>, lineage: &Lineage, query: Query<'_>) -> Vec<&Saved<T>> {
+    fn rivals(&self, chosen: &NamedSnapshot<T>, lineage: &Lineage, query: SnapshotQuery<'_>) -> Vec<&NamedSnapshot<T>> {
         let mut rivals = self.newest();
         rivals.retain(|newest| !lineage.has(newest.id()) && self.lineage(newest.id()).meets(lineage));
         rivals.retain(|newest| {
@@ -245,7 +248,7 @@ impl<T> Histories<T> {
         rivals
     }
 
-    fn including<'a>(&'a self, mut newest: Vec<&'a Saved<T>>, id: &str) -> Vec<&'a Saved<T>> {
+    fn including<'a>(&'a self, mut newest: Vec<&'a NamedSnapshot<T>>, id: &str) -> Vec<&'a NamedSnapshot<T>> {
         if newest.iter().all(|saved| saved.id() != id) {
             newest.splice(..0, self.of(id).first());
         }
@@ -254,18 +257,18 @@ impl<T> Histories<T> {
 
     /// A snapshot with the same ID whose time contradicts the order of revisions; or this one, if its time is in the future.
     #[must_use]
-    pub fn contradiction<'a>(&'a self, saved: &'a Saved<T>) -> Option<&'a Saved<T>> {
-        let Entry { taken, revision, .. } = saved.entry;
-        let other = self.of(saved.id()).iter().find(|Saved { entry, .. }| {
+    pub fn contradiction<'a>(&'a self, saved: &'a NamedSnapshot<T>) -> Option<&'a NamedSnapshot<T>> {
+        let SeriesEntry { taken, revision, .. } = saved.entry;
+        let other = self.of(saved.id()).iter().find(|NamedSnapshot { entry, .. }| {
             (entry.revision < revision && entry.taken > taken) || (entry.revision > revision && entry.taken < taken)
         });
         other.or_else(|| saved.entry.is_ahead(self.now).then_some(saved))
     }
 }
 
-impl Query<'_> {
+impl SnapshotQuery<'_> {
     /// Whether the snapshot was taken in time.
-    pub fn admits<T>(&self, saved: &Saved<T>) -> bool {
+    pub fn admits<T>(&self, saved: &NamedSnapshot<T>) -> bool {
         self.until.is_none_or(|until| saved.entry.taken <= until)
     }
 }
@@ -293,14 +296,17 @@ mod tests {
                 known.push(lineage);
                 continue;
             };
-            let entry =
-                Entry { taken: hour(time.parse().unwrap()), revision: revision.parse().unwrap(), name: word.into() };
-            snapshots.push(Saved { lineage, entry, item: word.to_owned() });
+            let entry = SeriesEntry {
+                taken: hour(time.parse().unwrap()),
+                revision: revision.parse().unwrap(),
+                name: word.into(),
+            };
+            snapshots.push(NamedSnapshot { lineage, entry, item: word.to_owned() });
         }
         Histories::new(snapshots, known, hour(20))
     }
 
-    fn chosen(words: &str, query: Query<'_>) -> String {
+    fn chosen(words: &str, query: SnapshotQuery<'_>) -> String {
         let histories = histories(words);
         let (kind, snapshots) = match histories.choose(query) {
             Ok(choice) => return choice.snapshot.item.clone(),
@@ -333,17 +339,17 @@ mod tests {
     #[test_case("ab:1:5 ba:2:6", None, None, "several ba:2:6 ab:1:5"; "names that form a circle")]
     fn a_restore_takes(words: &str, own: Option<char>, until: Option<i64>, expected: &str) {
         let own = own.map(id);
-        let query = Query { own: own.as_deref(), named: None, until: until.map(hour), replaces: true };
+        let query = SnapshotQuery { own: own.as_deref(), named: None, until: until.map(hour), replaces: true };
         assert_eq!(chosen(words, query), expected);
     }
 
     #[test]
     fn keys_come_from_the_own_history_unless_another_one_is_named() {
         let (words, [a, c, f]) = ("a:1:5 f:2:9", ['a', 'c', 'f'].map(id));
-        let own = Query { own: Some(&a), ..Query::default() };
+        let own = SnapshotQuery { own: Some(&a), ..SnapshotQuery::default() };
         assert_eq!(chosen(words, own), "a:1:5");
-        assert_eq!(chosen(words, Query { named: Some(&f), replaces: true, ..own }), "f:2:9");
-        assert_eq!(chosen(words, Query { named: Some(&c), ..own }), "foreign a:1:5 f:2:9");
+        assert_eq!(chosen(words, SnapshotQuery { named: Some(&f), replaces: true, ..own }), "f:2:9");
+        assert_eq!(chosen(words, SnapshotQuery { named: Some(&c), ..own }), "foreign a:1:5 f:2:9");
     }
 
     #[test]

@@ -23,6 +23,6 @@ pub mod salvage;
 pub mod series;
 
 pub use catalog::{Catalog, CatalogPurpose, ChosenSource, Drills, Explained, PeriodParts};
-pub use choice::{Choice, Histories, Query, Saved, Undecided};
+pub use choice::{Choice, Histories, NamedSnapshot, SnapshotQuery, Undecided};
 pub use lineage::Lineage;
 pub use retention::Retention;

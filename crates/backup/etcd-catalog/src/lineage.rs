@@ -1,7 +1,7 @@
 //! Cluster IDs as names have them, and which ones they were restored from.
 
 use crate::ids::{DIGITS, FROM, is_hex, is_list};
-use crate::series::{Entry, Series};
+use crate::series::{Series, SeriesEntry};
 use itertools::Itertools;
 
 /// How many earlier IDs a name has at most.
@@ -32,7 +32,7 @@ impl Lineage {
 
     /// Splits `STEM-ID[-from-ID.ID]-TIME-REVISION.db`, also that of a packed copy.
     #[must_use]
-    pub fn split(name: &str) -> Option<(&str, Self, Entry)> {
+    pub fn split(name: &str) -> Option<(&str, Self, SeriesEntry)> {
         let label = name.rsplitn(3, '-').nth(2)?;
         let (label, earlier) = match label.rsplit_once(&format!("-{FROM}")) {
             Some((label, earlier)) if is_list(earlier) && label.rsplit('-').next().is_some_and(is_list) => {

@@ -15,8 +15,8 @@ mod tests;
 mod timeline;
 
 pub use expiry::{ended, expired, oldest};
-pub use piece::{Kind, Piece};
-pub use span::{Point, Span, Target, gaps};
+pub use piece::{TimelineFile, TimelineFileKind};
+pub use span::{Point, RestorePoint, Span, gaps};
 pub use timeline::Timeline;
 
 /// The subdirectory of a place that has its recording.

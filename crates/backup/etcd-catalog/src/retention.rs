@@ -1,7 +1,7 @@
 //! Which snapshots of one series have expired.
 
 use crate::ended::Division;
-use crate::series::Entry;
+use crate::series::SeriesEntry;
 use jiff::Timestamp;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -26,7 +26,7 @@ impl Retention {
     /// The files to delete, out of those of one cluster ID. Never includes `good`, which was just verified, or the snapshots of a
     /// history that has [ended](crate::ended).
     #[must_use]
-    pub fn expired(self, entries: &[Entry], good: &str, now: Timestamp) -> Vec<String> {
+    pub fn expired(self, entries: &[SeriesEntry], good: &str, now: Timestamp) -> Vec<String> {
         let mut division = Division::of(entries, good);
         division.current.sort_by_key(|entry| Reverse((entry.position(now), &entry.name)));
         self.apply(&division, good, now)
@@ -34,7 +34,7 @@ impl Retention {
 
     /// The expired snapshots among names without a cluster ID. They may span restores, so only the clock orders them. Ignores times in the future.
     #[must_use]
-    pub fn expired_by_time(self, entries: &[Entry], good: &str, now: Timestamp) -> Vec<String> {
+    pub fn expired_by_time(self, entries: &[SeriesEntry], good: &str, now: Timestamp) -> Vec<String> {
         let mut division = Division::of(entries, good);
         division.current.retain(|entry| !entry.is_ahead(now));
         division.current.sort_by(|a, b| b.cmp(a));
@@ -60,7 +60,7 @@ impl Retention {
         old.filter(|entry| !kept.contains(&entry.name.as_str())).map(|entry| entry.name.clone()).collect()
     }
 
-    fn is_recent(self, entry: &Entry, now: Timestamp) -> bool {
+    fn is_recent(self, entry: &SeriesEntry, now: Timestamp) -> bool {
         self.days.is_some_and(|days| now.as_second() - entry.taken.as_second() <= i64::from(days) * DAY)
     }
 }
@@ -78,29 +78,30 @@ mod tests {
         Timestamp::from_second(NOW + seconds).unwrap()
     }
 
-    fn entry(seconds: i64, revision: i64) -> Entry {
+    fn entry(seconds: i64, revision: i64) -> SeriesEntry {
         let series = Series::new("etcd", "main-0123abcd");
         series.entry(&series.name(at(seconds), revision)).unwrap()
     }
 
-    fn entries() -> impl Strategy<Value = Vec<Entry>> {
+    fn entries() -> impl Strategy<Value = Vec<SeriesEntry>> {
         let one = (-40 * DAY..4 * DAY, 1..9_i64).prop_map(|(seconds, revision)| entry(seconds, revision));
         prop::collection::btree_set(one, 1..12).prop_map(|entries| entries.into_iter().collect())
     }
 
     /// Whether the revision has gone down anywhere between this snapshot and `good`.
-    fn has_ended(one: &Entry, good: &Entry, all: &[Entry]) -> bool {
+    fn has_ended(one: &SeriesEntry, good: &SeriesEntry, all: &[SeriesEntry]) -> bool {
         let between = || all.iter().filter(|other| (one..=good).contains(other));
         between().any(|earlier| between().any(|later| later > earlier && later.revision < earlier.revision))
     }
 
-    fn may_precede(one: &Entry, good: &Entry, all: &[Entry]) -> bool {
+    fn may_precede(one: &SeriesEntry, good: &SeriesEntry, all: &[SeriesEntry]) -> bool {
         one.revision <= good.revision && !has_ended(one, good, all)
     }
 
-    fn is_witness(one: &Entry, good: &Entry, all: &[Entry]) -> bool {
+    fn is_witness(one: &SeriesEntry, good: &SeriesEntry, all: &[SeriesEntry]) -> bool {
         let last = all.iter().filter(|other| has_ended(other, good, all)).max();
-        let lower = |last: &Entry| all.iter().filter(|other| *other <= good && other.revision < last.revision).max();
+        let lower =
+            |last: &SeriesEntry| all.iter().filter(|other| *other <= good && other.revision < last.revision).max();
         last.and_then(lower) == Some(one)
     }
 
@@ -127,7 +128,7 @@ mod tests {
                 prop_assert_eq!(expired.contains(&entry.name), !kept, "{:?}", entry);
             }
             // A second run deletes nothing more of them.
-            let rest: Vec<Entry> = entries.iter().filter(|entry| !expired.contains(&entry.name)).cloned().collect();
+            let rest: Vec<SeriesEntry> = entries.iter().filter(|entry| !expired.contains(&entry.name)).cloned().collect();
             prop_assert!(expire(retention, &rest, &good.name, now).is_empty());
         }
     }
@@ -195,7 +196,7 @@ mod tests {
         let (series, now) = (Series::new("etcd", "main"), "2026-03-10T12:30:00Z".parse::<Timestamp>().unwrap());
         let name =
             |halves: i64| series.name(Timestamp::from_second(now.as_second() - halves * 1800).unwrap(), 1) + ".zst.age";
-        let mut entries: Vec<Entry> =
+        let mut entries: Vec<SeriesEntry> =
             (-9..48 * 100).map(|halves| series.packed_entry(&name(halves)).unwrap()).collect();
         let expired = Retention { keep: Some(1), days: None, tiers: [2, 2, 2, 3] }.expired(&entries, &name(0), now);
         let expired = std::collections::BTreeSet::from_iter(expired);

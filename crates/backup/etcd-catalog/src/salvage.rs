@@ -3,10 +3,10 @@
 //! A salvage needs the backup that the members' log continues. That is the one that was taken last: after a restore by hand,
 //! those with higher revisions are from before the restore.
 
-use crate::choice::Saved;
+use crate::choice::NamedSnapshot;
 use crate::lineage::Lineage;
-use crate::recording::Piece;
-use crate::series::Entry;
+use crate::recording::TimelineFile;
+use crate::series::SeriesEntry;
 use jiff::Timestamp;
 use std::cmp::Reverse;
 use std::path::PathBuf;
@@ -21,7 +21,7 @@ pub fn candidates(
     now: Timestamp,
 ) -> Vec<PathBuf> {
     let own = Lineage::of(cluster_id.map(|id| format!("{id:016x}")));
-    let is_own = |saved: &Saved<PathBuf>| saved.lineage.id() == own.id();
+    let is_own = |saved: &NamedSnapshot<PathBuf>| saved.lineage.id() == own.id();
 
     let last_base = ordered(recording.into_iter().filter_map(plain_base).filter(is_own), now).into_iter().next();
     let all = backups.into_iter().filter_map(plain_backup).filter(is_own).chain(last_base);
@@ -29,7 +29,7 @@ pub fn candidates(
 }
 
 /// The one that was taken last, and then the others from the highest revision down. A time in the future proves nothing.
-pub(crate) fn ordered<T>(all: impl Iterator<Item = Saved<T>>, now: Timestamp) -> Vec<Saved<T>> {
+pub(crate) fn ordered<T>(all: impl Iterator<Item = NamedSnapshot<T>>, now: Timestamp) -> Vec<NamedSnapshot<T>> {
     let mut all = Vec::from_iter(all);
     all.sort_by_key(|saved| Reverse(saved.entry.position(now)));
 
@@ -40,14 +40,14 @@ pub(crate) fn ordered<T>(all: impl Iterator<Item = Saved<T>>, now: Timestamp) ->
     all
 }
 
-fn plain_backup(path: PathBuf) -> Option<Saved<PathBuf>> {
+fn plain_backup(path: PathBuf) -> Option<NamedSnapshot<PathBuf>> {
     let (_, lineage, entry) = Lineage::split(path.file_name()?.to_str()?)?;
-    entry.name.ends_with(".db").then_some(Saved { lineage, entry, item: path })
+    entry.name.ends_with(".db").then_some(NamedSnapshot { lineage, entry, item: path })
 }
 
-fn plain_base(path: PathBuf) -> Option<Saved<PathBuf>> {
-    let (_, piece) = Piece::read_any(path.file_name()?.to_str()?)?;
+fn plain_base(path: PathBuf) -> Option<NamedSnapshot<PathBuf>> {
+    let (_, piece) = TimelineFile::read_any(path.file_name()?.to_str()?)?;
     let is_usable = piece.is_base() && !piece.is_encrypted();
-    let entry = Entry { taken: piece.time, revision: piece.last, name: piece.name };
-    is_usable.then_some(Saved { lineage: piece.lineage, entry, item: path })
+    let entry = SeriesEntry { taken: piece.time, revision: piece.last, name: piece.name };
+    is_usable.then_some(NamedSnapshot { lineage: piece.lineage, entry, item: path })
 }

@@ -18,7 +18,7 @@ pub struct Series {
 
 /// The parts of a file name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Entry {
+pub struct SeriesEntry {
     /// When the snapshot was saved.
     pub taken: Timestamp,
     /// Its revision.
@@ -51,18 +51,18 @@ impl Series {
     /// The time for the name of a new snapshot. If there already is one from the same second, the new one gets the next
     /// second. Names that are far ahead are ignored, because they come from a wrong clock.
     #[must_use]
-    pub fn free_time(entries: &[Entry], taken: Timestamp) -> Timestamp {
-        let ahead = |entry: &&Entry| (0..MOMENT).contains(&(entry.taken.as_second() - taken.as_second()));
+    pub fn free_time(entries: &[SeriesEntry], taken: Timestamp) -> Timestamp {
+        let ahead = |entry: &&SeriesEntry| (0..MOMENT).contains(&(entry.taken.as_second() - taken.as_second()));
         let last = entries.iter().filter(ahead).map(|entry| entry.taken.as_second() + 1).max();
         last.and_then(|next| Timestamp::from_second(next).ok()).unwrap_or(taken)
     }
 
     /// Like [`Self::entry`], also for a copy that is compressed or encrypted.
     #[must_use]
-    pub fn packed_entry(&self, name: &str) -> Option<Entry> {
+    pub fn packed_entry(&self, name: &str) -> Option<SeriesEntry> {
         let decrypted = name.strip_suffix(".age").unwrap_or(name);
         let entry = self.entry(decrypted.strip_suffix(".zst").unwrap_or(decrypted))?;
-        Some(Entry { name: name.to_owned(), ..entry })
+        Some(SeriesEntry { name: name.to_owned(), ..entry })
     }
 
     /// The name of the file which says that this snapshot does not continue the earlier ones, although its revision is no lower.
@@ -76,32 +76,32 @@ impl Series {
     pub fn with_markers<'a>(
         &self,
         names: impl Iterator<Item = &'a str>,
-        entry: impl Fn(&Self, &str) -> Option<Entry>,
-    ) -> Vec<Entry> {
+        entry: impl Fn(&Self, &str) -> Option<SeriesEntry>,
+    ) -> Vec<SeriesEntry> {
         names.filter_map(|name| entry(self, name).or_else(|| self.marker(name))).collect()
     }
 
-    fn marker(&self, name: &str) -> Option<Entry> {
+    fn marker(&self, name: &str) -> Option<SeriesEntry> {
         let snapshot = self.entry(name.strip_suffix(MARKER)?)?;
-        Some(Entry { revision: i64::MIN, name: name.to_owned(), ..snapshot })
+        Some(SeriesEntry { revision: i64::MIN, name: name.to_owned(), ..snapshot })
     }
 
     /// Parses a file name, if it belongs to the series.
     #[must_use]
-    pub fn entry(&self, name: &str) -> Option<Entry> {
+    pub fn entry(&self, name: &str) -> Option<SeriesEntry> {
         let rest = name.strip_prefix(&self.start)?;
         let restored = rest.strip_prefix(FROM).and_then(|rest| rest.split_once('-')).filter(|(ids, _)| is_list(ids));
         let has_id = self.start.rsplit('-').nth(1).is_some_and(is_list);
         let rest = restored.filter(|_| has_id).map_or(rest, |(_, rest)| rest);
         let (time, revision) = rest.strip_suffix(".db")?.split_once('-')?;
         let taken = clock::read_compact(time)?;
-        let entry = Entry { taken, revision: revision.parse().ok()?, name: name.to_owned() };
+        let entry = SeriesEntry { taken, revision: revision.parse().ok()?, name: name.to_owned() };
         // A name in another notation does not belong to the series.
         (entry.revision.to_string() == revision).then_some(entry)
     }
 }
 
-impl Entry {
+impl SeriesEntry {
     /// Whether it is no snapshot, but the [marker](Series::marker_of) of one.
     #[must_use]
     pub fn is_marker(&self) -> bool {
@@ -169,7 +169,7 @@ mod tests {
         #[test]
         fn a_later_snapshot_has_a_later_name(seconds in prop::collection::vec(-100..200_i64, 0..40)) {
             let at = |second: i64| Timestamp::from_second(NOW + second).unwrap();
-            let entries: Vec<Entry> = seconds.iter().map(|second| main().entry(&main().name(at(*second), 1)).unwrap()).collect();
+            let entries: Vec<SeriesEntry> = seconds.iter().map(|second| main().entry(&main().name(at(*second), 1)).unwrap()).collect();
             let time = Series::free_time(&entries, at(0));
             prop_assert!(time >= at(0) && time <= at(MOMENT));
             prop_assert!(!entries.iter().any(|entry| entry.taken == time) || time == at(MOMENT));

@@ -2,11 +2,11 @@
 
 use crate::unfinished::{UNFINISHED, Unfinished};
 pub use etcd_catalog::recording::DIRECTORY;
-use etcd_catalog::recording::{Piece, Timeline};
+use etcd_catalog::recording::{Timeline, TimelineFile};
 use etcd_errors::Failure;
 use etcd_local::disk;
 use etcd_os::files::existing;
-use etcd_stores::{Access, Content, Directory, Packing, Place, Store};
+use etcd_stores::{CopyPacking, DirectoryStore, ObjectContent, Store, StoreAccess, StorePlace};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{self, Read};
@@ -42,9 +42,9 @@ struct Listed {
 
 /// A part of a listing, in the order of the names.
 #[derive(Debug)]
-pub struct Page {
+pub struct RecordingPage {
     /// Its files.
-    pub pieces: Vec<Piece>,
+    pub pieces: Vec<TimelineFile>,
     /// The name that the next page follows. `None` after the last one.
     pub next: Option<String>,
 }
@@ -55,7 +55,7 @@ impl RecordingFiles {
     /// # Errors
     ///
     /// Kind `invalid_option` for a bucket without keys.
-    pub fn new(cluster: &str, place: &Place, access: Access<'_>) -> Result<Self, Failure> {
+    pub fn new(cluster: &str, place: &StorePlace, access: StoreAccess<'_>) -> Result<Self, Failure> {
         let store = etcd_stores::open_below(place, Some(DIRECTORY), access)?;
         Ok(Self::with(cluster, &place.to_string(), store, access.timeout))
     }
@@ -66,7 +66,7 @@ impl RecordingFiles {
         Self::with(
             cluster,
             &dir.to_string_lossy(),
-            Box::new(Directory::new(dir, Some(DIRECTORY), false)),
+            Box::new(DirectoryStore::new(dir, Some(DIRECTORY), false)),
             Duration::ZERO,
         )
     }
@@ -101,7 +101,7 @@ impl RecordingFiles {
     /// # Errors
     ///
     /// Kind `io` or `timeout`, with the place.
-    pub fn list(&mut self) -> Result<Vec<Piece>, Failure> {
+    pub fn list(&mut self) -> Result<Vec<TimelineFile>, Failure> {
         let (mut pieces, mut empty): (Vec<_>, Vec<_>) = self.pieces()?.into_iter().partition(|piece| piece.size > 0);
         // An empty file counts as missing, unless nothing else would show that its revisions have existed.
         empty.retain(|one| !pieces.iter().any(|other| other.timeline == one.timeline && other.last >= one.last));
@@ -110,13 +110,13 @@ impl RecordingFiles {
     }
 
     /// The files whose names begin with `start` and follow `after`, without deleted and empty ones. A directory has one page.
-    pub fn page(&mut self, start: &str, after: &str) -> Result<Page, Failure> {
+    pub fn page(&mut self, start: &str, after: &str) -> Result<RecordingPage, Failure> {
         self.store.allow(self.timeout);
         let page = self.store.page(start, after)?;
 
         let complete = page.objects.iter().filter(|(_, size)| **size > 0);
-        let pieces = complete.filter_map(|(name, size)| Piece::read(&self.cluster, name, *size)).collect();
-        Ok(Page { pieces, next: page.objects.into_keys().next_back().filter(|_| page.has_more) })
+        let pieces = complete.filter_map(|(name, size)| TimelineFile::read(&self.cluster, name, *size)).collect();
+        Ok(RecordingPage { pieces, next: page.objects.into_keys().next_back().filter(|_| page.has_more) })
     }
 
     /// What [`Self::list`] finds, by timeline.
@@ -125,8 +125,8 @@ impl RecordingFiles {
     }
 
     /// The bases in the last listing that have another cluster name, each with that name.
-    pub fn other_bases(&self) -> impl Iterator<Item = (&str, Piece)> {
-        self.listed.others.iter().filter_map(|name| Piece::read_any(name)).filter(|(_, piece)| piece.is_base())
+    pub fn other_bases(&self) -> impl Iterator<Item = (&str, TimelineFile)> {
+        self.listed.others.iter().filter_map(|name| TimelineFile::read_any(name)).filter(|(_, piece)| piece.is_base())
     }
 
     /// Whether the last failure was that the keys lack a permission.
@@ -134,7 +134,7 @@ impl RecordingFiles {
         self.store.was_denied()
     }
 
-    fn pieces(&mut self) -> Result<Vec<Piece>, Failure> {
+    fn pieces(&mut self) -> Result<Vec<TimelineFile>, Failure> {
         self.store.allow(self.timeout);
         self.listed = Listed::default();
         // These come first: one that is finished meanwhile is then among the others.
@@ -148,7 +148,7 @@ impl RecordingFiles {
         }
 
         for (name, size) in objects {
-            match Piece::read(&self.cluster, &name, size) {
+            match TimelineFile::read(&self.cluster, &name, size) {
                 Some(_) if self.ignored.contains(&name) => {}
                 Some(piece) => pieces.push(piece),
                 None => self.listed.others.push(name),
@@ -157,11 +157,12 @@ impl RecordingFiles {
         Ok(pieces)
     }
 
-    fn list_unfinished(&mut self) -> io::Result<Vec<Piece>> {
+    fn list_unfinished(&mut self) -> io::Result<Vec<TimelineFile>> {
         let Some(dir) = self.store.directory() else { return Ok(Vec::new()) };
         let mut pieces = Vec::new();
         for name in existing(disk::file_names(dir))?.unwrap_or_default() {
-            let Some(start) = name.strip_suffix(UNFINISHED).and_then(|name| Piece::read(&self.cluster, name, 0)) else {
+            let Some(start) = name.strip_suffix(UNFINISHED).and_then(|name| TimelineFile::read(&self.cluster, name, 0))
+            else {
                 continue;
             };
             let Some(file) = existing(File::open(dir.join(name)))? else { continue };
@@ -175,7 +176,7 @@ impl RecordingFiles {
 
     /// Whether a recorder was still writing the segment when it was listed.
     #[must_use]
-    pub fn is_unfinished(&self, piece: &Piece) -> bool {
+    pub fn is_unfinished(&self, piece: &TimelineFile) -> bool {
         self.listed.unfinished.contains_key(&piece.name)
     }
 
@@ -184,7 +185,7 @@ impl RecordingFiles {
     /// # Errors
     ///
     /// Kind `io` or `timeout`, with the file.
-    pub fn open(&mut self, piece: &Piece) -> Result<Box<dyn Read + '_>, Failure> {
+    pub fn open(&mut self, piece: &TimelineFile) -> Result<Box<dyn Read + '_>, Failure> {
         let name = &piece.name;
         if let Some(found) = self.listed.unfinished.get(name) {
             return Ok(Box::new(
@@ -218,14 +219,14 @@ impl RecordingFiles {
     /// Kind `io` or `timeout`, with the place; also if a disk has no room.
     pub fn put<R: Read>(
         &mut self,
-        piece: Piece,
-        packing: &Packing,
+        piece: TimelineFile,
+        packing: &CopyPacking,
         open: impl FnOnce() -> io::Result<R> + Send,
-    ) -> Result<Piece, Failure> {
+    ) -> Result<TimelineFile, Failure> {
         let piece = piece.named(&self.cluster, &packing.suffix());
         self.store.allow(self.timeout);
-        let packed = self.store.write(&piece.name, Content::of_stream(piece.size, packing, open))?;
-        Ok(Piece { size: packed.size, ..piece })
+        let packed = self.store.write(&piece.name, ObjectContent::of_stream(piece.size, packing, open))?;
+        Ok(TimelineFile { size: packed.size, ..piece })
     }
 
     /// Deletes files in this order, and what killed writers have left in a directory.
@@ -233,7 +234,7 @@ impl RecordingFiles {
     /// # Errors
     ///
     /// Kind `io` or `timeout`, with the place.
-    pub fn delete(&mut self, pieces: &[&Piece]) -> Result<(), Failure> {
+    pub fn delete(&mut self, pieces: &[&TimelineFile]) -> Result<(), Failure> {
         for batch in pieces.chunks(BATCH) {
             self.store.allow(self.timeout);
             self.store.delete(&Vec::from_iter(batch.iter().map(|piece| piece.name.clone())))?;

@@ -15,6 +15,6 @@ pub mod segment;
 /// A segment that a recorder is writing.
 mod unfinished;
 
-pub use files::{DIRECTORY, Page, RecordingFiles};
+pub use files::{DIRECTORY, RecordingFiles, RecordingPage};
 pub use recording::{Recording, abridged};
 pub use unfinished::{UNFINISHED, Unfinished};

@@ -16,7 +16,7 @@ pub use report::{Proof, Rebuilt};
 use crate::Recording;
 use attempt::{Attempt, not_recorded};
 use collect::{Collected, collect};
-use etcd_catalog::recording::Target;
+use etcd_catalog::recording::RestorePoint;
 use etcd_database::draft::{Checked, Draft, Verdict};
 use etcd_errors::{Failure, Setting, refused};
 use etcd_local::disk;
@@ -28,15 +28,21 @@ use std::path::Path;
 /// Writes the snapshot of the target to `dest`, which appears only when it is complete and verified. Its directory also
 /// takes the temporary files. `max_size` limits the unpacked base and the result.
 ///
-/// [`Target::Latest`] is the end of the timeline, so it is refused if a segment before that is missing.
+/// [`RestorePoint::Latest`] is the end of the timeline, so it is refused if a segment before that is missing.
 ///
 /// # Errors
 ///
 /// Refuses a target that the timeline does not have, a missing or damaged file before the target, and revisions that
 /// differ from a hash. Kind `io` for the place, and for a disk without room.
-pub fn rebuild(recording: &mut Recording, target: Target, dest: &Path, max_size: u64) -> Result<Rebuilt, Failure> {
+pub fn rebuild(
+    recording: &mut Recording,
+    target: RestorePoint,
+    dest: &Path,
+    max_size: u64,
+) -> Result<Rebuilt, Failure> {
     etcd_snapshots::target::check_file(dest)?;
-    let target = if target == Target::Latest { Target::Revision(recording.timeline().end.revision) } else { target };
+    let target =
+        if target == RestorePoint::Latest { RestorePoint::Revision(recording.timeline().end.revision) } else { target };
     let mut damaged = Vec::new();
     for base in recording.timeline().bases_for(target).cloned().collect_vec() {
         let attempt = Attempt { address: recording.address(&base), base, dest, max_size };

@@ -39,7 +39,7 @@ mod tail;
 use etcd_errors::{Failure, Fault, Setting};
 use etcd_facts::recorder::RecorderStatus;
 use etcd_os::wait::Wait;
-pub use settings::{Secrets, Settings};
+pub use settings::{RecorderSettings, Secrets};
 use state::{Shared, TICK};
 use std::fs::{File, TryLockError};
 use std::sync::Arc;
@@ -62,7 +62,7 @@ impl Recorder {
     /// # Errors
     ///
     /// If the directory cannot be used, or another recorder uses it.
-    pub fn start(settings: Settings, secrets: Box<dyn Secrets>) -> Result<Self, Failure> {
+    pub fn start(settings: RecorderSettings, secrets: Box<dyn Secrets>) -> Result<Self, Failure> {
         let shared = Arc::new(Shared::new(settings, secrets));
         let lock = lock(&shared)?;
         for task in [follow::run, bases::run, housekeeping::run] {

@@ -1,8 +1,8 @@
 //! Reads the revisions of a timeline: each once, in order, and none that does not belong to it.
 
 use crate::RecordingFiles;
-use crate::segment::{Header, Link, Reader, Record};
-use etcd_catalog::recording::{Piece, Timeline};
+use crate::segment::{Header, Link, SegmentReader, SegmentRecord};
+use etcd_catalog::recording::{Timeline, TimelineFile};
 use etcd_database::Snapshot;
 use etcd_errors::{Failure, refused};
 use etcd_os::part::Part;
@@ -17,7 +17,7 @@ use std::ops::ControlFlow;
 use std::path::Path;
 
 /// What gets the records, and says whether to go on.
-type Visit<'v> = dyn FnMut(Record<'_>) -> Result<ControlFlow<()>, Failure> + 'v;
+type Visit<'v> = dyn FnMut(SegmentRecord<'_>) -> Result<ControlFlow<()>, Failure> + 'v;
 
 /// One timeline in one place.
 pub struct Recording {
@@ -64,7 +64,7 @@ impl Recording {
 
     /// The path or address of a file.
     #[must_use]
-    pub fn address(&self, piece: &Piece) -> String {
+    pub fn address(&self, piece: &TimelineFile) -> String {
         format!("{}/{}", self.store.address(), piece.name)
     }
 
@@ -73,7 +73,12 @@ impl Recording {
     /// # Errors
     ///
     /// If it cannot be read or written, is damaged, or has another revision than its name.
-    pub fn unpack_base(&mut self, base: &Piece, beside: &Path, max_size: u64) -> Result<(Part, Snapshot), Failure> {
+    pub fn unpack_base(
+        &mut self,
+        base: &TimelineFile,
+        beside: &Path,
+        max_size: u64,
+    ) -> Result<(Part, Snapshot), Failure> {
         let origin = &self.address(base);
         let unpacking = Unpacking { origin, identity: self.identity.as_ref(), max_size, without_hash: false };
         let (part, snapshot) = unpacking.beside(beside, self.store.open(base)?)?;
@@ -88,7 +93,7 @@ impl Recording {
     pub fn read(
         &mut self,
         after: i64,
-        mut visit: impl FnMut(Record<'_>) -> Result<ControlFlow<()>, Failure>,
+        mut visit: impl FnMut(SegmentRecord<'_>) -> Result<ControlFlow<()>, Failure>,
     ) -> Result<(), Failure> {
         let mut cursor = self.cursor(after);
         let (mut chain, mut listed_at) = (self.chain(after), None);
@@ -117,7 +122,7 @@ impl Recording {
     /// Passes on what is new in a segment. The inner error is that of opening it.
     fn pass(
         &mut self,
-        segment: &Piece,
+        segment: &TimelineFile,
         cursor: &mut Cursor,
         visit: &mut Visit<'_>,
     ) -> Result<Result<ControlFlow<()>, Failure>, Failure> {
@@ -153,7 +158,7 @@ impl Recording {
         Cursor { revision, link: Link::of_tag(tag) }
     }
 
-    fn chain(&self, after: i64) -> VecDeque<Piece> {
+    fn chain(&self, after: i64) -> VecDeque<TimelineFile> {
         self.timeline.chain(after).into_iter().cloned().collect()
     }
 
@@ -171,11 +176,11 @@ impl Cursor {
     fn pass(
         &mut self,
         input: impl Read,
-        segment: &Piece,
+        segment: &TimelineFile,
         address: &str,
         visit: &mut Visit<'_>,
     ) -> Result<ControlFlow<()>, Failure> {
-        let mut reader = Reader::new(input).map_err(|error| unusable(address, error))?;
+        let mut reader = SegmentReader::new(input).map_err(|error| unusable(address, error))?;
         if let Some(cause) = foreignness(reader.header(), segment) {
             return Err(unusable(address, cause));
         }
@@ -188,12 +193,14 @@ impl Cursor {
             }
             let Some(record) = reader.record().map_err(|error| unusable(address, error))? else { break };
             let is_new = position.revision == self.revision;
-            if let Record::Commit(link) = record
+            if let SegmentRecord::Commit(link) = record
                 && is_new
             {
                 *self = Self { revision: self.revision + 1, link };
             }
-            if (is_new || matches!(record, Record::Lease { .. } | Record::Hash { .. })) && visit(record)?.is_break() {
+            if (is_new || matches!(record, SegmentRecord::Lease { .. } | SegmentRecord::Hash { .. }))
+                && visit(record)?.is_break()
+            {
                 return Ok(ControlFlow::Break(()));
             }
         }
@@ -204,7 +211,7 @@ impl Cursor {
     }
 }
 
-fn foreignness(header: &Header, segment: &Piece) -> Option<String> {
+fn foreignness(header: &Header, segment: &TimelineFile) -> Option<String> {
     let Header { cluster_id, timeline, after, .. } = header;
     let id = format!("{:08x}", cluster_id >> 32);
     (segment.lineage.id() != Some(&id) || segment.timeline != *timeline || segment.after != *after).then(|| {

@@ -9,7 +9,7 @@ mod record;
 /// Writes a segment.
 mod writer;
 
-pub use link::{KeyValue, Link, Linker};
-pub use reader::Reader;
-pub use record::{Header, PROMPT, Position, Record};
-pub use writer::Writer;
+pub use link::{KeyMetadata, Link, Linker};
+pub use reader::SegmentReader;
+pub use record::{Header, PROMPT, Position, SegmentRecord};
+pub use writer::SegmentWriter;

@@ -1,6 +1,6 @@
 //! A segment that a recorder is writing, or was writing when it ended.
 
-use crate::segment::{Position, Reader};
+use crate::segment::{Position, SegmentReader};
 use std::fs::File;
 use std::io::{self, Cursor, ErrorKind, Read, Seek};
 
@@ -18,7 +18,7 @@ pub struct Unfinished {
 impl Unfinished {
     /// Finds the end. None if not even the header has reached the disk.
     pub fn read(file: File) -> io::Result<Option<Self>> {
-        match Reader::new(&file).and_then(Reader::salvage) {
+        match SegmentReader::new(&file).and_then(SegmentReader::salvage) {
             Err(error) if matches!(error.kind(), ErrorKind::UnexpectedEof | ErrorKind::InvalidData) => Ok(None),
             end => Ok(Some(Self { end: end?, file })),
         }

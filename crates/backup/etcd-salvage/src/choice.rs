@@ -14,7 +14,7 @@ use crate::digest::Digest;
 use crate::log::Log;
 use crate::release::Disputed;
 use crate::replay::Replay;
-use crate::report::{Doubts, Report, Verdict, counted};
+use crate::report::{Doubts, SalvageReport, SalvageVerdict, counted};
 use crate::tables::MEMBERS;
 use crate::unproved;
 use etcd_errors::Failure;
@@ -44,7 +44,7 @@ impl Made {
 /// How an attempt has ended.
 pub(crate) enum Outcome {
     /// The snapshot is in the scratch directory.
-    Made(Box<Report>),
+    Made(Box<SalvageReport>),
     Conflict(Conflict),
 }
 
@@ -136,14 +136,15 @@ impl<'a> Choice<'a> {
         let missing = missing.into_iter().chain(self.missing).unique().collect_vec();
 
         let verdict = match &made.doubts {
-            Some(_) => Verdict::Partial,
-            None if missing.is_empty() && last == self.log.end() => Verdict::Complete,
-            None => Verdict::Consistent,
+            Some(_) => SalvageVerdict::Partial,
+            None if missing.is_empty() && last == self.log.end() => SalvageVerdict::Complete,
+            None => SalvageVerdict::Consistent,
         };
         let Made { base, applied, confirmed_by, doubts, .. } = made;
         let (revision, total_keys, replayed) = (contents.revision, contents.total_keys, last - applied);
         let damage = self.damage;
-        let report = Report { verdict, revision, total_keys, base, replayed, confirmed_by, missing, doubts, damage };
+        let report =
+            SalvageReport { verdict, revision, total_keys, base, replayed, confirmed_by, missing, doubts, damage };
         Ok(Outcome::Made(report.into()))
     }
 

@@ -7,7 +7,7 @@ const MEMBER: &str = "member";
 
 /// The files of a member that does not run, or a copy of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Directory {
+pub struct MemberFiles {
     /// The directory that contains `member`, or a copy of `member` with another name.
     pub data_dir: PathBuf,
     /// The directory of the log, if it is not `member/wal`.
@@ -16,7 +16,7 @@ pub struct Directory {
     pub host: Option<String>,
 }
 
-impl Directory {
+impl MemberFiles {
     /// The directory to which a database belongs. `None` for a file by itself. Links and relative paths are followed.
     #[must_use]
     pub fn around(database: &Path) -> Option<Self> {

@@ -1,6 +1,6 @@
 //! Questions about one data directory that need no etcd.
 
-use crate::Directory;
+use crate::MemberFiles;
 use crate::base::Base;
 use crate::belonging::{self, Evidence};
 use crate::check::Flaws;
@@ -17,14 +17,14 @@ const PATIENCE: Duration = Duration::from_secs(2);
 
 /// The requests in a member's log that a snapshot does not have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LaterWrites {
+pub struct UnappliedWrites {
     /// How many of them ask for a change of keys, leases, users or roles.
     pub count: u64,
     /// Whether the log starts early enough to apply them to the snapshot.
     pub continue_it: bool,
 }
 
-impl Directory {
+impl MemberFiles {
     /// Why etcd must not be started with this data. Each start changes the files, also one that fails, and a start with a
     /// hole in the log erases all entries after it.
     ///
@@ -64,10 +64,10 @@ impl Directory {
 
     /// The writes after the entry with this index. etcd may be running. `None` if there is no log.
     #[must_use]
-    pub fn later_writes(&self, applied: u64) -> Option<LaterWrites> {
+    pub fn later_writes(&self, applied: u64) -> Option<UnappliedWrites> {
         let log = Log::of_one(MemberLog::read(0, self, &BTreeSet::new()).ok().filter(|log| log.owner.is_some())?);
         let (_, count) = log.count_after(applied).ok()?;
-        Some(LaterWrites { count, continue_it: log.reach(applied) > applied })
+        Some(UnappliedWrites { count, continue_it: log.reach(applied) > applied })
     }
 }
 

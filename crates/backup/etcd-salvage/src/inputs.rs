@@ -3,7 +3,7 @@
 use crate::base::{Base, Database, Holder};
 use crate::log::MemberLog;
 use crate::tables::MEMBERS;
-use crate::{Backup, Directory, open};
+use crate::{MemberFiles, SalvageBackup, open};
 use etcd_errors::{Failure, refused};
 use etcd_facts::hex;
 use etcd_os::files;
@@ -25,12 +25,16 @@ pub(crate) struct Inputs {
 
 impl Inputs {
     /// Waits so long for an etcd to close a database.
-    pub(crate) fn open(directories: &[Directory], backups: &[Backup], patience: Duration) -> Result<Self, Failure> {
+    pub(crate) fn open(
+        directories: &[MemberFiles],
+        backups: &[SalvageBackup],
+        patience: Duration,
+    ) -> Result<Self, Failure> {
         let mut inputs = Self::default();
         for (number, directory) in directories.iter().enumerate() {
             inputs.add_member(number, directory, patience)?;
         }
-        for Backup { path, name } in backups {
+        for SalvageBackup { path, name } in backups {
             let file = open(path).map_err(|error| Failure::io(format_args!("read the backup {name}"), error))?;
             inputs.databases.push(Database { path: path.clone(), name: name.clone(), file, holder: Holder::Backup });
         }
@@ -45,7 +49,7 @@ impl Inputs {
         Ok(inputs)
     }
 
-    fn add_member(&mut self, number: usize, directory: &Directory, patience: Duration) -> Result<(), Failure> {
+    fn add_member(&mut self, number: usize, directory: &MemberFiles, patience: Duration) -> Result<(), Failure> {
         let (data_dir, snap) = (&directory.data_dir, directory.snap());
         if directory.wal_dir.is_none() && !directory.has_member() {
             let nearby =
@@ -73,7 +77,7 @@ impl Inputs {
     /// Takes the lock that bbolt takes for reading. An etcd that starts waits for it, before it changes any file.
     fn add_database(
         &mut self,
-        directory: &Directory,
+        directory: &MemberFiles,
         path: &Path,
         holder: Holder,
         patience: Duration,

@@ -57,9 +57,9 @@ mod whole_log;
 /// Zeroed sectors within values.
 mod zeros;
 
-pub use directory::Directory;
-pub use examine::LaterWrites;
-pub use report::{Doubts, Report, Revisions, Verdict};
+pub use directory::MemberFiles;
+pub use examine::UnappliedWrites;
+pub use report::{Doubts, Revisions, SalvageReport, SalvageVerdict};
 
 use base::Holder;
 use belonging::Evidence;
@@ -82,14 +82,14 @@ const CRASHING: Duration = Duration::from_secs(5);
 
 /// A snapshot of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Backup {
+pub struct SalvageBackup {
     /// The plain file.
     pub path: PathBuf,
     /// Its name in messages.
     pub name: String,
 }
 
-impl From<PathBuf> for Backup {
+impl From<PathBuf> for SalvageBackup {
     fn from(path: PathBuf) -> Self {
         Self { name: path.display().to_string(), path }
     }
@@ -99,9 +99,9 @@ impl From<PathBuf> for Backup {
 #[derive(Clone, Debug)]
 pub struct Salvage {
     /// Members of one cluster. A complete result needs the logs of a majority.
-    pub directories: Vec<Directory>,
+    pub directories: Vec<MemberFiles>,
     /// Snapshots of that cluster. Those that are damaged, or do not fit its log, are named and left out.
-    pub backups: Vec<Backup>,
+    pub backups: Vec<SalvageBackup>,
     /// The executable that the members ran, or a newer one.
     pub etcd: PathBuf,
 }
@@ -115,7 +115,7 @@ impl Salvage {
     ///
     /// Kind `conflict` if no key can be read, a member runs, or the directories belong to several clusters. Kind `io`
     /// without enough space, or if etcd cannot apply the log.
-    pub fn write(&self, target: &Path) -> Result<Report, Failure> {
+    pub fn write(&self, target: &Path) -> Result<SalvageReport, Failure> {
         let target = self.checked_target(target)?;
         let inputs = Inputs::open(&self.directories, &self.backups, CRASHING)?;
         let scratch = Scratch::create(files::parent(&target), "salvage", None)?;
@@ -127,7 +127,7 @@ impl Salvage {
     }
 
     /// Leaves the snapshot in the scratch directory `dir`.
-    fn make(&self, Inputs { databases, logs, damage }: Inputs, dir: &Path) -> Result<Report, Failure> {
+    fn make(&self, Inputs { databases, logs, damage }: Inputs, dir: &Path) -> Result<SalvageReport, Failure> {
         // The scratch server runs in its own directory.
         let etcd = &if self.etcd.is_file() { absolute(&self.etcd)? } else { self.etcd.clone() };
         let owners: HashMap<_, _> = logs.iter().filter_map(|log| Some((log.number, log.owner?.node_id))).collect();

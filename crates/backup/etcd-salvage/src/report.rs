@@ -10,7 +10,7 @@ const NAMED: usize = 10;
 /// How far the snapshot can be trusted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Verdict {
+pub enum SalvageVerdict {
     /// It may be a state that the cluster never had.
     Partial,
     /// It is the state of the cluster at its revision. Later writes are missing, or may be.
@@ -46,9 +46,9 @@ pub struct Doubts {
 
 /// The result of a salvage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Report {
+pub struct SalvageReport {
     /// How far the snapshot can be trusted.
-    pub verdict: Verdict,
+    pub verdict: SalvageVerdict,
     /// The revision of the snapshot.
     pub revision: i64,
     /// The number of its keys.
@@ -67,13 +67,13 @@ pub struct Report {
     pub damage: Vec<String>,
 }
 
-impl Display for Report {
+impl Display for SalvageReport {
     fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
         let Self { revision, base, .. } = self;
         match self.verdict {
-            Verdict::Complete => write!(formatter, "complete through revision {revision}")?,
-            Verdict::Consistent => write!(formatter, "consistent at revision {revision}")?,
-            Verdict::Partial => write!(formatter, "partial, up to revision {revision}")?,
+            SalvageVerdict::Complete => write!(formatter, "complete through revision {revision}")?,
+            SalvageVerdict::Consistent => write!(formatter, "consistent at revision {revision}")?,
+            SalvageVerdict::Partial => write!(formatter, "partial, up to revision {revision}")?,
         }
         write!(formatter, ": {}, from {base}", counted(self.total_keys, "key", "keys"))?;
         if self.replayed > 0 {

@@ -3,7 +3,7 @@
 //! A cluster that has lost its data keeps its ID, and may pass its old revision before the next backup. Then only the contents show it.
 
 use etcd_catalog::ended;
-use etcd_catalog::series::{Entry, Series};
+use etcd_catalog::series::{Series, SeriesEntry};
 use etcd_database::{read_file, walk_changes};
 use etcd_errors::Failure;
 use etcd_local::disk;
@@ -65,7 +65,7 @@ fn walk(path: &Path, mut visit: impl FnMut(i64, &dyn Fn() -> u64)) -> Result<(),
 
 /// The warning about a history that has ended, among the entries of a series whose newest snapshot is `good`.
 #[must_use]
-pub fn warning(entries: &[Entry], good: &str) -> Option<String> {
+pub fn warning(entries: &[SeriesEntry], good: &str) -> Option<String> {
     ended::last_snapshot(entries, good).map(|last| {
         format!(
             "the cluster's data does not continue that of {}, although no restore explains that: it was lost or rolled back, a clock was \

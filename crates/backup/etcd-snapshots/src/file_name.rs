@@ -13,14 +13,14 @@ const TEXT: &[&str] = &["txt", "text"];
 
 /// What a file gets. It is neither compressed nor encrypted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Content {
+pub enum FileContent {
     /// A database with its SHA-256.
     Snapshot,
     /// A line of JSON for each key.
     JsonLines,
 }
 
-impl Content {
+impl FileContent {
     /// Refuses a path whose ending says that the file has another form, with a name and a command that yield this form.
     pub fn check_name(self, path: &Path) -> Result<(), Failure> {
         let Some(promise) = self.false_promise(path) else { return Ok(()) };
@@ -109,33 +109,33 @@ mod tests {
     use test_case::test_case;
 
     #[test_case(
-        Content::Snapshot,
+        FileContent::Snapshot,
         "out.db.age",
         "is encrypted",
         "out.db, and then run: (umask 077; set -Co pipefail; <out.db age -r"
     )]
     #[test_case(
-        Content::Snapshot,
+        FileContent::Snapshot,
         "o/x.db.zst.age",
         "is encrypted",
         "<o/x.db zstd | age -r PUBLIC_KEY >o/x.db.zst.age)"
     )]
-    #[test_case(Content::Snapshot, "x.GZ", "is compressed", "<x.db gzip >x.GZ)")]
-    #[test_case(Content::Snapshot, "x.yaml", "is YAML", "name it x.db")]
-    #[test_case(Content::Snapshot, "x.json", "is JSON", "name it x.db")]
-    #[test_case(Content::JsonLines, "x.jsonl.gpg", "is encrypted", "name it x.jsonl")]
-    #[test_case(Content::JsonLines, "x.tar", "is an archive", "name it x.jsonl")]
-    fn a_name_that_promises_another_form_is_refused(content: Content, name: &str, promise: &str, advice: &str) {
+    #[test_case(FileContent::Snapshot, "x.GZ", "is compressed", "<x.db gzip >x.GZ)")]
+    #[test_case(FileContent::Snapshot, "x.yaml", "is YAML", "name it x.db")]
+    #[test_case(FileContent::Snapshot, "x.json", "is JSON", "name it x.db")]
+    #[test_case(FileContent::JsonLines, "x.jsonl.gpg", "is encrypted", "name it x.jsonl")]
+    #[test_case(FileContent::JsonLines, "x.tar", "is an archive", "name it x.jsonl")]
+    fn a_name_that_promises_another_form_is_refused(content: FileContent, name: &str, promise: &str, advice: &str) {
         let failure = content.check_name(name.as_ref()).unwrap_err();
         assert!(failure.msg.contains(promise) && failure.msg.contains(advice), "{failure}");
     }
 
-    #[test_case(Content::Snapshot, "x.db")]
-    #[test_case(Content::Snapshot, "etcd-3.5.16")]
-    #[test_case(Content::Snapshot, "backups.gz/snapshot")]
-    #[test_case(Content::JsonLines, "keys.txt")]
-    #[test_case(Content::JsonLines, "keys.json")]
-    fn other_names_are_accepted(content: Content, name: &str) {
+    #[test_case(FileContent::Snapshot, "x.db")]
+    #[test_case(FileContent::Snapshot, "etcd-3.5.16")]
+    #[test_case(FileContent::Snapshot, "backups.gz/snapshot")]
+    #[test_case(FileContent::JsonLines, "keys.txt")]
+    #[test_case(FileContent::JsonLines, "keys.json")]
+    fn other_names_are_accepted(content: FileContent, name: &str) {
         content.check_name(name.as_ref()).unwrap();
     }
 

@@ -2,10 +2,10 @@
 
 use crate::chosen::Chosen;
 use crate::continuity;
-use crate::file_name::Content;
+use crate::file_name::FileContent;
 use crate::params::{Save, Wanted};
 use etcd_catalog::Retention;
-use etcd_catalog::series::{Entry, Series};
+use etcd_catalog::series::{Series, SeriesEntry};
 use etcd_cluster::connection::Session;
 use etcd_cluster::snapshot::{Patience, Sink, Streamed, stream};
 use etcd_database::{Contents, Damage, SEAL_LENGTH, read_contents};
@@ -70,7 +70,9 @@ pub struct WrittenSnapshot {
 pub async fn save(params: &Save, context: &Context) -> Result<Outcome<SaveReport>, Failure> {
     let wanted = params.wanted()?;
     match params.path {
-        Some(_) => Content::Snapshot.check_name(&wanted.path).and_then(|()| crate::target::check_file(&wanted.path))?,
+        Some(_) => {
+            FileContent::Snapshot.check_name(&wanted.path).and_then(|()| crate::target::check_file(&wanted.path))?
+        }
         None => crate::target::check_dir(&wanted.path)?,
     }
     let session = Session::new(&params.connection)?;
@@ -153,7 +155,7 @@ impl Target {
     }
 
     /// The snapshots of the series, newest first. Empty if the directory is missing.
-    fn entries(&self) -> Result<Vec<Entry>, Failure> {
+    fn entries(&self) -> Result<Vec<SeriesEntry>, Failure> {
         let Some(series) = &self.series else { return Ok(Vec::new()) };
         Ok(self.file_names()?.iter().filter_map(|name| series.entry(name)).sorted_by(|a, b| b.cmp(a)).collect())
     }

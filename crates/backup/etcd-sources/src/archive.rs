@@ -1,6 +1,6 @@
 //! Carries files of a recording from a host to the controller, in one tar archive, packed as they are stored.
 
-use etcd_catalog::recording::Piece;
+use etcd_catalog::recording::TimelineFile;
 use etcd_errors::Failure;
 use etcd_local::disk;
 use etcd_os::files::{parent, unwritten};
@@ -12,7 +12,7 @@ use std::path::Path;
 use tar::{Archive, Builder, Header};
 
 /// Replaces `dest` with an archive of these files.
-pub(crate) fn write(store: &mut RecordingFiles, pieces: &[Piece], dest: &Path) -> Result<(), Failure> {
+pub(crate) fn write(store: &mut RecordingFiles, pieces: &[TimelineFile], dest: &Path) -> Result<(), Failure> {
     let directory = parent(dest);
     disk::make_dir(directory, 0o700)?;
     sweep(directory);

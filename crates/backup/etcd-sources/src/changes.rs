@@ -23,12 +23,12 @@ use crate::selector::Selector;
 use collector::{Collector, Revision};
 pub(crate) use database::of_database;
 use deletions::{Deletions, LONGEST};
-use etcd_catalog::recording::{Piece, Target};
+use etcd_catalog::recording::{RestorePoint, TimelineFile};
 use etcd_database::{key_value, walk_changes};
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_recording::Recording;
-use etcd_recording::segment::Record;
+use etcd_recording::segment::SegmentRecord;
 use events::Events;
 use later::Later;
 use std::ops::ControlFlow;
@@ -69,7 +69,7 @@ pub fn scan(
     }
     let mut deletions = Deletions::new(query, after);
     // After a lost segment, nothing is known about the earlier keys, so all their deletions are shown.
-    let Some(base) = recording.timeline().base_for(Target::Revision(after)).cloned() else {
+    let Some(base) = recording.timeline().base_for(RestorePoint::Revision(after)).cloned() else {
         return collect(recording, after, last, until, deletions);
     };
     let (file, _) = recording.unpack_base(&base, &scratch.join("base.db"), max_size)?;
@@ -79,7 +79,7 @@ pub fn scan(
 }
 
 /// Learns which keys have a lease or an owner, and what is Terminating.
-fn read_base(path: &Path, base: &Piece, deletions: &mut Deletions<'_>) -> Result<(), Failure> {
+fn read_base(path: &Path, base: &TimelineFile, deletions: &mut Deletions<'_>) -> Result<(), Failure> {
     let time = Interval { earliest: 0, latest: base.time.as_millisecond() };
     etcd_database::read_file(path, |file| {
         walk_changes(file, |_, key, _| deletions.keyspace.find_root(key))?;
@@ -103,24 +103,24 @@ fn collect(
     let timeline = recording.timeline().id.clone();
     recording.read(after, |record| {
         match record {
-            Record::Begin { revision, earliest, latest } => {
+            SegmentRecord::Begin { revision, earliest, latest } => {
                 let time = Interval { earliest: earliest.as_millisecond(), latest: latest.as_millisecond() };
                 current = Revision { number: revision, time };
                 collector.begin(current);
                 is_done = time.earliest > until;
             }
-            Record::Put(message) => {
+            SegmentRecord::Put(message) => {
                 let put = key_value(message).map_err(|_| {
                     refused!(InvalidSegment; "revision {} of timeline {timeline} has a put that is not etcd's", current.number)
                 })?;
                 collector.put(current, &put);
             }
-            Record::Delete(key) => collector.delete(current, key),
-            Record::Commit(_) => {
+            SegmentRecord::Delete(key) => collector.delete(current, key),
+            SegmentRecord::Commit(_) => {
                 collector.commit(current);
                 is_done = current.number >= last;
             }
-            Record::Lease { .. } | Record::Hash { .. } | Record::Quiet(_) => {}
+            SegmentRecord::Lease { .. } | SegmentRecord::Hash { .. } | SegmentRecord::Quiet(_) => {}
         }
         Ok(if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
     })?;

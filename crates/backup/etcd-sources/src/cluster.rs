@@ -4,9 +4,9 @@
 //! free pages.
 
 use crate::breakdown;
-use crate::scope::Scope;
-use crate::snapshot::Snapshot;
-use crate::source::{Saved, Source, Visit};
+use crate::scope::KeyScope;
+use crate::snapshot::SnapshotSource;
+use crate::source::{KeyVisitor, SavedSource, Source};
 use etcd_cluster::block_on;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
@@ -25,14 +25,14 @@ const NAME: &str = "the cluster";
 
 /// A cluster at one revision.
 #[derive(Debug)]
-pub struct Cluster<'a> {
+pub struct ClusterSource<'a> {
     /// How to reach it.
     pub connection: &'a Connection,
     /// A revision that is not compacted yet. `None` for the current one, which a walk then fixes for later reads.
     pub revision: Option<i64>,
 }
 
-impl Cluster<'_> {
+impl ClusterSource<'_> {
     /// The connection with an endpoint first that has a leader. `None` if members answer, and none of them has one. They still send
     /// snapshots.
     ///
@@ -61,10 +61,14 @@ impl Cluster<'_> {
         Ok((client, file))
     }
 
-    fn save_current(&self, dest: &Path) -> Result<Saved, Failure> {
+    fn save_current(&self, dest: &Path) -> Result<SavedSource, Failure> {
         let (_, mut file) = block_on(async { self.stream(&Session::new(self.connection)?, parent(dest)).await })?;
         file.rewind().map_err(|error| unwritten(dest, error))?;
-        Saved::unpack(&Unpacking { origin: NAME, identity: None, max_size: u64::MAX, without_hash: false }, file, dest)
+        SavedSource::unpack(
+            &Unpacking { origin: NAME, identity: None, max_size: u64::MAX, without_hash: false },
+            file,
+            dest,
+        )
     }
 
     async fn breakdown(&self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
@@ -87,20 +91,20 @@ impl Cluster<'_> {
     }
 }
 
-impl Source for Cluster<'_> {
+impl Source for ClusterSource<'_> {
     fn name(&self) -> String {
         self.revision.map_or_else(|| NAME.to_owned(), |revision| format!("revision {revision}"))
     }
 
-    fn save(&mut self, dest: &Path) -> Result<Saved, Failure> {
+    fn save(&mut self, dest: &Path) -> Result<SavedSource, Failure> {
         if self.revision.is_some() { self.snapshot(parent(dest))?.save(dest) } else { self.save_current(dest) }
     }
 
-    fn snapshot(&mut self, scratch: &Path) -> Result<Snapshot, Failure> {
-        Ok(Snapshot::saved(NAME.to_owned(), scratch, |path| self.save_current(path))?.at(self.revision))
+    fn snapshot(&mut self, scratch: &Path) -> Result<SnapshotSource, Failure> {
+        Ok(SnapshotSource::saved(NAME.to_owned(), scratch, |path| self.save_current(path))?.at(self.revision))
     }
 
-    fn walk(&mut self, scope: &Scope<'_>, _scratch: &Path, visit: &mut Visit<'_>) -> Result<i64, Failure> {
+    fn walk(&mut self, scope: &KeyScope<'_>, _scratch: &Path, visit: &mut KeyVisitor<'_>) -> Result<i64, Failure> {
         block_on(Box::pin(async {
             let live = Live::connect(self.connection).await?;
             let revision = match self.revision {

@@ -3,7 +3,7 @@
 //! Controllers and kubelets act on what they have cached. All objects go back together only in a restore, which stops them.
 
 use crate::control_state::{COMPACTION, USUAL_ROOTS, is_control_state};
-use crate::listing::{Change, Listing};
+use crate::listing::{KeyChange, KeyListing};
 use etcd_database::kubernetes::Root;
 use etcd_facts::KeySelection;
 
@@ -13,9 +13,9 @@ const SYSTEM: [&str; 2] = ["kube-system", "kube-node-lease"];
 /// Whether undoing these changes of a selection would rewind more of Kubernetes than one object, or the namespace of an application.
 /// `listing` has the keys of that selection.
 pub fn is_rewound_by<'a>(
-    mut changes: impl Iterator<Item = Change<'a>>,
+    mut changes: impl Iterator<Item = KeyChange<'a>>,
     selection: &KeySelection,
-    listing: &Listing,
+    listing: &KeyListing,
 ) -> bool {
     match (&selection.object, &selection.namespace) {
         (Some(_), _) => changes.any(|one| is_control_state(one.key)),

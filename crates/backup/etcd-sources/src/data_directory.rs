@@ -6,17 +6,17 @@ mod archived;
 
 pub use archived::with_archived_log;
 
-use crate::settings::Settings;
-use crate::snapshot::Snapshot;
-use crate::source::Saved;
+use crate::settings::SourceSettings;
+use crate::snapshot::SnapshotSource;
+use crate::source::SavedSource;
 use etcd_errors::{Failure, quoted, refused};
 use etcd_os::files::unwritten;
-use etcd_salvage::{Directory, Salvage, Verdict};
+use etcd_salvage::{MemberFiles, Salvage, SalvageVerdict};
 use std::path::{Path, PathBuf};
 
 /// The files of a member, and how messages refer to them.
 pub(crate) struct DataDirectory {
-    directory: Directory,
+    directory: MemberFiles,
     name: String,
     /// What a person has to run for a salvage of it.
     salvage: String,
@@ -25,7 +25,7 @@ pub(crate) struct DataDirectory {
 impl DataDirectory {
     /// The directory to which a database belongs, unless it is a file by itself.
     pub(crate) fn around(database: &Path, name: &str) -> Option<Self> {
-        let directory = Directory::around(database)?;
+        let directory = MemberFiles::around(database)?;
         let path = directory.data_dir.to_string_lossy();
         let path = if path.starts_with('-') { format!("./{path}") } else { path.into_owned() };
         let salvage = format!("quorum-etcd salvage {} rescued.db", quoted(&path));
@@ -33,7 +33,11 @@ impl DataDirectory {
     }
 
     /// A temporary snapshot with the writes that only the log has. `None` if the database has all of them.
-    pub(crate) fn with_log(&self, settings: &Settings, scratch: &Path) -> Result<Option<Snapshot>, Failure> {
+    pub(crate) fn with_log(
+        &self,
+        settings: &SourceSettings,
+        scratch: &Path,
+    ) -> Result<Option<SnapshotSource>, Failure> {
         let wal = self.directory.wal();
         if !wal.exists() {
             let cause = format!("its log, which may have writes that the database lacks, is not in {}", wal.display());
@@ -48,10 +52,10 @@ impl DataDirectory {
             let cause = format!("{lag}, and this machine has no etcd to apply the log with");
             return Err(self.refusal(&cause, " --etcd PROGRAM"));
         };
-        Snapshot::saved(self.name.clone(), scratch, |path| self.replay(etcd, &lag, path)).map(Some)
+        SnapshotSource::saved(self.name.clone(), scratch, |path| self.replay(etcd, &lag, path)).map(Some)
     }
 
-    fn replay(&self, etcd: PathBuf, lag: &str, dest: &Path) -> Result<Saved, Failure> {
+    fn replay(&self, etcd: PathBuf, lag: &str, dest: &Path) -> Result<SavedSource, Failure> {
         let failed = |error| unwritten(dest, error);
         let dir = tempfile::tempdir_in(etcd_os::files::parent(dest)).map_err(failed)?;
         let result = dir.path().join("replayed.db");
@@ -61,14 +65,14 @@ impl DataDirectory {
         // One member of several is never complete. It is enough that none of its own writes is left out.
         let left_out = etcd_database::member::applied(&result).and_then(|index| self.directory.later_writes(index));
         match report.verdict {
-            Verdict::Partial => {
+            SalvageVerdict::Partial => {
                 Err(self.refusal(&format!("{lag}, and the result of applying the log is in doubt"), ""))
             }
             _ if left_out.is_none_or(|writes| writes.count > 0) => {
                 let cause = format!("{lag}, and does not show whether its last writes were committed");
                 Err(self.refusal(&cause, "; name the directories of the other members too, after this one"))
             }
-            _ => std::fs::rename(&result, dest).map(|()| Saved::default()).map_err(failed),
+            _ => std::fs::rename(&result, dest).map(|()| SavedSource::default()).map_err(failed),
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! A fingerprint covers the selected keys before and after the change. It is a part of commands, so a value adds only 16 bits to it.
 
-use crate::listing::{Listing, checksum};
+use crate::listing::{KeyListing, checksum};
 use crate::selector::Selector;
 use etcd_database::{Keys, read_file, walk_changes};
 use etcd_errors::Failure;
@@ -30,7 +30,7 @@ fn written([before, after]: [Digest; 2]) -> String {
 
 /// The fingerprint of the change from one listing to another.
 #[must_use]
-pub fn of_listings(listings: [&Listing; 2]) -> String {
+pub fn of_listings(listings: [&KeyListing; 2]) -> String {
     written(
         listings.map(|listing| {
             listing.keys.iter().map(|(key, entry)| of_key(key, entry.mod_revision, entry.checksum)).sum()

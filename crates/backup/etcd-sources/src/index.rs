@@ -7,7 +7,7 @@ mod snapshots;
 /// Summaries of timelines.
 mod timelines;
 
-use crate::settings::Settings;
+use crate::settings::SourceSettings;
 use etcd_errors::Failure;
 use etcd_facts::Outcome;
 use etcd_facts::backup::Index;
@@ -16,7 +16,7 @@ use etcd_local::space::FileSystem;
 use etcd_os::files::recorded;
 use etcd_recording::RecordingFiles;
 use etcd_snapshots::origin;
-use etcd_stores::{Access, Place, destinations};
+use etcd_stores::{StoreAccess, StorePlace, destinations};
 use members::Members;
 use serde::Deserialize;
 use serde_json::Value;
@@ -26,7 +26,7 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Deserialize)]
 pub struct Search {
     #[serde(flatten)]
-    settings: Settings,
+    settings: SourceSettings,
     dirs: Vec<PathBuf>,
     data_dir: Option<PathBuf>,
     wal_dir: Option<PathBuf>,
@@ -38,7 +38,7 @@ pub struct Search {
 impl Search {
     /// A search of directories, and the destinations in the settings. `status_file` is that of this host's backups.
     #[must_use]
-    pub fn new(settings: Settings, dirs: Vec<PathBuf>, status_file: Option<PathBuf>) -> Self {
+    pub fn new(settings: SourceSettings, dirs: Vec<PathBuf>, status_file: Option<PathBuf>) -> Self {
         Self { settings, dirs, data_dir: None, wal_dir: None, status_file, dest: None }
     }
 
@@ -70,18 +70,21 @@ impl Search {
 
     /// What the controller reaches itself.
     pub fn in_buckets(&self) -> Result<Outcome<Index>, Failure> {
-        self.list(Index::default(), Place::is_bucket)
+        self.list(Index::default(), StorePlace::is_bucket)
     }
 
-    fn list(&self, mut index: Index, is_meant: fn(&Place) -> bool) -> Result<Outcome<Index>, Failure> {
+    fn list(&self, mut index: Index, is_meant: fn(&StorePlace) -> bool) -> Result<Outcome<Index>, Failure> {
         let destinations = destinations(&self.settings.copy_to)?;
         index.read_only = destinations
             .iter()
             .filter(|destination| destination.is_read_only)
             .map(|destination| destination.place.to_string())
             .collect();
-        let places =
-            self.dirs.iter().map(Place::local).chain(destinations.into_iter().map(|destination| destination.place));
+        let places = self
+            .dirs
+            .iter()
+            .map(StorePlace::local)
+            .chain(destinations.into_iter().map(|destination| destination.place));
 
         let mut answered = Vec::new();
         for place in places.filter(is_meant) {
@@ -109,13 +112,13 @@ impl Search {
         Ok(Outcome { warnings, ..Outcome::of(false, index) })
     }
 
-    fn add_snapshots(&self, index: &mut Index, place: &Place) -> Result<(), Failure> {
+    fn add_snapshots(&self, index: &mut Index, place: &StorePlace) -> Result<(), Failure> {
         let address = place.to_string();
         if !self.dirs.iter().any(|own| place.directory() == Some(own)) {
             index.destinations.push(address.clone());
         }
 
-        let store = etcd_stores::open(place, Access { has_alternatives: true, ..self.settings.access() })?;
+        let store = etcd_stores::open(place, StoreAccess { has_alternatives: true, ..self.settings.access() })?;
         snapshots::add(index, store.as_ref(), &address, &self.settings.cluster_in(&address))
     }
 

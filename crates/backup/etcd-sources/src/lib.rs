@@ -1,6 +1,6 @@
 //! Keys and their changes, wherever they are kept, and what is done with them.
 //!
-//! [`open`] gives a [`Source`] for a file, a data directory, an object in a store, or a moment of a recording; [`Cluster`] is one too.
+//! [`open`] gives a [`Source`] for a file, a data directory, an object in a store, or a moment of a recording; [`ClusterSource`] is one too.
 //! Whatever reads keys, such as [`put_back`], takes any of them. Reading changes no source. Which backup to open is decided by
 //! `etcd-catalog`, and callers pass in what they know of the member on this host.
 
@@ -49,13 +49,13 @@ mod storage;
 /// A snapshot in a store.
 mod stored;
 
-pub use cluster::Cluster;
+pub use cluster::ClusterSource;
 pub use data_directory::with_archived_log;
 pub use index::Search;
 pub use open::{open, open_carried};
 pub use plain::PlainSource;
-pub use scope::Scope;
-pub use settings::Settings;
-pub use snapshot::Snapshot;
-pub use source::{Rebuild, Saved, Scan, Source, Visit};
+pub use scope::KeyScope;
+pub use settings::SourceSettings;
+pub use snapshot::SnapshotSource;
+pub use source::{KeyVisitor, Rebuild, SavedSource, Scan, Source};
 pub use storage::SourceRequest;

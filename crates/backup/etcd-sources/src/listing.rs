@@ -1,6 +1,6 @@
 //! The keys of a selection without their values, so that those of two large databases fit into memory.
 
-use crate::scope::Scope;
+use crate::scope::KeyScope;
 use crate::source::Source;
 use etcd_database::Stored;
 use etcd_errors::Failure;
@@ -18,16 +18,16 @@ const BATCH: usize = 1 << 16;
 
 /// Keys at one revision.
 #[derive(Debug)]
-pub struct Listing {
+pub struct KeyListing {
     /// That revision.
     pub revision: i64,
     /// The keys, in their order.
-    pub keys: Vec<(Box<[u8]>, Entry)>,
+    pub keys: Vec<(Box<[u8]>, ListedKey)>,
 }
 
 /// What is kept of a key.
 #[derive(Clone, Copy, Debug)]
-pub struct Entry {
+pub struct ListedKey {
     /// The bytes of its value.
     pub size: u32,
     /// The revision of its last change.
@@ -43,16 +43,16 @@ pub struct Entry {
 
 /// A key that is not the same in two listings. At least one has it.
 #[derive(Clone, Copy, Debug)]
-pub struct Change<'a> {
+pub struct KeyChange<'a> {
     /// The key.
     pub key: &'a [u8],
     /// What the first one has.
-    pub before: Option<&'a Entry>,
+    pub before: Option<&'a ListedKey>,
     /// What the second one has.
-    pub after: Option<&'a Entry>,
+    pub after: Option<&'a ListedKey>,
 }
 
-impl Entry {
+impl ListedKey {
     fn of(stored: &Stored) -> Self {
         let size = stored.value.len().try_into().unwrap_or(u32::MAX);
         Self {
@@ -66,12 +66,12 @@ impl Entry {
     }
 }
 
-impl Listing {
+impl KeyListing {
     /// Reads a source once.
-    pub fn read(source: &mut dyn Source, scope: &Scope<'_>, scratch: &Path) -> Result<Self, Failure> {
+    pub fn read(source: &mut dyn Source, scope: &KeyScope<'_>, scratch: &Path) -> Result<Self, Failure> {
         let (mut versions, mut limit) = (Vec::new(), BATCH);
         let revision = source.walk(scope, scratch, &mut |key, stored| {
-            versions.extend(scope.selector.has(key).then(|| (key.into(), stored.as_ref().map(Entry::of))));
+            versions.extend(scope.selector.has(key).then(|| (key.into(), stored.as_ref().map(ListedKey::of))));
             if versions.len() >= limit {
                 keep_latest(&mut versions);
                 limit = BATCH.max(2 * versions.len());
@@ -82,7 +82,7 @@ impl Listing {
         Ok(Self { revision, keys: versions.into_iter().filter_map(|(key, entry)| Some((key, entry?))).collect() })
     }
 
-    fn get(&self, key: &[u8]) -> Option<&Entry> {
+    fn get(&self, key: &[u8]) -> Option<&ListedKey> {
         self.keys.binary_search_by(|(own, _)| (**own).cmp(key)).ok().map(|position| &self.keys[position].1)
     }
 
@@ -90,7 +90,7 @@ impl Listing {
     pub fn values(
         &self,
         source: &mut dyn Source,
-        scope: &Scope<'_>,
+        scope: &KeyScope<'_>,
         scratch: &Path,
         mut visit: impl FnMut(&[u8], Stored) + Send,
     ) -> Result<(), Failure> {
@@ -107,12 +107,12 @@ impl Listing {
     }
 
     /// The keys whose existence or value differs in a later listing, in their order.
-    pub fn changes<'a>(&'a self, later: &'a Self) -> impl Iterator<Item = Change<'a>> {
+    pub fn changes<'a>(&'a self, later: &'a Self) -> impl Iterator<Item = KeyChange<'a>> {
         self.keys.iter().merge_join_by(&later.keys, |(one, _), (other, _)| one.cmp(other)).filter_map(|pair| {
             let (before, after) = pair.left_and_right();
             let key = &before.or(after)?.0;
             let [before, after] = [before, after].map(|side| side.map(|(_, entry)| entry));
-            (before.map(|entry| entry.digest) != after.map(|entry| entry.digest)).then_some(Change {
+            (before.map(|entry| entry.digest) != after.map(|entry| entry.digest)).then_some(KeyChange {
                 key,
                 before,
                 after,
@@ -122,7 +122,7 @@ impl Listing {
 }
 
 /// Sorts the versions of keys, which are in the order of their writes, and leaves the last one of each key that still exists.
-fn keep_latest(versions: &mut Vec<(Box<[u8]>, Option<Entry>)>) {
+fn keep_latest(versions: &mut Vec<(Box<[u8]>, Option<ListedKey>)>) {
     versions.sort_by(|(one, _), (other, _)| one.cmp(other));
     versions.dedup_by(|later, earlier| {
         let is_same = later.0 == earlier.0;

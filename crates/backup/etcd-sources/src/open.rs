@@ -2,7 +2,7 @@
 
 use crate::plain::PlainSource;
 use crate::recorded::Recorded;
-use crate::settings::Settings;
+use crate::settings::SourceSettings;
 use crate::source::Source;
 use crate::stored::Stored;
 use etcd_errors::Failure;
@@ -15,7 +15,7 @@ use std::path::Path;
 /// # Errors
 ///
 /// If its place cannot be used, or does not have its timeline.
-pub fn open<'a>(location: &Location, settings: &'a Settings) -> Result<Box<dyn Source + 'a>, Failure> {
+pub fn open<'a>(location: &Location, settings: &'a SourceSettings) -> Result<Box<dyn Source + 'a>, Failure> {
     let (name, path) = (location.origin(), &location.path);
     Ok(match &location.selection {
         Some(selection) => Box::new(Recorded::open(selection, &location.host, None, settings)?),
@@ -32,7 +32,7 @@ pub fn open<'a>(location: &Location, settings: &'a Settings) -> Result<Box<dyn S
 pub fn open_carried<'a>(
     location: &Location,
     file: &Path,
-    settings: &'a Settings,
+    settings: &'a SourceSettings,
 ) -> Result<Box<dyn Source + 'a>, Failure> {
     Ok(match &location.selection {
         Some(selection) => Box::new(Recorded::open(selection, &location.host, Some(file), settings)?),

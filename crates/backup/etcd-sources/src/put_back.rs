@@ -5,7 +5,7 @@ mod report;
 /// The changes after `until_revision`.
 mod undo;
 
-use crate::scope::Scope;
+use crate::scope::KeyScope;
 use crate::source::Source;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
@@ -14,7 +14,7 @@ use etcd_database::Keys;
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Changes;
 use report::Fates;
-pub use report::{Allowed, Fate, Report};
+pub use report::{Allowed, Fate, PutBackReport};
 use std::path::Path;
 use undo::{Spared, Undo};
 
@@ -26,7 +26,7 @@ pub struct PutBack<'a> {
     /// How to reach the cluster.
     pub connection: &'a Connection,
     /// The keys.
-    pub scope: &'a Scope<'a>,
+    pub scope: &'a KeyScope<'a>,
     /// What a recording or a snapshot knows of the deletions after [`Past::until`].
     pub recorded: &'a [Changes],
     /// What may be written besides missing keys.
@@ -46,7 +46,7 @@ pub enum Mode<'a> {
     /// They are.
     Write,
     /// If there are any, and this function agrees to the prediction. Those that change meanwhile are left as they are.
-    Ask(&'a mut dyn FnMut(&Report) -> Result<bool, Failure>),
+    Ask(&'a mut dyn FnMut(&PutBackReport) -> Result<bool, Failure>),
 }
 
 /// What was read from the sources.
@@ -74,7 +74,7 @@ impl Past {
     pub fn read(
         source: &mut dyn Source,
         origin: Option<String>,
-        scope: &Scope<'_>,
+        scope: &KeyScope<'_>,
         scratch: &Path,
     ) -> Result<Self, Failure> {
         let (revision, keys) = source.keys(scope, scratch)?;
@@ -101,7 +101,7 @@ impl Past {
     /// # Errors
     ///
     /// If the selected keys at both ends have another fingerprint.
-    pub fn check_fingerprint(&self, scope: &Scope<'_>, expected: &str) -> Result<(), Failure> {
+    pub fn check_fingerprint(&self, scope: &KeyScope<'_>, expected: &str) -> Result<(), Failure> {
         let Some(until) = &self.until else { return Ok(()) };
         if crate::fingerprint::of_keys([&self.keys, &until.keys], &scope.selector) == expected {
             return Ok(());
@@ -125,11 +125,11 @@ impl PutBack<'_> {
     /// # Errors
     ///
     /// Keys that were written before it stay, and the same call writes the rest.
-    pub fn run(&self, past: Past, mode: Mode<'_>) -> Result<Report, Failure> {
+    pub fn run(&self, past: Past, mode: Mode<'_>) -> Result<PutBackReport, Failure> {
         block_on(Box::pin(self.put_back(past, mode)))
     }
 
-    async fn put_back(&self, past: Past, mode: Mode<'_>) -> Result<Report, Failure> {
+    async fn put_back(&self, past: Past, mode: Mode<'_>) -> Result<PutBackReport, Failure> {
         let (scope, source, own_revision) =
             (self.scope, past.described(), past.origin.is_none().then_some(past.revision));
         let live = Live::connect(self.connection).await?;
@@ -189,7 +189,7 @@ impl PutBack<'_> {
             Mode::Ask(agrees) if !due.is_empty() => {
                 let predicted = report(&Box::pin(writer.predict()).await?, true);
                 if !agrees(&predicted)? {
-                    return Ok(Report { changed: false, ..predicted });
+                    return Ok(PutBackReport { changed: false, ..predicted });
                 }
             }
             Mode::Ask(_) | Mode::Write => {}

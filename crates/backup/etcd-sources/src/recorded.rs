@@ -1,9 +1,9 @@
 //! A part of one timeline of a recording: the state at a moment, or the changes between two revisions.
 
-use crate::settings::Settings;
-use crate::source::{Rebuild, Saved, Scan, Source};
+use crate::settings::SourceSettings;
+use crate::source::{Rebuild, SavedSource, Scan, Source};
 use crate::{archive, changes};
-use etcd_catalog::recording::{Piece, Target, Timeline};
+use etcd_catalog::recording::{RestorePoint, Timeline, TimelineFile};
 use etcd_catalog::series::Series;
 use etcd_errors::{Code, Failure, Playbook, Setting, refused};
 use etcd_facts::changes::{Basis, Query};
@@ -23,7 +23,7 @@ pub(crate) struct Recorded<'a> {
     address: String,
     /// Where its files are if they came in an archive.
     extracted: Option<TempDir>,
-    settings: &'a Settings,
+    settings: &'a SourceSettings,
 }
 
 impl<'a> Recorded<'a> {
@@ -32,7 +32,7 @@ impl<'a> Recorded<'a> {
         selection: &Selection,
         host: &str,
         archive: Option<&Path>,
-        settings: &'a Settings,
+        settings: &'a SourceSettings,
     ) -> Result<Self, Failure> {
         let place = &selection.place;
         let address =
@@ -106,7 +106,7 @@ impl<'a> Recorded<'a> {
             if reached > base.last {
                 let mut recording = self.recording()?;
                 recording.prefer_base(&base.name);
-                let rebuilt = rebuild(&mut recording, Target::Revision(reached), &dest, self.settings.max_size);
+                let rebuilt = rebuild(&mut recording, RestorePoint::Revision(reached), &dest, self.settings.max_size);
                 let _ = std::fs::remove_file(&dest);
                 rebuilt?;
             }
@@ -131,7 +131,7 @@ impl Source for Recorded<'_> {
         format!("timeline {} in {}", self.selection.timeline, self.address)
     }
 
-    fn save(&mut self, dest: &Path) -> Result<Saved, Failure> {
+    fn save(&mut self, dest: &Path) -> Result<SavedSource, Failure> {
         etcd_snapshots::target::check_file(dest)?;
         disk::make_dir(parent(dest), 0o700)?;
         let mut recording = self.recording()?;
@@ -141,7 +141,7 @@ impl Source for Recorded<'_> {
         let timeline = recording.timeline();
         let series = Series::new("etcd", &format!("{}-{}", self.settings.cluster, timeline.lineage.label()));
         let recipe = Recipe { timeline: timeline.id.clone(), base: rebuilt.base.clone(), revision: rebuilt.revision };
-        Ok(Saved {
+        Ok(SavedSource {
             size: rebuilt.size,
             sha256: rebuilt.sha256.clone(),
             revision: rebuilt.revision,
@@ -175,7 +175,7 @@ impl Source for Recorded<'_> {
 
         let spans = recording.timeline().spans();
         let basis = |before: i64| {
-            if spans.iter().any(|span| span.has(Target::Revision(before))) {
+            if spans.iter().any(|span| span.has(RestorePoint::Revision(before))) {
                 Basis::Timeline(self.selection.timeline.clone())
             } else if spans.first().is_some_and(|first| before < first.from.revision) && !self.selection.is_abandoned {
                 // An object was marked for its deletion before this timeline began.
@@ -216,22 +216,22 @@ fn advised(failure: Failure, first: &str) -> Failure {
 }
 
 /// The state with which it ends.
-fn target(extent: Extent) -> Target {
+fn target(extent: Extent) -> RestorePoint {
     match extent {
-        Extent::Revision(last) | Extent::Changes { last, .. } => Target::Revision(last),
-        Extent::Time(time) => Target::Time(time),
+        Extent::Revision(last) | Extent::Changes { last, .. } => RestorePoint::Revision(last),
+        Extent::Time(time) => RestorePoint::Time(time),
     }
 }
 
 /// The files that reading it takes.
-fn needed(timeline: &Timeline, extent: Extent) -> Vec<Piece> {
+fn needed(timeline: &Timeline, extent: Extent) -> Vec<TimelineFile> {
     if let Extent::Changes { after, last } = extent {
-        let base = timeline.base_for(Target::Revision(after));
+        let base = timeline.base_for(RestorePoint::Revision(after));
         let chain = timeline.chain(base.map_or(after, |base| base.last));
         return base.into_iter().chain(chain.into_iter().filter(|segment| segment.after < last)).cloned().collect();
     }
     let target = target(extent);
-    let mut pieces: Vec<Piece> = timeline.needed(target).into_iter().cloned().collect();
+    let mut pieces: Vec<TimelineFile> = timeline.needed(target).into_iter().cloned().collect();
     // Of an idle cluster, only the next base may show that nothing has happened up to the time.
     if Timeline::group(pieces.clone()).iter().any(|part| part.base_for(target).is_none()) {
         pieces.extend(timeline.bases().find(|base| !target.admits(base.end())).cloned());

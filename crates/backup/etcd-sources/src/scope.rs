@@ -9,12 +9,12 @@ use etcd_facts::KeySelection;
 use etcd_facts::key_names::readings;
 
 /// A selection of keys, as a source reads it.
-pub struct Scope<'a> {
+pub struct KeyScope<'a> {
     pub(crate) selector: Selector<'a>,
     pub(crate) namespace: Option<Namespace<'a>>,
 }
 
-impl<'a> Scope<'a> {
+impl<'a> KeyScope<'a> {
     /// Checks the selection.
     ///
     /// # Errors

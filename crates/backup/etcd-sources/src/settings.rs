@@ -1,7 +1,7 @@
 //! What it takes to read the sources of a cluster.
 
 use etcd_snapshots::Unpacking;
-use etcd_stores::{Access, Credentials};
+use etcd_stores::{Credentials, StoreAccess};
 use secrecy::SecretString;
 use serde::Deserialize;
 use serde_json::Value;
@@ -11,7 +11,7 @@ use std::time::Duration;
 
 /// The settings.
 #[derive(Clone, Debug, Default, Deserialize)]
-pub struct Settings {
+pub struct SourceSettings {
     /// The name of the cluster.
     pub cluster: String,
     /// Its destinations, as in `etcd_backup_copy_to`.
@@ -33,11 +33,11 @@ pub struct Settings {
     pub member_etcd: Option<PathBuf>,
 }
 
-impl Settings {
+impl SourceSettings {
     /// How to use stores.
     #[must_use]
-    pub fn access(&self) -> Access<'_> {
-        Access::new(&self.credentials, Duration::from_secs(self.timeout))
+    pub fn access(&self) -> StoreAccess<'_> {
+        StoreAccess::new(&self.credentials, Duration::from_secs(self.timeout))
     }
 
     pub(crate) fn unpacking<'a>(&'a self, origin: &'a str) -> Unpacking<'a> {

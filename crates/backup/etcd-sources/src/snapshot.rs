@@ -1,7 +1,7 @@
 //! A database on this machine, which every source can become: at its last revision, or at an earlier one that it has not compacted.
 
-use crate::scope::Scope;
-use crate::source::{Saved, Scan, Source, Visit};
+use crate::scope::KeyScope;
+use crate::source::{KeyVisitor, SavedSource, Scan, Source};
 use crate::{breakdown, changes};
 use etcd_database::draft::Draft;
 use etcd_database::{Contents, KeyValue, Stored, is_other_file, read_compacted, read_file, verify_as, verify_changes};
@@ -19,7 +19,7 @@ use std::rc::Rc;
 
 /// A plain snapshot, or the database of a stopped member. It is verified whenever it is read.
 #[derive(Clone, Debug)]
-pub struct Snapshot {
+pub struct SnapshotSource {
     path: PathBuf,
     name: String,
     without_hash: bool,
@@ -31,7 +31,7 @@ pub struct Snapshot {
     pub warnings: Vec<String>,
 }
 
-impl Snapshot {
+impl SnapshotSource {
     /// A file that is read where it is.
     pub(crate) fn of_file(path: PathBuf, name: String, without_hash: bool) -> Self {
         Self { path, name, without_hash, revision: None, _temporary: None, warnings: Vec::new() }
@@ -41,12 +41,12 @@ impl Snapshot {
     pub(crate) fn saved(
         name: String,
         scratch: &Path,
-        save: impl FnOnce(&Path) -> Result<Saved, Failure>,
+        save: impl FnOnce(&Path) -> Result<SavedSource, Failure>,
     ) -> Result<Self, Failure> {
         disk::make_dir(scratch, 0o700)?;
         let directory = temporary::Directory::create(scratch, "source").map_err(|error| unwritten(scratch, error))?;
         let path = directory.path().join("snapshot.db");
-        let Saved { warnings, .. } = save(&path)?;
+        let SavedSource { warnings, .. } = save(&path)?;
 
         let file = Self::of_file(path, name, true);
         Ok(Self { _temporary: Some(Rc::new(directory)), warnings, ..file })
@@ -75,7 +75,7 @@ impl Snapshot {
     /// # Errors
     ///
     /// If the database is damaged or lacks the revision; kind `io` if `dest` cannot be written.
-    pub fn rewrite(&self, dest: &Path, bump: i64) -> Result<Saved, Failure> {
+    pub fn rewrite(&self, dest: &Path, bump: i64) -> Result<SavedSource, Failure> {
         let revision = self.revision_in(&verify_as(&self.path, &self.name, self.without_hash)?.contents)?;
         let bumped = revision
             .checked_add(bump)
@@ -94,7 +94,7 @@ impl Snapshot {
         part.complete(0o600).map_err(|error| unwritten(dest, error))?;
         let found = written.verify(part.path())?;
         target::replace(part, dest)?;
-        Ok(Saved::of(found))
+        Ok(SavedSource::of(found))
     }
 
     /// Refuses a revision that it does not have.
@@ -110,17 +110,17 @@ impl Snapshot {
     }
 }
 
-impl Source for Snapshot {
+impl Source for SnapshotSource {
     fn name(&self) -> String {
         self.name.clone()
     }
 
-    fn save(&mut self, dest: &Path) -> Result<Saved, Failure> {
+    fn save(&mut self, dest: &Path) -> Result<SavedSource, Failure> {
         if self.revision.is_some() || self.lacks_hash() {
             return self.rewrite(dest, 0);
         }
         let file = File::open(&self.path).map_err(|error| Failure::io(format_args!("read {}", self.name), error))?;
-        Saved::unpack(
+        SavedSource::unpack(
             &Unpacking { origin: &self.name, identity: None, max_size: u64::MAX, without_hash: false },
             file,
             dest,
@@ -131,7 +131,7 @@ impl Source for Snapshot {
         Ok(self.clone())
     }
 
-    fn walk(&mut self, scope: &Scope<'_>, _scratch: &Path, visit: &mut Visit<'_>) -> Result<i64, Failure> {
+    fn walk(&mut self, scope: &KeyScope<'_>, _scratch: &Path, visit: &mut KeyVisitor<'_>) -> Result<i64, Failure> {
         let last = self.revision.unwrap_or(i64::MAX);
         let found = verify_changes(&self.path, &self.name, self.without_hash, |revision, key, put| {
             if revision <= last && scope.has(key) {

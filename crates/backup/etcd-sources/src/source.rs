@@ -1,7 +1,7 @@
 //! What every source can do. A kind only has to save a snapshot, and overrides what it can do without one.
 
-use crate::scope::Scope;
-use crate::snapshot::Snapshot;
+use crate::scope::KeyScope;
+use crate::snapshot::SnapshotSource;
 use etcd_database::{Keys, Stored};
 use etcd_errors::Failure;
 use etcd_facts::changes::{Changes, Query};
@@ -19,7 +19,7 @@ pub trait Source {
     fn name(&self) -> String;
 
     /// Writes a plain snapshot to `dest`, which appears only when it is complete and verified.
-    fn save(&mut self, dest: &Path) -> Result<Saved, Failure>;
+    fn save(&mut self, dest: &Path) -> Result<SavedSource, Failure>;
 
     /// One file that [`crate::open_carried`] opens on another machine. It is `dest`, unless the source is a file already. Encrypted
     /// data stays so, because the private key never goes to a host.
@@ -28,17 +28,17 @@ pub trait Source {
     }
 
     /// The source as a database on this machine.
-    fn snapshot(&mut self, scratch: &Path) -> Result<Snapshot, Failure> {
-        Snapshot::saved(self.name(), scratch, |path| self.save(path))
+    fn snapshot(&mut self, scratch: &Path) -> Result<SnapshotSource, Failure> {
+        SnapshotSource::saved(self.name(), scratch, |path| self.save(path))
     }
 
     /// Passes on puts and deletes that lead to its keys within a scope, and returns its revision. They count only if it succeeds.
-    fn walk(&mut self, scope: &Scope<'_>, scratch: &Path, visit: &mut Visit<'_>) -> Result<i64, Failure> {
+    fn walk(&mut self, scope: &KeyScope<'_>, scratch: &Path, visit: &mut KeyVisitor<'_>) -> Result<i64, Failure> {
         self.snapshot(scratch)?.walk(scope, scratch, visit)
     }
 
     /// Its revision, and its keys within a scope.
-    fn keys(&mut self, scope: &Scope<'_>, scratch: &Path) -> Result<(i64, Keys), Failure> {
+    fn keys(&mut self, scope: &KeyScope<'_>, scratch: &Path) -> Result<(i64, Keys), Failure> {
         let mut keys = Keys::new();
         let revision = self.walk(scope, scratch, &mut |key, stored| match stored {
             Some(stored) => drop(keys.insert(key.to_vec(), stored)),
@@ -64,7 +64,7 @@ pub trait Source {
 }
 
 /// A callback for a key, and what it was given. `None` stands for a delete.
-pub type Visit<'v> = dyn FnMut(&[u8], Option<Stored>) + Send + 'v;
+pub type KeyVisitor<'v> = dyn FnMut(&[u8], Option<Stored>) + Send + 'v;
 
 /// The result of reading a part of a recording.
 #[derive(Debug)]
@@ -77,7 +77,7 @@ pub enum Scan {
 
 /// A snapshot that was written.
 #[derive(Debug, Default, Serialize)]
-pub struct Saved {
+pub struct SavedSource {
     /// In bytes.
     pub size: u64,
     /// The SHA-256 of the whole file.
@@ -106,7 +106,7 @@ pub struct Rebuild {
     pub(crate) rebuilt: Rebuilt,
 }
 
-impl Saved {
+impl SavedSource {
     /// Unpacks and verifies a copy, which then becomes `dest`.
     pub(crate) fn unpack(unpacking: &Unpacking<'_>, input: impl Read, dest: &Path) -> Result<Self, Failure> {
         let (part, found) = unpacking.beside(dest, input)?;

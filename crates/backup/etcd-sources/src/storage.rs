@@ -1,8 +1,8 @@
 //! Reads a source on this machine, or for another one.
 
 use crate::open::{open, open_carried};
-use crate::settings::Settings;
-use crate::source::{Saved, Scan, Source};
+use crate::settings::SourceSettings;
+use crate::source::{SavedSource, Scan, Source};
 use etcd_errors::Failure;
 use etcd_facts::backup::Form;
 use etcd_facts::changes::Query;
@@ -16,7 +16,7 @@ use std::path::PathBuf;
 pub struct SourceRequest {
     /// What reading it takes.
     #[serde(flatten)]
-    pub settings: Settings,
+    pub settings: SourceSettings,
     source: Option<Location>,
     /// The file to read: the source itself, or what its host has exported.
     src: Option<String>,
@@ -67,7 +67,7 @@ impl SourceRequest {
     }
 
     /// Writes the source to `dest` as a plain snapshot.
-    pub fn save(&self) -> Result<Saved, Failure> {
+    pub fn save(&self) -> Result<SavedSource, Failure> {
         self.open()?.save(&self.dest)
     }
 

@@ -1,13 +1,13 @@
 //! A snapshot in a store, which may be packed.
 
-use crate::settings::Settings;
-use crate::source::{Saved, Source};
+use crate::settings::SourceSettings;
+use crate::source::{SavedSource, Source};
 use etcd_errors::Failure;
 use etcd_facts::clock;
 use etcd_local::disk;
 use etcd_os::files::parent;
 use etcd_os::part::{Part, sweep};
-use etcd_stores::{Place, Store, place_of};
+use etcd_stores::{Store, StorePlace, place_of};
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -15,12 +15,12 @@ pub(crate) struct Stored<'a> {
     store: Box<dyn Store>,
     object: String,
     name: String,
-    settings: &'a Settings,
+    settings: &'a SourceSettings,
 }
 
 impl<'a> Stored<'a> {
     /// `address` is a file, `[USER@]HOST:/FILE` or `s3://BUCKET/KEY`.
-    pub(crate) fn open(address: &str, name: String, settings: &'a Settings) -> Result<Self, Failure> {
+    pub(crate) fn open(address: &str, name: String, settings: &'a SourceSettings) -> Result<Self, Failure> {
         let (parent, object) = address.split_at(address.rfind('/').map_or(0, |slash| slash + 1));
         if object.is_empty() || parent.ends_with("://") {
             return Err(Failure::invalid_option(format!(
@@ -28,7 +28,8 @@ impl<'a> Stored<'a> {
             )));
         }
 
-        let place = if parent.contains(":/") { place_of(parent, &settings.copy_to)? } else { Place::local(parent) };
+        let place =
+            if parent.contains(":/") { place_of(parent, &settings.copy_to)? } else { StorePlace::local(parent) };
         Ok(Self { store: etcd_stores::open(&place, settings.access())?, object: object.to_owned(), name, settings })
     }
 
@@ -37,12 +38,12 @@ impl<'a> Stored<'a> {
         self.store.read(&self.object, None)
     }
 
-    fn unpack(&self, version: Option<&str>, dest: &Path) -> Result<Saved, Failure> {
-        Saved::unpack(&self.settings.unpacking(&self.name), self.store.read(&self.object, version)?, dest)
+    fn unpack(&self, version: Option<&str>, dest: &Path) -> Result<SavedSource, Failure> {
+        SavedSource::unpack(&self.settings.unpacking(&self.name), self.store.read(&self.object, version)?, dest)
     }
 
     /// A bucket with versions still has a copy that was deleted or overwritten. `failure` is that of the current object.
-    fn unpack_earlier(&self, dest: &Path, mut failure: Failure) -> Result<Saved, Failure> {
+    fn unpack_earlier(&self, dest: &Path, mut failure: Failure) -> Result<SavedSource, Failure> {
         let versions = self.store.earlier_versions(&self.object).unwrap_or_default();
         for version in versions.into_iter().filter(|version| version.name == self.object) {
             let warning = format!(
@@ -50,7 +51,7 @@ impl<'a> Stored<'a> {
                 self.name, version.id, version.written_at
             );
             match self.unpack(Some(&version.id), dest) {
-                Ok(saved) => return Ok(Saved { warnings: vec![warning], ..saved }),
+                Ok(saved) => return Ok(SavedSource { warnings: vec![warning], ..saved }),
                 Err(other) => failure = other,
             }
         }
@@ -63,7 +64,7 @@ impl Source for Stored<'_> {
         self.name.clone()
     }
 
-    fn save(&mut self, dest: &Path) -> Result<Saved, Failure> {
+    fn save(&mut self, dest: &Path) -> Result<SavedSource, Failure> {
         // Only an object with a time in its name has never had another content.
         let has_time = self.object.split(['-', '.']).any(|part| clock::read_compact(part).is_some());
         match self.unpack(None, dest) {

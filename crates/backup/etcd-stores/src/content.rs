@@ -1,6 +1,6 @@
 //! What is written to a store. It is packed on the way, so that a store which takes a stream needs no disk.
 
-use crate::pack::{Digest, Packing, pack, pack_stream};
+use crate::pack::{CopyPacking, Digest, pack, pack_stream};
 use etcd_errors::Failure;
 use etcd_local::disk;
 use std::fs::File;
@@ -10,22 +10,22 @@ use std::path::Path;
 type Writer<'a> = dyn FnOnce(&mut dyn Write) -> io::Result<Digest> + Send + 'a;
 
 /// The content of a new object.
-pub enum Content<'a> {
+pub enum ObjectContent<'a> {
     /// A file that should have this digest.
     File(File, Digest),
     /// At most so many bytes, and the function that writes them.
     Stream(u64, Box<Writer<'a>>),
 }
 
-impl<'a> Content<'a> {
+impl<'a> ObjectContent<'a> {
     /// The packed form of a file that was verified with this digest.
     ///
     /// # Errors
     ///
     /// If it cannot be opened.
-    pub fn of_file(path: &Path, digest: Digest, packing: &'a Packing) -> Result<Self, Failure> {
+    pub fn of_file(path: &Path, digest: Digest, packing: &'a CopyPacking) -> Result<Self, Failure> {
         let file = File::open(path).map_err(|error| Failure::io(format_args!("read {}", path.display()), error))?;
-        if *packing == Packing::default() {
+        if *packing == CopyPacking::default() {
             return Ok(Self::File(file, digest));
         }
         Ok(Self::Stream(digest.size, Box::new(move |output| pack(&file, &digest.sha256, packing, output))))
@@ -34,7 +34,7 @@ impl<'a> Content<'a> {
     /// The packed form of what `open` reads, which has at most `size` bytes.
     pub fn of_stream<R: Read>(
         size: u64,
-        packing: &'a Packing,
+        packing: &'a CopyPacking,
         open: impl FnOnce() -> io::Result<R> + Send + 'a,
     ) -> Self {
         Self::Stream(size, Box::new(move |output| pack_stream(open()?, packing, output)))
@@ -69,7 +69,7 @@ impl<'a> Content<'a> {
     /// Fails for a file that has another digest by now.
     pub(crate) fn write_to(self, output: &mut dyn Write) -> io::Result<Digest> {
         match self {
-            Self::File(file, digest) => pack(&file, &digest.sha256, &Packing::default(), output),
+            Self::File(file, digest) => pack(&file, &digest.sha256, &CopyPacking::default(), output),
             Self::Stream(_, write) => write(output),
         }
     }

@@ -2,7 +2,7 @@
 
 use crate::destination::Destination;
 use crate::kinds::has_scheme;
-use crate::place::Place;
+use crate::place::StorePlace;
 use etcd_errors::Failure;
 use itertools::Itertools;
 use serde_json::Value;
@@ -65,9 +65,9 @@ pub fn destinations(copy_to: &[Value]) -> Result<Vec<Destination>, Failure> {
 /// # Errors
 ///
 /// Kind `invalid_option` if it is no address, or the bucket is unknown.
-pub fn place_of(address: &str, copy_to: &[Value]) -> Result<Place, Failure> {
+pub fn place_of(address: &str, copy_to: &[Value]) -> Result<StorePlace, Failure> {
     if address.starts_with('/') {
-        return Ok(Place::local(address));
+        return Ok(StorePlace::local(address));
     }
     if !has_scheme(address) {
         let read = Destination::read(&address.into());
@@ -83,7 +83,7 @@ pub fn place_of(address: &str, copy_to: &[Value]) -> Result<Place, Failure> {
             "etcd_backup_copy_to has no destination in the bucket of {address}: add one, with the endpoint of its store"
         ))
     })?;
-    Ok(Place { address: address.trim_end_matches('/').to_owned(), ..nearest })
+    Ok(StorePlace { address: address.trim_end_matches('/').to_owned(), ..nearest })
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The keys for object stores.
 
-use crate::place::Place;
+use crate::place::StorePlace;
 use etcd_errors::Failure;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -63,7 +63,7 @@ impl Credentials {
 
     /// Whether the bucket gets the same keys from both lists.
     #[must_use]
-    pub fn are_same(some: &[Self], others: &[Self], bucket: &Place) -> bool {
+    pub fn are_same(some: &[Self], others: &[Self], bucket: &StorePlace) -> bool {
         Self::of(some, bucket).map(Self::exposed) == Self::of(others, bucket).map(Self::exposed)
     }
 
@@ -73,7 +73,7 @@ impl Credentials {
     }
 
     /// The keys with the longest path that the bucket begins with. They take precedence over `instance_credentials`.
-    pub(crate) fn of<'a>(all: &'a [Self], bucket: &Place) -> Option<&'a Self> {
+    pub(crate) fn of<'a>(all: &'a [Self], bucket: &StorePlace) -> Option<&'a Self> {
         let address = Path::new(&bucket.address);
         let applies = |one: &&Self| {
             // An empty variable, as on a machine with a role of its own.
@@ -94,7 +94,7 @@ mod tests {
         let all: Vec<Credentials> =
             serde_json::from_value(serde_json::json!([item(Some("s3://a/"), "own"), item(None, "any")])).unwrap();
         let id = |name: &str| {
-            Credentials::of(&all, &Place { address: format!("s3://{name}/etcd"), ..Place::default() })
+            Credentials::of(&all, &StorePlace { address: format!("s3://{name}/etcd"), ..StorePlace::default() })
                 .map(|one| one.access_key_id.as_str())
         };
         assert_eq!([id("a"), id("ab")], [Some("own"), Some("any")]);

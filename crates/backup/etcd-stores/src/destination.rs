@@ -2,8 +2,8 @@
 
 use crate::kinds;
 use crate::options::Options;
-use crate::pack::Packing;
-use crate::place::Place;
+use crate::pack::CopyPacking;
+use crate::place::StorePlace;
 use etcd_errors::nearest;
 use itertools::Itertools;
 use serde_json::{Value, json};
@@ -17,9 +17,9 @@ const TIERS: [&str; 4] = ["keep_hourly", "keep_daily", "keep_weekly", "keep_mont
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Destination {
     /// Where the copies are.
-    pub place: Place,
+    pub place: StorePlace,
     /// Their form.
-    pub packing: Packing,
+    pub packing: CopyPacking,
     /// Whether its user accepts that they leave the host unencrypted.
     pub is_plain: bool,
     /// How many to keep. Without any of these three, as many as on the members.
@@ -58,7 +58,7 @@ impl Destination {
         Self::at(place, &options).map_err(wrong)
     }
 
-    fn at(place: Place, options: &Options) -> Result<Self, String> {
+    fn at(place: StorePlace, options: &Options) -> Result<Self, String> {
         let recipients = recipients(options)?;
         let usual = place.is_bucket() || !recipients.is_empty();
         let compresses = options.choice("compression", &["zstd", "none"])?.map_or(usual, |name| name == "zstd");
@@ -73,7 +73,7 @@ impl Destination {
         }
 
         let (keep, keep_days) = (options.count("keep", 1)?, options.count("keep_days", 1)?);
-        let (packing, is_plain) = (Packing { compresses, recipients }, options.flag("plain")?.unwrap_or(false));
+        let (packing, is_plain) = (CopyPacking { compresses, recipients }, options.flag("plain")?.unwrap_or(false));
         Ok(Self { place, packing, is_plain, keep, keep_days, tiers, is_read_only, cluster })
     }
 
@@ -81,7 +81,7 @@ impl Destination {
     /// destinations does so already.
     #[must_use]
     pub fn exposes_copies(&self, installed: &[Self]) -> bool {
-        let store = |destination: &Self| Self { packing: Packing::default(), ..destination.clone() }.fingerprint();
+        let store = |destination: &Self| Self { packing: CopyPacking::default(), ..destination.clone() }.fingerprint();
         let goes_on = installed.iter().any(|other| !other.is_encrypted() && store(other) == store(self));
         !(self.is_encrypted() || self.is_plain || self.is_read_only || goes_on) && self.place.is_off_host()
     }
@@ -114,7 +114,7 @@ fn check_keys(options: &Options) -> Result<(), String> {
 }
 
 /// `None` if the text is no address.
-fn place(text: &str, options: &Options) -> Result<Option<Place>, String> {
+fn place(text: &str, options: &Options) -> Result<Option<StorePlace>, String> {
     let kind = kinds::of(text);
     let mut own = options.clone();
     own.0.retain(|key, _| !COMMON.iter().chain(&TIERS).contains(&key.as_str()));
@@ -124,9 +124,9 @@ fn place(text: &str, options: &Options) -> Result<Option<Place>, String> {
     }
 
     let anywhere = options.0.get("anywhere").is_some_and(|anywhere| *anywhere == true);
-    let written = Place { address: text.to_owned(), options: own, anywhere, needs_own_keys: false };
+    let written = StorePlace { address: text.to_owned(), options: own, anywhere, needs_own_keys: false };
     let address = (kind.address)(&written)?.filter(|_| !written.leads_upwards());
-    Ok(address.map(|address| Place { address, ..written }))
+    Ok(address.map(|address| StorePlace { address, ..written }))
 }
 
 fn recipients(options: &Options) -> Result<Vec<String>, String> {
@@ -164,8 +164,8 @@ mod tests {
     #[test_case(json!(3), None; "a number")]
     fn reads_destinations(value: Value, wanted: Option<(&str, &str, bool)>) {
         let wanted = wanted.map(|(host, path, anywhere)| match host {
-            "" => Place { address: path.into(), anywhere, ..Place::default() },
-            host => Place { address: format!("{host}:{path}"), ..Place::default() },
+            "" => StorePlace { address: path.into(), anywhere, ..StorePlace::default() },
+            host => StorePlace { address: format!("{host}:{path}"), ..StorePlace::default() },
         });
         assert_eq!(Destination::read(&value).ok().map(|destination| destination.place), wanted);
     }

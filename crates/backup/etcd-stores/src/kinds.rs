@@ -7,8 +7,8 @@ mod s3;
 /// A directory of another host.
 mod ssh;
 
-use crate::place::Place;
-use crate::store::{Access, Kind, Store};
+use crate::place::StorePlace;
+use crate::store::{Kind, Store, StoreAccess};
 use etcd_errors::Failure;
 
 pub(crate) const ALL: &[Kind] = &[directory::KIND, ssh::KIND, s3::KIND];
@@ -29,11 +29,11 @@ pub fn has_scheme(text: &str) -> bool {
 /// # Errors
 ///
 /// Kind `invalid_option` without the keys that it needs, or with settings that cannot be used.
-pub fn open(place: &Place, access: Access<'_>) -> Result<Box<dyn Store>, Failure> {
+pub fn open(place: &StorePlace, access: StoreAccess<'_>) -> Result<Box<dyn Store>, Failure> {
     open_below(place, None, access)
 }
 
 /// The store in a subdirectory of a place.
-pub fn open_below(place: &Place, below: Option<&str>, access: Access<'_>) -> Result<Box<dyn Store>, Failure> {
+pub fn open_below(place: &StorePlace, below: Option<&str>, access: StoreAccess<'_>) -> Result<Box<dyn Store>, Failure> {
     (of(&place.address).open)(place, below, access)
 }

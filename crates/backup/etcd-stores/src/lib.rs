@@ -1,4 +1,6 @@
 //! Where copies are kept. Snapshots and segments are both objects in a [`Store`], and only `kinds.rs` knows the kinds.
+//!
+//! Nothing here knows what an object contains.
 
 /// What is written to a store.
 mod content;
@@ -21,12 +23,12 @@ mod store;
 /// The reverse of packing.
 mod unpack;
 
-pub use content::Content;
+pub use content::ObjectContent;
 pub use copy_to::{check_destinations, cluster_in, destinations, place_of, read_destinations};
 pub use credentials::Credentials;
 pub use destination::Destination;
-pub use kinds::{directory::Directory, has_scheme, open, open_below};
-pub use pack::{BUFFER, Digest, Packing, check_recipients, digest};
-pub use place::Place;
-pub use store::{Access, Objects, Page, Store, Version};
+pub use kinds::{directory::DirectoryStore, has_scheme, open, open_below};
+pub use pack::{BUFFER, CopyPacking, Digest, check_recipients, digest};
+pub use place::StorePlace;
+pub use store::{ObjectVersion, Objects, Store, StoreAccess, StorePage};
 pub use unpack::{damaged, layers};

@@ -11,14 +11,14 @@ pub const BUFFER: usize = 256 << 10;
 
 /// The form of a copy.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Packing {
+pub struct CopyPacking {
     /// Whether it is compressed with zstd.
     pub compresses: bool,
     /// The public keys of age for which it is then encrypted.
     pub recipients: Vec<String>,
 }
 
-impl Packing {
+impl CopyPacking {
     /// What follows the snapshot's name.
     #[must_use]
     pub fn suffix(&self) -> String {
@@ -93,7 +93,7 @@ pub fn digest(path: &Path) -> io::Result<Digest> {
 }
 
 #[expect(deprecated, reason = "age-keygen of most distributions creates only these keys")]
-fn encryptor(packing: &Packing) -> Result<Option<age::Encryptor>, String> {
+fn encryptor(packing: &CopyPacking) -> Result<Option<age::Encryptor>, String> {
     let read = |key: &String| -> Result<Box<dyn Recipient>, String> {
         let classic = key.parse::<age::x25519::Recipient>().map(|key| Box::new(key) as _);
         classic
@@ -113,12 +113,12 @@ fn encryptor(packing: &Packing) -> Result<Option<age::Encryptor>, String> {
 /// # Errors
 ///
 /// Names one that cannot be used.
-pub fn check_recipients(packing: &Packing) -> Result<(), String> {
+pub fn check_recipients(packing: &CopyPacking) -> Result<(), String> {
     encryptor(packing).map(drop)
 }
 
 /// Writes the packed form of a file, and fails unless that has this SHA-256. Returns the digest of what was written.
-pub(crate) fn pack(file: &File, sha256: &str, packing: &Packing, output: &mut dyn Write) -> io::Result<Digest> {
+pub(crate) fn pack(file: &File, sha256: &str, packing: &CopyPacking, output: &mut dyn Write) -> io::Result<Digest> {
     let mut input = BufReader::with_capacity(BUFFER, Hashing::new(file));
     let packed = pack_stream(&mut input, packing, output)?;
     if input.into_inner().digest().sha256 != sha256 {
@@ -128,7 +128,7 @@ pub(crate) fn pack(file: &File, sha256: &str, packing: &Packing, output: &mut dy
 }
 
 /// Packs any input into `output`.
-pub(crate) fn pack_stream(mut input: impl Read, packing: &Packing, output: &mut dyn Write) -> io::Result<Digest> {
+pub(crate) fn pack_stream(mut input: impl Read, packing: &CopyPacking, output: &mut dyn Write) -> io::Result<Digest> {
     let mut output = BufWriter::with_capacity(BUFFER, Hashing::new(output));
     let mut compress = |output: &mut dyn Write| {
         if !packing.compresses {

@@ -11,7 +11,7 @@ const NETWORK_FILE_SYSTEMS: &str =
 /// The address of a store, and how to reach it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, derive_more::Display)]
 #[display("{address}")]
-pub struct Place {
+pub struct StorePlace {
     /// In the form that its kind has given it.
     pub(crate) address: String,
     /// The options of its kind.
@@ -22,7 +22,7 @@ pub struct Place {
     pub(crate) needs_own_keys: bool,
 }
 
-impl Place {
+impl StorePlace {
     /// A directory that need not be a mount point.
     pub fn local(path: impl AsRef<Path>) -> Self {
         let absolute = std::env::current_dir().unwrap_or_else(|_| "/".into()).join(path);

@@ -1,9 +1,9 @@
 //! What every store can do.
 
-use crate::content::Content;
+use crate::content::ObjectContent;
 use crate::credentials::Credentials;
 use crate::pack::Digest;
-use crate::place::Place;
+use crate::place::StorePlace;
 use etcd_errors::Failure;
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -22,19 +22,19 @@ pub(crate) struct Kind {
     /// The keys that its destinations have besides the common ones.
     pub(crate) options: &'static [&'static str],
     /// Checks a place as the user has written it, and returns its address in one form. `None` if it does not have the notation.
-    pub(crate) address: fn(&Place) -> Result<Option<String>, String>,
+    pub(crate) address: fn(&StorePlace) -> Result<Option<String>, String>,
     /// The options with which the same address has other copies, such as a server. Hosts keep a digest of this.
-    pub(crate) identity: fn(&Place) -> serde_json::Value,
+    pub(crate) identity: fn(&StorePlace) -> serde_json::Value,
     pub(crate) open: Open,
 }
 
 /// Opens the store in a place, or in a subdirectory of it. Connects to nothing yet.
-type Open = fn(&Place, Option<&str>, Access<'_>) -> Result<Box<dyn Store>, Failure>;
+type Open = fn(&StorePlace, Option<&str>, StoreAccess<'_>) -> Result<Box<dyn Store>, Failure>;
 
 /// Objects with names, side by side. Failures name the place. The methods after `check_writable` are for what only some kinds have.
 pub trait Store: Send {
     /// The first objects whose names begin with `start`, and follow `after`. A directory that is missing has none.
-    fn page(&self, start: &str, after: &str) -> Result<Page, Failure>;
+    fn page(&self, start: &str, after: &str) -> Result<StorePage, Failure>;
 
     /// All objects. A kind whose listings have several pages overrides this.
     fn list(&self) -> Result<Objects, Failure> {
@@ -45,7 +45,7 @@ pub trait Store: Send {
     fn read(&self, name: &str, version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure>;
 
     /// Stores an object. It gets its name only once it is complete, durable, and known to have this digest.
-    fn write(&self, name: &str, content: Content<'_>) -> Result<Digest, Failure>;
+    fn write(&self, name: &str, content: ObjectContent<'_>) -> Result<Digest, Failure>;
 
     /// Deletes objects. One that is missing is no failure.
     fn delete(&self, names: &[String]) -> Result<(), Failure>;
@@ -62,7 +62,7 @@ pub trait Store: Send {
     }
 
     /// What is left of deleted and overwritten objects whose names begin with `start`. The newest version of each comes first.
-    fn earlier_versions(&self, _start: &str) -> Result<Vec<Version>, Failure> {
+    fn earlier_versions(&self, _start: &str) -> Result<Vec<ObjectVersion>, Failure> {
         Ok(Vec::new())
     }
 
@@ -79,7 +79,7 @@ pub trait Store: Send {
 
 /// What a process brings to use stores.
 #[derive(Clone, Copy, Debug)]
-pub struct Access<'a> {
+pub struct StoreAccess<'a> {
     /// The keys for buckets.
     pub credentials: &'a [Credentials],
     /// The time for all calls together, until [`Store::allow`] gives more.
@@ -92,7 +92,7 @@ pub struct Access<'a> {
     pub writer: Option<&'a str>,
 }
 
-impl<'a> Access<'a> {
+impl<'a> StoreAccess<'a> {
     /// With only these two settings.
     #[must_use]
     pub fn new(credentials: &'a [Credentials], timeout: Duration) -> Self {
@@ -102,14 +102,14 @@ impl<'a> Access<'a> {
 
 /// A part of a listing.
 #[derive(Debug)]
-pub struct Page {
+pub struct StorePage {
     /// Its objects. Only the last page may have none.
     pub objects: Objects,
     /// Whether more may follow the last of them.
     pub has_more: bool,
 }
 
-impl Page {
+impl StorePage {
     /// The only page of a store that lists all its objects at once.
     pub(crate) fn of_all(all: impl Iterator<Item = (String, u64)>, start: &str, after: &str) -> Self {
         let objects = all.filter(|(name, _)| name.starts_with(start) && name.as_str() > after).collect();
@@ -119,7 +119,7 @@ impl Page {
 
 /// An earlier content of an object.
 #[derive(Debug)]
-pub struct Version {
+pub struct ObjectVersion {
     /// The name of the object.
     pub name: String,
     /// What [`Store::read`] takes.

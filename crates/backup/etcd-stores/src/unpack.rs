@@ -58,7 +58,7 @@ fn decrypt<'a>(input: Box<dyn Read + 'a>, identity: Option<&SecretString>) -> Re
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pack::{Packing, digest, pack};
+    use crate::pack::{CopyPacking, digest, pack};
 
     /// Packs bytes that do not compress much. Returns them, the packed ones, and the private key.
     #[expect(deprecated, reason = "the usual kind of key")]
@@ -67,7 +67,8 @@ mod tests {
         let content: Vec<u8> =
             (0..50_000_u32).flat_map(|number| number.wrapping_mul(2_654_435_761).to_le_bytes()).collect();
         std::fs::write(&file, &content).unwrap();
-        let (packing, mut output) = (Packing { compresses, recipients: vec![key.to_public().to_string()] }, Vec::new());
+        let (packing, mut output) =
+            (CopyPacking { compresses, recipients: vec![key.to_public().to_string()] }, Vec::new());
         let digest =
             pack(&file.reopen().unwrap(), &digest(file.path()).unwrap().sha256, &packing, &mut output).unwrap();
         assert_eq!(digest.size, output.len() as u64);

@@ -8,7 +8,7 @@ use etcd_cluster::connection::Connection;
 use etcd_errors::{Failure, Setting};
 use etcd_facts::Object;
 use etcd_host::running;
-use etcd_stores::{Access, Credentials, Destination, Store};
+use etcd_stores::{Credentials, Destination, Store, StoreAccess};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -21,7 +21,7 @@ const WORD: &str = "must consist of letters, digits, . _ and -, and start with a
 
 /// What takes the place of the configuration file.
 #[derive(Debug)]
-pub struct Given {
+pub struct DirectSettings {
     /// The name in the names of files.
     pub cluster: String,
     /// How to reach it. Its timeout is that for saving and copying a snapshot.
@@ -166,8 +166,8 @@ impl Config {
     }
 
     /// The configuration of the command line. It has no file, and writes no status.
-    pub(crate) fn given(given: Given) -> Result<Self, Failure> {
-        let Given { cluster, connection, dir, copy_to, credentials, keep, keep_days, recording_keep } = given;
+    pub(crate) fn given(given: DirectSettings) -> Result<Self, Failure> {
+        let DirectSettings { cluster, connection, dir, copy_to, credentials, keep, keep_days, recording_keep } = given;
         if !Series::is_word(&cluster) {
             return Err(Failure::invalid_option(format!("{} {WORD}", Setting::Cluster)));
         }
@@ -236,7 +236,8 @@ impl Config {
     /// The store of a destination, for calls that take this long together.
     pub(crate) fn store(&self, destination: &Destination, timeout: Duration) -> Result<Box<dyn Store>, Failure> {
         let credentials = self.credentials_for(destination)?;
-        let access = Access { scratch: &self.dir, writer: Some(&self.member), ..Access::new(&credentials, timeout) };
+        let access =
+            StoreAccess { scratch: &self.dir, writer: Some(&self.member), ..StoreAccess::new(&credentials, timeout) };
         etcd_stores::open(&destination.place, access)
     }
 

@@ -8,7 +8,7 @@ use crate::destinations::is_no_copy;
 use crate::status::backup_status;
 use crate::untried::{copy_in, probe};
 use etcd_errors::{Failure, Findings, refusal};
-use etcd_stores::{Access, Credentials, Destination, Store, read_destinations};
+use etcd_stores::{Credentials, Destination, Store, StoreAccess, read_destinations};
 use serde_json::Value;
 use std::path::Path;
 use std::time::Duration;
@@ -35,7 +35,7 @@ impl DesiredCopies {
         let credentials = Credentials::parse(credentials.as_bytes());
         for Destination { place, .. } in copy_to.iter().filter(|destination| destination.place.is_bucket()) {
             let keys = credentials.as_ref().map_err(Failure::clone);
-            let store = keys.and_then(|keys| etcd_stores::open(place, Access::new(keys, timeout)));
+            let store = keys.and_then(|keys| etcd_stores::open(place, StoreAccess::new(keys, timeout)));
             problems.extend(store.err().map(|failure| failure.msg));
         }
         problems.dedup();
@@ -107,7 +107,7 @@ impl DesiredCopies {
     }
 
     fn store(&self, destination: &Destination, keys: &[Credentials]) -> Result<Box<dyn Store>, Failure> {
-        etcd_stores::open(&destination.place, Access::new(keys, self.timeout))
+        etcd_stores::open(&destination.place, StoreAccess::new(keys, self.timeout))
     }
 
     /// Warns of each installed destination that gets no more copies.

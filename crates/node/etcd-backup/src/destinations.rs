@@ -10,7 +10,7 @@ use etcd_local::disk;
 use etcd_os::part::sweep;
 use etcd_os::process::file_id;
 use etcd_snapshots::continuity;
-use etcd_stores::{Content, Destination, Digest, Packing, Place, Store, check_recipients};
+use etcd_stores::{CopyPacking, Destination, Digest, ObjectContent, Store, StorePlace, check_recipients};
 use std::panic::resume_unwind;
 use std::path::Path;
 use std::sync::mpsc;
@@ -87,12 +87,12 @@ fn copy_to(
     let store = config.store(destination, taken.until.saturating_duration_since(Instant::now()))?;
     copy_markers(&config.dir, store.as_ref(), &taken)?;
     let mut content =
-        Content::of_file(taken.path, Digest { size: taken.size, sha256: taken.sha256.to_owned() }, packing)?;
+        ObjectContent::of_file(taken.path, Digest { size: taken.size, sha256: taken.sha256.to_owned() }, packing)?;
     if let Some(dir) = store.directory() {
         store.check_writable()?;
         let (file, digest) = content.spool(&config.dir)?;
         make_room(dir, digest.size, &taken, notes)?;
-        content = Content::File(file, digest);
+        content = ObjectContent::File(file, digest);
     }
 
     let sent = store.write(&name, content)?;
@@ -110,9 +110,9 @@ fn copy_markers(dir: &Path, store: &dyn Store, taken: &Taken<'_>) -> Result<(), 
     store.check_writable()?;
     let listed = store.list()?;
     for marker in markers.iter().filter(|marker| !listed.contains_key(&marker.name)) {
-        let (text, plain) = (continuity::MARKER_TEXT.as_bytes(), Packing::default());
-        let (file, digest) = Content::of_stream(text.len() as u64, &plain, || Ok(text)).spool(dir)?;
-        store.write(&marker.name, Content::File(file, digest))?;
+        let (text, plain) = (continuity::MARKER_TEXT.as_bytes(), CopyPacking::default());
+        let (file, digest) = ObjectContent::of_stream(text.len() as u64, &plain, || Ok(text)).spool(dir)?;
+        store.write(&marker.name, ObjectContent::File(file, digest))?;
     }
     Ok(())
 }
@@ -128,7 +128,7 @@ fn make_room(dir: &Path, size: u64, taken: &Taken<'_>, notes: &mut Notes) -> Res
 }
 
 /// Deletes the expired copies, if the store lists the new one. Returns the address of that.
-fn rotate(store: &dyn Store, copy: &Taken<'_>, place: &Place, notes: &mut Notes) -> Result<String, Failure> {
+fn rotate(store: &dyn Store, copy: &Taken<'_>, place: &StorePlace, notes: &mut Notes) -> Result<String, Failure> {
     let objects = store.list()?;
     if objects.get(copy.name) != Some(&copy.size) {
         // Its member checks that one, and deletes what has expired.
@@ -159,12 +159,12 @@ fn rotate(store: &dyn Store, copy: &Taken<'_>, place: &Place, notes: &mut Notes)
     Ok(address(place, copy.name))
 }
 
-fn address(place: &Place, name: &str) -> String {
+fn address(place: &StorePlace, name: &str) -> String {
     format!("{}/{name}", place.to_string().trim_end_matches('/'))
 }
 
 /// What is wrong with a destination that is the directory of the member's own snapshots, under any name.
-pub(crate) fn is_no_copy(place: &Place, own: &Path) -> Option<String> {
+pub(crate) fn is_no_copy(place: &StorePlace, own: &Path) -> Option<String> {
     let path = place.directory()?;
     (path == own || file_id(path).is_some_and(|found| Some(found) == file_id(own))).then(|| {
         let (copy_to, dir) = (Setting::CopyTo, Setting::BackupDir);
@@ -175,8 +175,9 @@ pub(crate) fn is_no_copy(place: &Place, own: &Path) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use etcd_catalog::Retention;
     use etcd_catalog::series::Series;
-    use etcd_stores::Directory;
+    use etcd_stores::DirectoryStore;
     use test_case::test_case;
 
     const EARLIER: &str = "etcd-main-92a052c8-20260101T000000Z-11.db";
@@ -204,9 +205,9 @@ mod tests {
             is_claimed,
         };
 
-        let store = Directory::new(dir.path(), None, false);
+        let store = DirectoryStore::new(dir.path(), None, false);
         let mut notes = Notes::default();
-        let address = rotate(&store, &copy, &Place::local(dir.path()), &mut notes);
+        let address = rotate(&store, &copy, &StorePlace::local(dir.path()), &mut notes);
 
         assert_eq!(address.ok(), succeeds.then(|| dir.path().join(listed).display().to_string()));
         assert_eq!(notes.warnings.iter().any(|warning| warning.contains("another member's copy")), succeeds);

@@ -2,7 +2,7 @@
 //! on, and no key is written.
 
 use crate::cluster::Mine;
-use crate::config::{Config, Given};
+use crate::config::{Config, DirectSettings};
 use crate::{record, take};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
@@ -16,7 +16,7 @@ use etcd_stores::check_recipients;
 use itertools::Itertools;
 use std::time::Instant;
 
-impl Given {
+impl DirectSettings {
     /// The places and the retention of a host's scheduled backups.
     ///
     /// # Errors

@@ -2,9 +2,9 @@
 
 use crate::config::Config;
 use crate::status::backup_status;
-use etcd_catalog::recording::{self, Piece, Timeline};
-use etcd_catalog::series::{Entry, Series};
-use etcd_catalog::{Saved, ended};
+use etcd_catalog::recording::{self, Timeline, TimelineFile};
+use etcd_catalog::series::{Series, SeriesEntry};
+use etcd_catalog::{NamedSnapshot, ended};
 use etcd_facts::backup::Backup;
 use etcd_local::disk::file_names;
 
@@ -14,7 +14,7 @@ pub(crate) fn ended_histories(config: &Config) -> Vec<String> {
         return Vec::from_iter(last_recorded(config, None));
     };
 
-    let id = Saved::of_path(&last.path).map(|saved| saved.id().to_owned());
+    let id = NamedSnapshot::of_path(&last.path).map(|saved| saved.id().to_owned());
     let local = [last_snapshot(config, &last), last_recorded(config, id.as_deref())];
     local.into_iter().flatten().chain(last.ended_copies).collect()
 }
@@ -28,7 +28,7 @@ fn last_snapshot(config: &Config, last: &Backup) -> Option<String> {
 fn last_recorded(config: &Config, cluster_id: Option<&str>) -> Option<String> {
     let dir = config.dir.join(etcd_recording::DIRECTORY);
     let names = file_names(&dir).ok()?;
-    let timelines = Timeline::group(names.iter().filter_map(|name| Piece::read(&config.cluster, name, 0)));
+    let timelines = Timeline::group(names.iter().filter_map(|name| TimelineFile::read(&config.cluster, name, 0)));
     let cluster_id = cluster_id.or(timelines.last()?.lineage.id());
 
     let ended = recording::ended(&timelines).into_iter().rfind(|timeline| timeline.lineage.id() == cluster_id)?;
@@ -39,11 +39,11 @@ fn last_recorded(config: &Config, cluster_id: Option<&str>) -> Option<String> {
 /// can show that in its own directory, because the revision will pass the old one again.
 pub(crate) fn needs_witness(config: &Config, last: &Backup) -> bool {
     let newest = local_entries(config, last).and_then(|entries| entries.into_iter().max());
-    newest.zip(Saved::of_path(&last.path)).is_some_and(|(own, last)| own.is_abandoned_by(&last.entry))
+    newest.zip(NamedSnapshot::of_path(&last.path)).is_some_and(|(own, last)| own.is_abandoned_by(&last.entry))
 }
 
 /// The host's snapshots and markers with the cluster ID of a backup.
-fn local_entries(config: &Config, backup: &Backup) -> Option<Vec<Entry>> {
+fn local_entries(config: &Config, backup: &Backup) -> Option<Vec<SeriesEntry>> {
     let series = config.series(etcd_facts::parse_id(&backup.cluster_id)?);
     Some(series.with_markers(file_names(&config.dir).ok()?.iter().map(String::as_str), Series::entry))
 }

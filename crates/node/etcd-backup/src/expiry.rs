@@ -3,7 +3,7 @@
 use crate::stored;
 use crate::taken::Taken;
 use etcd_catalog::Retention;
-use etcd_catalog::series::{Entry, Series};
+use etcd_catalog::series::{Series, SeriesEntry};
 use etcd_facts::clock;
 use etcd_local::disk::file_names;
 use std::path::Path;
@@ -30,7 +30,7 @@ pub(crate) fn make_room(
     dir: &Path,
     retention: Retention,
     series: &Series,
-    entry: impl Fn(&Series, &str) -> Option<Entry>,
+    entry: impl Fn(&Series, &str) -> Option<SeriesEntry>,
     notes: &mut Notes,
 ) -> bool {
     let now = clock::now();

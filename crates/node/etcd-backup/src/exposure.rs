@@ -1,7 +1,7 @@
 //! Refuses to send unencrypted copies off the host unasked. A snapshot has every secret of its cluster.
 
 use etcd_errors::{Failure, refused};
-use etcd_stores::{Destination, Place};
+use etcd_stores::{Destination, StorePlace};
 use serde_json::Value;
 
 const CREATE_KEY: &str = "create a key on your own machine with age-keygen -o identity.txt, keep that file safe, and print its public key \
@@ -39,7 +39,7 @@ pub fn refuse_exposed_flag(copy_to: &[Value], installed: &[Value]) -> Result<(),
          PUBLIC_KEY; {by_store}--plain sends them unencrypted"))
 }
 
-fn exposed(copy_to: &[Value], installed: &[Value]) -> Option<Place> {
+fn exposed(copy_to: &[Value], installed: &[Value]) -> Option<StorePlace> {
     let written = |items| etcd_stores::read_destinations("", items).0;
     let installed: Vec<Destination> = written(installed);
     written(copy_to).into_iter().find(|new| new.exposes_copies(&installed)).map(|new| new.place)

@@ -71,7 +71,7 @@ mod turn;
 mod untried;
 
 use command::What;
-pub use config::{Config, Given, NAME};
+pub use config::{Config, DirectSettings, NAME};
 pub use desired::DesiredCopies;
 pub use drill::{drill_file, drill_status};
 use etcd_facts::backup::{Backup, Drill};

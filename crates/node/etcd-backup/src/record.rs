@@ -14,7 +14,7 @@ use etcd_errors::Failure;
 use etcd_facts::clock;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_os::process::file_id;
-use etcd_recording::recorder::{Recorder, Secrets, Settings};
+use etcd_recording::recorder::{Recorder, RecorderSettings, Secrets};
 use etcd_stores::{Credentials, Destination};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use std::collections::BTreeSet;
@@ -123,9 +123,9 @@ pub(crate) fn supervise(
     }
 }
 
-pub(crate) fn settings(config: &Config) -> Settings {
+pub(crate) fn settings(config: &Config) -> RecorderSettings {
     let Config { cluster, member, dir, copy_to, recording_keep: keep, timeout, grace, .. } = config.clone();
-    Settings { cluster, member, dir, copy_to, keep, timeout, grace }
+    RecorderSettings { cluster, member, dir, copy_to, keep, timeout, grace }
 }
 
 fn errors(status: &RecorderStatus) -> BTreeSet<String> {

@@ -2,7 +2,7 @@
 
 use crate::config::Config;
 use crate::status;
-use etcd_catalog::{Histories, Lineage, Saved};
+use etcd_catalog::{Histories, Lineage, NamedSnapshot};
 use etcd_database::Snapshot;
 use etcd_errors::{Failure, refused};
 use etcd_facts::backup::{self, Listing, Other};
@@ -37,12 +37,12 @@ fn histories(config: &Config, known: Vec<Lineage>, now: Timestamp) -> Result<His
 }
 
 /// The file, if it is a scheduled backup that is not packed.
-fn saved(stem: &str, path: PathBuf) -> Option<Saved<PathBuf>> {
+fn saved(stem: &str, path: PathBuf) -> Option<NamedSnapshot<PathBuf>> {
     let name = path.file_name()?.to_str()?;
     let (found, lineage, entry) = Lineage::split(name)?;
     let is_backup =
         found == stem && name.starts_with(&format!("{stem}-{}-", lineage.id()?)) && path.extension()? == "db";
-    is_backup.then_some(Saved { lineage, entry, item: path })
+    is_backup.then_some(NamedSnapshot { lineage, entry, item: path })
 }
 
 /// The cluster ID of the member's data, and those that the host's last restore has made it from. After a restore or a rollback, the last
@@ -67,7 +67,7 @@ pub(crate) fn held(config: &Config) -> Option<Lineage> {
 pub fn list(config: &Config) -> Result<Listing, Failure> {
     let (last, now) = (status::backup_status(config).and_then(|status| status.last), clock::now());
     let (last_saved, held) =
-        (last.as_ref().and_then(|last| Saved::of_path(&last.path)), held(config).unwrap_or_default());
+        (last.as_ref().and_then(|last| NamedSnapshot::of_path(&last.path)), held(config).unwrap_or_default());
     let known = last_saved.iter().map(|last| last.lineage.clone()).chain([held.clone()]);
     let histories = histories(config, known.collect(), now)?;
     let (mut usable, displaced) = (histories.usable(held.id(), last_saved.as_ref()), origin::displaced(&held));
@@ -128,6 +128,6 @@ mod tests {
     #[test_case("20260102T030405Z-7.db", None; "without")]
     fn reads_ids(rest: &str, wanted: Option<&str>) {
         let found = saved("etcd-main", format!("/b/etcd-main-{rest}").into());
-        assert_eq!(found.as_ref().map(etcd_catalog::Saved::id), wanted);
+        assert_eq!(found.as_ref().map(etcd_catalog::NamedSnapshot::id), wanted);
     }
 }

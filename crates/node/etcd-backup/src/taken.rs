@@ -1,7 +1,7 @@
 //! A snapshot that was taken.
 
-use etcd_catalog::series::{Entry, Series};
-use etcd_catalog::{Retention, Saved, ended};
+use etcd_catalog::series::{Series, SeriesEntry};
+use etcd_catalog::{NamedSnapshot, Retention, ended};
 use etcd_facts::clock;
 use etcd_snapshots::continuity;
 use std::path::Path;
@@ -44,15 +44,16 @@ impl Taken<'_> {
         ended::last_snapshot(&self.entries(names), self.name).map(|last| last.name.clone())
     }
 
-    fn entries<'a>(&self, names: impl Iterator<Item = &'a str>) -> Vec<Entry> {
+    fn entries<'a>(&self, names: impl Iterator<Item = &'a str>) -> Vec<SeriesEntry> {
         self.series.with_markers(names, |_, name| self.entry(name))
     }
 
     /// The ID of a cluster that this one was restored from, and that has saved a snapshot here since the previous one of this cluster.
     fn living_parent(&self, names: &[&str]) -> Option<String> {
-        let own = Saved::of_path(self.name)?;
-        let others =
-            Vec::from_iter(names.iter().filter(|name| **name != self.name).filter_map(|name| Saved::of_path(name)));
+        let own = NamedSnapshot::of_path(self.name)?;
+        let others = Vec::from_iter(
+            names.iter().filter(|name| **name != self.name).filter_map(|name| NamedSnapshot::of_path(name)),
+        );
         let previous = others.iter().filter(|other| other.id() == own.id()).map(|other| other.entry.taken).max()?;
         let mut later =
             others.iter().filter(|other| other.entry.taken > previous && !other.entry.is_ahead(clock::now()));
@@ -60,12 +61,12 @@ impl Taken<'_> {
     }
 
     /// The copy of another member that may have taken its place: one with the same name replaces it, and a later one lets it expire.
-    pub(crate) fn successor<'a>(&self, names: impl Iterator<Item = &'a str>) -> Option<Entry> {
+    pub(crate) fn successor<'a>(&self, names: impl Iterator<Item = &'a str>) -> Option<SeriesEntry> {
         let own = self.entry(self.name).filter(|_| !self.is_claimed)?;
         names.filter_map(|name| self.entry(name)).filter(|other| *other >= own && !other.is_ahead(clock::now())).max()
     }
 
-    pub(crate) fn entry(&self, name: &str) -> Option<Entry> {
+    pub(crate) fn entry(&self, name: &str) -> Option<SeriesEntry> {
         if self.is_packed() { self.series.packed_entry(name) } else { self.series.entry(name) }
     }
 }

@@ -3,7 +3,7 @@
 use crate::config::Config;
 use etcd_errors::Failure;
 use etcd_facts::backup::Backup;
-use etcd_stores::{Access, Credentials, Destination};
+use etcd_stores::{Credentials, Destination, StoreAccess};
 use std::time::Duration;
 
 /// Checks that this member could copy a snapshot. Returns warnings about destinations that only other members reach.
@@ -49,7 +49,7 @@ pub(crate) fn probe(
     timeout: Duration,
 ) -> Result<Option<Vec<String>>, Failure> {
     etcd_stores::check_recipients(&destination.packing).map_err(Failure::invalid_option)?;
-    let store = etcd_stores::open(&destination.place, Access::new(keys, timeout))?;
+    let store = etcd_stores::open(&destination.place, StoreAccess::new(keys, timeout))?;
     // The trial of an upload would be a write.
     if destination.place.is_bucket() {
         return Ok(Some(store.list()?.into_keys().collect()));

@@ -1,7 +1,7 @@
 //! Installs, updates and removes jobs.
 
-use crate::installed::Installed;
-use crate::plan::{Host, Plan, compare};
+use crate::installed::InstalledJobs;
+use crate::plan::{JobHost, Plan, compare};
 use crate::{node_exporter, recorder};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Job, JobMember, JobRun, Jobs, Outcome, Place, Presence};
@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Deserialize)]
 pub struct JobsRequest {
     jobs: Box<Jobs>,
-    inherited: Installed,
+    inherited: InstalledJobs,
     credentials: Option<SecretString>,
     root_password: Option<SecretString>,
 }
@@ -35,7 +35,7 @@ pub struct JobsReport {
 /// Installs, updates and removes jobs or, in check mode, predicts that.
 pub fn apply(request: JobsRequest, context: &Context) -> Result<Outcome<JobsReport>, Failure> {
     let JobsRequest { jobs, inherited, credentials, root_password } = request;
-    let host = Host {
+    let host = JobHost {
         has_other_installer: observe(&jobs.member)?.has_other_installer(),
         root_password: root_password.as_ref().map(ExposeSecret::expose_secret),
         credentials: credentials.as_ref().map(ExposeSecret::expose_secret),
@@ -143,7 +143,7 @@ fn runs(member: &JobMember) -> Result<bool, Failure> {
 
 /// Removes all jobs or, in check mode, predicts that.
 pub fn remove_all(context: &Context) -> Result<Outcome<()>, Failure> {
-    let installed = Installed::read();
+    let installed = InstalledJobs::read();
     let remove = |job: &Job| Plan::removal(*job, &installed, job.is_base())?.write(context);
     let removed = Job::ALL.iter().rev().map(remove).collect::<Result<Vec<_>, _>>()?;
     Written::reload(&removed)?;

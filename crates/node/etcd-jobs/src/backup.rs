@@ -1,6 +1,6 @@
 //! What backups need beyond their row of the table: keys for object stores, and destinations that can work.
 
-use crate::installed::Installed;
+use crate::installed::InstalledJobs;
 use crate::settings::Settings;
 use crate::values::Values;
 use etcd_backup_program::DesiredCopies;
@@ -37,7 +37,7 @@ fn installed_credentials() -> Option<String> {
 }
 
 /// Refuses a new destination that would get unencrypted copies.
-pub(crate) fn check_encryption(values: &Values, installed: &Installed) -> Result<(), Failure> {
+pub(crate) fn check_encryption(values: &Values, installed: &InstalledJobs) -> Result<(), Failure> {
     let settings = installed.settings(Job::Backup).unwrap_or_default();
     let copy_to = settings.get("copy_to").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     etcd_backup_program::exposure::refuse_exposed_variable(&values.copy_to, copy_to)

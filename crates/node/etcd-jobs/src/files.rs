@@ -1,6 +1,6 @@
 //! The files and units of a job, by its row of the table. Pure.
 
-use crate::installed::Installed;
+use crate::installed::InstalledJobs;
 use crate::settings::Settings;
 use etcd_errors::Failure;
 use etcd_facts::{Directory, File, Job, Policy};
@@ -10,7 +10,12 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 
 /// The files of a job that is installed. `text` is the content of its settings.
-pub(crate) fn present(job: Job, settings: &Settings, text: String, installed: &Installed) -> Result<FileSet, Failure> {
+pub(crate) fn present(
+    job: Job,
+    settings: &Settings,
+    text: String,
+    installed: &InstalledJobs,
+) -> Result<FileSet, Failure> {
     let mut set = FileSet {
         units: vec![job.unit()],
         reserved: metrics(job, settings.values.metrics_dir.as_deref()),
@@ -48,7 +53,7 @@ pub(crate) fn add_directory(set: &mut FileSet, path: Option<PathBuf>, mode: &str
 
 /// The files of a job that is removed. Snapshots and recordings stay.
 /// The settings go last, because only they know where the metrics are.
-pub(crate) fn absent(job: Job, installed: &Installed, with_settings: bool) -> FileSet {
+pub(crate) fn absent(job: Job, installed: &InstalledJobs, with_settings: bool) -> FileSet {
     let mut paths = metrics(job, installed.metrics_dir(job).as_deref());
     paths.extend(job.owned().flat_map(|owned| owned.spec().records).map(PathBuf::from));
     if job.is_base() && !with_settings && !installed.has(job) {

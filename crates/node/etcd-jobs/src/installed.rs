@@ -10,9 +10,9 @@ use std::path::{Path, PathBuf};
 
 /// The settings and units of our jobs, by path. They have no secrets, unlike those of others with the same names.
 #[derive(Clone, Debug, Default, Deserialize)]
-pub struct Installed(pub BTreeMap<PathBuf, String>);
+pub struct InstalledJobs(pub BTreeMap<PathBuf, String>);
 
-impl Installed {
+impl InstalledJobs {
     /// Reads the files of this host's jobs.
     #[must_use]
     pub fn read() -> Self {
@@ -91,7 +91,7 @@ impl Installed {
 /// The units of the jobs that this host has.
 #[must_use]
 pub fn timers() -> Vec<Timer> {
-    let installed = Installed::read();
+    let installed = InstalledJobs::read();
     let jobs = Vec::from_iter(Job::ALL.into_iter().filter(|job| installed.has(*job) || is_masked(*job)));
     let names = Vec::from_iter(jobs.iter().flat_map(|job| [job.unit(), job.service()]));
     let shown = systemd::show_all(&Vec::from_iter(names.iter().map(String::as_str)));
@@ -134,7 +134,7 @@ mod tests {
 
     fn defaults_on(files: &[(PathBuf, &str)], has_other_installer: bool) -> Vec<Presence> {
         let desired = ["backup", "drill"].map(|job| json!({ "job": job, "presence": "by_default", "variables": {} }));
-        let installed = Installed(files.iter().map(|(path, text)| (path.clone(), (*text).to_owned())).collect());
+        let installed = InstalledJobs(files.iter().map(|(path, text)| (path.clone(), (*text).to_owned())).collect());
         let jobs =
             installed.with_defaults(&crate::settings::tests::jobs("cluster", json!(desired)), has_other_installer);
         jobs.desired.iter().map(|desired| desired.presence).collect()
@@ -153,12 +153,13 @@ mod tests {
     #[test]
     fn the_settings_of_a_joining_host_win_over_inherited_ones() {
         let (settings, timer) = (Job::Backup.settings_file(), Job::Backup.unit_file());
-        let own = Installed([(settings.clone(), r#"{"keep": 7}"#.into())].into());
-        let inherited = Installed([(settings, r#"{"keep": 100}"#.into()), (timer, "OnCalendar=daily\n".into())].into());
+        let own = InstalledJobs([(settings.clone(), r#"{"keep": 7}"#.into())].into());
+        let inherited =
+            InstalledJobs([(settings, r#"{"keep": 100}"#.into()), (timer, "OnCalendar=daily\n".into())].into());
         let known = own.or_inherited(&inherited);
         assert_eq!(known.settings(Job::Backup).unwrap()["keep"], 7);
         assert_eq!(known.schedule(Job::Backup), Some("daily"));
-        let damaged = Installed([(Job::Backup.settings_file(), r#"{"keep""#.into())].into());
+        let damaged = InstalledJobs([(Job::Backup.settings_file(), r#"{"keep""#.into())].into());
         assert_eq!(damaged.or_inherited(&inherited).settings(Job::Backup).unwrap()["keep"], 100);
     }
 }

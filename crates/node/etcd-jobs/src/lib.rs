@@ -26,6 +26,6 @@ mod values;
 
 pub use apply::{JobsReport, JobsRequest, apply, remove_all};
 pub use etcd_backup_program::{look_for_bases, storage};
-pub use installed::{Installed, timers};
-pub use plan::{Host, differences};
+pub use installed::{InstalledJobs, timers};
+pub use plan::{JobHost, differences};
 pub use recorder::recorder_status;

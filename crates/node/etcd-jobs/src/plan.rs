@@ -1,6 +1,6 @@
 //! Compares each desired job with the host, and applies the result.
 
-use crate::installed::Installed;
+use crate::installed::InstalledJobs;
 use crate::settings::Settings;
 use crate::values::Values;
 use crate::{backup, files, node_exporter};
@@ -14,7 +14,7 @@ use std::path::PathBuf;
 
 /// What the comparison needs besides the desired jobs.
 #[derive(Default)]
-pub struct Host<'a> {
+pub struct JobHost<'a> {
     /// Whether another installer has set up the member, running or not.
     pub has_other_installer: bool,
     /// The password of root. Role `etcd` writes that of its own members, once the cluster has it.
@@ -22,7 +22,7 @@ pub struct Host<'a> {
     /// `etcd_backup_credentials` as JSON, unless it is empty.
     pub credentials: Option<&'a str>,
     /// The files of other members, for a host that joins or has lost some.
-    pub inherited: Installed,
+    pub inherited: InstalledJobs,
 }
 
 /// What a job needs.
@@ -39,7 +39,7 @@ pub(crate) struct Plan {
 
 /// How the jobs of this host differ from the desired ones.
 #[must_use]
-pub fn differences(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Difference)> {
+pub fn differences(jobs: &Jobs, host: &JobHost<'_>) -> Vec<(Job, Difference)> {
     let mut found = Vec::new();
     for (job, plan) in compare(jobs, host) {
         let differences = plan.map_or_else(|failure| vec![blocked(failure, jobs, job)], |plan| plan.differences);
@@ -50,7 +50,7 @@ pub fn differences(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Difference)> {
 
 fn blocked(failure: Failure, jobs: &Jobs, job: Job) -> Difference {
     let valid = jobs.desired.iter().find(|desired| desired.job == job && desired.invalid.is_none());
-    let installed = Installed::read();
+    let installed = InstalledJobs::read();
     // The settings of another member may show that the destination is not new.
     let is_unproven = failure.code == Some(Code::UnencryptedCopies) && installed.settings(job).is_none();
     let lost = valid.and_then(|desired| lost(desired, &installed)).or_else(|| is_unproven.then(|| job.settings_file()));
@@ -60,7 +60,7 @@ fn blocked(failure: Failure, jobs: &Jobs, job: Job) -> Difference {
 }
 
 /// The file without which the values of a job that the inventory does not name are unknown.
-fn lost(desired: &DesiredJob, known: &Installed) -> Option<PathBuf> {
+fn lost(desired: &DesiredJob, known: &InstalledJobs) -> Option<PathBuf> {
     let job = desired.job;
     let has_settings = !job.spec().variables.is_empty();
     let settings = (has_settings && known.settings(job).is_none()).then(|| job.settings_file());
@@ -69,8 +69,8 @@ fn lost(desired: &DesiredJob, known: &Installed) -> Option<PathBuf> {
 }
 
 /// The plans of the jobs that the host has, or gets. Removals come first, and in reverse, because a timer needs its service.
-pub(crate) fn compare(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Result<Plan, Failure>)> {
-    let own = Installed::read();
+pub(crate) fn compare(jobs: &Jobs, host: &JobHost<'_>) -> Vec<(Job, Result<Plan, Failure>)> {
+    let own = InstalledJobs::read();
     let known = own.or_inherited(&host.inherited);
     let jobs = &known.with_defaults(jobs, host.has_other_installer);
     let mut plans = Vec::new();
@@ -93,7 +93,7 @@ pub(crate) fn compare(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Result<Plan, Fa
 }
 
 /// The warning of a run that removes the recorder.
-fn ending(jobs: &Jobs, job: Job, installed: &Installed) -> Option<String> {
+fn ending(jobs: &Jobs, job: Job, installed: &InstalledJobs) -> Option<String> {
     (job == Job::Recorder && installed.has(job)).then(|| {
         format!(
             "this run removes the recorder of cluster {}, so recovery to a time ends; its files stay: to go on recording, put \
@@ -105,10 +105,10 @@ fn ending(jobs: &Jobs, job: Job, installed: &Installed) -> Option<String> {
 struct Installation<'a> {
     jobs: &'a Jobs,
     desired: &'a DesiredJob,
-    host: &'a Host<'a>,
-    own: &'a Installed,
+    host: &'a JobHost<'a>,
+    own: &'a InstalledJobs,
     /// The host's own files, and the inherited ones that it lacks.
-    known: &'a Installed,
+    known: &'a InstalledJobs,
 }
 
 impl Installation<'_> {
@@ -208,7 +208,7 @@ impl Installation<'_> {
 }
 
 impl Plan {
-    pub(crate) fn removal(job: Job, installed: &Installed, with_settings: bool) -> Result<Self, Failure> {
+    pub(crate) fn removal(job: Job, installed: &InstalledJobs, with_settings: bool) -> Result<Self, Failure> {
         let mut set = files::absent(job, installed, with_settings);
         set.files.splice(..0, (with_settings && job.spec().base == Job::Backup).then(File::no_backup_credentials));
         let files = set.prepare()?;
@@ -221,7 +221,7 @@ impl Plan {
         let files = if self.settings.is_none() && !context.check_mode {
             // Until it ends, a service may write results that the comparison has not seen.
             self.stop()?;
-            Self::removal(self.job, &Installed::read(), self.with_settings)?.files
+            Self::removal(self.job, &InstalledJobs::read(), self.with_settings)?.files
         } else {
             self.files
         };

@@ -1,6 +1,6 @@
 //! The settings and the schedule of a job, from its variables and from what is installed. Pure.
 
-use crate::installed::Installed;
+use crate::installed::InstalledJobs;
 use etcd_facts::{DesiredJob, Job, JobVariable, Jobs, Object};
 use serde_json::Value;
 
@@ -22,7 +22,7 @@ pub(crate) struct Settings {
 }
 
 impl Settings {
-    pub(crate) fn of(jobs: &Jobs, desired: &DesiredJob, installed: &Installed, has_other_installer: bool) -> Self {
+    pub(crate) fn of(jobs: &Jobs, desired: &DesiredJob, installed: &InstalledJobs, has_other_installer: bool) -> Self {
         let (job, mut settings) = (desired.job, Self::default());
         let present = installed.settings(job).unwrap_or_default();
         settings.keys = serde_json::from_str(job.spec().constants).unwrap_or_default();
@@ -128,7 +128,7 @@ pub(crate) mod tests {
         let jobs = jobs(run, desired);
         let files =
             [(Job::Backup.settings_file(), installed.into()), (Job::Backup.unit_file(), "OnCalendar=daily\n".into())];
-        Settings::of(&jobs, &jobs.desired[0], &Installed(files.into()), false)
+        Settings::of(&jobs, &jobs.desired[0], &InstalledJobs(files.into()), false)
     }
 
     #[test]

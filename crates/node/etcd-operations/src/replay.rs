@@ -7,7 +7,7 @@ use etcd_local::scratch::Scratch;
 use etcd_local::{datadir, disk};
 use etcd_os::files;
 use etcd_os::part::Part;
-use etcd_salvage::{Directory, Report, Verdict};
+use etcd_salvage::{MemberFiles, SalvageReport, SalvageVerdict};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 
@@ -51,7 +51,7 @@ pub fn replay(params: &Replay, context: &Context) -> Result<Option<ReplayedSnaps
     // The name has the revision, which is known only afterwards.
     let scratch = Scratch::create(&params.dir, "replay", None)?;
     let unnamed = scratch.path().join("snapshot.db");
-    let Report { revision, total_keys, .. } = params.write(&unnamed)?;
+    let SalvageReport { revision, total_keys, .. } = params.write(&unnamed)?;
     let path = keep(&unnamed, &params.dir, &Series::new(&params.prefix, &cluster_id), revision)?;
     scratch.remove()?;
 
@@ -60,15 +60,15 @@ pub fn replay(params: &Replay, context: &Context) -> Result<Option<ReplayedSnaps
 
 impl Replay {
     /// Fails unless the result has the whole log.
-    fn write(&self, target: &Path) -> Result<Report, Failure> {
+    fn write(&self, target: &Path) -> Result<SalvageReport, Failure> {
         let etcd = etcd_host::supervisor::of_data(&self.data_dir).etcd(&self.binary)?.ok_or_else(|| {
             let msg = format!("this host has no {} to apply the log with: install the member's release", self.binary);
             Failure::new(Fault::Io, msg)
         })?;
-        let directory = Directory { data_dir: self.data_dir.clone(), wal_dir: self.wal_dir.clone(), host: None };
+        let directory = MemberFiles { data_dir: self.data_dir.clone(), wal_dir: self.wal_dir.clone(), host: None };
 
         let report = directory.write_with_whole_log(&etcd, target)?;
-        if report.verdict == Verdict::Complete {
+        if report.verdict == SalvageVerdict::Complete {
             return Ok(report);
         }
         Err(refused!(NoLastSnapshot, recover = etcd_errors::Playbook::Recover;

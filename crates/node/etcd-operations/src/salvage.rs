@@ -11,7 +11,7 @@ use etcd_facts::{Context, Listed, Outcome, Salvaged, clock};
 use etcd_local::datadir;
 use etcd_local::scratch::Scratch;
 use etcd_os::files::{self, unwritten};
-use etcd_salvage::{Backup, Directory, Report, Salvage, Verdict};
+use etcd_salvage::{MemberFiles, Salvage, SalvageBackup, SalvageReport, SalvageVerdict};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -60,14 +60,14 @@ pub enum SalvageOutput {
         /// What a restore needs to know of it.
         etcd: Salvaged,
         /// How it was made, and what it lacks.
-        salvage: Box<Report>,
+        salvage: Box<SalvageReport>,
     },
 }
 
 /// Does what the parameters ask for. Check mode reads nothing.
 pub fn run(params: SalvageParams, context: &Context) -> Result<Outcome<SalvageOutput>, Failure> {
     let own =
-        Directory { data_dir: params.data_dir.clone(), wal_dir: params.wal_dir.clone(), host: params.host.clone() };
+        MemberFiles { data_dir: params.data_dir.clone(), wal_dir: params.wal_dir.clone(), host: params.host.clone() };
     match params.state {
         _ if context.check_mode => Ok(Outcome::of(true, SalvageOutput::Predicted)),
         State::Exported => export(&params, &own),
@@ -75,7 +75,7 @@ pub fn run(params: SalvageParams, context: &Context) -> Result<Outcome<SalvageOu
     }
 }
 
-fn export(params: &SalvageParams, own: &Directory) -> Result<Outcome<SalvageOutput>, Failure> {
+fn export(params: &SalvageParams, own: &MemberFiles) -> Result<Outcome<SalvageOutput>, Failure> {
     let dest = &params.dest;
     archive::write(own, params.newest_backups(cluster_id(own)).first(), dest)?;
     let found =
@@ -83,7 +83,7 @@ fn export(params: &SalvageParams, own: &Directory) -> Result<Outcome<SalvageOutp
     Ok(Outcome::of(true, SalvageOutput::Archive { size: found.size, sha256: found.sha256 }))
 }
 
-fn salvage(params: &SalvageParams, own: Directory) -> Result<Outcome<SalvageOutput>, Failure> {
+fn salvage(params: &SalvageParams, own: MemberFiles) -> Result<Outcome<SalvageOutput>, Failure> {
     let etcd = etcd_host::supervisor::of_data(&params.data_dir).etcd(&params.binary)?.ok_or_else(|| {
         let msg = format!(
             "this host has no {} to apply the log with: install the release that its member had",
@@ -92,7 +92,7 @@ fn salvage(params: &SalvageParams, own: Directory) -> Result<Outcome<SalvageOutp
         Failure::new(Fault::Io, msg)
     })?;
     let scratch = Scratch::create(&params.dest, "gathering", None)?;
-    let named = params.backups.iter().map(|(name, path)| Backup { name: name.clone(), path: path.clone() });
+    let named = params.backups.iter().map(|(name, path)| SalvageBackup { name: name.clone(), path: path.clone() });
     let mut salvage = Salvage { directories: vec![own], backups: named.collect(), etcd };
 
     for (number, (host, path)) in params.archives.iter().enumerate() {
@@ -101,7 +101,7 @@ fn salvage(params: &SalvageParams, own: Directory) -> Result<Outcome<SalvageOutp
         salvage.backups.extend(backup);
     }
     let id = salvage.directories.iter().find_map(cluster_id);
-    salvage.backups.extend(params.newest_backups(id).into_iter().take(OWN_BACKUPS).map(Backup::from));
+    salvage.backups.extend(params.newest_backups(id).into_iter().take(OWN_BACKUPS).map(SalvageBackup::from));
 
     let unnamed = scratch.path().join("snapshot.db");
     let report = write_best(salvage, &unnamed)?;
@@ -110,16 +110,16 @@ fn salvage(params: &SalvageParams, own: Directory) -> Result<Outcome<SalvageOutp
 
     let lines = report.to_string().lines().map(str::to_owned).collect();
     let members = etcd_database::read_file(&path, etcd_database::read_members)?.iter().map(Listed::from).collect();
-    let (revision, is_complete) = (report.revision, report.verdict == Verdict::Complete);
+    let (revision, is_complete) = (report.revision, report.verdict == SalvageVerdict::Complete);
     let salvaged = Salvaged { path, revision, members, is_complete, lines };
     Ok(Outcome::of(true, SalvageOutput::Snapshot { etcd: salvaged, salvage: Box::new(report) }))
 }
 
 /// Packed backups take time and room, so they are used only if the result is not complete without them.
-fn write_best(mut salvage: Salvage, target: &Path) -> Result<Report, Failure> {
+fn write_best(mut salvage: Salvage, target: &Path) -> Result<SalvageReport, Failure> {
     let packed = salvage.backups.extract_if(.., |backup| backups::is_packed(backup)).collect_vec();
     let first = salvage.write(target);
-    if packed.is_empty() || first.as_ref().is_ok_and(|report| report.verdict == Verdict::Complete) {
+    if packed.is_empty() || first.as_ref().is_ok_and(|report| report.verdict == SalvageVerdict::Complete) {
         return first;
     }
 
@@ -149,7 +149,7 @@ fn keep(unnamed: &Path, dir: &Path, cluster_id: Option<u64>, revision: i64) -> R
     Ok(path)
 }
 
-fn cluster_id(directory: &Directory) -> Option<u64> {
+fn cluster_id(directory: &MemberFiles) -> Option<u64> {
     Some(datadir::observe(&directory.data_dir, directory.wal_dir.as_deref()).identity()?.cluster_id)
 }
 

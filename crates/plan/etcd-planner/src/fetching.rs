@@ -2,8 +2,8 @@
 
 use crate::backups::Action;
 use crate::common::steps::{RoleSteps, StepList, Tag};
-use etcd_catalog::series::Entry;
-use etcd_catalog::{Histories, Lineage, Saved};
+use etcd_catalog::series::SeriesEntry;
+use etcd_catalog::{Histories, Lineage, NamedSnapshot};
 use etcd_errors::{Command, Failure, Findings, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::backup::{Backup, Listing, Snapshot};
 use etcd_facts::{Cluster, Context, clock};
@@ -191,13 +191,21 @@ impl<'a> Backups<'a> {
     fn newest(&self) -> Option<(&'a str, &'a Snapshot)> {
         let whole = self.listings.iter().filter_map(|(host, listing)| {
             let snapshot = listing.newest.as_ref()?;
-            let entry =
-                Entry { taken: clock::read(&snapshot.taken_at)?, revision: snapshot.revision, name: String::new() };
-            Some(Saved { lineage: lineage(&snapshot.cluster_id, &snapshot.path), entry, item: (*host, snapshot) })
+            let entry = SeriesEntry {
+                taken: clock::read(&snapshot.taken_at)?,
+                revision: snapshot.revision,
+                name: String::new(),
+            };
+            Some(NamedSnapshot {
+                lineage: lineage(&snapshot.cluster_id, &snapshot.path),
+                entry,
+                item: (*host, snapshot),
+            })
         });
         let last = self.last().and_then(|last| {
-            let entry = Entry { taken: clock::read(&last.taken_at)?, revision: last.revision, name: String::new() };
-            Some(Saved { lineage: lineage(&last.cluster_id, &last.path), entry, item: () })
+            let entry =
+                SeriesEntry { taken: clock::read(&last.taken_at)?, revision: last.revision, name: String::new() };
+            Some(NamedSnapshot { lineage: lineage(&last.cluster_id, &last.path), entry, item: () })
         });
         let held = self.held();
         let known = last.iter().map(|last| last.lineage.clone()).chain([held.clone()]);

@@ -8,7 +8,7 @@ mod runs;
 mod stale;
 mod values;
 
-use etcd_salvage::{Directory, Report, Verdict};
+use etcd_salvage::{MemberFiles, SalvageReport, SalvageVerdict};
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::salvage::damage::{PAGE, frames};
 use etcd_trial::salvage::image::{Content, DB, Image};
@@ -30,7 +30,7 @@ impl Trial {
 
     /// Salvages a damaged copy. Unless the result is partial, it has been compared with the journal.
     #[track_caller]
-    fn salvage(&mut self, damage: impl FnOnce(&mut Sample, &Scene)) -> Report {
+    fn salvage(&mut self, damage: impl FnOnce(&mut Sample, &Scene)) -> SalvageReport {
         let mut sample = Sample { damage: vec!["by the test".to_owned()], ..Sample::whole(&self.scene) };
         damage(&mut sample, &self.scene);
         sample.salvage(&self.scene, &mut self.judge).unwrap().unwrap()
@@ -38,7 +38,7 @@ impl Trial {
 }
 
 #[track_caller]
-fn is(report: &Report, verdict: Verdict, parts: &[&str]) {
+fn is(report: &SalvageReport, verdict: SalvageVerdict, parts: &[&str]) {
     assert!(report.verdict == verdict && parts.iter().all(|part| report.to_string().contains(part)), "{report}");
 }
 
@@ -88,20 +88,24 @@ fn the_readers_take_any_bytes() {
 fn a_log_that_starts_with_the_cluster_needs_no_database() {
     let mut trial = Trial::new(1, Start::Created);
     let report = trial.salvage(|sample, _| drop(sample.members[0].0.remove(Path::new(DB))));
-    is(&report, Verdict::Complete, &["from the empty start of the cluster and", "db cannot be read"]);
+    is(&report, SalvageVerdict::Complete, &["from the empty start of the cluster and", "db cannot be read"]);
 
     // Only the log shows that a value has changed.
     let report = trial.salvage(|sample, scene| {
         let db = sample.members[0].file(DB);
         offset_of_value(db, scene, 40).into_iter().for_each(|offset| db.set(offset, b"changed"));
     });
-    is(&report, Verdict::Complete, &["from the empty start of the cluster and", "db cannot be used: the key /k/"]);
+    is(
+        &report,
+        SalvageVerdict::Complete,
+        &["from the empty start of the cluster and", "db cannot be used: the key /k/"],
+    );
 }
 
 #[test]
 fn the_log_continues_an_older_database_or_a_backup() {
     let mut trial = Trial::new(1, Start::Restored);
-    is(&trial.salvage(make_database_old), Verdict::Complete, &["member/snap/db and", "entries of the log"]);
+    is(&trial.salvage(make_database_old), SalvageVerdict::Complete, &["member/snap/db and", "entries of the log"]);
 
     let report = trial.salvage(|sample, scene| {
         lose_leaf(sample, scene, 30);
@@ -109,12 +113,12 @@ fn the_log_continues_an_older_database_or_a_backup() {
     });
     is(
         &report,
-        Verdict::Complete,
+        SalvageVerdict::Complete,
         &["from the backup", "backup-0.db has other members", "db cannot be used: in the bucket key"],
     );
 
     let report = trial.salvage(|sample, scene| sample.backups.push(scene.backups[1].clone()));
-    is(&report, Verdict::Complete, &["member/snap/db gives the same"]);
+    is(&report, SalvageVerdict::Complete, &["member/snap/db gives the same"]);
 }
 
 #[test]
@@ -126,20 +130,20 @@ fn a_gap_in_the_log_is_never_skipped() {
         let frame = frames(segment).into_iter().find(|frame| frame.contains(&offset)).unwrap();
         segment.set(frame.start, &[0; 8]);
     };
-    is(&trial.salvage(zero_a_length), Verdict::Complete, &["is damaged at byte"]);
+    is(&trial.salvage(zero_a_length), SalvageVerdict::Complete, &["is damaged at byte"]);
 
     let report = trial.salvage(|sample, scene| {
         zero_a_length(sample, scene);
         make_database_old(sample, scene);
     });
-    is(&report, Verdict::Consistent, &["lost, from entry", "writes after that gap"]);
+    is(&report, SalvageVerdict::Consistent, &["lost, from entry", "writes after that gap"]);
 
     let report = trial.salvage(|sample, scene| {
         make_database_old(sample, scene);
         let segment = log(&mut sample.members[0]);
         segment.truncate(offset_of_value(segment, scene, 0)[0]);
     });
-    is(&report, Verdict::Consistent, &["the end of the log is damaged or missing"]);
+    is(&report, SalvageVerdict::Consistent, &["the end of the log is damaged or missing"]);
 }
 
 #[test]
@@ -149,7 +153,7 @@ fn a_restore_that_was_never_started_is_sound() {
     cluster.member(0).stop();
     restore(&scene.backups[0], cluster.member(0), &cluster).unwrap();
 
-    let directory = Directory { data_dir: cluster.member(0).data_dir(), wal_dir: None, host: None };
+    let directory = MemberFiles { data_dir: cluster.member(0).data_dir(), wal_dir: None, host: None };
     assert_eq!(directory.damage(), None);
 }
 
@@ -160,7 +164,7 @@ fn what_is_left_of_a_tree_is_partial() {
     let report = trial.salvage(|sample, scene| lose_leaf(sample, scene, 60));
     is(
         &report,
-        Verdict::Partial,
+        SalvageVerdict::Partial,
         &[
             "from what is left of",
             "the changes of revisions",
@@ -173,7 +177,7 @@ fn what_is_left_of_a_tree_is_partial() {
     let report = trial.salvage(|sample, _| sample.members[0].file(DB).set(0, &[0; 2 * PAGE]));
     is(
         &report,
-        Verdict::Partial,
+        SalvageVerdict::Partial,
         &["deleted keys may be back", "removed users, passwords and permissions may be back"],
     );
     assert!(report.total_keys * 4 > keys * 3, "{report}");
@@ -185,16 +189,16 @@ fn what_is_left_of_a_tree_is_partial() {
             Vec::from_iter((0..db.used().len()).filter(|at| db.used()[*at..].starts_with(b"root\x0a\x04root\x12")));
         roots.into_iter().for_each(|offset| db.set(offset, &[0; 11]));
     });
-    is(&report, Verdict::Partial, &["root was lost"]);
+    is(&report, SalvageVerdict::Partial, &["root was lost"]);
 }
 
 #[test]
 fn several_members_need_the_logs_of_a_majority() {
     let mut trial = Trial::new(3, Start::Restored);
-    is(&trial.salvage(|sample, _| drop(sample.members.pop())), Verdict::Complete, &["gives the same"]);
+    is(&trial.salvage(|sample, _| drop(sample.members.pop())), SalvageVerdict::Complete, &["gives the same"]);
     is(
         &trial.salvage(|sample, _| sample.members.truncate(1)),
-        Verdict::Consistent,
+        SalvageVerdict::Consistent,
         &["of 3 voters, no majority has the end"],
     );
 
@@ -204,6 +208,6 @@ fn several_members_need_the_logs_of_a_majority() {
         log(&mut sample.members[0]).truncate(0);
         sample.members[1..].iter_mut().for_each(|image| image.0.retain(|path, _| path.starts_with("member/wal")));
     });
-    is(&report, Verdict::Complete, &["member-0/member/snap/db and"]);
+    is(&report, SalvageVerdict::Complete, &["member-0/member/snap/db and"]);
     salvage::run(&trial.scene, 8, 1, &mut Outcomes::default()).unwrap();
 }

@@ -2,7 +2,7 @@
 
 use etcd_facts::KeySelection;
 use etcd_facts::location::Location;
-use etcd_sources::{Scope, Settings, Source, open, open_carried};
+use etcd_sources::{KeyScope, Source, SourceSettings, open, open_carried};
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::tape::{CLUSTER, TIMELINE, Tape};
 use serde_json::{from_value, json};
@@ -13,7 +13,7 @@ fn has_the_keys(source: &mut dyn Source) {
     let scratch = tempfile::tempdir().unwrap();
     let selection = KeySelection { prefix: "/app/".into(), ..KeySelection::default() };
 
-    let (revision, keys) = source.keys(&Scope::new(&selection).unwrap(), scratch.path()).unwrap();
+    let (revision, keys) = source.keys(&KeyScope::new(&selection).unwrap(), scratch.path()).unwrap();
     let keys = Vec::from_iter(keys.into_iter().map(|(key, stored)| (key, stored.value)));
     assert_eq!((revision, keys), (4, vec![(b"/app/a".to_vec(), b"new".to_vec())]), "{}", source.name());
     assert_eq!(source.usage(1, scratch.path()).unwrap().revision, 4);
@@ -41,14 +41,19 @@ fn all_kinds_give_the_same_keys() {
     tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(write_and_record(&cluster));
     let connection =
         &from_value(json!({ "endpoints": cluster.endpoints(), "timeout": 60, "dial_timeout": 10 })).unwrap();
-    has_the_keys(&mut etcd_sources::Cluster { connection, revision: None });
+    has_the_keys(&mut etcd_sources::ClusterSource { connection, revision: None });
 
     let (dir, file) = (cluster.directory(), cluster.directory().join("file.db"));
     cluster.etcdctl(&["snapshot", "save", file.to_str().unwrap()]);
     assert!(Command::new("gzip").arg("-k").arg(&file).status().unwrap().success());
     cluster.member(0).stop();
 
-    let settings = &Settings { cluster: CLUSTER.into(), max_size: u64::MAX, without_hash: true, ..Settings::default() };
+    let settings = &SourceSettings {
+        cluster: CLUSTER.into(),
+        max_size: u64::MAX,
+        without_hash: true,
+        ..SourceSettings::default()
+    };
     let selection = json!({ "place": dir, "timeline": TIMELINE, "encrypted": false, "extent": { "revision": 4 } });
     for location in [
         json!({ "host": "", "path": file }),

@@ -1,18 +1,21 @@
 //! The one suite that each store passes, against the real server.
 
-use etcd_stores::{Access, Content, Credentials, Destination, Digest, Objects, Packing, Store, digest, layers};
+use etcd_stores::{
+    CopyPacking, Credentials, Destination, Digest, ObjectContent, Objects, Store, StoreAccess, digest, layers,
+};
 use etcd_testbed::Store as Server;
 use serde_json::{Value, json};
 use std::io::{self, Read};
 use std::process::Command;
 use std::time::Duration;
 
-const PLAIN: &Packing = &Packing { compresses: false, recipients: Vec::new() };
+const PLAIN: &CopyPacking = &CopyPacking { compresses: false, recipients: Vec::new() };
 
 fn suite(destination: &Value) {
     let keys = json!([{ "access_key_id": Server::KEY_ID, "secret_access_key": Server::SECRET }]);
     let keys = Credentials::parse(keys.to_string().as_bytes()).unwrap();
-    let (place, access) = (Destination::read(destination).unwrap().place, Access::new(&keys, Duration::from_secs(600)));
+    let (place, access) =
+        (Destination::read(destination).unwrap().place, StoreAccess::new(&keys, Duration::from_secs(600)));
     let store = &*etcd_stores::open(&place, access).unwrap();
 
     a_new_store_is_empty(store);
@@ -23,7 +26,7 @@ fn suite(destination: &Value) {
 }
 
 fn write(store: &dyn Store, name: &str, text: &str) {
-    let written = store.write(name, Content::of_stream(100, PLAIN, || Ok(text.as_bytes()))).unwrap();
+    let written = store.write(name, ObjectContent::of_stream(100, PLAIN, || Ok(text.as_bytes()))).unwrap();
     assert_eq!(written.size, text.len() as u64);
 }
 
@@ -64,9 +67,9 @@ fn large_content_returns_as_it_was(store: &dyn Store) {
     let (file, content) = (tempfile::NamedTempFile::new().unwrap(), b"123456789".repeat(1 << 20));
     std::fs::write(&file, &content).unwrap();
 
-    for packing in [&Packing { compresses: true, recipients: Vec::new() }, PLAIN] {
+    for packing in [&CopyPacking { compresses: true, recipients: Vec::new() }, PLAIN] {
         let written =
-            store.write("large", Content::of_file(file.path(), digest(file.path()).unwrap(), packing).unwrap());
+            store.write("large", ObjectContent::of_file(file.path(), digest(file.path()).unwrap(), packing).unwrap());
         assert_eq!(written.unwrap().size, store.list().unwrap()["large"]);
         assert!(read(store, "large") == content);
     }
@@ -79,10 +82,12 @@ fn a_failed_write_changes_nothing(store: &dyn Store) {
     std::fs::write(&file, "rotten").unwrap();
 
     for name in ["a", "new"] {
-        let changed = Content::of_file(file.path(), Digest { size: 6, sha256: "0".repeat(64) }, PLAIN).unwrap();
+        let changed = ObjectContent::of_file(file.path(), Digest { size: 6, sha256: "0".repeat(64) }, PLAIN).unwrap();
         store.write(name, changed).unwrap_err();
-        let broken =
-            Content::Stream(9, Box::new(|output| output.write_all(b"half").and(Err(io::Error::other("bad sector")))));
+        let broken = ObjectContent::Stream(
+            9,
+            Box::new(|output| output.write_all(b"half").and(Err(io::Error::other("bad sector")))),
+        );
         assert!(store.write(name, broken).unwrap_err().msg.contains("bad sector"));
     }
     assert_eq!((store.list().unwrap(), read(store, "a")), (before, b"newer".to_vec()));

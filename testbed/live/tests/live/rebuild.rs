@@ -1,11 +1,11 @@
 //! Rebuilt snapshots against real etcd: its hashes prove them, its tools restore them, and it works on with them.
 
-use etcd_catalog::recording::Target;
+use etcd_catalog::recording::RestorePoint;
 use etcd_client::{Client, CompactionOptions, DeleteOptions, GetOptions, PutOptions, Txn, TxnOp};
 use etcd_database::Fingerprint;
 use etcd_local::disk;
 use etcd_recording::rebuild::{Rebuilt, rebuild};
-use etcd_recording::segment::Record;
+use etcd_recording::segment::SegmentRecord;
 use etcd_testbed::{Cluster, Options, Tmpfs, Version};
 use etcd_trial::tape::{KeyValue, Tape};
 use std::path::{Path, PathBuf};
@@ -38,7 +38,7 @@ impl Recorded {
 
     fn rebuild(&mut self, revision: i64) -> Rebuilt {
         self.tape.cut().unwrap();
-        rebuild(&mut self.tape.recording().unwrap(), Target::Revision(revision), &self.dest(), u64::MAX).unwrap()
+        rebuild(&mut self.tape.recording().unwrap(), RestorePoint::Revision(revision), &self.dest(), u64::MAX).unwrap()
     }
 
     fn dest(&self) -> PathBuf {
@@ -125,7 +125,7 @@ async fn etcd_works_on_with_the_keys_and_leases_of_the_target_by_version(version
     let (expected, hash) = (keys(&mut old).await, old.hash_kv(0).await.unwrap().hash());
     old.lease_revoke(late).await.unwrap();
     source.apply([put("/after", 1, 0)]).await;
-    source.tape.write(Record::Lease { id: late, ttl: 8000 }).unwrap();
+    source.tape.write(SegmentRecord::Lease { id: late, ttl: 8000 }).unwrap();
     assert_proved(&source.latest().await);
     let rebuilt = source.rebuild(target);
     assert_eq!(rebuilt.proof.map(|proof| (proof.revision, proof.keys + 1)), Some((target + 2, expected.len() as u64)));
@@ -218,7 +218,8 @@ async fn history_and_alarms_stay_behind_and_room_is_checked() {
 
     let small = tempfile::tempdir().unwrap();
     let _mount = Tmpfs::mount(small.path(), "4m");
-    let result = rebuild(&mut source.tape.recording().unwrap(), Target::Latest, &small.path().join("a.db"), u64::MAX);
+    let result =
+        rebuild(&mut source.tape.recording().unwrap(), RestorePoint::Latest, &small.path().join("a.db"), u64::MAX);
     assert!(result.unwrap_err().msg.contains("not enough space"));
     assert!(disk::file_names(small.path()).unwrap().is_empty());
 }

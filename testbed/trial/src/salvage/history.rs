@@ -14,7 +14,7 @@ use super::Outcomes;
 use super::image::Image;
 use anyhow::{Context as _, Result, ensure};
 use etcd_errors::Code;
-use etcd_salvage::{Backup, Directory, Report, Salvage, Verdict};
+use etcd_salvage::{MemberFiles, Salvage, SalvageBackup, SalvageReport, SalvageVerdict};
 use etcd_testbed::Version;
 use fastrand::Rng;
 use ledger::{Ledger, State};
@@ -90,8 +90,8 @@ impl History {
         let data_dir = dir.join("data");
         self.image.write(&data_dir)?;
         Ok(Salvage {
-            directories: vec![Directory { data_dir, wal_dir: None, host: None }],
-            backups: self.backups.iter().map(|saved| Backup::from(saved.path.clone())).collect(),
+            directories: vec![MemberFiles { data_dir, wal_dir: None, host: None }],
+            backups: self.backups.iter().map(|saved| SalvageBackup::from(saved.path.clone())).collect(),
             etcd: version.executable("etcd"),
         })
     }
@@ -107,7 +107,7 @@ impl History {
         }
     }
 
-    fn judge(&self, report: &Report, snapshot: &Path) -> Result<&'static str> {
+    fn judge(&self, report: &SalvageReport, snapshot: &Path) -> Result<&'static str> {
         etcd_database::verify(snapshot, false).map_err(|failure| anyhow::anyhow!(failure.msg))?;
         let keys = etcd_database::read_file(snapshot, |file| etcd_database::read_keys(file, ledger::PREFIX.as_bytes()))
             .map_err(|failure| anyhow::anyhow!(failure.msg))?;
@@ -115,13 +115,13 @@ impl History {
         let found: State = keys.iter().map(|(key, stored)| (text(key), text(&stored.value))).collect();
 
         match report.verdict {
-            Verdict::Complete if found == self.ledger.acknowledged() => Ok("complete"),
-            Verdict::Complete => self.ledger.check_complete(&found, &self.traces()?).map(|()| TRACELESS),
-            Verdict::Consistent => self.ledger.check_consistent(&found, &self.traces()?).map(|()| "consistent"),
-            Verdict::Partial if found == self.ledger.acknowledged() => {
+            SalvageVerdict::Complete if found == self.ledger.acknowledged() => Ok("complete"),
+            SalvageVerdict::Complete => self.ledger.check_complete(&found, &self.traces()?).map(|()| TRACELESS),
+            SalvageVerdict::Consistent => self.ledger.check_consistent(&found, &self.traces()?).map(|()| "consistent"),
+            SalvageVerdict::Partial if found == self.ledger.acknowledged() => {
                 Ok("partial, with exactly the acknowledged writes")
             }
-            Verdict::Partial => Ok("partial"),
+            SalvageVerdict::Partial => Ok("partial"),
         }
     }
 

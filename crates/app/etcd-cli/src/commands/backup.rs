@@ -4,7 +4,7 @@ use crate::flags::TargetFlags;
 use crate::output::Stop;
 use crate::run::Run;
 use clap::{Args, value_parser};
-use etcd_backup_program::Given;
+use etcd_backup_program::DirectSettings;
 use etcd_errors::Failure;
 use etcd_facts::size;
 use serde_json::json;
@@ -36,7 +36,7 @@ impl Backup {
     pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
         let mut is_temporary = false;
         let given = match run.own_backups().filter(|_| !self.target.is_given()) {
-            Some(config) => Given::like(config, run.connection()?.clone())?,
+            Some(config) => DirectSettings::like(config, run.connection()?.clone())?,
             None if !self.target.is_given() => {
                 return Err(Failure::invalid_option("name a directory or a bucket with --to").into());
             }
@@ -49,7 +49,8 @@ impl Backup {
 
         run.output.working("saving, verifying and copying a snapshot");
         let taken =
-            Given { keep: self.keep.or(given.keep), keep_days: self.keep_days.or(given.keep_days), ..given }.back_up();
+            DirectSettings { keep: self.keep.or(given.keep), keep_days: self.keep_days.or(given.keep_days), ..given }
+                .back_up();
         let mut backup =
             taken.map_err(
                 |failure| if is_temporary { failure.context("nothing is kept on this machine") } else { failure },

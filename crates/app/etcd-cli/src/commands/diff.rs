@@ -6,13 +6,13 @@ use crate::origin::{self, Opened};
 use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
-use etcd_catalog::recording::Target;
+use etcd_catalog::recording::RestorePoint;
 use etcd_cluster::claim;
 use etcd_errors::{Command, Failure, Playbook};
 use etcd_facts::KeySelection;
 use etcd_facts::key_names::shown;
-use etcd_sources::listing::{Change, Listing};
-use etcd_sources::{Scope, control_plane, fingerprint};
+use etcd_sources::listing::{KeyChange, KeyListing};
+use etcd_sources::{KeyScope, control_plane, fingerprint};
 use itertools::Itertools;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -53,7 +53,7 @@ pub(crate) struct Diff {
 struct State<'a> {
     side: Side,
     opened: Opened<'a>,
-    listing: Listing,
+    listing: KeyListing,
 }
 
 /// The values of the keys that differ.
@@ -62,10 +62,10 @@ type Values = BTreeMap<Vec<u8>, Vec<u8>>;
 impl Diff {
     pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
         let selection = self.keys.selection(self.prefix.as_deref(), false)?;
-        let scope = Scope::new(&selection)?;
+        let scope = KeyScope::new(&selection)?;
         let mut earlier = self.read(run, self.earlier.clone(), &scope)?;
         let mut later =
-            self.read(run, self.later.clone().unwrap_or(Side { from: None, target: Target::Latest }), &scope)?;
+            self.read(run, self.later.clone().unwrap_or(Side { from: None, target: RestorePoint::Latest }), &scope)?;
 
         let differing = BTreeSet::from_iter(
             earlier.listing.changes(&later.listing).filter(|_| self.values).map(|one| one.key.to_vec()),
@@ -111,15 +111,15 @@ impl Diff {
         )
     }
 
-    fn read<'a>(&self, run: &'a Run, side: Side, scope: &Scope<'_>) -> Result<State<'a>, Failure> {
+    fn read<'a>(&self, run: &'a Run, side: Side, scope: &KeyScope<'_>) -> Result<State<'a>, Failure> {
         let mut opened = origin::open(run, &self.source.or_from(side.from.as_deref()), side.target)?;
-        let listing = Listing::read(opened.source.as_mut(), scope, &opened.scratch)?;
+        let listing = KeyListing::read(opened.source.as_mut(), scope, &opened.scratch)?;
         Ok(State { side: Side { from: side.from.or_else(|| self.source.from.clone()), ..side }, opened, listing })
     }
 }
 
 impl State<'_> {
-    fn values(&mut self, scope: &Scope<'_>, keys: &BTreeSet<Vec<u8>>) -> Result<Values, Failure> {
+    fn values(&mut self, scope: &KeyScope<'_>, keys: &BTreeSet<Vec<u8>>) -> Result<Values, Failure> {
         let mut values = Values::new();
         if !keys.is_empty() {
             self.listing.values(self.opened.source.as_mut(), scope, &self.opened.scratch, |key, stored| {
@@ -136,7 +136,7 @@ impl std::fmt::Display for State<'_> {
     }
 }
 
-fn kind(change: &Change<'_>) -> &'static str {
+fn kind(change: &KeyChange<'_>) -> &'static str {
     match (change.before, change.after) {
         (None, _) => "created",
         (_, None) => "deleted",
@@ -145,7 +145,7 @@ fn kind(change: &Change<'_>) -> &'static str {
 }
 
 /// Whether put-back writes such a key.
-fn is_undone(change: &Change<'_>) -> bool {
+fn is_undone(change: &KeyChange<'_>) -> bool {
     let is_leased = change.before.into_iter().chain(change.after).any(|entry| entry.has_lease);
     !is_leased && !change.key.starts_with(claim::PREFIX.as_bytes())
 }

@@ -14,8 +14,8 @@ use etcd_os::files::{parent, unwritten};
 use etcd_os::part::{Part, check_unused, sweep};
 use etcd_os::temporary;
 use etcd_snapshots::file_name;
-use etcd_sources::Scope;
-use etcd_sources::listing::Listing;
+use etcd_sources::KeyScope;
+use etcd_sources::listing::KeyListing;
 use serde_json::{Value, json};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
@@ -64,7 +64,7 @@ enum Kind {
 impl Export {
     pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
         let selection = self.keys.selection(self.prefix.as_deref(), false)?;
-        let scope = Scope::new(&selection)?;
+        let scope = KeyScope::new(&selection)?;
         let kind = self.kind(selection.is_unset())?;
         let opened = origin::open(run, &self.source, self.at.target())?;
 
@@ -90,13 +90,13 @@ impl Export {
                 "--bump-revision is for a snapshot: name a file that ends with .db"
             }
             _ if self.is_printed() => return Ok(kind),
-            Kind::Snapshot => return self.check_file(file_name::Content::Snapshot).map(|()| kind),
-            Kind::Jsonl => return self.check_file(file_name::Content::JsonLines).map(|()| kind),
+            Kind::Snapshot => return self.check_file(file_name::FileContent::Snapshot).map(|()| kind),
+            Kind::Jsonl => return self.check_file(file_name::FileContent::JsonLines).map(|()| kind),
         };
         Err(Failure::invalid_option(problem))
     }
 
-    fn check_file(&self, content: file_name::Content) -> Result<(), Failure> {
+    fn check_file(&self, content: file_name::FileContent) -> Result<(), Failure> {
         content.check_name(&self.file)?;
         check_unused(&self.file)?;
         if parent(&self.file).is_dir() { Ok(()) } else { Err(unwritten(&self.file, "its directory does not exist")) }
@@ -123,11 +123,11 @@ impl Export {
         run.output.result(json, lines)
     }
 
-    fn write_file(&self, run: &Run, opened: Opened<'_>, scope: &Scope<'_>) -> Result<(), Stop> {
+    fn write_file(&self, run: &Run, opened: Opened<'_>, scope: &KeyScope<'_>) -> Result<(), Stop> {
         let failed = |error: io::Error| Stop::from(unwritten(&self.file, error));
         sweep(parent(&self.file));
         let part = Part::create(parent(&self.file), "export").map_err(failed)?;
-        let Listing { revision, keys } = write_lines(run, opened, scope, part.file(), failed)?;
+        let KeyListing { revision, keys } = write_lines(run, opened, scope, part.file(), failed)?;
         part.publish(&self.file)?;
 
         let json = json!({ "path": self.file.to_string_lossy(), "revision": revision, "total_keys": keys.len() });
@@ -139,11 +139,11 @@ impl Export {
 fn write_lines(
     run: &Run,
     mut opened: Opened<'_>,
-    scope: &Scope<'_>,
+    scope: &KeyScope<'_>,
     target: impl Write + Send,
     failed: impl Fn(io::Error) -> Stop,
-) -> Result<Listing, Stop> {
-    let listing = Listing::read(opened.source.as_mut(), scope, &opened.scratch)?;
+) -> Result<KeyListing, Stop> {
+    let listing = KeyListing::read(opened.source.as_mut(), scope, &opened.scratch)?;
     run.output.flush()?;
 
     let (mut target, mut written) = (BufWriter::new(target), Ok(()));

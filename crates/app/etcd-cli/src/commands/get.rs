@@ -9,7 +9,7 @@ use clap::Args;
 use etcd_database::objects::{Content, Object};
 use etcd_errors::{Failure, refused};
 use etcd_facts::key_names::shown;
-use etcd_sources::Scope;
+use etcd_sources::KeyScope;
 use itertools::Itertools;
 
 const EXAMPLES: &str = "\
@@ -52,7 +52,7 @@ impl Get {
             )
             .into());
         }
-        let scope = Scope::new(&selection)?;
+        let scope = KeyScope::new(&selection)?;
         let mut opened = origin::open(run, &self.source, self.at.target())?;
         let (revision, mut keys) = opened.source.keys(&scope, &opened.scratch)?;
         keys.retain(|key, _| scope.selects(key));

@@ -6,7 +6,7 @@ use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
 use etcd_backup_program::Config;
-use etcd_catalog::recording::Target;
+use etcd_catalog::recording::RestorePoint;
 use etcd_errors::{Command, ErrorKind, Failure, Playbook};
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_report::changes::{lines, more, undo, undo_event};
@@ -68,16 +68,16 @@ impl History {
         let selection = self.keys.selection(self.prefix.as_deref(), self.exact)?;
         let (since, until) =
             (self.since.as_ref().map(Moment::as_start), self.until.as_ref().map(|moment| moment.target));
-        let time = |target: Option<Target>| match target? {
-            Target::Time(time) => Some(time.as_millisecond()),
-            Target::Latest | Target::Revision(_) => None,
+        let time = |target: Option<RestorePoint>| match target? {
+            RestorePoint::Time(time) => Some(time.as_millisecond()),
+            RestorePoint::Latest | RestorePoint::Revision(_) => None,
         };
 
         let query = Query {
             since: time(since),
             until: time(until),
-            after: since.and_then(Target::revision).map(|first| first - 1),
-            last: until.and_then(Target::revision),
+            after: since.and_then(RestorePoint::revision).map(|first| first - 1),
+            last: until.and_then(RestorePoint::revision),
             limit: self.limit.map_or_else(|| Query::usual_limit(&selection), NonZeroUsize::get),
             show_values: self.values,
             selection,
@@ -104,7 +104,7 @@ impl History {
             return Err(without_times(if matches!(origin, Origin::Cluster) { "a cluster" } else { "a snapshot" }));
         }
 
-        let mut opened = origin.at(run, Target::Latest)?;
+        let mut opened = origin.at(run, RestorePoint::Latest)?;
         let scratch = if opened.is_live { run.scratch.path()? } else { &opened.scratch };
         let mut snapshot = opened.source.snapshot(scratch).map_err(without_root)?;
         let contents = snapshot.verify(scratch)?.contents;

@@ -6,8 +6,8 @@ use crate::output::{Stop, field};
 use crate::run::Run;
 use clap::Args;
 use etcd_facts::key_names::shown;
-use etcd_sources::Scope;
-use etcd_sources::listing::{Entry, Listing};
+use etcd_sources::KeyScope;
+use etcd_sources::listing::{KeyListing, ListedKey};
 use serde_json::{Value, json};
 
 const EXAMPLES: &str = "\
@@ -34,15 +34,15 @@ pub(crate) struct Ls {
 impl Ls {
     pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
         let selection = self.keys.selection(self.prefix.as_deref(), false)?;
-        let scope = Scope::new(&selection)?;
+        let scope = KeyScope::new(&selection)?;
         let mut opened = origin::open(run, &self.source, self.at.target())?;
-        let Listing { revision, keys } = Listing::read(opened.source.as_mut(), &scope, &opened.scratch)?;
+        let KeyListing { revision, keys } = KeyListing::read(opened.source.as_mut(), &scope, &opened.scratch)?;
 
         if run.output.is_json() {
             let items = keys.iter().map(|(key, entry)| with_key(key, described(entry)));
             return run.output.json_with_list(&json!({ "source": opened.name, "revision": revision }), "keys", items);
         }
-        let lease = |entry: &Entry| if entry.has_lease { "yes" } else { "-" }.to_owned();
+        let lease = |entry: &ListedKey| if entry.has_lease { "yes" } else { "-" }.to_owned();
         let rows = keys
             .iter()
             .map(|(key, entry)| vec![entry.mod_revision.to_string(), entry.size.to_string(), lease(entry), shown(key)]);
@@ -53,7 +53,7 @@ impl Ls {
     }
 }
 
-pub(super) fn described(entry: &Entry) -> Value {
+pub(super) fn described(entry: &ListedKey) -> Value {
     json!({ "size": entry.size, "mod_revision": entry.mod_revision, "leased": entry.has_lease })
 }
 

@@ -8,8 +8,8 @@ use clap::Args;
 use etcd_errors::{Failure, refused};
 use etcd_facts::KeySelection;
 use etcd_facts::changes::{Changes, Query};
-use etcd_sources::put_back::{Allowed, Mode, Past, Report, Until};
-use etcd_sources::{Scan, Scope, Source, put_back};
+use etcd_sources::put_back::{Allowed, Mode, Past, PutBackReport, Until};
+use etcd_sources::{KeyScope, Scan, Source, put_back};
 use serde_json::json;
 use std::io::{self, IsTerminal, Write};
 
@@ -85,7 +85,7 @@ impl PutBack {
         }
 
         let connection = run.connection()?;
-        let scope = &Scope::new(&selection)?;
+        let scope = &KeyScope::new(&selection)?;
         let mut past = self.read(run, scope)?;
         let recorded = &match &self.until {
             Some(side) => self.read_until(run, side, &selection, &mut past)?,
@@ -97,7 +97,7 @@ impl PutBack {
         let allowed = Allowed { overwrite: self.overwrite, delete: self.delete };
 
         let mut has_declined = false;
-        let mut ask = |plan: &Report| agrees(run, plan).inspect(|agrees| has_declined = !agrees);
+        let mut ask = |plan: &PutBackReport| agrees(run, plan).inspect(|agrees| has_declined = !agrees);
         let mode = match (self.dry_run, self.yes) {
             (true, _) => Mode::Predict,
             (false, true) => Mode::Write,
@@ -123,7 +123,7 @@ impl PutBack {
         report.failure.map_or(Ok(()), |failure| Err(failure.into()))
     }
 
-    fn read(&self, run: &Run, scope: &Scope<'_>) -> Result<Past, Failure> {
+    fn read(&self, run: &Run, scope: &KeyScope<'_>) -> Result<Past, Failure> {
         let mut opened = origin::open(run, &self.source, self.at.target())?;
         if !opened.is_live && !self.other_cluster {
             let snapshot = opened.source.snapshot(&opened.scratch)?;
@@ -143,7 +143,8 @@ impl PutBack {
     ) -> Result<Vec<Changes>, Failure> {
         let flags = self.source.or_from(side.from.as_deref());
         let mut opened = origin::open(run, &flags, side.target)?;
-        let (revision, keys) = opened.source.keys(&Scope::new(selection)?, &opened.scratch).map_err(without_until)?;
+        let (revision, keys) =
+            opened.source.keys(&KeyScope::new(selection)?, &opened.scratch).map_err(without_until)?;
         // A cluster that was restored or recreated may have a lower revision than an earlier snapshot.
         if !opened.is_live || side.from.is_none() {
             past.check_until(revision)?;
@@ -184,7 +185,7 @@ fn without_until(failure: Failure) -> Failure {
          missing key, whenever it was deleted")
 }
 
-fn agrees(run: &Run, plan: &Report) -> Result<bool, Failure> {
+fn agrees(run: &Run, plan: &PutBackReport) -> Result<bool, Failure> {
     plan.lines.iter().for_each(|line| run.output.say(line));
     if !io::stdin().is_terminal() {
         return Err(Failure::invalid_option(

@@ -4,7 +4,7 @@ use crate::flags::{TargetFlags, duration};
 use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
-use etcd_backup_program::Given;
+use etcd_backup_program::DirectSettings;
 use etcd_errors::Failure;
 use etcd_facts::recorder::RecorderStatus;
 use std::collections::BTreeSet;
@@ -38,7 +38,7 @@ impl Record {
             return Err(Failure::invalid_option("name a directory or a bucket with --to").into());
         }
         let endpoint = run.connection()?.endpoints.first().cloned().unwrap_or_default();
-        let given = Given {
+        let given = DirectSettings {
             recording_keep: Some(self.keep),
             ..self.target.given(run, |cluster| usual_dir(cluster, &endpoint))?
         };

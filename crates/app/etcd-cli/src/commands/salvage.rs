@@ -6,11 +6,11 @@ use crate::output::Stop;
 use crate::restoring;
 use crate::run::Run;
 use clap::Args;
-use etcd_catalog::recording::Target;
+use etcd_catalog::recording::RestorePoint;
 use etcd_errors::{Failure, Fault};
-use etcd_salvage::{Backup, Directory, Verdict};
-use etcd_snapshots::file_name::Content;
-use etcd_sources::{Snapshot, Source};
+use etcd_salvage::{MemberFiles, SalvageBackup, SalvageVerdict};
+use etcd_snapshots::file_name::FileContent;
+use etcd_sources::{SnapshotSource, Source};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -49,15 +49,16 @@ impl Salvage {
         if !self.wal_dir.is_empty() && self.wal_dir.len() != self.directories.len() {
             return Err(Failure::invalid_option("give --wal-dir once for each data directory, in their order").into());
         }
-        Content::Snapshot.check_name(&self.file)?;
+        FileContent::Snapshot.check_name(&self.file)?;
         let directories = self.directories.iter().enumerate();
-        let directories = directories.map(|(index, path)| Directory {
+        let directories = directories.map(|(index, path)| MemberFiles {
             data_dir: path.clone(),
             wal_dir: self.wal_dir.get(index).cloned(),
             host: None,
         });
         let (etcd, backups) = (self.executable()?, self.backups(run)?);
-        let backups = backups.iter().map(|snapshot| Backup { path: snapshot.path().to_owned(), name: snapshot.name() });
+        let backups =
+            backups.iter().map(|snapshot| SalvageBackup { path: snapshot.path().to_owned(), name: snapshot.name() });
 
         run.output.working("checking the databases, and applying the logs");
         let report = etcd_salvage::Salvage { directories: directories.collect(), backups: backups.collect(), etcd }
@@ -68,9 +69,9 @@ impl Salvage {
         let lines = [vec![format!("{file} is {report}")], restoring::steps(&self.file, false)];
         run.output.result(json, lines.concat())?;
         Ok(match report.verdict {
-            Verdict::Complete => 0,
-            Verdict::Consistent => 3,
-            Verdict::Partial => 4,
+            SalvageVerdict::Complete => 0,
+            SalvageVerdict::Consistent => 3,
+            SalvageVerdict::Partial => 4,
         })
     }
 
@@ -91,17 +92,17 @@ impl Salvage {
     }
 
     /// The one with the highest revision, and the one that was taken last. After a restore by hand, the log continues only that.
-    fn backups(&self, run: &Run) -> Result<Vec<Snapshot>, Failure> {
+    fn backups(&self, run: &Run) -> Result<Vec<SnapshotSource>, Failure> {
         if self.source.from.is_none() {
             return Ok(Vec::new());
         }
         let (origin, scratch) = (Origin::find(run, &self.source)?, run.scratch.path()?);
-        let mut all = vec![origin.at(run, Target::Latest)?.source.snapshot(scratch)?];
+        let mut all = vec![origin.at(run, RestorePoint::Latest)?.source.snapshot(scratch)?];
 
         let Origin::Backups(backups) = &origin else { return Ok(all) };
         if let Some(place) = backups.catalog().taken_after_newest() {
             let flags = self.source.or_from(Some(&place));
-            all.push(origin::open(run, &flags, Target::Latest)?.source.snapshot(scratch)?);
+            all.push(origin::open(run, &flags, RestorePoint::Latest)?.source.snapshot(scratch)?);
         }
         Ok(all)
     }

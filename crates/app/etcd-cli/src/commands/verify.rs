@@ -10,7 +10,7 @@ use clap::Args;
 use etcd_database::{Contents, Snapshot};
 use etcd_errors::{Failure, refused};
 use etcd_facts::size;
-use etcd_salvage::Directory;
+use etcd_salvage::MemberFiles;
 use serde_json::{Value, json};
 
 const EXAMPLES: &str = "\
@@ -110,7 +110,7 @@ fn check_log(run: &Run) -> Result<(), Failure> {
     let Some(data_dir) = run.data_dir.get().filter(|data_dir| data_dir.join("member/wal").is_dir()) else {
         return Ok(());
     };
-    let damage = Directory { data_dir: data_dir.clone(), wal_dir: None, host: None }.damage();
+    let damage = MemberFiles { data_dir: data_dir.clone(), wal_dir: None, host: None }.damage();
     damage.map_or(Ok(()), |damage| {
         Err(refused!(InvalidSnapshot; "etcd must not be started with {}: {damage}", data_dir.display()))
     })

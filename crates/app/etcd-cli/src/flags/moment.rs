@@ -1,6 +1,6 @@
 //! Times, ages and revisions, as people write them.
 
-use etcd_catalog::recording::Target;
+use etcd_catalog::recording::RestorePoint;
 use etcd_facts::clock;
 use jiff::{SignedDuration, Span, SpanRelativeTo};
 use std::str::FromStr;
@@ -9,7 +9,7 @@ use std::time::Duration;
 /// A point in the past of a source.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Moment {
-    pub(crate) target: Target,
+    pub(crate) target: RestorePoint,
     written: String,
 }
 
@@ -18,10 +18,10 @@ impl FromStr for Moment {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let target = match text.parse() {
-            Ok(revision @ 1..) => Target::Revision(revision),
+            Ok(revision @ 1..) => RestorePoint::Revision(revision),
             Ok(_) => return Err("the first revision is 1"),
-            Err(_) if ["now", "latest"].contains(&text) => Target::Latest,
-            Err(_) => Target::Time(clock::read_written(text).ok_or(
+            Err(_) if ["now", "latest"].contains(&text) => RestorePoint::Latest,
+            Err(_) => RestorePoint::Time(clock::read_written(text).ok_or(
                 "write a time as 2026-01-02T09:00:05 for UTC, or with an offset such as +01:00; an age as 90m or 2d; a revision as its number",
             )?),
         };
@@ -31,9 +31,9 @@ impl FromStr for Moment {
 
 impl Moment {
     /// The moment as the start of a period, which includes all of a day.
-    pub(crate) fn as_start(&self) -> Target {
+    pub(crate) fn as_start(&self) -> RestorePoint {
         match self.target {
-            Target::Time(time) => Target::Time(clock::start_of(&self.written, time)),
+            RestorePoint::Time(time) => RestorePoint::Time(clock::start_of(&self.written, time)),
             other => other,
         }
     }

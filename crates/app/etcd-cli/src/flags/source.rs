@@ -2,7 +2,7 @@
 
 use super::{BucketFlags, Moment};
 use clap::Args;
-use etcd_catalog::recording::Target;
+use etcd_catalog::recording::RestorePoint;
 use etcd_variables::Unit;
 use std::path::{Path, PathBuf};
 
@@ -46,8 +46,8 @@ impl At {
         self.at.is_some()
     }
 
-    pub(crate) fn target(&self) -> Target {
-        self.at.as_ref().map_or(Target::Latest, |moment| moment.target)
+    pub(crate) fn target(&self) -> RestorePoint {
+        self.at.as_ref().map_or(RestorePoint::Latest, |moment| moment.target)
     }
 }
 
@@ -55,7 +55,7 @@ impl At {
 #[derive(Clone, Debug)]
 pub(crate) struct Side {
     pub(crate) from: Option<String>,
-    pub(crate) target: Target,
+    pub(crate) target: RestorePoint,
 }
 
 impl From<&str> for Side {
@@ -68,7 +68,7 @@ impl From<&str> for Side {
         match (moment(text), both) {
             (Some(target), _) => Self { from: None, target },
             (None, Some((from, target))) => Self { from: Some(from.to_owned()), target },
-            (None, None) => Self { from: Some(text.to_owned()), target: Target::Latest },
+            (None, None) => Self { from: Some(text.to_owned()), target: RestorePoint::Latest },
         }
     }
 }

@@ -3,7 +3,7 @@
 use super::BucketFlags;
 use crate::run::Run;
 use clap::Args;
-use etcd_backup_program::Given;
+use etcd_backup_program::DirectSettings;
 use etcd_backup_program::exposure::refuse_exposed_flag;
 use etcd_errors::Failure;
 use etcd_local::disk;
@@ -44,7 +44,7 @@ impl TargetFlags {
         &self,
         run: &Run,
         usual_dir: impl FnOnce(&str) -> Result<PathBuf, Failure>,
-    ) -> Result<Given, Failure> {
+    ) -> Result<DirectSettings, Failure> {
         let own = run.own_backups();
         let cluster = self.cluster.clone().or_else(|| Some(own?.cluster.clone())).unwrap_or_else(|| "etcd".into());
         let (mut dir, mut copy_to, mut credentials) =
@@ -75,7 +75,16 @@ impl TargetFlags {
         for named in self.to.iter().filter(|place| !place.contains(":/")).map(Path::new).chain(self.dir.as_deref()) {
             keep_out_of_git(&absolute(named)?)?;
         }
-        Ok(Given { cluster, connection, dir, copy_to, credentials, keep: None, keep_days: None, recording_keep: None })
+        Ok(DirectSettings {
+            cluster,
+            connection,
+            dir,
+            copy_to,
+            credentials,
+            keep: None,
+            keep_days: None,
+            recording_keep: None,
+        })
     }
 
     fn check_encryption(&self, copy_to: &[Value], run: &Run) -> Result<(), Failure> {

@@ -7,7 +7,7 @@ use super::listed::Catalog;
 use super::listing::{Listing, address, found, location};
 use super::source::ChosenSource;
 use super::timelines::Recorded;
-use crate::recording::Target;
+use crate::recording::RestorePoint;
 use crate::salvage;
 use etcd_errors::{Failure, Findings, Refusal, Setting, refusal};
 use etcd_facts::backup::Form;
@@ -82,7 +82,7 @@ impl Catalog {
         self.answer(|listing, findings| {
             let histories = listing.histories.newest().into_iter().map(|newest| listing.histories.of(newest.id()));
             let snapshots = histories.flat_map(|snapshots| snapshots.iter().rev()).map(location);
-            let ends = listing.timelines.iter().map(|one| one.location(one.extent(Target::Latest), None));
+            let ends = listing.timelines.iter().map(|one| one.location(one.extent(RestorePoint::Latest), None));
             Ok((snapshots.chain(ends).collect(), listing.list(findings)))
         })
     }
@@ -92,17 +92,17 @@ impl Catalog {
     /// # Errors
     ///
     /// A refusal with the nearest moments, or with the histories to choose from.
-    pub fn choose(&self, target: Target) -> Result<Explained<Location>, Failure> {
+    pub fn choose(&self, target: RestorePoint) -> Result<Explained<Location>, Failure> {
         self.answer(|listing, findings| {
             let has_begun = listing.timelines.iter().filter_map(Recorded::first).any(|first| target.admits(first));
             let is_recorded = has_begun && !listing.has_only_snapshot_of(target)
                 || listing.histories.newest().is_empty()
                 || !self.timeline.is_empty();
             let (form, path) = match target {
-                Target::Latest => (Form::Time, String::new()),
-                Target::Time(time) => (if is_recorded { Form::Recorded } else { Form::Time }, time.to_string()),
-                Target::Revision(revision) if is_recorded => (Form::Recorded, revision.to_string()),
-                Target::Revision(revision) => return listing.first_snapshot_with(revision),
+                RestorePoint::Latest => (Form::Time, String::new()),
+                RestorePoint::Time(time) => (if is_recorded { Form::Recorded } else { Form::Time }, time.to_string()),
+                RestorePoint::Revision(revision) if is_recorded => (Form::Recorded, revision.to_string()),
+                RestorePoint::Revision(revision) => return listing.first_snapshot_with(revision),
             };
             let asked = Location { form, path, ..Location::default() };
             listing.choice(&asked, findings).map(|choice| (choice.location, choice.lines))
@@ -166,7 +166,7 @@ impl<'a> Listing<'a> {
     }
 
     /// Whether no recording has the target, but a snapshot: one of exactly that revision, or one after the end of all recordings.
-    fn has_only_snapshot_of(&'a self, target: Target) -> bool {
+    fn has_only_snapshot_of(&'a self, target: RestorePoint) -> bool {
         if self.timelines.iter().any(|one| one.has(target)) {
             return false;
         }
@@ -174,12 +174,12 @@ impl<'a> Listing<'a> {
         let mut snapshots = newest.lineage.ids().iter().flat_map(|id| self.histories.of(id)).map(|one| &one.entry);
         let ends = || self.timelines.iter().map(|one| one.summary.end);
         match target {
-            Target::Latest => false,
-            Target::Revision(revision) if ends().all(|end| end.revision < revision) => {
+            RestorePoint::Latest => false,
+            RestorePoint::Revision(revision) if ends().all(|end| end.revision < revision) => {
                 snapshots.any(|entry| entry.revision >= revision)
             }
-            Target::Revision(revision) => snapshots.any(|entry| entry.revision == revision),
-            Target::Time(time) => {
+            RestorePoint::Revision(revision) => snapshots.any(|entry| entry.revision == revision),
+            RestorePoint::Time(time) => {
                 snapshots.any(|entry| entry.taken <= time && ends().all(|end| end.time < entry.taken))
             }
         }

@@ -2,11 +2,11 @@
 
 use super::listed::CatalogPurpose;
 use super::listing::{Found, Listing, address, is_remote};
-use crate::choice::Query;
-use crate::choice::Saved;
+use crate::choice::NamedSnapshot;
+use crate::choice::SnapshotQuery;
 use crate::choice::Undecided;
 use crate::lineage::Lineage;
-use crate::series::Entry;
+use crate::series::SeriesEntry;
 use etcd_errors::{Code, Command, Playbook, Refusal, Setting, refusal};
 use etcd_facts::backup::Indexed;
 use etcd_facts::clock;
@@ -26,7 +26,7 @@ pub(super) struct Chosen<'a> {
 impl Chosen<'_> {
     /// What the run says about it.
     pub(super) fn lines(&self) -> [String; 2] {
-        let Entry { taken, revision, .. } = &self.snapshot.entry;
+        let SeriesEntry { taken, revision, .. } = &self.snapshot.entry;
         let until = if self.until.is_empty() { String::new() } else { format!(" up to {}", self.until) };
         [
             format!("the snapshot is {}, taken at {taken} at revision {revision}", address(self.snapshot)),
@@ -39,8 +39,8 @@ impl Chosen<'_> {
     }
 
     /// Whether a snapshot was taken in time.
-    pub(super) fn admits<T>(&self, found: &Saved<T>) -> bool {
-        Query { until: clock::read(&self.until), ..Query::default() }.admits(found)
+    pub(super) fn admits<T>(&self, found: &NamedSnapshot<T>) -> bool {
+        SnapshotQuery { until: clock::read(&self.until), ..SnapshotQuery::default() }.admits(found)
     }
 }
 
@@ -68,14 +68,14 @@ impl<'a> Listing<'a> {
     pub(super) fn ask<T>(
         &'a self,
         until: &str,
-        decide: impl FnOnce(Query<'_>) -> Result<T, Undecided<'a, (&'a str, &'a Indexed)>>,
+        decide: impl FnOnce(SnapshotQuery<'_>) -> Result<T, Undecided<'a, (&'a str, &'a Indexed)>>,
     ) -> Result<T, Refusal> {
         let (own, given) = (self.own(), self.request.cluster_id.trim());
         let named = Lineage::named(given);
         // What is no ID has no snapshots, and the refusal lists the IDs that have.
         let named = named.id().or(Some(given).filter(|given| !given.is_empty()));
         let replaces = self.request.purpose == CatalogPurpose::Restore;
-        let query = Query { own: own.as_deref(), named, until: clock::read(until), replaces };
+        let query = SnapshotQuery { own: own.as_deref(), named, until: clock::read(until), replaces };
         decide(query).map_err(|undecided| self.refusal(undecided, query))
     }
 
@@ -102,7 +102,7 @@ impl<'a> Listing<'a> {
         Ok(Chosen { snapshot, lineage: choice.lineage, until: until.to_owned() })
     }
 
-    fn refusal(&self, undecided: Undecided<'_, (&'a str, &'a Indexed)>, query: Query<'_>) -> Refusal {
+    fn refusal(&self, undecided: Undecided<'_, (&'a str, &'a Indexed)>, query: SnapshotQuery<'_>) -> Refusal {
         let name = self.name;
         let renamed: String = self.other_names().iter().flat_map(|sentence| ["; ", sentence]).collect();
         match undecided {
@@ -135,7 +135,7 @@ impl<'a> Listing<'a> {
     pub(super) fn offer(&self, refusal: Refusal, newest: &[&Found<'a>]) -> Refusal {
         let own = self.own();
         newest.iter().fold(refusal, |refusal, found| {
-            let Entry { taken, revision, .. } = &found.entry;
+            let SeriesEntry { taken, revision, .. } = &found.entry;
             let is_own = if own.as_deref() == Some(found.id()) { ", which the hosts have" } else { "" };
             let (id, place) = (self.described(found.id()), address(found));
             let urls = self.indexes.iter().find_map(|index| index.peer_urls.get(found.id()));
@@ -182,7 +182,7 @@ impl<'a> Listing<'a> {
 
     /// Names the other copies of the chosen snapshot, in case that this one is damaged.
     pub(super) fn copies(&self, chosen: &Chosen<'a>) -> Option<String> {
-        let Entry { taken, revision, name } = &chosen.snapshot.entry;
+        let SeriesEntry { taken, revision, name } = &chosen.snapshot.entry;
         let same = self
             .histories
             .of(chosen.snapshot.id())
@@ -216,13 +216,13 @@ impl<'a> Listing<'a> {
     /// Names a later backup of the history that the hosts have recorded, and that was not found.
     fn missed(&self, chosen: &Chosen<'a>) -> Option<String> {
         let recorded = self.indexes.iter().filter_map(|index| index.last.as_deref());
-        let recorded = recorded.filter_map(|path| Some((path, Saved::of_path(path)?)));
+        let recorded = recorded.filter_map(|path| Some((path, NamedSnapshot::of_path(path)?)));
         let later = recorded.filter(|(_, last)| {
             self.histories.is_past(&chosen.lineage, last.id(), last.entry.taken)
                 && chosen.admits(last)
                 && last.entry.revision > chosen.snapshot.entry.revision
         });
-        let (path, Saved { entry, .. }) = later.max_by_key(|(_, last)| last.entry.revision)?;
+        let (path, NamedSnapshot { entry, .. }) = later.max_by_key(|(_, last)| last.entry.revision)?;
         Some(format!(
             "the hosts have recorded a later backup, which was not found: {path}, taken at {} at revision {}; it is deleted, out of reach, or has another {} in its name",
             entry.taken,

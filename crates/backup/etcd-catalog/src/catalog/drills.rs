@@ -5,7 +5,7 @@ use super::listing::{Found, Listing, address};
 use super::targets::Reach;
 use super::timelines::{Recorded, best};
 use crate::lineage::Lineage;
-use crate::recording::Target;
+use crate::recording::RestorePoint;
 use etcd_errors::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::location::Location;
 use serde::Serialize;
@@ -86,7 +86,7 @@ impl Listing<'_> {
         if recorded.is_empty() || !self.request.timeline.is_empty() {
             return;
         }
-        let target = reach.map_or(Target::Latest, |reach| reach.target);
+        let target = reach.map_or(RestorePoint::Latest, |reach| reach.target);
         let lacks_copy = !plan.unproved.is_empty();
         for destination in self.written_destinations() {
             let there: Vec<&Recorded<'_>> =

@@ -1,7 +1,7 @@
 //! The periods of one cluster ID within which a revision always has the same data.
 
 use super::timelines::{Recorded, goes_back};
-use crate::recording::{Point, Span, Target};
+use crate::recording::{Point, RestorePoint, Span};
 use itertools::Itertools;
 
 /// What the timelines have of one such period, oldest first.
@@ -24,8 +24,9 @@ pub(super) fn eras<'a>(timelines: &[&'a Recorded<'a>]) -> Vec<Era<'a>> {
 fn cut(recorded: &Recorded<'_>, others: &[&Recorded<'_>]) -> Vec<Span> {
     let mut spans = recorded.readable();
     for fork in others.iter().filter_map(|other| recorded.fork(other.summary.end)).sorted().dedup() {
-        let has_it =
-            |span: &&mut Span| span.has(Target::Revision(fork.from.revision)) && span.has(Target::Time(fork.to.time));
+        let has_it = |span: &&mut Span| {
+            span.has(RestorePoint::Revision(fork.from.revision)) && span.has(RestorePoint::Time(fork.to.time))
+        };
         if let Some(span) = spans.iter_mut().find(has_it) {
             let to = std::mem::replace(&mut span.to, fork.from);
             spans.push(Span { from: Point { time: fork.to.time, ..fork.from }, to });

@@ -4,8 +4,8 @@ use super::listed::CatalogPurpose;
 use super::listing::{Listing, address};
 use super::targets::{Reach, TIMELINE, instead};
 use super::timelines::{Recorded, best};
-use crate::recording::{Point, Target};
-use crate::series::Entry;
+use crate::recording::{Point, RestorePoint};
+use crate::series::SeriesEntry;
 use etcd_errors::{Command, Refusal, refusal};
 use etcd_facts::clock;
 
@@ -13,7 +13,7 @@ use etcd_facts::clock;
 const SKEW: i64 = 60;
 
 /// Whether a timeline has a later state than a snapshot with its cluster ID.
-fn is_further(recorded: &Recorded<'_>, snapshot: &Entry) -> bool {
+fn is_further(recorded: &Recorded<'_>, snapshot: &SeriesEntry) -> bool {
     let end = recorded.summary.end;
     let went_back = !snapshot.is_ahead(clock::now()) && snapshot.taken.duration_since(end.time).as_secs() > SKEW;
     (end.revision > snapshot.revision && !went_back)
@@ -23,7 +23,7 @@ fn is_further(recorded: &Recorded<'_>, snapshot: &Entry) -> bool {
 impl<'a> Listing<'a> {
     /// Chooses for `latest`. None if that is a snapshot.
     pub(super) fn latest(&'a self) -> Result<Option<Reach<'a>>, Refusal> {
-        let target = Target::Latest;
+        let target = RestorePoint::Latest;
         if let Some(reach) = self.resumed("", target) {
             return Ok(Some(reach));
         }
@@ -53,11 +53,13 @@ impl<'a> Listing<'a> {
 
     /// Adds the option for the end of the recordings that could be listed.
     fn or_reachable(&'a self, refusal: Refusal) -> Refusal {
-        let Some(last) = self.having(Target::Latest).ok().and_then(|reach| reach.recorded.last()) else {
+        let Some(last) = self.having(RestorePoint::Latest).ok().and_then(|reach| reach.recorded.last()) else {
             return refusal;
         };
-        refusal
-            .or(&format!("the recording in the other places reaches {last}:"), instead(Target::Latest, last.revision))
+        refusal.or(
+            &format!("the recording in the other places reaches {last}:"),
+            instead(RestorePoint::Latest, last.revision),
+        )
     }
 
     /// Refuses to guess whether the data went back on purpose. A static pod that has lost its data starts an empty
@@ -83,7 +85,7 @@ impl<'a> Listing<'a> {
         let Some(last) = chosen.last() else { return Ok(()) };
         let mut later = all.iter().filter(|one| one.summary.end.revision > last.revision);
         let Some(broken) = later.find(|one| !all.iter().any(|other| other.supersedes(one))) else { return Ok(()) };
-        let refusal = refusal!(NotRecorded, self.name, option = instead(Target::Latest, last.revision);
+        let refusal = refusal!(NotRecorded, self.name, option = instead(RestorePoint::Latest, last.revision);
             "the recording of cluster {} ends with {}, but {}; to go as far as {}: {option}",
             self.name, broken.summary.end, broken.missing().join(", and "), last);
         Err(match self.histories.of(chosen.id()).first().filter(|newest| newest.entry.revision > last.revision) {

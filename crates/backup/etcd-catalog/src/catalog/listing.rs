@@ -3,16 +3,16 @@
 use super::listed::Catalog;
 use super::timelines::Recorded;
 use crate::choice::Histories;
-use crate::choice::Saved;
+use crate::choice::NamedSnapshot;
 use crate::lineage::Lineage;
-use crate::series::Entry;
+use crate::series::SeriesEntry;
 use etcd_facts::backup::{Form, Index, Indexed, is_in_bucket};
 use etcd_facts::location::Location;
 use etcd_facts::{clock, size};
 use std::collections::BTreeSet;
 
 /// A snapshot with the host that has found it.
-pub(super) type Found<'a> = Saved<(&'a str, &'a Indexed)>;
+pub(super) type Found<'a> = NamedSnapshot<(&'a str, &'a Indexed)>;
 
 pub(super) fn location(found: &Found<'_>) -> Location {
     let (host, indexed) = found.item;
@@ -35,8 +35,8 @@ pub(super) fn is_remote(snapshot: &Indexed) -> bool {
 pub(super) fn found<'a>((host, indexed): (&'a str, &'a Indexed)) -> Option<Found<'a>> {
     let lineage = Lineage::of(std::iter::once(&indexed.cluster_id).chain(&indexed.restored_from));
     let entry =
-        Entry { taken: clock::read(&indexed.taken_at)?, revision: indexed.revision, name: indexed.place.clone() };
-    Some(Saved { lineage, entry, item: (host, indexed) })
+        SeriesEntry { taken: clock::read(&indexed.taken_at)?, revision: indexed.revision, name: indexed.place.clone() };
+    Some(NamedSnapshot { lineage, entry, item: (host, indexed) })
 }
 
 pub(super) struct Listing<'a> {
@@ -110,13 +110,13 @@ impl<'a> Listing<'a> {
     /// The ID that the members have recorded last, if it was restored from that of their last backup, and ran after it.
     pub(super) fn recorded_since(&self, backed_up: &Lineage) -> Option<&str> {
         let newest = self.timelines.iter().filter(|one| !one.summary.is_copy).max_by_key(|one| one.summary.end.time)?;
-        let mut backups = self.indexes.iter().filter_map(|index| Saved::of_path(index.last.as_deref()?));
+        let mut backups = self.indexes.iter().filter_map(|index| NamedSnapshot::of_path(index.last.as_deref()?));
         let is_later = backups.all(|backup| backup.entry.taken < newest.summary.end.time);
         (is_later && self.histories.lineage(newest.id()).meets(backed_up)).then(|| newest.id())
     }
 
     pub(super) fn table(&self) -> Vec<String> {
-        let ids: Vec<&str> = self.histories.newest().into_iter().map(Saved::id).collect();
+        let ids: Vec<&str> = self.histories.newest().into_iter().map(NamedSnapshot::id).collect();
         if ids.is_empty() {
             return vec![format!("no snapshot of cluster {} was found", self.name)];
         }
@@ -143,7 +143,7 @@ impl<'a> Listing<'a> {
     /// Names a clock that disagrees with the revision of this snapshot.
     pub(super) fn clock(&self, found: &Found<'a>) -> Option<String> {
         let other = self.histories.contradiction(found)?;
-        let (place, Entry { taken, revision, .. }) = (address(found), &found.entry);
+        let (place, SeriesEntry { taken, revision, .. }) = (address(found), &found.entry);
         Some(if other.entry == found.entry {
             format!(
                 "{place} is named {taken}, which is in the future: check the clocks of the members and of this machine"

@@ -1,7 +1,7 @@
 //! The clusters that a restore has made of the one on the hosts, and the one that it is about to be made from.
 
 use super::listing::{Found, Listing};
-use crate::choice::Query;
+use crate::choice::SnapshotQuery;
 use etcd_errors::{Refusal, refusal};
 use etcd_facts::clock;
 use jiff::{SignedDuration, Timestamp};
@@ -42,7 +42,7 @@ impl<'a> Listing<'a> {
     pub(super) fn check_descendants(&'a self, until: &str) -> Result<(), Refusal> {
         let Some(own) = self.presumed() else { return Ok(()) };
 
-        let query = Query { until: clock::read(until), ..Query::default() };
+        let query = SnapshotQuery { until: clock::read(until), ..SnapshotQuery::default() };
         let mut offered = self.combined.newest();
         offered.retain(|newest| {
             self.combined.lineage(newest.id()).earlier().contains(&own) && !self.was_left(&own, newest)

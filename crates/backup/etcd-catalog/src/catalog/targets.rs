@@ -5,7 +5,7 @@ use super::listed::CatalogPurpose;
 use super::listing::{Listing, address};
 use super::timelines::{Recorded, best};
 use crate::lineage::Lineage;
-use crate::recording::{Point, Target};
+use crate::recording::{Point, RestorePoint};
 use etcd_errors::{Command, Playbook, Refusal, Setting, refusal};
 use etcd_facts::location::Location;
 use etcd_facts::timelines::{Extent, LastRestore, Recipe};
@@ -19,7 +19,7 @@ pub(super) const TIMELINE: &str = "etcd_restore_timeline";
 /// The chosen timeline, and how far to follow it.
 pub(super) struct Reach<'a> {
     pub(super) recorded: &'a Recorded<'a>,
-    pub(super) target: Target,
+    pub(super) target: RestorePoint,
     /// The cluster ID that it was chosen for, and the earlier ones.
     pub(super) lineage: Lineage,
     /// What an interrupted restore has made of the same target.
@@ -36,20 +36,20 @@ impl Reach<'_> {
     }
 }
 
-fn described(target: Target) -> String {
+fn described(target: RestorePoint) -> String {
     match target {
-        Target::Latest => "the latest revision".to_owned(),
-        Target::Revision(revision) => format!("revision {revision}"),
-        Target::Time(time) => time.to_string(),
+        RestorePoint::Latest => "the latest revision".to_owned(),
+        RestorePoint::Revision(revision) => format!("revision {revision}"),
+        RestorePoint::Time(time) => time.to_string(),
     }
 }
 
 /// The options that replace the target with a revision. That is exact, while the times in names are whole seconds.
-pub(super) fn instead(target: Target, revision: i64) -> Command {
+pub(super) fn instead(target: RestorePoint, revision: i64) -> Command {
     let command = match target {
-        Target::Latest => Command::again().set("etcd_snapshot", ""),
-        Target::Time(_) => Command::again().set(TIME, ""),
-        Target::Revision(_) => Command::again(),
+        RestorePoint::Latest => Command::again().set("etcd_snapshot", ""),
+        RestorePoint::Time(_) => Command::again().set(TIME, ""),
+        RestorePoint::Revision(_) => Command::again(),
     };
     command.set(REVISION, revision)
 }
@@ -116,14 +116,15 @@ impl<'a> Listing<'a> {
 
     /// Chooses for `etcd_restore_time` or `etcd_restore_revision`, as `etcd_inventory` has returned it.
     pub(super) fn reach(&'a self, asked: &str) -> Result<Reach<'a>, Refusal> {
-        let target = asked.parse().ok().map(Target::Revision).or_else(|| clock::read(asked).map(Target::Time));
+        let target =
+            asked.parse().ok().map(RestorePoint::Revision).or_else(|| clock::read(asked).map(RestorePoint::Time));
         let target = target.ok_or_else(|| {
             refusal!(InvalidRestore, self.name; "{asked} is neither a time nor a revision: set {TIME} or {REVISION}")
         })?;
         self.resumed(asked, target).map_or_else(|| self.having(target), Ok)
     }
 
-    pub(super) fn having(&'a self, target: Target) -> Result<Reach<'a>, Refusal> {
+    pub(super) fn having(&'a self, target: RestorePoint) -> Result<Reach<'a>, Refusal> {
         let (lineage, timelines) = self.eligible()?;
         let recorded =
             pick(&lineage, &timelines, target).ok_or_else(|| self.out_of_reach(&lineage, &timelines, target))?;
@@ -136,7 +137,7 @@ impl<'a> Listing<'a> {
 
     /// Refuses a time at which another cluster ID of the history has served. After a rollback, a timeline goes on as if its member had
     /// only been down.
-    fn check_served(&self, chosen: &Recorded<'_>, target: Target) -> Result<(), Refusal> {
+    fn check_served(&self, chosen: &Recorded<'_>, target: RestorePoint) -> Result<(), Refusal> {
         let lineage = self.histories.lineage(chosen.id());
         let mut others =
             self.timelines.iter().filter(|one| one.id() != chosen.id() && one.has(target) && !one.has_missed(target));
@@ -148,7 +149,7 @@ impl<'a> Listing<'a> {
     }
 
     /// Refuses a time at which the survivor of force-new-cluster lacked revisions that the cluster had.
-    fn check_outage(&self, chosen: &Recorded<'_>, target: Target) -> Result<(), Refusal> {
+    fn check_outage(&self, chosen: &Recorded<'_>, target: RestorePoint) -> Result<(), Refusal> {
         let lost = self.timelines_of(chosen.id()).into_iter().filter_map(|one| Some((one, one.last()?)));
         let lost = lost.filter(|(_, last)| chosen.fork(*last).is_some_and(|fork| fork.has(target)));
         let Some((other, last)) = lost.rev().max_by_key(|(_, last)| last.revision) else { return Ok(()) };
@@ -174,10 +175,10 @@ impl<'a> Listing<'a> {
     }
 
     /// The recording went on until the members stopped, so choosing again could give another snapshot.
-    pub(super) fn resumed(&'a self, asked: &str, target: Target) -> Option<Reach<'a>> {
+    pub(super) fn resumed(&'a self, asked: &str, target: RestorePoint) -> Option<Reach<'a>> {
         let restore = self.unfinished()?;
         let recipe = restore.rebuilt.as_ref()?;
-        let reached = Target::Revision(recipe.revision);
+        let reached = RestorePoint::Revision(recipe.revision);
         let recorded = self.timelines.iter().find(|one| one.summary.timeline == recipe.timeline && one.has(reached))?;
         let named = Lineage::named(self.request.cluster_id.trim());
         let is_same = (restore.target == asked || target == reached)
@@ -188,7 +189,7 @@ impl<'a> Listing<'a> {
     }
 
     /// Refuses a target with the nearest ones on both sides, and with other cluster IDs that have it.
-    fn out_of_reach(&self, lineage: &Lineage, timelines: &[&Recorded<'_>], target: Target) -> Refusal {
+    fn out_of_reach(&self, lineage: &Lineage, timelines: &[&Recorded<'_>], target: RestorePoint) -> Refusal {
         let spans = timelines.iter().flat_map(|one| one.spans.iter().map(move |span| (*one, span)));
         let ends = spans.clone().map(|(one, span)| (one, span.to)).filter(|(_, end)| target.admits(*end));
         let starts = spans.map(|(one, span)| (one, span.from)).filter(|(_, start)| !target.admits(*start));
@@ -210,7 +211,7 @@ impl<'a> Listing<'a> {
         for (side, nearest) in [("earlier", before), ("later", after)] {
             let Some((one, point)) = nearest else { continue };
             let mut option = instead(target, point.revision);
-            let picked = pick(lineage, timelines, Target::Revision(point.revision));
+            let picked = pick(lineage, timelines, RestorePoint::Revision(point.revision));
             if picked.is_some_and(|picked| picked.id() != one.id() || picked.supersedes(one) || picked.succeeds(one)) {
                 option = option.set(TIMELINE, &one.summary.timeline);
             }
@@ -226,7 +227,7 @@ impl<'a> Listing<'a> {
     /// What the run says about its choice, with the alternatives.
     pub(super) fn account(&self, reach: &Reach<'_>) -> Vec<String> {
         let Reach { recorded, target, .. } = *reach;
-        let end = recorded.last().filter(|_| target == Target::Latest);
+        let end = recorded.last().filter(|_| target == RestorePoint::Latest);
         let end = end.map_or_else(|| described(target), |end| format!("its end, {end}"));
         let mut lines = vec![
             format!("the snapshot is rebuilt from {}, up to {end}", recorded.described()),
@@ -253,7 +254,7 @@ impl<'a> Listing<'a> {
                     "{place} has an earlier timeline, up to {}, with other data if a restore lay between: {option}",
                     one.summary.end
                 )
-            } else if target == Target::Latest {
+            } else if target == RestorePoint::Latest {
                 format!("if a file is damaged, use {place}, up to {}: {option}", one.summary.end)
             } else if recorded.has_missed(target) && !one.has_missed(target) {
                 format!("its recorder was down at that time; {place} has exact times: {option}")
@@ -261,7 +262,7 @@ impl<'a> Listing<'a> {
                 format!("if a file is damaged, use {place}: {option}")
             });
         }
-        if target == Target::Latest {
+        if target == RestorePoint::Latest {
             lines.push(format!("it includes any mistake up to then; {} goes back to before one", Setting::Time));
             let newest = self.histories.of(recorded.id()).first();
             lines.extend(newest.map(|newest| format!("the newest snapshot is {}", address(newest))));
@@ -277,7 +278,7 @@ impl<'a> Listing<'a> {
 
     /// Says that the recording has more than the chosen snapshot.
     pub(super) fn later(&self, chosen: &Chosen<'_>) -> Option<String> {
-        let last = pick(&chosen.lineage, &self.timelines_in(&chosen.lineage), Target::Latest)?.last()?;
+        let last = pick(&chosen.lineage, &self.timelines_in(&chosen.lineage), RestorePoint::Latest)?.last()?;
         (last.revision > chosen.snapshot.entry.revision).then(|| {
             format!(
                 "the recording reaches {last}; {} instead of {} chooses a time in it",
@@ -289,7 +290,7 @@ impl<'a> Listing<'a> {
 }
 
 /// The timeline to read: of the nearest cluster ID in the history that has the target.
-fn pick<'a>(lineage: &Lineage, timelines: &[&'a Recorded<'a>], target: Target) -> Option<&'a Recorded<'a>> {
+fn pick<'a>(lineage: &Lineage, timelines: &[&'a Recorded<'a>], target: RestorePoint) -> Option<&'a Recorded<'a>> {
     lineage.ids().iter().find_map(|id| {
         let own: Vec<_> = timelines.iter().copied().filter(|one| one.id() == id).collect();
         best(&own, target)
@@ -297,6 +298,6 @@ fn pick<'a>(lineage: &Lineage, timelines: &[&'a Recorded<'a>], target: Target) -
 }
 
 /// Orders points in the terms of the target.
-fn position(target: Target, point: Point) -> impl Ord {
-    (matches!(target, Target::Time(_)).then_some(point.time), point)
+fn position(target: RestorePoint, point: Point) -> impl Ord {
+    (matches!(target, RestorePoint::Time(_)).then_some(point.time), point)
 }

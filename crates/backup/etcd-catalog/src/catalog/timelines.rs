@@ -1,7 +1,7 @@
 //! The timelines of recordings in all places, which of them to prefer, and their table.
 
 use super::listed::Catalog;
-use crate::recording::{Point, ROUNDED, Span, Target, gaps};
+use crate::recording::{Point, ROUNDED, RestorePoint, Span, gaps};
 use etcd_facts::backup::{Form, Indexed};
 use etcd_facts::location::Location;
 use etcd_facts::timelines::{Extent, Selection, Summary};
@@ -73,13 +73,13 @@ impl<'a> Recorded<'a> {
         self.spans.last().map(|span| span.to)
     }
 
-    pub(super) fn has(&self, target: Target) -> bool {
+    pub(super) fn has(&self, target: RestorePoint) -> bool {
         self.spans.iter().any(|span| span.has(target))
     }
 
     /// Whether the target is a time at which its recorder or its member was down.
-    pub(super) fn has_missed(&self, target: Target) -> bool {
-        let Target::Time(time) = target else { return false };
+    pub(super) fn has_missed(&self, target: RestorePoint) -> bool {
+        let RestorePoint::Time(time) = target else { return false };
         self.summary.unwatched.iter().any(|[from, to]| (*from..=*to).contains(&time.as_second()))
     }
 
@@ -152,11 +152,11 @@ impl<'a> Recorded<'a> {
     }
 
     /// `latest` is fixed here, so that the run restores what it has announced.
-    pub(super) fn extent(&self, target: Target) -> Extent {
+    pub(super) fn extent(&self, target: RestorePoint) -> Extent {
         match target {
-            Target::Latest => Extent::Revision(self.last().map_or(0, |last| last.revision)),
-            Target::Revision(revision) => Extent::Revision(revision),
-            Target::Time(time) => Extent::Time(time),
+            RestorePoint::Latest => Extent::Revision(self.last().map_or(0, |last| last.revision)),
+            RestorePoint::Revision(revision) => Extent::Revision(revision),
+            RestorePoint::Time(time) => Extent::Time(time),
         }
     }
 
@@ -177,7 +177,9 @@ impl<'a> Recorded<'a> {
         let end = self.summary.end.revision;
         let mut lost = self.summary.missing.iter().copied().chain(self.spans.is_empty().then_some([end, end]));
         let spans = others.iter().flat_map(|other| &other.spans);
-        lost.all(|ends| spans.clone().any(|span| ends.iter().all(|revision| span.has(Target::Revision(*revision)))))
+        lost.all(|ends| {
+            spans.clone().any(|span| ends.iter().all(|revision| span.has(RestorePoint::Revision(*revision))))
+        })
     }
 
     /// The revisions whose changes can be read: its spans, and what follows a lost segment. The times of the latter are outer bounds.
@@ -208,7 +210,7 @@ impl<'a> Recorded<'a> {
 }
 
 /// The one to read, of those timelines of one cluster ID that have the target with the same data.
-pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: Target) -> Option<&'a Recorded<'a>> {
+pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: RestorePoint) -> Option<&'a Recorded<'a>> {
     let having = timelines.iter().copied().filter(|one| one.has(target));
     let replaces = |later: &Recorded<'_>, one: &Recorded<'_>| {
         let is_at_its_end =
@@ -216,7 +218,7 @@ pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: Target) -> Option
         (later.supersedes(one) || is_at_its_end) && !later.has_missed(target)
     };
     let current = having.clone().filter(|one| !having.clone().any(|later| replaces(later, one)));
-    if target == Target::Latest {
+    if target == RestorePoint::Latest {
         current.min_by_key(|one| Reverse(one.last().map(|last| last.revision)))
     } else {
         current.min_by_key(|one| one.has_missed(target))

@@ -1,6 +1,6 @@
 //! Which files of a recording have left the window.
 
-use super::{Piece, Timeline};
+use super::{Timeline, TimelineFile};
 use crate::Lineage;
 use itertools::Itertools;
 use jiff::Timestamp;
@@ -11,7 +11,7 @@ use std::time::Duration;
 /// The window ends with the last base but one, so that a clock that jumps ahead deletes nothing. The last state of each cluster ID
 /// stays. Another ID of the history loses nothing until it has left the window, because it may be a cluster that still runs.
 #[must_use]
-pub fn expired<'a>(timelines: &'a [Timeline], own: &Lineage, keep: Duration, now: Timestamp) -> Vec<&'a Piece> {
+pub fn expired<'a>(timelines: &'a [Timeline], own: &Lineage, keep: Duration, now: Timestamp) -> Vec<&'a TimelineFile> {
     let bases = timelines.iter().filter(|timeline| timeline.lineage.id() == own.id()).flat_map(Timeline::bases);
     let end = bases.map(|base| base.time).sorted().nth_back(1);
     let Some(start) = end.and_then(|end| end.min(now).checked_sub(keep).ok()) else { return Vec::new() };
@@ -50,7 +50,7 @@ fn successor<'a>(timeline: &Timeline, timelines: &'a [Timeline]) -> Option<&'a T
 }
 
 /// The files that stay until a person removes them: the last state of each ended timeline, and what shows that it has ended.
-fn held(timelines: &[Timeline]) -> Vec<&Piece> {
+fn held(timelines: &[Timeline]) -> Vec<&TimelineFile> {
     let mut held = Vec::new();
     for timeline in ended(timelines) {
         let Some((base, next)) = timeline.bases().next_back().zip(successor(timeline, timelines)) else { continue };
@@ -69,7 +69,7 @@ fn held(timelines: &[Timeline]) -> Vec<&Piece> {
 /// The files to give up next when a disk is full: those before the second oldest base. The last base of all stays with its segments,
 /// and so does that of the timeline `current`.
 #[must_use]
-pub fn oldest<'a>(timelines: &'a [Timeline], current: &str) -> Vec<&'a Piece> {
+pub fn oldest<'a>(timelines: &'a [Timeline], current: &str) -> Vec<&'a TimelineFile> {
     let bases = timelines.iter().flat_map(Timeline::bases).count();
     let held = held(timelines);
     for timeline in timelines {
@@ -89,7 +89,7 @@ pub fn oldest<'a>(timelines: &'a [Timeline], current: &str) -> Vec<&'a Piece> {
 }
 
 /// The segment that ends with the base stays, because a recorder may be writing it.
-fn before<'a>(timeline: &'a Timeline, base: &'a Piece) -> impl Iterator<Item = &'a Piece> {
+fn before<'a>(timeline: &'a Timeline, base: &'a TimelineFile) -> impl Iterator<Item = &'a TimelineFile> {
     let bases = timeline.bases().take_while(move |other| *other != base);
     bases.chain(timeline.segments().filter(|segment| segment.last < base.last))
 }

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 
 /// What a file of a recording contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
+pub enum TimelineFileKind {
     /// A snapshot.
     Base,
     /// Revisions.
@@ -18,13 +18,13 @@ pub enum Kind {
 
 /// A file of a recording, as its name describes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Piece {
+pub struct TimelineFile {
     /// The cluster that it was recorded from.
     pub lineage: Lineage,
     /// The ID of its timeline: eight hexadecimal digits.
     pub timeline: String,
     /// What it contains.
-    pub kind: Kind,
+    pub kind: TimelineFileKind,
     /// For a base, a second by which its revision had been written. For a segment, one before which no later revision was received.
     pub time: Timestamp,
     /// The revision before its first one. The same as `last` for a base, and for a segment that has only a hash or leases.
@@ -41,10 +41,15 @@ pub struct Piece {
     pub size: u64,
 }
 
-impl Piece {
+impl TimelineFile {
     /// One that begins and ends with this revision, and has no name or content yet.
     #[must_use]
-    pub fn at(lineage: Lineage, timeline: String, kind: Kind, Point { revision: last, time }: Point) -> Self {
+    pub fn at(
+        lineage: Lineage,
+        timeline: String,
+        kind: TimelineFileKind,
+        Point { revision: last, time }: Point,
+    ) -> Self {
         Self { lineage, timeline, kind, time, after: last, last, tag: 0, unwatched: None, name: String::new(), size: 0 }
     }
 
@@ -59,7 +64,7 @@ impl Piece {
         let piece = Self {
             lineage: Lineage::of_label(label)?,
             timeline: timeline.to_owned(),
-            kind: if extension == "db" { Kind::Base } else { Kind::Segment },
+            kind: if extension == "db" { TimelineFileKind::Base } else { TimelineFileKind::Segment },
             time: clock::read_compact(time)?,
             after: after.parse().ok()?,
             last: last.parse().ok()?,
@@ -69,7 +74,8 @@ impl Piece {
             size,
         };
         let piece = piece.named(cluster, &name[plain.len()..]);
-        let is_ordered = piece.after == piece.last || piece.after < piece.last && piece.kind == Kind::Segment;
+        let is_ordered =
+            piece.after == piece.last || piece.after < piece.last && piece.kind == TimelineFileKind::Segment;
         // A name in another notation is not ours to delete.
         (piece.name == name && is_ordered && piece.last < i64::MAX && timeline.len() == 8 && is_list(timeline))
             .then_some(piece)
@@ -103,7 +109,7 @@ impl Piece {
     /// Whether it is a snapshot.
     #[must_use]
     pub fn is_base(&self) -> bool {
-        self.kind == Kind::Base
+        self.kind == TimelineFileKind::Base
     }
 
     /// Whether reading it takes a private key.

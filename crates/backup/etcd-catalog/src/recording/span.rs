@@ -14,7 +14,7 @@ pub struct Span {
 
 /// What to go back to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Target {
+pub enum RestorePoint {
     /// The last revision.
     Latest,
     /// This revision.
@@ -23,7 +23,7 @@ pub enum Target {
     Time(Timestamp),
 }
 
-impl Target {
+impl RestorePoint {
     /// The revision, if it is one.
     #[must_use]
     pub fn revision(self) -> Option<i64> {
@@ -53,11 +53,11 @@ impl Span {
 
     /// Whether the target is in it. Each span has a last revision.
     #[must_use]
-    pub fn has(&self, target: Target) -> bool {
+    pub fn has(&self, target: RestorePoint) -> bool {
         match target {
-            Target::Latest => true,
-            Target::Revision(revision) => (self.from.revision..=self.to.revision).contains(&revision),
-            Target::Time(time) => (self.from.time..=self.to.time).contains(&time),
+            RestorePoint::Latest => true,
+            RestorePoint::Revision(revision) => (self.from.revision..=self.to.revision).contains(&revision),
+            RestorePoint::Time(time) => (self.from.time..=self.to.time).contains(&time),
         }
     }
 }

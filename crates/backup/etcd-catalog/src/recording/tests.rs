@@ -16,12 +16,12 @@ fn own() -> Lineage {
 }
 
 /// Of a cluster that writes one revision a second.
-fn segment(after: i64, last: i64) -> Piece {
+fn segment(after: i64, last: i64) -> TimelineFile {
     let (timeline, name) = ("00000001".to_owned(), String::new());
-    Piece {
+    TimelineFile {
         lineage: own(),
         timeline,
-        kind: Kind::Segment,
+        kind: TimelineFileKind::Segment,
         time: at(last),
         after,
         last,
@@ -33,8 +33,8 @@ fn segment(after: i64, last: i64) -> Piece {
     .named("pg-1", "")
 }
 
-fn base(revision: i64) -> Piece {
-    Piece { kind: Kind::Base, ..segment(revision, revision) }.named("pg-1", ".zst.age")
+fn base(revision: i64) -> TimelineFile {
+    TimelineFile { kind: TimelineFileKind::Base, ..segment(revision, revision) }.named("pg-1", ".zst.age")
 }
 
 fn revisions(spans: &[Span]) -> Vec<(i64, i64)> {
@@ -44,8 +44,9 @@ fn revisions(spans: &[Span]) -> Vec<(i64, i64)> {
 #[test]
 fn the_last_state_of_a_cluster_that_lost_its_data_stays() {
     let lost = [base(10), segment(10, 50), base(50), segment(50, 90)];
-    let again =
-        |piece: Piece| Piece { timeline: "00000002".into(), time: at(1000 + piece.last), ..piece }.named("pg-1", "");
+    let again = |piece: TimelineFile| {
+        TimelineFile { timeline: "00000002".into(), time: at(1000 + piece.last), ..piece }.named("pg-1", "")
+    };
     let emptied =
         [base(1), segment(1, 20), segment(20, 500), base(500), segment(500, 900), base(900), base(950)].map(again);
     let timelines = Timeline::group(lost.iter().chain(&emptied).cloned());
@@ -69,11 +70,11 @@ fn the_last_state_of_a_cluster_that_lost_its_data_stays() {
 #[test]
 fn a_name_has_all_fields() {
     let name = "pg-1-aaaaaaaa-from-bbbbbbbb-00000001-20270115T080009Z-9-9-00000007.db.zst.age";
-    assert_eq!(Piece::read("pg-1", name, 0), Some(base(9)));
-    assert_eq!(Piece::read("pg", name, 0), None);
-    let late = Piece { unwatched: Some([at(1), at(8)]), ..segment(3, 9) }.named("pg-1", "");
+    assert_eq!(TimelineFile::read("pg-1", name, 0), Some(base(9)));
+    assert_eq!(TimelineFile::read("pg", name, 0), None);
+    let late = TimelineFile { unwatched: Some([at(1), at(8)]), ..segment(3, 9) }.named("pg-1", "");
     assert!(late.name.ends_with("-00000007_20270115T080001Z_20270115T080008Z.seg"));
-    assert_eq!(Piece::read("pg-1", &late.name, 0), Some(late));
+    assert_eq!(TimelineFile::read("pg-1", &late.name, 0), Some(late));
 }
 
 #[test_case("-3-9-", "-03-9-")]
@@ -82,7 +83,7 @@ fn a_name_has_all_fields() {
 #[test_case(".seg", ".db")]
 #[test_case("00000001", "mine")]
 fn other_names_are_not_ours(from: &str, to: &str) {
-    assert_eq!(Piece::read("pg-1", &segment(3, 9).name.replace(from, to), 0), None);
+    assert_eq!(TimelineFile::read("pg-1", &segment(3, 9).name.replace(from, to), 0), None);
 }
 
 #[test]
@@ -91,8 +92,8 @@ fn a_lost_segment_leaves_a_gap_up_to_the_next_base() {
     assert_eq!(revisions(&timeline.spans()), [(5, 12), (30, 40)]);
     assert_eq!(revisions(&gaps(timeline.spans())), [(12, 30)]);
     assert_eq!(timeline.missing(), [13..=20]);
-    assert_eq!(timeline.base_for(Target::Revision(25)), None);
-    assert_eq!(timeline.needed(Target::Time(at(10))), [&base(5), &segment(3, 9), &segment(7, 12)]);
+    assert_eq!(timeline.base_for(RestorePoint::Revision(25)), None);
+    assert_eq!(timeline.needed(RestorePoint::Time(at(10))), [&base(5), &segment(3, 9), &segment(7, 12)]);
 }
 
 #[test]
@@ -103,7 +104,7 @@ fn a_merged_segment_is_read_in_place_of_its_parts() {
 
 #[test]
 fn a_clock_that_jumps_ahead_expires_nothing() {
-    let ahead = Piece { time: at(1_000_000), ..base(30) };
+    let ahead = TimelineFile { time: at(1_000_000), ..base(30) };
     let timelines = Timeline::group([base(1), segment(1, 10), base(20), segment(10, 30), ahead]);
     assert!(expired(&timelines, &own(), Duration::from_secs(100), at(1_000_000)).is_empty());
 }
@@ -113,7 +114,7 @@ fn a_clock_that_jumps_ahead_expires_nothing() {
 #[test_case("cccccccc", 30, 0; "so does another history")]
 fn other_cluster_ids(id: &str, end: i64, count: usize) {
     let other = [base(1), segment(1, 10), base(20), segment(10, end)]
-        .map(|piece| Piece { lineage: Lineage::of([id]), ..piece });
+        .map(|piece| TimelineFile { lineage: Lineage::of([id]), ..piece });
     let timelines = Timeline::group(other.into_iter().chain([base(900), segment(900, 1000), base(1000)]));
     assert_eq!(expired(&timelines, &own(), Duration::from_secs(100), at(1000)).len(), count);
 }
@@ -123,26 +124,26 @@ proptest! {
     fn expiry_keeps_the_window_wherever_it_is_interrupted(
         bases in prop::collection::btree_set(1..200_i64, 0..8), keep in 1..200_u64, done in 0..30_usize,
     ) {
-        let mut pieces: Vec<Piece> = bases.into_iter().chain([0]).map(base).collect();
+        let mut pieces: Vec<TimelineFile> = bases.into_iter().chain([0]).map(base).collect();
         pieces.extend((0..20).map(|tenth| segment(tenth * 10, tenth * 10 + 10)));
         let timelines = Timeline::group(pieces.clone());
         let mut gone = expired(&timelines, &own(), Duration::from_secs(keep), at(200));
         gone.truncate(done);
         let left = &Timeline::group(pieces.into_iter().filter(|piece| !gone.contains(&piece)))[0];
         prop_assert!(left.missing().is_empty());
-        prop_assert!((200 - keep.cast_signed()..=200).all(|second| left.base_for(Target::Time(at(second))).is_some()));
+        prop_assert!((200 - keep.cast_signed()..=200).all(|second| left.base_for(RestorePoint::Time(at(second))).is_some()));
     }
 }
 
 #[test]
 fn a_name_tells_its_cluster() {
-    assert_eq!(Piece::read_any(&base(9).name), Some(("pg-1", base(9))));
-    assert_eq!(Piece::read_any("etcd-pg-aaaaaaaa-20270115T080009Z-9.db"), None);
+    assert_eq!(TimelineFile::read_any(&base(9).name), Some(("pg-1", base(9))));
+    assert_eq!(TimelineFile::read_any("etcd-pg-aaaaaaaa-20270115T080009Z-9.db"), None);
 }
 
 #[test]
 fn only_the_first_base_after_an_interruption_resumes() {
-    let late = Piece { unwatched: Some([at(5), at(6)]), ..segment(5, 12) };
+    let late = TimelineFile { unwatched: Some([at(5), at(6)]), ..segment(5, 12) };
     let timelines = Timeline::group([base(1), segment(1, 5), base(3), late, base(7), base(11)]);
     assert_eq!(revisions(&timelines[0].resumptions()), [(5, 7)]);
 }

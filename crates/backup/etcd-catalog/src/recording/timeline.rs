@@ -1,6 +1,6 @@
 //! The files of one timeline.
 
-use super::{Piece, Point, Span, Target};
+use super::{Point, RestorePoint, Span, TimelineFile};
 use crate::Lineage;
 use etcd_errors::grouped;
 use itertools::Itertools;
@@ -16,20 +16,20 @@ pub struct Timeline {
     /// The end of its last file. That cannot be restored if files are missing.
     pub end: Point,
     /// By their first revisions.
-    pieces: Vec<Piece>,
+    pieces: Vec<TimelineFile>,
 }
 
 impl Timeline {
     /// The timelines of these files. The one that has ended last is the last.
-    pub fn group(pieces: impl IntoIterator<Item = Piece>) -> Vec<Self> {
-        let key = |piece: &Piece| (piece.timeline.clone(), piece.lineage.id().map(str::to_owned));
+    pub fn group(pieces: impl IntoIterator<Item = TimelineFile>) -> Vec<Self> {
+        let key = |piece: &TimelineFile| (piece.timeline.clone(), piece.lineage.id().map(str::to_owned));
         let groups = grouped(pieces.into_iter().map(|piece| (key(&piece), piece)));
         let mut all: Vec<Self> = groups.into_values().filter_map(Self::of).collect();
         all.sort_by_key(|timeline| (timeline.end.time, timeline.end.revision));
         all
     }
 
-    fn of(mut pieces: Vec<Piece>) -> Option<Self> {
+    fn of(mut pieces: Vec<TimelineFile>) -> Option<Self> {
         pieces.sort_by_key(|piece| (piece.after, piece.kind, piece.last, piece.time));
         let last = pieces.iter().max_by_key(|piece| piece.end())?;
         let lineage = pieces.iter().map(|piece| &piece.lineage).max_by_key(|lineage| lineage.ids().len())?.clone();
@@ -38,17 +38,17 @@ impl Timeline {
 
     /// Its files, by their first revisions.
     #[must_use]
-    pub fn pieces(&self) -> &[Piece] {
+    pub fn pieces(&self) -> &[TimelineFile] {
         &self.pieces
     }
 
     /// Its bases, oldest first.
-    pub fn bases(&self) -> impl DoubleEndedIterator<Item = &Piece> {
+    pub fn bases(&self) -> impl DoubleEndedIterator<Item = &TimelineFile> {
         self.pieces.iter().filter(|piece| piece.is_base())
     }
 
     /// Its segments, which may overlap.
-    pub fn segments(&self) -> impl DoubleEndedIterator<Item = &Piece> {
+    pub fn segments(&self) -> impl DoubleEndedIterator<Item = &TimelineFile> {
         self.pieces.iter().filter(|piece| !piece.is_base())
     }
 
@@ -60,7 +60,7 @@ impl Timeline {
 
     /// The segment that reaches furthest from this revision.
     #[must_use]
-    pub fn segment_with(&self, revision: i64) -> Option<&Piece> {
+    pub fn segment_with(&self, revision: i64) -> Option<&TimelineFile> {
         self.segments()
             .filter(|segment| (segment.after..=segment.last).contains(&revision))
             .max_by_key(|segment| segment.end())
@@ -105,28 +105,28 @@ impl Timeline {
     }
 
     /// The bases from which the target can be rebuilt, the nearest first.
-    pub fn bases_for(&self, target: Target) -> impl Iterator<Item = &Piece> {
+    pub fn bases_for(&self, target: RestorePoint) -> impl Iterator<Item = &TimelineFile> {
         let span = self.spans().into_iter().rfind(|span| span.has(target));
         let within =
-            self.bases().rev().filter(move |base| span.is_some_and(|span| span.has(Target::Revision(base.last))));
+            self.bases().rev().filter(move |base| span.is_some_and(|span| span.has(RestorePoint::Revision(base.last))));
         within.filter(move |base| target.admits(base.end()))
     }
 
     /// The nearest of them.
     #[must_use]
-    pub fn base_for(&self, target: Target) -> Option<&Piece> {
+    pub fn base_for(&self, target: RestorePoint) -> Option<&TimelineFile> {
         self.bases_for(target).next()
     }
 
     /// The segments to read for all that follows this revision, in order, up to the first missing one.
     #[must_use]
-    pub fn chain(&self, mut after: i64) -> Vec<&Piece> {
+    pub fn chain(&self, mut after: i64) -> Vec<&TimelineFile> {
         // What precedes a base may be encrypted for an earlier key.
-        let base = self.bases().rfind(|base| base.last == after).map(Piece::end);
+        let base = self.bases().rfind(|base| base.last == after).map(TimelineFile::end);
         let (mut chain, mut rest) =
             (Vec::new(), self.segments().filter(|segment| Some(segment.end()) >= base).peekable());
         loop {
-            let mut longest: Option<&Piece> = None;
+            let mut longest: Option<&TimelineFile> = None;
             while let Some(segment) = rest.next_if(|segment| segment.after <= after) {
                 if segment.after == after && segment.last == after {
                     chain.push(segment);
@@ -142,7 +142,7 @@ impl Timeline {
 
     /// The files that a rebuild reads: the base, and the segments up to an hour after the target, which have the next hash.
     #[must_use]
-    pub fn needed(&self, target: Target) -> Vec<&Piece> {
+    pub fn needed(&self, target: RestorePoint) -> Vec<&TimelineFile> {
         let Some(base) = self.base_for(target) else { return Vec::new() };
         let mut chain = self.chain(base.last);
         let passed = chain.iter().find(|segment| !target.admits(segment.end())).map(|segment| segment.time);
@@ -154,6 +154,6 @@ impl Timeline {
     }
 }
 
-fn reach(reached: Point, piece: &Piece) -> Point {
+fn reach(reached: Point, piece: &TimelineFile) -> Point {
     if piece.after <= reached.revision { reached.max(piece.end()) } else { reached }
 }

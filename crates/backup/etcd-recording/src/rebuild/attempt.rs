@@ -2,7 +2,7 @@
 
 use crate::Recording;
 use crate::recording::unusable;
-use etcd_catalog::recording::{Piece, Target};
+use etcd_catalog::recording::{RestorePoint, TimelineFile};
 use etcd_database::Damage;
 use etcd_errors::{Failure, refused};
 use itertools::Itertools;
@@ -10,7 +10,7 @@ use std::path::Path;
 
 /// A rebuild from one base.
 pub(super) struct Attempt<'a> {
-    pub(super) base: Piece,
+    pub(super) base: TimelineFile,
     /// The address of the base.
     pub(super) address: String,
     pub(super) dest: &'a Path,
@@ -18,16 +18,16 @@ pub(super) struct Attempt<'a> {
 }
 
 /// Names the missing segment that hides the target, or else what the timeline has.
-pub(super) fn not_recorded(recording: &Recording, target: Target) -> Failure {
+pub(super) fn not_recorded(recording: &Recording, target: RestorePoint) -> Failure {
     let (timeline, spans) = (recording.timeline(), recording.timeline().spans());
     let before = spans.iter().rfind(|span| target.admits(span.to));
     if let Some(missing) = before.and_then(|span| recording.missing(span.to.revision)) {
         return missing;
     }
     let wanted = match target {
-        Target::Latest => "its last revision".to_owned(),
-        Target::Revision(revision) => format!("revision {revision}"),
-        Target::Time(time) => time.to_string(),
+        RestorePoint::Latest => "its last revision".to_owned(),
+        RestorePoint::Revision(revision) => format!("revision {revision}"),
+        RestorePoint::Time(time) => time.to_string(),
     };
     let mut ranges = spans.iter().map(|span| {
         format!("revisions {} ({}) to {} ({})", span.from.revision, span.from.time, span.to.revision, span.to.time)

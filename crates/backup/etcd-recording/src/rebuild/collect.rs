@@ -4,8 +4,8 @@ use super::attempt::{Attempt, not_recorded};
 use super::search::Search;
 use crate::Recording;
 use crate::recording::unusable;
-use crate::segment::Record;
-use etcd_catalog::recording::{Point, Target};
+use crate::segment::SegmentRecord;
+use etcd_catalog::recording::{Point, RestorePoint};
 use etcd_database::Damage;
 use etcd_database::draft::{Draft, Reported};
 use etcd_errors::Failure;
@@ -48,7 +48,7 @@ pub(super) fn collect(
     recording: &mut Recording,
     attempt: &Attempt<'_>,
     draft: Draft,
-    target: Target,
+    target: RestorePoint,
 ) -> Result<Collected, Failure> {
     let search = Search::new(target, attempt.base.end());
     let (mut collector, mut stop) =
@@ -70,7 +70,7 @@ pub(super) fn collect(
     };
     // Without a later record, the end of the timeline or the name of a segment shows that a time was reached.
     let is_reached = search.is_final
-        || matches!(target, Target::Time(time) if damage.is_none()
+        || matches!(target, RestorePoint::Time(time) if damage.is_none()
             || chain.iter().any(|segment| segment.last == reached.revision && segment.time >= time));
     if !is_reached {
         return Err(damage.unwrap_or_else(|| not_recorded(recording, target)));
@@ -82,7 +82,7 @@ pub(super) fn collect(
 }
 
 impl Collector {
-    fn take(&mut self, record: Record<'_>, attempt: &Attempt<'_>) -> Result<(), Stop> {
+    fn take(&mut self, record: SegmentRecord<'_>, attempt: &Attempt<'_>) -> Result<(), Stop> {
         if self.draft.spooled() >= self.allowed {
             disk::check_room(parent(attempt.dest), STEP, "the next part of the recording", "").map_err(Stop::Disk)?;
             self.allowed = self.draft.spooled() + STEP;
@@ -93,22 +93,22 @@ impl Collector {
         })
     }
 
-    fn add(&mut self, record: Record<'_>) -> Result<(), Damage> {
+    fn add(&mut self, record: SegmentRecord<'_>) -> Result<(), Damage> {
         match record {
-            Record::Begin { revision, earliest, latest } => {
+            SegmentRecord::Begin { revision, earliest, latest } => {
                 self.search.begin(revision, earliest, latest);
                 self.is_complete = self.has_last_hash();
             }
             _ if self.is_complete => {}
-            Record::Put(message) => self.draft.put(message)?,
-            Record::Delete(key) => self.draft.delete(key)?,
-            Record::Commit(_) => {
+            SegmentRecord::Put(message) => self.draft.put(message)?,
+            SegmentRecord::Delete(key) => self.draft.delete(key)?,
+            SegmentRecord::Commit(_) => {
                 self.draft.commit()?;
                 self.search.commit();
             }
-            Record::Lease { id, ttl } => self.draft.lease(id, ttl)?,
-            Record::Hash { revision, compacted, hash } => self.add_hash(Reported { revision, compacted, hash }),
-            Record::Quiet(time) => self.search.quiet(time),
+            SegmentRecord::Lease { id, ttl } => self.draft.lease(id, ttl)?,
+            SegmentRecord::Hash { revision, compacted, hash } => self.add_hash(Reported { revision, compacted, hash }),
+            SegmentRecord::Quiet(time) => self.search.quiet(time),
         }
         Ok(())
     }

@@ -1,6 +1,6 @@
 //! The result of a rebuild, and its messages. Pure.
 
-use etcd_catalog::recording::{Piece, Point};
+use etcd_catalog::recording::{Point, TimelineFile};
 use etcd_database::Snapshot;
 use etcd_database::draft::{Checked, FALLBACK_TTL, Written};
 use itertools::Itertools;
@@ -49,7 +49,7 @@ pub struct Proof {
 
 impl Rebuilt {
     pub(super) fn new(
-        base: &Piece,
+        base: &TimelineFile,
         Point { revision, time }: Point,
         snapshot: Snapshot,
         checked: &Checked,

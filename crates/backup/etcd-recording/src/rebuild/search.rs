@@ -4,13 +4,13 @@
 //! members. A restore is meant to leave a mistake out, so it never includes a revision that is dated after the target.
 
 use crate::segment::PROMPT;
-use etcd_catalog::recording::{Point, Target};
+use etcd_catalog::recording::{Point, RestorePoint};
 use etcd_errors::Setting;
 use jiff::Timestamp;
 
 /// The state of a search.
 pub(super) struct Search {
-    target: Target,
+    target: RestorePoint,
     /// The last revision that is not after the target.
     pub(super) reached: Point,
     /// Whether no further revision can change that.
@@ -22,15 +22,15 @@ pub(super) struct Search {
 }
 
 impl Search {
-    pub(super) fn new(target: Target, base: Point) -> Self {
-        let is_final = target == Target::Revision(base.revision);
+    pub(super) fn new(target: RestorePoint, base: Point) -> Self {
+        let is_final = target == RestorePoint::Revision(base.revision);
         Self { target, reached: base, is_final, current: base, doubtful: None }
     }
 
     pub(super) fn begin(&mut self, revision: i64, earliest: Timestamp, latest: Timestamp) {
         self.current = Point { revision, time: latest };
         self.is_final |= !self.target.admits(self.current);
-        if let Target::Time(time) = self.target
+        if let RestorePoint::Time(time) = self.target
             && self.is_final
             && (latest <= time || (earliest < time && latest.duration_since(earliest) > PROMPT))
         {
@@ -41,7 +41,7 @@ impl Search {
     pub(super) fn commit(&mut self) {
         if !self.is_final {
             self.reached = self.current;
-            self.is_final = self.target == Target::Revision(self.current.revision);
+            self.is_final = self.target == RestorePoint::Revision(self.current.revision);
         }
     }
 
@@ -56,7 +56,7 @@ impl Search {
     }
 
     pub(super) fn warning(&self) -> Option<String> {
-        let (Target::Time(time), Some(last)) = (self.target, self.doubtful) else { return None };
+        let (RestorePoint::Time(time), Some(last)) = (self.target, self.doubtful) else { return None };
         Some(format!(
             "revisions {} to {last} are left out, but may have been written before {time}: the recorder was catching \
              up, or clocks differed; to include some, set {} instead",
@@ -81,7 +81,7 @@ mod tests {
     #[test_case(&[(8, 9), (10, 11), (7, 8), (11, 12)], 2, Some(4); "a clock that goes back across the target")]
     #[test_case(&[(8, 9), (3, 4), (11, 12)], 3, None; "a clock that goes back before it")]
     fn finds_second_ten(times: &[(i64, i64)], reached: i64, doubtful: Option<i64>) {
-        let mut search = Search::new(Target::Time(at(10)), Point { revision: 1, time: at(0) });
+        let mut search = Search::new(RestorePoint::Time(at(10)), Point { revision: 1, time: at(0) });
         for (revision, (earliest, latest)) in (2..).zip(times) {
             search.begin(revision, at(*earliest), at(*latest));
             search.commit();

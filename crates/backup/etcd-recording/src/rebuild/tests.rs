@@ -4,10 +4,10 @@
 mod fuzz;
 
 use super::*;
-use crate::segment::{Header, Link, Record, Writer};
+use crate::segment::{Header, Link, SegmentRecord, SegmentWriter};
 use crate::{DIRECTORY, RecordingFiles};
 use etcd_catalog::Lineage;
-use etcd_catalog::recording::{Kind, Piece};
+use etcd_catalog::recording::{TimelineFile, TimelineFileKind};
 use etcd_database::{Fingerprint, read_keys};
 use jiff::Timestamp;
 use prost::encoding::{bytes, int64};
@@ -25,8 +25,8 @@ fn time_of(revision: i64) -> Timestamp {
     Timestamp::from_second(revision.clamp(0, 1000) * 10).unwrap()
 }
 
-fn begin(revision: i64) -> Record<'static> {
-    Record::Begin { revision, earliest: time_of(revision), latest: time_of(revision) }
+fn begin(revision: i64) -> SegmentRecord<'static> {
+    SegmentRecord::Begin { revision, earliest: time_of(revision), latest: time_of(revision) }
 }
 
 fn key_value(key: &[u8], revision: i64, lease: i64) -> Vec<u8> {
@@ -40,18 +40,20 @@ fn key_value(key: &[u8], revision: i64, lease: i64) -> Vec<u8> {
     message
 }
 
-fn writer(after: i64) -> Writer<Vec<u8>> {
+fn writer(after: i64) -> SegmentWriter<Vec<u8>> {
     let header = Header { cluster_id: 0xAAAA_AAAA << 32, timeline: TIMELINE.into(), after, previous: Link::default() };
-    Writer::new(Vec::new(), &header).unwrap()
+    SegmentWriter::new(Vec::new(), &header).unwrap()
 }
 
 /// A segment whose revisions put `/a` with this lease, followed by further records.
-fn segment(after: i64, last: i64, lease: i64, further: &[Record<'_>]) -> Vec<u8> {
+fn segment(after: i64, last: i64, lease: i64, further: &[SegmentRecord<'_>]) -> Vec<u8> {
     let mut writer = writer(after);
     for revision in after + 1..=last {
-        for record in
-            [begin(revision), Record::Put(&key_value(b"/a", revision, lease)), Record::Commit(Link::default())]
-        {
+        for record in [
+            begin(revision),
+            SegmentRecord::Put(&key_value(b"/a", revision, lease)),
+            SegmentRecord::Commit(Link::default()),
+        ] {
             writer.write(record).unwrap();
         }
     }
@@ -66,22 +68,32 @@ impl Place {
     fn new() -> Self {
         let place = Self(tempfile::tempdir().unwrap());
         fs::create_dir(place.0.path().join(DIRECTORY)).unwrap();
-        place.add(Kind::Base, BASE, BASE, SAMPLE);
+        place.add(TimelineFileKind::Base, BASE, BASE, SAMPLE);
         place
     }
 
     /// Returns the name.
-    fn add(&self, kind: Kind, after: i64, last: i64, content: &[u8]) -> String {
+    fn add(&self, kind: TimelineFileKind, after: i64, last: i64, content: &[u8]) -> String {
         let (lineage, timeline, time) = (Lineage::of(["aaaaaaaa"]), TIMELINE.into(), time_of(last));
-        let piece =
-            Piece { lineage, timeline, kind, time, after, last, tag: 0, unwatched: None, name: String::new(), size: 0 };
+        let piece = TimelineFile {
+            lineage,
+            timeline,
+            kind,
+            time,
+            after,
+            last,
+            tag: 0,
+            unwatched: None,
+            name: String::new(),
+            size: 0,
+        };
         let name = piece.named("main", "").name;
         fs::write(self.0.path().join(DIRECTORY).join(&name), content).unwrap();
         name
     }
 
-    fn add_puts(&self, after: i64, last: i64, further: &[Record<'_>]) {
-        self.add(Kind::Segment, after, last, &segment(after, last, 0, further));
+    fn add_puts(&self, after: i64, last: i64, further: &[SegmentRecord<'_>]) {
+        self.add(TimelineFileKind::Segment, after, last, &segment(after, last, 0, further));
     }
 
     fn dest(&self) -> PathBuf {
@@ -93,7 +105,7 @@ impl Place {
     }
 
     /// Also checks that nothing is left but the result.
-    fn rebuild(&self, target: Target) -> Result<Rebuilt, Failure> {
+    fn rebuild(&self, target: RestorePoint) -> Result<Rebuilt, Failure> {
         let _ = fs::remove_file(self.dest());
         let result = rebuild(&mut self.recording(), target, &self.dest(), 1 << 20);
         assert_eq!(disk::file_names(self.0.path()).unwrap(), Vec::from_iter(result.is_ok().then_some("rebuilt.db")));
@@ -108,12 +120,12 @@ impl Place {
 }
 
 /// The hash after a compaction at this revision, as drills compute it.
-fn hash_of(revision: i64) -> Record<'static> {
+fn hash_of(revision: i64) -> SegmentRecord<'static> {
     let place = Place::new();
     place.add_puts(BASE, revision, &[]);
-    place.rebuild(Target::Latest).unwrap();
+    place.rebuild(RestorePoint::Latest).unwrap();
     let hash = etcd_database::read_file(&place.dest(), Fingerprint::read).unwrap().hash.unwrap();
-    Record::Hash { revision, compacted: revision, hash }
+    SegmentRecord::Hash { revision, compacted: revision, hash }
 }
 
 #[test_case(
@@ -126,10 +138,10 @@ fn the_summary_says_how_far_the_proof_reaches(revision: i64, end: &str) {
     let place = Place::new();
     place.add_puts(BASE, 404, &[hash_of(404)]);
     place.add_puts(404, 406, &[]);
-    let rebuilt = place.rebuild(Target::Revision(revision)).unwrap();
+    let rebuilt = place.rebuild(RestorePoint::Revision(revision)).unwrap();
     assert!(rebuilt.summary.ends_with(end) && rebuilt.warnings.is_empty(), "{rebuilt:?}");
     assert_eq!((rebuilt.time, place.new_keys()), (time_of(revision), vec![(b"/a".to_vec(), revision)]));
-    assert_eq!(place.rebuild(Target::Time(rebuilt.time)).unwrap().sha256, rebuilt.sha256);
+    assert_eq!(place.rebuild(RestorePoint::Time(rebuilt.time)).unwrap().sha256, rebuilt.sha256);
 }
 
 #[test]
@@ -137,11 +149,11 @@ fn another_hash_is_refused_with_a_revision_that_works() {
     for (proved, hashes) in [(BASE, vec![]), (404, vec![hash_of(404)])] {
         let place = Place::new();
         place.add_puts(BASE, 404, &hashes);
-        place.add_puts(404, 406, &[Record::Hash { revision: 406, compacted: -1, hash: 7 }]);
-        let failure = place.rebuild(Target::Revision(405)).unwrap_err();
+        place.add_puts(404, 406, &[SegmentRecord::Hash { revision: 406, compacted: -1, hash: 7 }]);
+        let failure = place.rebuild(RestorePoint::Revision(405)).unwrap_err();
         assert_eq!(failure.code, Some(etcd_errors::Code::RecordingDiffers));
         assert!(failure.msg.ends_with(&format!("the last proved revision before it is {proved}")), "{failure}");
-        assert_eq!(place.rebuild(Target::Revision(proved)).unwrap().revision, proved);
+        assert_eq!(place.rebuild(RestorePoint::Revision(proved)).unwrap().revision, proved);
     }
 }
 
@@ -152,14 +164,16 @@ fn damage_is_refused_before_the_target_and_named_after_it(exists: bool, said: &s
     place.add_puts(BASE, 404, &[]);
     place.add_puts(406, 408, &[]);
     if exists {
-        place.add(Kind::Segment, 404, 406, &segment(404, 406, 0, &[])[..70]);
+        place.add(TimelineFileKind::Segment, 404, 406, &segment(404, 406, 0, &[])[..70]);
     }
     let just_after = Timestamp::from_second(4041).unwrap();
-    for target in [Target::Latest, Target::Revision(405), Target::Revision(407), Target::Time(just_after)] {
+    for target in
+        [RestorePoint::Latest, RestorePoint::Revision(405), RestorePoint::Revision(407), RestorePoint::Time(just_after)]
+    {
         let failure = place.rebuild(target).unwrap_err();
         assert!(failure.msg.contains(said), "{target:?}: {failure}");
     }
-    for target in [Target::Revision(404), Target::Time(time_of(404))] {
+    for target in [RestorePoint::Revision(404), RestorePoint::Time(time_of(404))] {
         let rebuilt = place.rebuild(target).unwrap();
         assert!(rebuilt.revision == 404 && rebuilt.warnings[0].contains(said), "{rebuilt:?}");
     }
@@ -169,18 +183,18 @@ fn damage_is_refused_before_the_target_and_named_after_it(exists: bool, said: &s
 fn a_damaged_base_gives_way_to_an_earlier_one() {
     let place = Place::new();
     place.add_puts(BASE, 406, &[]);
-    let name = place.add(Kind::Base, 404, 404, &SAMPLE[..9000]);
-    let rebuilt = place.rebuild(Target::Latest).unwrap();
+    let name = place.add(TimelineFileKind::Base, 404, 404, &SAMPLE[..9000]);
+    let rebuilt = place.rebuild(RestorePoint::Latest).unwrap();
     assert_eq!((rebuilt.revision, rebuilt.base_revision, rebuilt.proof), (406, BASE, None));
     assert!(rebuilt.warnings[0].contains(&format!("{name} is truncated")), "{rebuilt:?}");
-    place.add(Kind::Base, BASE, BASE, b"");
-    assert!(place.rebuild(Target::Latest).unwrap_err().msg.contains(&name));
+    place.add(TimelineFileKind::Base, BASE, BASE, b"");
+    assert!(place.rebuild(RestorePoint::Latest).unwrap_err().msg.contains(&name));
 }
 
-#[test_case(Target::Revision(401))]
-#[test_case(Target::Revision(405))]
-#[test_case(Target::Time(time_of(405)))]
-fn a_target_outside_is_refused_with_both_ends(target: Target) {
+#[test_case(RestorePoint::Revision(401))]
+#[test_case(RestorePoint::Revision(405))]
+#[test_case(RestorePoint::Time(time_of(405)))]
+fn a_target_outside_is_refused_with_both_ends(target: RestorePoint) {
     let place = Place::new();
     place.add_puts(BASE, 404, &[]);
     let failure = place.rebuild(target).unwrap_err();
@@ -191,19 +205,24 @@ fn a_target_outside_is_refused_with_both_ends(target: Target) {
 #[test_case(-1, 1; "ended before it was recorded")]
 fn only_a_lease_without_a_ttl_is_reported(ttl: i64, count: usize) {
     let place = Place::new();
-    place.add(Kind::Segment, BASE, 405, &segment(BASE, 405, 0xAB, &[Record::Lease { id: 0xAB, ttl }]));
+    place.add(
+        TimelineFileKind::Segment,
+        BASE,
+        405,
+        &segment(BASE, 405, 0xAB, &[SegmentRecord::Lease { id: 0xAB, ttl }]),
+    );
     let warning = "the TTL of these leases was not recorded, so they come back with 60 s: 00000000000000ab";
-    assert_eq!(place.rebuild(Target::Revision(403)).unwrap().warnings, vec![warning; count]);
+    assert_eq!(place.rebuild(RestorePoint::Revision(403)).unwrap().warnings, vec![warning; count]);
 }
 
 #[test]
 fn a_lease_that_is_granted_again_has_the_ttl_of_the_target() {
-    let (place, lease) = (Place::new(), |ttl| Record::Lease { id: 7, ttl });
-    let revoked = [lease(10), begin(404), Record::Delete(b"/a"), Record::Commit(Link::default())];
-    place.add(Kind::Segment, BASE, 404, &segment(BASE, 403, 7, &revoked));
-    place.add(Kind::Segment, 404, 406, &segment(404, 406, 7, &[lease(9000)]));
+    let (place, lease) = (Place::new(), |ttl| SegmentRecord::Lease { id: 7, ttl });
+    let revoked = [lease(10), begin(404), SegmentRecord::Delete(b"/a"), SegmentRecord::Commit(Link::default())];
+    place.add(TimelineFileKind::Segment, BASE, 404, &segment(BASE, 403, 7, &revoked));
+    place.add(TimelineFileKind::Segment, 404, 406, &segment(404, 406, 7, &[lease(9000)]));
     for (revision, expected) in [(403, 10), (405, 9000)] {
-        place.rebuild(Target::Revision(revision)).unwrap();
+        place.rebuild(RestorePoint::Revision(revision)).unwrap();
         let mut found = None;
         let read = etcd_database::changes::leases(&fs::File::open(place.dest()).unwrap(), |id, ttl| {
             found = found.or((id == 7).then_some(ttl));
@@ -217,7 +236,7 @@ fn a_lease_that_is_granted_again_has_the_ttl_of_the_target() {
 #[test]
 fn a_result_above_the_limit_is_refused() {
     let (place, large) = (Place::new(), key_value(&vec![b'k'; 1 << 20], 403, 0));
-    let records = [begin(403), Record::Put(&large), Record::Commit(Link::default())];
-    place.add(Kind::Segment, BASE, 403, &segment(BASE, BASE, 0, &records));
-    assert!(place.rebuild(Target::Latest).unwrap_err().msg.contains("raise etcd_backup_max_size"));
+    let records = [begin(403), SegmentRecord::Put(&large), SegmentRecord::Commit(Link::default())];
+    place.add(TimelineFileKind::Segment, BASE, 403, &segment(BASE, BASE, 0, &records));
+    assert!(place.rebuild(RestorePoint::Latest).unwrap_err().msg.contains("raise etcd_backup_max_size"));
 }

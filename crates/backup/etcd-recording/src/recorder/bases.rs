@@ -7,7 +7,7 @@ use crate::recorder::saved::{Saved, is_confirmed, save};
 use crate::recorder::spool::Change;
 use crate::recorder::state::{Current, DAY, Shared, TICK, Task};
 use crate::segment::Linker;
-use etcd_catalog::recording::{Kind, Piece, Point, ROUNDED, Timeline};
+use etcd_catalog::recording::{Point, ROUNDED, Timeline, TimelineFile, TimelineFileKind};
 use etcd_client::Member;
 use etcd_cluster::block_on;
 use etcd_cluster::client::MemberClient;
@@ -123,7 +123,11 @@ fn keep(shared: &Shared, current: &Current, saved: &Saved<'_>, is_first: bool) -
     }
     let Current { lineage, timeline, .. } = current.clone();
     let path = saved.part.path();
-    let base = Piece { tag, size: saved.size, ..Piece::at(lineage, timeline, Kind::Base, Point { revision, time }) };
+    let base = TimelineFile {
+        tag,
+        size: saved.size,
+        ..TimelineFile::at(lineage, timeline, TimelineFileKind::Base, Point { revision, time })
+    };
     shared.store().put(base, &COMPRESSED, || File::open(path))?;
     {
         let mut state = shared.state();

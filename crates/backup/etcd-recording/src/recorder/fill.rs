@@ -4,7 +4,7 @@ use crate::recorder::recognition::fork;
 use crate::recorder::spool::{Change, Spool, Stop};
 use crate::recorder::state::{Current, Shared};
 use crate::recorder::tail::Tail;
-use crate::segment::Record;
+use crate::segment::SegmentRecord;
 use etcd_catalog::recording::Point;
 use etcd_database::changes;
 use etcd_errors::Failure;
@@ -37,7 +37,7 @@ pub(crate) fn fill(shared: &Shared, current: &Current, base: &File, end: Point) 
         return Err(failure);
     }
     if spool.tail.revision > first {
-        changes::leases(base, |id, ttl| spool.write(Record::Lease { id, ttl }).map_err(io::Error::other))
+        changes::leases(base, |id, ttl| spool.write(SegmentRecord::Lease { id, ttl }).map_err(io::Error::other))
             .map_err(|damage| shared.unwritable(damage))?;
     }
     spool.flush()

@@ -7,7 +7,7 @@ use crate::recorder::recognition::{has_other_data, has_other_hash, note_fork};
 use crate::recorder::spool::{Change, Spool, Stop};
 use crate::recorder::state::{Current, Shared, TICK, Task, new_timeline, patiently};
 use crate::recorder::tail::Tail;
-use crate::segment::{Link, Record};
+use crate::segment::{Link, SegmentRecord};
 use etcd_catalog::Lineage;
 use etcd_cluster::client::watch::{Arrived, Watch};
 use etcd_cluster::{block_on, polling};
@@ -150,7 +150,7 @@ struct Follower<'a> {
     spool: Spool<'a>,
     leases: Leases,
     /// Hashes and leases that wait for their revisions.
-    notes: VecDeque<Record<'static>>,
+    notes: VecDeque<SegmentRecord<'static>>,
     /// When the watch last delivered, or had nothing to deliver.
     heard: Instant,
 }
@@ -236,7 +236,7 @@ impl Follower<'_> {
             count = self
                 .notes
                 .iter()
-                .take_while(|note| !matches!(note, Record::Hash { revision, .. } if *revision > last))
+                .take_while(|note| !matches!(note, SegmentRecord::Hash { revision, .. } if *revision > last))
                 .count();
             self.notes.drain(..count).try_for_each(|note| self.spool.write(note))?;
             self.spool.note_quiet()?;

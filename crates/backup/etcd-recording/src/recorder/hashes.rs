@@ -3,7 +3,7 @@
 
 use crate::recorder::saved::{Saved, is_confirmed, save};
 use crate::recorder::state::{Current, Shared, Task};
-use crate::segment::Record;
+use crate::segment::SegmentRecord;
 use etcd_cluster::client::MemberClient;
 use etcd_database::draft::Reported;
 use etcd_errors::Failure;
@@ -63,7 +63,7 @@ impl Hashes {
             .map_err(|damage| Failure::io("hash the snapshot of the member", damage))?;
         if let Some(Reported { revision, compacted, hash }) = found {
             self.revision = revision;
-            shared.state().hash = Some((current.timeline.clone(), Record::Hash { revision, compacted, hash }));
+            shared.state().hash = Some((current.timeline.clone(), SegmentRecord::Hash { revision, compacted, hash }));
         }
         Ok(())
     }

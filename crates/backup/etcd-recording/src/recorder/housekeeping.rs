@@ -3,13 +3,13 @@
 use crate::recorder::room::Room;
 use crate::recorder::state::{Shared, Stock, Task};
 use crate::{UNFINISHED, Unfinished};
-use etcd_catalog::recording::{self, Piece, Span, Timeline};
+use etcd_catalog::recording::{self, Span, Timeline, TimelineFile};
 use etcd_errors::Failure;
 use etcd_facts::recorder::Gap;
 use etcd_local::disk;
 use etcd_os::files::sync_dir;
 use etcd_os::part;
-use etcd_stores::Packing;
+use etcd_stores::CopyPacking;
 use itertools::Itertools;
 use jiff::Timestamp;
 use std::fs::File;
@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 use std::{io, thread};
 
 /// The form of the files on a member, which has the same data unencrypted anyway.
-pub(crate) static COMPRESSED: Packing = Packing { compresses: true, recipients: Vec::new() };
+pub(crate) static COMPRESSED: CopyPacking = CopyPacking { compresses: true, recipients: Vec::new() };
 const PERIOD: Duration = Duration::from_secs(3);
 
 pub(crate) fn run(shared: &Shared) {
@@ -38,7 +38,8 @@ fn finish_all(shared: &Shared, syncs: bool) -> Result<(), Failure> {
     part::sweep(&shared.dir);
     // Oldest first, so that a power cut leaves no hole.
     for name in disk::file_names(&shared.dir).map_err(|error| shared.unwritable(error))?.into_iter().sorted() {
-        let start = name.strip_suffix(UNFINISHED).and_then(|name| Piece::read(&shared.settings.cluster, name, 0));
+        let start =
+            name.strip_suffix(UNFINISHED).and_then(|name| TimelineFile::read(&shared.settings.cluster, name, 0));
         if let Some(start) = start {
             finish(shared, start, syncs).map_err(|error| shared.unwritable(error))?;
         }
@@ -46,7 +47,7 @@ fn finish_all(shared: &Shared, syncs: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-fn finish(shared: &Shared, start: Piece, syncs: bool) -> io::Result<()> {
+fn finish(shared: &Shared, start: TimelineFile, syncs: bool) -> io::Result<()> {
     let path = shared.dir.join(start.name.clone() + UNFINISHED);
     let file = File::options().read(true).write(true).open(&path)?;
     // Within the second of its name, the next watch may still replace an empty one.

@@ -3,7 +3,7 @@
 use crate::recorder::dating::Probe;
 use crate::recorder::hashes;
 use crate::recorder::state::{Shared, Task, patiently};
-use crate::segment::Record;
+use crate::segment::SegmentRecord;
 use etcd_client::{GetOptions, ResponseHeader};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::polling;
@@ -18,7 +18,7 @@ use tokio::time::sleep;
 pub(crate) enum Answer {
     Probe(Probe),
     /// A lease or a hash.
-    Note(Record<'static>),
+    Note(SegmentRecord<'static>),
 }
 
 pub(crate) struct Questions<'a> {
@@ -72,7 +72,7 @@ impl Questions<'_> {
             }
             if let Ok(answer) = answer {
                 hashed = answer.header().map_or(0, ResponseHeader::revision);
-                self.send(Answer::Note(Record::Hash {
+                self.send(Answer::Note(SegmentRecord::Hash {
                     revision: hashed,
                     compacted: answer.compact_version(),
                     hash: answer.hash(),
@@ -94,7 +94,7 @@ impl Questions<'_> {
                 .await
             {
                 Ok(lease) if lease.granted_ttl() > 0 => {
-                    return self.send(Answer::Note(Record::Lease { id, ttl: lease.granted_ttl() }));
+                    return self.send(Answer::Note(SegmentRecord::Lease { id, ttl: lease.granted_ttl() }));
                 }
                 Ok(_) => return,
                 Err(_) => sleep(Duration::from_secs(1)).await,

@@ -7,9 +7,9 @@ use crate::rebuild::rebuild;
 use crate::recorder::room::Room;
 use crate::recorder::state::{Shared, patiently};
 use crate::recorder::tail::{Tail, read_segment};
-use crate::segment::Record;
+use crate::segment::SegmentRecord;
 use crate::{Recording, RecordingFiles};
-use etcd_catalog::recording::{Target, Timeline};
+use etcd_catalog::recording::{RestorePoint, Timeline};
 use etcd_client::GetOptions;
 use etcd_cluster::client::MemberClient;
 use etcd_errors::Failure;
@@ -50,7 +50,7 @@ pub(crate) async fn has_other_hash(shared: &Shared, client: &MemberClient, tail:
 
 fn recorded_hash(store: RecordingFiles, tail: &Tail, path: &Path) -> Option<u32> {
     let mut recording = Recording::open(store, &tail.of.timeline, None).ok()?;
-    rebuild(&mut recording, Target::Revision(tail.revision), path, u64::MAX).ok()?;
+    rebuild(&mut recording, RestorePoint::Revision(tail.revision), path, u64::MAX).ok()?;
     let file = File::open(path);
     let _ = std::fs::remove_file(path);
     digest::of_file(&file.ok()?, tail.revision).ok()?
@@ -105,12 +105,12 @@ fn last_changes(shared: &Shared, tail: &Tail) -> io::Result<Vec<Change>> {
     let (mut reader, mut changes, mut is_last) = (read_segment(&mut store, segment)?, Vec::new(), false);
     while let Some(record) = reader.record()?.filter(|_| changes.len() < COMPARED) {
         match record {
-            Record::Begin { revision, .. } => is_last = revision == tail.revision,
-            Record::Put(message) if is_last => {
+            SegmentRecord::Begin { revision, .. } => is_last = revision == tail.revision,
+            SegmentRecord::Put(message) if is_last => {
                 let put = etcd_database::key_value(message).map_err(io::Error::other)?;
                 changes.push((put.key.to_vec(), Some(put.value.to_vec())));
             }
-            Record::Delete(key) if is_last => changes.push((key.to_vec(), None)),
+            SegmentRecord::Delete(key) if is_last => changes.push((key.to_vec(), None)),
             _ => {}
         }
     }

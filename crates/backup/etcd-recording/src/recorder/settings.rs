@@ -8,7 +8,7 @@ use std::time::Duration;
 
 /// What stays the same while a recorder runs.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Settings {
+pub struct RecorderSettings {
     /// The cluster's name.
     pub cluster: String,
     /// The member's name.

@@ -4,9 +4,9 @@ use crate::recorder::dating::Dating;
 use crate::recorder::room::Room;
 use crate::recorder::state::{DAY, Shared};
 use crate::recorder::tail::Tail;
-use crate::segment::{Header, KeyValue, Linker, Record, Writer};
+use crate::segment::{Header, KeyMetadata, Linker, SegmentRecord, SegmentWriter};
 use crate::{DIRECTORY, UNFINISHED};
-use etcd_catalog::recording::{Kind, Piece, Point};
+use etcd_catalog::recording::{Point, TimelineFile, TimelineFileKind};
 use etcd_errors::Failure;
 use etcd_os::temporary;
 use jiff::Timestamp;
@@ -23,22 +23,22 @@ const STRIDE: u64 = 1 << 20;
 
 /// A put or a delete.
 pub(crate) struct Change<'a> {
-    pub(crate) fields: KeyValue,
+    pub(crate) fields: KeyMetadata,
     /// Empty for a delete.
     message: &'a [u8],
 }
 
 impl<'a> Change<'a> {
     pub(crate) fn read(deletes: bool, message: &'a [u8]) -> io::Result<Self> {
-        Ok(Self { fields: KeyValue::decode(message)?, message: if deletes { &[] } else { message } })
+        Ok(Self { fields: KeyMetadata::decode(message)?, message: if deletes { &[] } else { message } })
     }
 
     pub(crate) fn add_to(&self, linker: &mut Linker) {
         linker.add(&self.fields.key, self.fields.version, self.message);
     }
 
-    pub(crate) fn record(&self) -> Record<'_> {
-        if self.message.is_empty() { Record::Delete(&self.fields.key) } else { Record::Put(self.message) }
+    pub(crate) fn record(&self) -> SegmentRecord<'_> {
+        if self.message.is_empty() { SegmentRecord::Delete(&self.fields.key) } else { SegmentRecord::Put(self.message) }
     }
 }
 
@@ -74,7 +74,7 @@ pub(crate) struct Spool<'a> {
 }
 
 struct Segment {
-    writer: Writer<File>,
+    writer: SegmentWriter<File>,
     path: PathBuf,
     after: i64,
     created: Instant,
@@ -97,7 +97,7 @@ impl<'a> Spool<'a> {
                 self.pass();
                 self.roll()?;
                 let (earliest, latest) = self.dating.next(received);
-                self.write(Record::Begin { revision, earliest, latest })?;
+                self.write(SegmentRecord::Begin { revision, earliest, latest })?;
             } else if revision != self.tail.revision {
                 return Err(Stop::Break("the watch has skipped a revision"));
             }
@@ -114,7 +114,7 @@ impl<'a> Spool<'a> {
         let Some((revision, linker)) = self.begun.take() else { return Ok(()) };
         let link = linker.finish(self.tail.of.cluster_id);
         if revision > self.tail.revision {
-            self.write(Record::Commit(link))?;
+            self.write(SegmentRecord::Commit(link))?;
         } else if !self.compares {
             return Ok(());
         } else if link.contradicts(self.tail.link) {
@@ -132,7 +132,7 @@ impl<'a> Spool<'a> {
     pub(crate) fn note_quiet(&mut self) -> Result<(), Failure> {
         self.pass();
         if self.segment.writer.position().time < Some(self.dating.earliest) {
-            self.write(Record::Quiet(self.dating.earliest))?;
+            self.write(SegmentRecord::Quiet(self.dating.earliest))?;
         }
         if self.segment.created.elapsed() > DAY { self.roll() } else { Ok(()) }
     }
@@ -141,8 +141,12 @@ impl<'a> Spool<'a> {
         self.confirmed = self.dating.pass(self.tail.revision).map(|probe| probe.began).or(self.confirmed);
     }
 
-    pub(crate) fn write(&mut self, record: Record<'_>) -> Result<(), Failure> {
-        let size = 9 + if let Record::Put(bytes) | Record::Delete(bytes) = record { bytes.len() as u64 } else { 24 };
+    pub(crate) fn write(&mut self, record: SegmentRecord<'_>) -> Result<(), Failure> {
+        let size = 9 + if let SegmentRecord::Put(bytes) | SegmentRecord::Delete(bytes) = record {
+            bytes.len() as u64
+        } else {
+            24
+        };
         if self.allowance < size {
             self.room.check(size + STRIDE)?;
             self.allowance = size + STRIDE;
@@ -176,11 +180,11 @@ impl Segment {
         let (timeline, after) = (tail.of.timeline.clone(), tail.revision);
         let header = Header { cluster_id: tail.of.cluster_id, timeline: timeline.clone(), after, previous: tail.link };
         let (lineage, time) = (tail.of.lineage.clone(), Timestamp::now());
-        let start = Piece::at(lineage, timeline, Kind::Segment, Point { revision: after, time });
+        let start = TimelineFile::at(lineage, timeline, TimelineFileKind::Segment, Point { revision: after, time });
         let path = shared.dir.join(start.named(&shared.settings.cluster, UNFINISHED).name);
         let written = temporary::create(&shared.dir, DIRECTORY, ".part").and_then(|file| {
-            let mut writer = Writer::new(file.as_file().try_clone()?, &header)?;
-            writer.write(Record::Quiet(tail.quiet))?;
+            let mut writer = SegmentWriter::new(file.as_file().try_clone()?, &header)?;
+            writer.write(SegmentRecord::Quiet(tail.quiet))?;
             writer.flush()?;
             // A file with this name has no revision, or the timeline would not end here.
             file.persist(&path)?;

@@ -1,7 +1,7 @@
 //! What the threads of a recorder share.
 
-use crate::recorder::settings::{Secrets, Settings};
-use crate::segment::Record;
+use crate::recorder::settings::{RecorderSettings, Secrets};
+use crate::segment::SegmentRecord;
 use crate::{DIRECTORY, RecordingFiles};
 use etcd_catalog::Lineage;
 use etcd_catalog::recording::Point;
@@ -26,7 +26,7 @@ pub(crate) const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 const PATIENCE: Duration = Duration::from_secs(120);
 
 pub(crate) struct Shared {
-    pub(crate) settings: Settings,
+    pub(crate) settings: RecorderSettings,
     pub(crate) secrets: Box<dyn Secrets>,
     /// The directory of the recording.
     pub(crate) dir: PathBuf,
@@ -55,7 +55,7 @@ pub(crate) struct State {
     /// The size of the member's database.
     pub(crate) database: u64,
     /// A computed hash that waits to be written, and its timeline.
-    pub(crate) hash: Option<(String, Record<'static>)>,
+    pub(crate) hash: Option<(String, SegmentRecord<'static>)>,
     pub(crate) stock: Stock,
     /// When a part of the window was last deleted for lack of room.
     pub(crate) shortened: Option<Instant>,
@@ -105,7 +105,7 @@ pub(crate) enum Task {
 }
 
 impl Shared {
-    pub(crate) fn new(settings: Settings, secrets: Box<dyn Secrets>) -> Self {
+    pub(crate) fn new(settings: RecorderSettings, secrets: Box<dyn Secrets>) -> Self {
         let places = settings.copy_to.iter().map(|destination| destination.place.to_string());
         let shipped = places.map(|destination| (Shipped { destination, ..Shipped::default() }, None)).collect();
         let state = Mutex::new(State { shipped, ..State::default() });

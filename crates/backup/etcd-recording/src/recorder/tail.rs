@@ -2,8 +2,8 @@
 
 use crate::RecordingFiles;
 use crate::recorder::state::Current;
-use crate::segment::{Link, Reader, Record};
-use etcd_catalog::recording::{Piece, Timeline};
+use crate::segment::{Link, SegmentReader, SegmentRecord};
+use etcd_catalog::recording::{Timeline, TimelineFile};
 use etcd_stores::layers;
 use jiff::Timestamp;
 use std::io::{self, Read};
@@ -26,7 +26,7 @@ impl Tail {
         let last = timeline.segment_with(timeline.end.revision)?;
         let (mut reader, mut quiet) = (read_segment(store, last).ok()?, last.time);
         while let Some(record) = reader.record().ok()? {
-            if let Record::Quiet(time) | Record::Begin { earliest: time, .. } = record {
+            if let SegmentRecord::Quiet(time) | SegmentRecord::Begin { earliest: time, .. } = record {
                 quiet = time;
             }
         }
@@ -43,13 +43,13 @@ impl Tail {
 }
 
 /// The content of a file on this host.
-pub(crate) fn unpacked<'a>(store: &'a mut RecordingFiles, piece: &Piece) -> io::Result<Box<dyn Read + 'a>> {
+pub(crate) fn unpacked<'a>(store: &'a mut RecordingFiles, piece: &TimelineFile) -> io::Result<Box<dyn Read + 'a>> {
     layers(store.open(piece).map_err(io::Error::other)?, None).map_err(io::Error::other)
 }
 
 pub(crate) fn read_segment<'a>(
     store: &'a mut RecordingFiles,
-    segment: &Piece,
-) -> io::Result<Reader<Box<dyn Read + 'a>>> {
-    Reader::new(unpacked(store, segment)?)
+    segment: &TimelineFile,
+) -> io::Result<SegmentReader<Box<dyn Read + 'a>>> {
+    SegmentReader::new(unpacked(store, segment)?)
 }

@@ -1,10 +1,10 @@
 //! Tests of reading a timeline from a directory.
 
 use super::*;
-use crate::segment::Writer;
+use crate::segment::SegmentWriter;
 use etcd_catalog::Lineage;
-use etcd_catalog::recording::Kind;
-use etcd_stores::Packing;
+use etcd_catalog::recording::TimelineFileKind;
+use etcd_stores::CopyPacking;
 use jiff::Timestamp;
 use test_case::test_case;
 
@@ -19,22 +19,22 @@ fn header(after: i64) -> Header {
 }
 
 fn bytes(header: &Header, last: i64) -> Vec<u8> {
-    let (mut writer, time) = (Writer::new(Vec::new(), header).unwrap(), Timestamp::UNIX_EPOCH);
+    let (mut writer, time) = (SegmentWriter::new(Vec::new(), header).unwrap(), Timestamp::UNIX_EPOCH);
     for revision in header.after + 1..=last {
-        let begin = Record::Begin { revision, earliest: time, latest: time };
-        [begin, Record::Delete(b"/a"), Record::Commit(link(revision))]
+        let begin = SegmentRecord::Begin { revision, earliest: time, latest: time };
+        [begin, SegmentRecord::Delete(b"/a"), SegmentRecord::Commit(link(revision))]
             .into_iter()
             .for_each(|record| writer.write(record).unwrap());
     }
     writer.finish().unwrap()
 }
 
-fn put(dir: &Path, after: i64, last: i64, bytes: &[u8]) -> Piece {
+fn put(dir: &Path, after: i64, last: i64, bytes: &[u8]) -> TimelineFile {
     let (lineage, timeline, time) = (Lineage::of(["aaaaaaaa"]), TIMELINE.into(), Timestamp::UNIX_EPOCH);
-    let piece = Piece {
+    let piece = TimelineFile {
         lineage,
         timeline,
-        kind: Kind::Segment,
+        kind: TimelineFileKind::Segment,
         time,
         after,
         last,
@@ -43,10 +43,10 @@ fn put(dir: &Path, after: i64, last: i64, bytes: &[u8]) -> Piece {
         name: String::new(),
         size: 0,
     };
-    RecordingFiles::local("main", dir).put(piece, &Packing::default(), || Ok(bytes)).unwrap()
+    RecordingFiles::local("main", dir).put(piece, &CopyPacking::default(), || Ok(bytes)).unwrap()
 }
 
-fn put_good(dir: &Path, after: i64, last: i64) -> Piece {
+fn put_good(dir: &Path, after: i64, last: i64) -> TimelineFile {
     put(dir, after, last, &bytes(&header(after), last))
 }
 
@@ -57,7 +57,7 @@ fn open(dir: &Path) -> Recording {
 fn revisions(mut recording: Recording) -> Result<Vec<i64>, Failure> {
     let mut revisions = Vec::new();
     recording.read(2, |record| {
-        if let Record::Begin { revision, .. } = record {
+        if let SegmentRecord::Begin { revision, .. } = record {
             revisions.push(revision);
         }
         Ok(ControlFlow::Continue(()))

@@ -30,7 +30,7 @@ impl Link {
 
 /// An `mvccpb.KeyValue` without its value.
 #[derive(Clone, PartialEq, Message)]
-pub struct KeyValue {
+pub struct KeyMetadata {
     /// The key.
     #[prost(bytes = "vec", tag = "1")]
     pub key: Vec<u8>,

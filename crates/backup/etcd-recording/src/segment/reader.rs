@@ -1,11 +1,11 @@
 //! Reads a segment, and checks its checksums and the order of its records.
 
-use super::record::{END, HEADER, Header, LARGEST, MAGIC, Position, Record, VERSION};
+use super::record::{END, HEADER, Header, LARGEST, MAGIC, Position, SegmentRecord, VERSION};
 use std::io::{self, BufReader, ErrorKind, Read};
 
 /// Reads one record at a time. The errors of a bad segment have the kinds `InvalidData` and `UnexpectedEof`.
 #[derive(Debug)]
-pub struct Reader<R> {
+pub struct SegmentReader<R> {
     input: BufReader<R>,
     header: Header,
     reached: Position,
@@ -22,7 +22,7 @@ enum State {
     Ended,
 }
 
-impl<R: Read> Reader<R> {
+impl<R: Read> SegmentReader<R> {
     /// Reads the header.
     pub fn new(input: R) -> io::Result<Self> {
         let mut input = BufReader::with_capacity(64 << 10, input);
@@ -52,7 +52,7 @@ impl<R: Read> Reader<R> {
     }
 
     /// The next record; none after the last one.
-    pub fn record(&mut self) -> io::Result<Option<Record<'_>>> {
+    pub fn record(&mut self) -> io::Result<Option<SegmentRecord<'_>>> {
         if self.state == State::Ended {
             return Ok(None);
         }
@@ -62,15 +62,18 @@ impl<R: Read> Reader<R> {
             // Reading on also lets zstd and age check their own ends.
             return if self.input.read(&mut [0])? == 0 { Ok(None) } else { Err(invalid("bytes follow its end")) };
         }
-        let record = Record::decode(kind, &self.payload).ok_or_else(|| invalid("it has an invalid record"))?;
+        let record = SegmentRecord::decode(kind, &self.payload).ok_or_else(|| invalid("it has an invalid record"))?;
         let last = self.complete.revision;
         self.state = match (self.state, record) {
-            (State::Between, Record::Begin { revision, .. }) if last.checked_add(1) == Some(revision) => State::Begun,
-            (State::Begun | State::Changing, Record::Put([_, ..]) | Record::Delete([_, ..])) => State::Changing,
-            (State::Between, Record::Hash { revision, .. }) if revision <= last => State::Between,
-            (State::Changing, Record::Commit(_)) | (State::Between, Record::Lease { .. } | Record::Quiet(_)) => {
-                State::Between
+            (State::Between, SegmentRecord::Begin { revision, .. }) if last.checked_add(1) == Some(revision) => {
+                State::Begun
             }
+            (State::Begun | State::Changing, SegmentRecord::Put([_, ..]) | SegmentRecord::Delete([_, ..])) => {
+                State::Changing
+            }
+            (State::Between, SegmentRecord::Hash { revision, .. }) if revision <= last => State::Between,
+            (State::Changing, SegmentRecord::Commit(_))
+            | (State::Between, SegmentRecord::Lease { .. } | SegmentRecord::Quiet(_)) => State::Between,
             _ => return Err(invalid(&format!("its records are out of order after revision {last}"))),
         };
         self.reached.note(record);

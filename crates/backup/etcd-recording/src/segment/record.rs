@@ -1,7 +1,7 @@
 //! The records of a segment, and their bytes. Numbers are little-endian, and times are milliseconds since 1970.
 
 use super::Link;
-use etcd_catalog::recording::Piece;
+use etcd_catalog::recording::TimelineFile;
 use jiff::{SignedDuration, Timestamp};
 
 /// The start of a segment. The version follows in one byte.
@@ -31,7 +31,7 @@ pub struct Header {
 
 /// A part of a segment. A revision is `Begin`, at least one change, and `Commit`; the other records stand between revisions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Record<'a> {
+pub enum SegmentRecord<'a> {
     /// The start of a revision.
     Begin {
         /// One more than the previous one.
@@ -84,15 +84,18 @@ pub struct Position {
 }
 
 impl Position {
-    pub(super) fn note(&mut self, record: Record<'_>) {
+    pub(super) fn note(&mut self, record: SegmentRecord<'_>) {
         match record {
-            Record::Begin { revision, earliest, latest } => {
+            SegmentRecord::Begin { revision, earliest, latest } => {
                 self.revision = revision;
                 self.advance(earliest, latest);
             }
-            Record::Commit(link) => self.link = link,
-            Record::Quiet(time) => self.advance(self.time.unwrap_or(time), time),
-            Record::Put(_) | Record::Delete(_) | Record::Lease { .. } | Record::Hash { .. } => {}
+            SegmentRecord::Commit(link) => self.link = link,
+            SegmentRecord::Quiet(time) => self.advance(self.time.unwrap_or(time), time),
+            SegmentRecord::Put(_)
+            | SegmentRecord::Delete(_)
+            | SegmentRecord::Lease { .. }
+            | SegmentRecord::Hash { .. } => {}
         }
     }
 
@@ -122,8 +125,8 @@ impl Position {
 
     /// The segment that begins like `start` and ends here. It has yet to be named.
     #[must_use]
-    pub fn piece(self, start: Piece) -> Piece {
-        Piece {
+    pub fn piece(self, start: TimelineFile) -> TimelineFile {
+        TimelineFile {
             time: self.time.unwrap_or(start.time),
             last: self.revision,
             tag: self.link.tag,
@@ -155,7 +158,7 @@ impl Header {
     }
 }
 
-impl<'a> Record<'a> {
+impl<'a> SegmentRecord<'a> {
     /// Whether it leaves a revision incomplete.
     #[must_use]
     pub fn is_within_revision(self) -> bool {

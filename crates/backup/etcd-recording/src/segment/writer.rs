@@ -1,18 +1,18 @@
 //! Writes a segment.
 
-use super::record::{HEADER, Header, LARGEST, MAGIC, Position, Record, VERSION};
+use super::record::{HEADER, Header, LARGEST, MAGIC, Position, SegmentRecord, VERSION};
 use std::io::{self, BufWriter, Write};
 
 /// Writes records in the order in which it gets them.
 #[derive(Debug)]
-pub struct Writer<W: Write> {
+pub struct SegmentWriter<W: Write> {
     output: BufWriter<W>,
     reached: Position,
     complete: Position,
     buffer: Vec<u8>,
 }
 
-impl<W: Write> Writer<W> {
+impl<W: Write> SegmentWriter<W> {
     /// Begins a segment.
     pub fn new(output: W, header: &Header) -> io::Result<Self> {
         let mut output = BufWriter::with_capacity(64 << 10, output);
@@ -24,7 +24,7 @@ impl<W: Write> Writer<W> {
     }
 
     /// Appends a record.
-    pub fn write(&mut self, record: Record<'_>) -> io::Result<()> {
+    pub fn write(&mut self, record: SegmentRecord<'_>) -> io::Result<()> {
         frame(&mut self.output, &mut self.reached, record.encode(&mut self.buffer))?;
         self.reached.note(record);
         if !record.is_within_revision() {

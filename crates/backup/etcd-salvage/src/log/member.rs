@@ -1,7 +1,7 @@
 //! The log of one member, as runs of entries between which nothing was lost.
 
 use super::segments::{Repair, Segments};
-use crate::Directory;
+use crate::MemberFiles;
 use etcd_facts::hex;
 use etcd_wal::{ConfChange, Entry, Found, Metadata, Reader, Record, Rest, Snapshot};
 use prost::Message;
@@ -105,7 +105,7 @@ pub(crate) struct MemberLog {
 
 impl MemberLog {
     /// Reads all segments. What cannot be read is damage. `members` are the members that its database knows.
-    pub(crate) fn read(number: usize, directory: &Directory, members: &BTreeSet<u64>) -> io::Result<Self> {
+    pub(crate) fn read(number: usize, directory: &MemberFiles, members: &BTreeSet<u64>) -> io::Result<Self> {
         let path = directory.wal();
         let Segments { own: segments, foreign, is_owner_known } = Segments::list(&path, members)?;
         let mut log =
@@ -163,7 +163,7 @@ impl MemberLog {
     }
 
     /// The log records each `.snap` file, except one that was being written. So a whole log shows which ones are not its own.
-    fn add_snap_files(&mut self, directory: &Directory) {
+    fn add_snap_files(&mut self, directory: &MemberFiles) {
         let (snap, members) = (directory.snap(), self.member_ids());
         for found in etcd_wal::snap::read_all(&snap) {
             let Snapshot { index, term, .. } = found;

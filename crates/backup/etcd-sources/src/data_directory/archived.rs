@@ -1,12 +1,12 @@
 //! Finds the log that an archive has beside a member's database.
 
 use super::DataDirectory;
-use crate::settings::Settings;
-use crate::snapshot::Snapshot;
+use crate::settings::SourceSettings;
+use crate::snapshot::SnapshotSource;
 use crate::stored::Stored;
 use etcd_errors::{Failure, Setting, quoted, refused};
 use etcd_local::disk;
-use etcd_salvage::Directory;
+use etcd_salvage::MemberFiles;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Cursor, Read};
@@ -23,11 +23,11 @@ const ZIP_INDEX: usize = 4 << 20;
 ///
 /// With the command that salvages it, if it cannot be read as etcd would start from it.
 pub fn with_archived_log(
-    snapshot: Snapshot,
+    snapshot: SnapshotSource,
     address: &str,
-    settings: &Settings,
+    settings: &SourceSettings,
     scratch: &Path,
-) -> Result<Snapshot, Failure> {
+) -> Result<SnapshotSource, Failure> {
     if !snapshot.lacks_hash() {
         return Ok(snapshot);
     }
@@ -61,7 +61,7 @@ pub fn with_archived_log(
         quoted(address),
         quoted(&within.to_string_lossy())
     );
-    let directory = Directory { data_dir, wal_dir: None, host: Some(address.to_owned()) };
+    let directory = MemberFiles { data_dir, wal_dir: None, host: Some(address.to_owned()) };
     Ok(DataDirectory { directory, name: address.to_owned(), salvage }.with_log(settings, scratch)?.unwrap_or(snapshot))
 }
 

@@ -1,12 +1,12 @@
 //! The addresses of the members of each cluster ID, by which a person tells clusters with one name apart. Names do not have them.
 
-use crate::settings::Settings;
-use etcd_catalog::recording::{Piece, Timeline};
+use crate::settings::SourceSettings;
+use etcd_catalog::recording::{Timeline, TimelineFile};
 use etcd_database::read_members;
 use etcd_facts::backup::{Form, Indexed};
 use etcd_local::disk;
 use etcd_recording::RecordingFiles;
-use etcd_stores::{Place, layers};
+use etcd_stores::{StorePlace, layers};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -19,14 +19,14 @@ const STORED: u64 = 32 << 20;
 const UNPACKED: u64 = 512 << 20;
 
 pub(super) struct Members<'a> {
-    settings: &'a Settings,
+    settings: &'a SourceSettings,
     scratch: Option<&'a Path>,
     /// The last base of each timeline, by place.
-    bases: Vec<(RecordingFiles, Vec<Piece>)>,
+    bases: Vec<(RecordingFiles, Vec<TimelineFile>)>,
 }
 
 impl<'a> Members<'a> {
-    pub(super) fn new(settings: &'a Settings, scratch: Option<&'a Path>) -> Self {
+    pub(super) fn new(settings: &'a SourceSettings, scratch: Option<&'a Path>) -> Self {
         Self { settings, scratch, bases: Vec::new() }
     }
 
@@ -36,7 +36,7 @@ impl<'a> Members<'a> {
     }
 
     /// Empty unless there are several IDs to choose from.
-    pub(super) fn peer_urls(mut self, snapshots: &[Indexed], places: &[Place]) -> BTreeMap<String, Vec<String>> {
+    pub(super) fn peer_urls(mut self, snapshots: &[Indexed], places: &[StorePlace]) -> BTreeMap<String, Vec<String>> {
         let bases = self.bases.iter().flat_map(|(_, bases)| bases);
         let recorded = bases.filter_map(|base| Some((base.time.to_string(), base.lineage.id()?.to_owned())));
         let saved = snapshots.iter().map(|snapshot| (snapshot.taken_at.clone(), snapshot.cluster_id.clone()));
@@ -54,7 +54,7 @@ impl<'a> Members<'a> {
         found
     }
 
-    fn snapshot(&self, snapshot: &Indexed, places: &[Place]) -> Option<File> {
+    fn snapshot(&self, snapshot: &Indexed, places: &[StorePlace]) -> Option<File> {
         let place = places.iter().find(|place| place.has(&snapshot.place))?;
         if place.directory().is_some() && Form::of(&snapshot.place).is_plain() {
             return File::open(&snapshot.place).ok();
@@ -74,7 +74,7 @@ impl<'a> Members<'a> {
     }
 }
 
-fn unpacked(settings: &Settings, directory: &Path, stored: Box<dyn Read + '_>) -> Option<File> {
+fn unpacked(settings: &SourceSettings, directory: &Path, stored: Box<dyn Read + '_>) -> Option<File> {
     disk::check_room(directory, UNPACKED, "a snapshot", "").ok()?;
     let mut file = tempfile::tempfile_in(directory).ok()?;
     io::copy(&mut layers(stored, settings.identity.as_ref()).ok()?.take(UNPACKED), &mut file).ok()?;

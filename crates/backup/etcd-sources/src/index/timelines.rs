@@ -1,18 +1,18 @@
 //! Summarizes the timelines in the places of snapshots.
 
-use etcd_catalog::recording::{Piece, Point, Span, Timeline};
+use etcd_catalog::recording::{Point, Span, Timeline, TimelineFile};
 use etcd_errors::Failure;
 use etcd_facts::backup::Index;
 use etcd_facts::timelines::Summary;
 use etcd_recording::RecordingFiles;
-use etcd_stores::Place;
+use etcd_stores::StorePlace;
 use jiff::Timestamp;
 
 /// Adds the timelines in a place, and returns them. Reading one takes room for a database of this size.
 pub(super) fn add(
     index: &mut Index,
     files: &mut RecordingFiles,
-    place: &Place,
+    place: &StorePlace,
     database_size: u64,
 ) -> Result<Vec<Timeline>, Failure> {
     let timelines = files.timelines()?;
@@ -31,13 +31,13 @@ fn part_size(timeline: &Timeline) -> u64 {
     timeline.pieces().iter().map(|piece| piece.size).sum::<u64>() / timeline.bases().count().max(1) as u64
 }
 
-fn summary(index: &Index, timeline: &Timeline, place: &Place, database_size: u64) -> Summary {
+fn summary(index: &Index, timeline: &Timeline, place: &StorePlace, database_size: u64) -> Summary {
     Summary {
         timeline: timeline.id.clone(),
         place: place.to_string(),
         is_copy: index.destinations.contains(&place.to_string()),
         lacks_room: index.room.is_some_and(|room| room < database_size + part_size(timeline)),
-        encrypted: timeline.pieces().iter().any(Piece::is_encrypted),
+        encrypted: timeline.pieces().iter().any(TimelineFile::is_encrypted),
         lineage: timeline.lineage.ids().to_vec(),
         spans: ends(&timeline.spans()),
         missing: timeline.missing().iter().map(|range| [*range.start(), *range.end()]).collect(),

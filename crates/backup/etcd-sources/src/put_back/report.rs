@@ -49,7 +49,7 @@ pub enum Fate {
 
 /// What has become of the keys, or would.
 #[derive(Debug)]
-pub struct Report {
+pub struct PutBackReport {
     /// The report as text.
     pub lines: Vec<String>,
     /// The names of the keys that differ.
@@ -60,7 +60,7 @@ pub struct Report {
     pub failure: Option<Failure>,
 }
 
-impl Report {
+impl PutBackReport {
     /// How many keys are written.
     #[must_use]
     pub fn written(&self) -> usize {
@@ -123,7 +123,7 @@ impl<'a> Fates<'a> {
     }
 
     /// `doubt` is why keys are unproven.
-    pub(super) fn report(&self, lines: Vec<String>, check_mode: bool, doubt: &str) -> Report {
+    pub(super) fn report(&self, lines: Vec<String>, check_mode: bool, doubt: &str) -> PutBackReport {
         let changed = self.0.iter().any(|(fate, all)| fate.writes() && !all.is_empty());
         let names = self.0.iter().map(|(fate, all)| (*fate, all.iter().map(|one| shown(one.key)).collect()));
         let others = if check_mode { "all other keys would be written" } else { "all other keys were written" };
@@ -134,7 +134,7 @@ impl<'a> Fates<'a> {
                 Setting::UndoUntil)
         });
         let failure = too_large(&self.0[&Fate::TooLarge], others).or(unproven);
-        Report { lines, differences: names.collect(), changed, failure }
+        PutBackReport { lines, differences: names.collect(), changed, failure }
     }
 }
 

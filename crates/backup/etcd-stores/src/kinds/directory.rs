@@ -1,8 +1,8 @@
 //! A directory of this host, which usually is a mounted one of another host.
 
-use crate::content::Content;
+use crate::content::ObjectContent;
 use crate::pack::{BUFFER, Digest, digest};
-use crate::store::{Kind, Page, Store};
+use crate::store::{Kind, Store, StorePage};
 use etcd_errors::{Failure, Fault};
 use etcd_local::disk;
 use etcd_local::space::nearest;
@@ -21,18 +21,18 @@ pub(super) const KIND: Kind = Kind {
     options: &[],
     address: |place| Ok(Some(place.address.clone())),
     identity: |_| serde_json::Value::Null,
-    open: |place, below, _| Ok(Box::new(Directory::new(place.address.as_ref(), below, !place.anywhere))),
+    open: |place, below, _| Ok(Box::new(DirectoryStore::new(place.address.as_ref(), below, !place.anywhere))),
 };
 
 /// A directory whose regular files are the objects.
 #[derive(Debug)]
-pub struct Directory {
+pub struct DirectoryStore {
     place: PathBuf,
     path: PathBuf,
     is_mount: bool,
 }
 
-impl Directory {
+impl DirectoryStore {
     /// `place`, or a subdirectory of it. If it `is_mount`, nothing is written while nothing is mounted on `place`.
     #[must_use]
     pub fn new(place: &Path, below: Option<&str>, is_mount: bool) -> Self {
@@ -55,14 +55,14 @@ impl Directory {
         Err(Failure::new(Fault::Io, msg))
     }
 
-    fn write_verified(&self, name: &str, content: Content<'_>) -> io::Result<Digest> {
+    fn write_verified(&self, name: &str, content: ObjectContent<'_>) -> io::Result<Digest> {
         let part = Part::create(&self.path, "copy")?;
         let written = match content {
             // It is hashed once, when it is read back.
-            Content::File(file, digest) => {
+            ObjectContent::File(file, digest) => {
                 io::copy(&mut BufReader::with_capacity(BUFFER, file), &mut part.writer()).map(|_| digest)?
             }
-            Content::Stream(_, write) => write(&mut part.writer())?,
+            ObjectContent::Stream(_, write) => write(&mut part.writer())?,
         };
         part.complete(0o600)?;
 
@@ -82,12 +82,12 @@ impl Directory {
     }
 }
 
-impl Store for Directory {
-    fn page(&self, start: &str, after: &str) -> Result<Page, Failure> {
+impl Store for DirectoryStore {
+    fn page(&self, start: &str, after: &str) -> Result<StorePage, Failure> {
         // A listing that breaks off is no listing: the newest copy may be in its rest.
         let entries = existing(fs::read_dir(&self.path)).and_then(|entries| entries.into_iter().flatten().collect());
         let entries: Vec<DirEntry> = entries.map_err(|error| self.failure("list", error))?;
-        Ok(Page::of_all(entries.iter().filter_map(object), start, after))
+        Ok(StorePage::of_all(entries.iter().filter_map(object), start, after))
     }
 
     fn read(&self, name: &str, _version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure> {
@@ -95,7 +95,7 @@ impl Store for Directory {
         Ok(Box::new(File::open(&path).map_err(|error| Failure::io(format_args!("read {}", path.display()), error))?))
     }
 
-    fn write(&self, name: &str, content: Content<'_>) -> Result<Digest, Failure> {
+    fn write(&self, name: &str, content: ObjectContent<'_>) -> Result<Digest, Failure> {
         self.check_mounted()?;
         disk::make_dir(&self.place, 0o700)?;
         disk::make_dir(&self.path, 0o700)?;

@@ -13,9 +13,9 @@ mod upload;
 /// Buckets that keep what is deleted.
 mod versioning;
 
-use crate::content::Content;
+use crate::content::ObjectContent;
 use crate::pack::Digest;
-use crate::store::{Kind, Objects, Page, Store, Version};
+use crate::store::{Kind, ObjectVersion, Objects, Store, StorePage};
 use client::Client;
 use etcd_errors::Failure;
 use futures_util::{StreamExt, TryStreamExt};
@@ -34,7 +34,7 @@ pub(super) const KIND: Kind = Kind {
 };
 
 impl Store for Client {
-    fn page(&self, start: &str, after: &str) -> Result<Page, Failure> {
+    fn page(&self, start: &str, after: &str) -> Result<StorePage, Failure> {
         self.current_page(start, after)
     }
 
@@ -47,7 +47,7 @@ impl Store for Client {
         Ok(Box::new(self.open(name, version)?))
     }
 
-    fn write(&self, name: &str, content: Content<'_>) -> Result<Digest, Failure> {
+    fn write(&self, name: &str, content: ObjectContent<'_>) -> Result<Digest, Failure> {
         self.upload(name, content)
     }
 
@@ -70,7 +70,7 @@ impl Store for Client {
         self.until = Instant::now() + time;
     }
 
-    fn earlier_versions(&self, start: &str) -> Result<Vec<Version>, Failure> {
+    fn earlier_versions(&self, start: &str) -> Result<Vec<ObjectVersion>, Failure> {
         self.noncurrent(start)
     }
 

@@ -1,9 +1,9 @@
 //! A directory of another host, through non-interactive ssh. That host needs only a shell and coreutils.
 
-use crate::content::Content;
+use crate::content::ObjectContent;
 use crate::pack::{BUFFER, Digest};
-use crate::place::Place;
-use crate::store::{Access, Kind, Page, Store};
+use crate::place::StorePlace;
+use crate::store::{Kind, Store, StoreAccess, StorePage};
 use etcd_errors::{Failure, Setting};
 use etcd_os::programs::quoted;
 use itertools::Itertools;
@@ -28,7 +28,7 @@ pub(super) const KIND: Kind = Kind {
     open: |place, below, access| Ok(Box::new(Ssh::new(&place.below(below), access))),
 };
 
-fn address(place: &Place) -> Option<String> {
+fn address(place: &StorePlace) -> Option<String> {
     let (host, path) = place.address.split_once(":/")?;
     // ssh looks up an IPv6 address in brackets as a name.
     let host = host.replace(['[', ']'], "");
@@ -48,7 +48,7 @@ struct Ssh {
 }
 
 impl Ssh {
-    fn new(place: &Place, access: Access<'_>) -> Self {
+    fn new(place: &StorePlace, access: StoreAccess<'_>) -> Self {
         let (host, path) = place.address.split_once(":/").unwrap_or_default();
         Self {
             host: host.to_owned(),
@@ -95,10 +95,10 @@ impl Ssh {
 }
 
 impl Store for Ssh {
-    fn page(&self, start: &str, after: &str) -> Result<Page, Failure> {
+    fn page(&self, start: &str, after: &str) -> Result<StorePage, Failure> {
         // Variables would change the format of times and sizes.
         let listing = self.call("list", r#"[ ! -e "$d" ] || env -i PATH="$PATH" ls -ln "$d/""#, Stdio::null())?;
-        Ok(Page::of_all(listing.lines().filter_map(object), start, after))
+        Ok(StorePage::of_all(listing.lines().filter_map(object), start, after))
     }
 
     fn read(&self, name: &str, _version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure> {
@@ -110,7 +110,7 @@ impl Store for Ssh {
         Ok(Box::new(begun.map_err(|error| self.failure(&format!("read {name} in"), error))?))
     }
 
-    fn write(&self, name: &str, content: Content<'_>) -> Result<Digest, Failure> {
+    fn write(&self, name: &str, content: ObjectContent<'_>) -> Result<Digest, Failure> {
         let (file, digest) = content.spool(&self.scratch)?;
         let script = [
             r#"set -e; umask 077; mkdir -p "$d"; cd "$d""#,

@@ -3,7 +3,7 @@
 use super::restoring::{owner, restore_in, summary};
 use crate::config::Config;
 use crate::stored;
-use etcd_catalog::recording::{Piece, Target, Timeline};
+use etcd_catalog::recording::{RestorePoint, Timeline, TimelineFile};
 use etcd_errors::{Code, Failure, refused};
 use etcd_facts::backup::Drill;
 use etcd_facts::clock;
@@ -32,7 +32,7 @@ fn store(config: &Config) -> RecordingFiles {
     RecordingFiles::local(&config.cluster, &config.dir)
 }
 
-fn bases(timelines: &[Timeline]) -> impl Iterator<Item = &Piece> {
+fn bases(timelines: &[Timeline]) -> impl Iterator<Item = &TimelineFile> {
     timelines.iter().flat_map(Timeline::bases)
 }
 
@@ -100,8 +100,8 @@ fn restore_latest(config: &Config, timeline: &Timeline) -> Result<(String, Drill
     let (begin, scratch) = (Instant::now(), Scratch::create(&config.dir, "drill", owner(config)?)?);
     let (mut recording, path) =
         (Recording::open(store(config), &timeline.id, None)?, scratch.path().join("rebuilt.db"));
-    let newest_base = recording.timeline().base_for(Target::Latest).map(|base| base.name.clone());
-    let rebuilt = rebuild(&mut recording, Target::Latest, &path, u64::MAX)?;
+    let newest_base = recording.timeline().base_for(RestorePoint::Latest).map(|base| base.name.clone());
+    let rebuilt = rebuild(&mut recording, RestorePoint::Latest, &path, u64::MAX)?;
     if newest_base != Some(rebuilt.base) {
         return Err(refused!(InvalidSnapshot; "{}", rebuilt.warnings.join("; ")));
     }

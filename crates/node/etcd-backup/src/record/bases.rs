@@ -4,7 +4,7 @@ use crate::config::Config;
 use etcd_facts::Job;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_recording::RecordingFiles;
-use etcd_stores::Access;
+use etcd_stores::StoreAccess;
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
@@ -33,7 +33,7 @@ fn exists(config: &Config, place: &str, name: &str) -> Option<bool> {
     let mut store = RecordingFiles::new(
         &config.cluster,
         &destination.place,
-        Access::new(&config.credentials_for(destination).ok()?, PATIENCE),
+        StoreAccess::new(&config.credentials_for(destination).ok()?, PATIENCE),
     )
     .ok()?;
     Some(!store.page(name, "").ok()?.pieces.is_empty())

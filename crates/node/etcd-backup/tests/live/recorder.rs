@@ -10,7 +10,7 @@ mod shipping;
 use super::Site;
 use etcd_catalog::recording::{Timeline, gaps};
 use etcd_facts::recorder::{RECORDER_STATUS, RecorderStatus};
-use etcd_recording::segment::Record;
+use etcd_recording::segment::SegmentRecord;
 use etcd_recording::{Recording, RecordingFiles};
 use etcd_testbed::{Options, Tmpfs, Version, wait_for};
 use etcd_trial::chance::Chance;
@@ -79,7 +79,7 @@ fn reaches(dir: &Path, revision: i64) {
 }
 
 /// How many records of all timelines match.
-fn count(dir: &Path, matches: impl Fn(Record<'_>) -> bool) -> usize {
+fn count(dir: &Path, matches: impl Fn(SegmentRecord<'_>) -> bool) -> usize {
     let mut count = 0;
     for timeline in timelines(dir) {
         let mut recording = Recording::open(RecordingFiles::local("main", dir), &timeline.id, None).unwrap();
@@ -102,11 +102,11 @@ fn it_records_through_restarts_and_writes_no_key_by_version() {
         let lease = site.cluster.etcdctl(&["lease", "grant", "777"]);
         revision(site, &["put", "/b", "", "--lease", lease.split(' ').nth(1).unwrap()]);
         let _recorder = record(site, 0);
-        wait_for("the TTL", || count(dir, |record| matches!(record, Record::Lease { ttl: 777, .. })) == 1);
+        wait_for("the TTL", || count(dir, |record| matches!(record, SegmentRecord::Lease { ttl: 777, .. })) == 1);
         site.cluster.member(0).restart();
         reaches(dir, revision(site, &["del", "--prefix", "/"]));
         assert_eq!(spans(&timelines(dir)), [(1, 4)]);
-        assert_eq!(count(dir, |record| matches!(record, Record::Delete(b"/a" | b"/b"))), 2);
+        assert_eq!(count(dir, |record| matches!(record, SegmentRecord::Delete(b"/a" | b"/b"))), 2);
         let bases = timelines(dir)[0].bases().count();
         site.cluster.etcdctl(&["role", "add", "reader"]);
         wait_for("a base with the role", || timelines(dir)[0].bases().count() > bases);
@@ -159,7 +159,7 @@ fn a_long_backlog_comes_from_a_base_and_not_from_the_watch() {
     let _recorder = record(site, 0);
     reaches(dir, put(site, "/b"));
     assert_eq!(spans(&timelines(dir)), [(1, 1102), (1102, 1103)]);
-    assert_eq!(count(dir, |record| matches!(record, Record::Put(_))), 1102);
+    assert_eq!(count(dir, |record| matches!(record, SegmentRecord::Put(_))), 1102);
     assert!(site.cluster.member(0).metric("etcd_debugging_mvcc_events_total").unwrap() < 10.0);
 }
 

@@ -2,14 +2,14 @@
 
 use crate::info::request::InfoRequest;
 use etcd_facts::{DataState, Facts, LaterWrites};
-use etcd_salvage::Directory;
+use etcd_salvage::MemberFiles;
 
 /// Adds the facts that the parameters ask for.
 pub(super) fn add(facts: &mut Facts, params: &InfoRequest) {
     if facts.data.state == DataState::Absent {
         return;
     }
-    let directory = Directory { data_dir: params.data_dir.clone(), wal_dir: params.wal_dir.clone(), host: None };
+    let directory = MemberFiles { data_dir: params.data_dir.clone(), wal_dir: params.wal_dir.clone(), host: None };
 
     // Before its first leader, a member has nothing to lose, and may have no database yet.
     let has_data = facts.data.had_leader || facts.data.state == DataState::Unreadable;

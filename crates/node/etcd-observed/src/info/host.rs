@@ -187,7 +187,7 @@ impl Host {
             space: etcd_local::space::observe(&params.data_dir, params.wal_dir.as_deref()),
             timers: params.timers.then(etcd_scheduled::timers),
             schedules: (params.cluster || params.jobs.is_some())
-                .then(etcd_scheduled::Installed::read)
+                .then(etcd_scheduled::InstalledJobs::read)
                 .unwrap_or_default()
                 .0,
             job_differences: Vec::new(),

@@ -4,7 +4,7 @@ use etcd_errors::Failure;
 use etcd_local::{datadir, disk};
 use etcd_os::files::{self, parent, unwritten};
 use etcd_os::part::{Part, sweep};
-use etcd_salvage::{Backup, Directory};
+use etcd_salvage::{MemberFiles, SalvageBackup};
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -16,7 +16,7 @@ const WAL: &str = "member/wal";
 const BACKUP: &str = "backup";
 
 /// Replaces `dest` with an archive.
-pub(super) fn write(member: &Directory, backup: Option<&PathBuf>, dest: &Path) -> Result<(), Failure> {
+pub(super) fn write(member: &MemberFiles, backup: Option<&PathBuf>, dest: &Path) -> Result<(), Failure> {
     let listed =
         |dir: PathBuf| files::entries(dir).map(|entry| entry.path()).filter(|path| path.is_file() && is_needed(path));
     let snap = listed(member.data_dir.join(SNAP)).map(|path| (SNAP, path));
@@ -52,7 +52,7 @@ fn append(archive: &mut Builder<impl io::Write>, dir: &str, path: &Path) -> io::
 }
 
 /// Creates `dir` with the data of `host`. It creates only regular files, and only there.
-pub(super) fn extract(archive: &Path, host: &str, dir: &Path) -> Result<(Directory, Option<Backup>), Failure> {
+pub(super) fn extract(archive: &Path, host: &str, dir: &Path) -> Result<(MemberFiles, Option<SalvageBackup>), Failure> {
     let failed = |error: io::Error| Failure::io(format_args!("unpack the data of {host} to {}", dir.display()), error);
     [SNAP, WAL, BACKUP].iter().try_for_each(|within| fs::create_dir_all(dir.join(within))).map_err(failed)?;
 
@@ -68,8 +68,8 @@ pub(super) fn extract(archive: &Path, host: &str, dir: &Path) -> Result<(Directo
         disk::check_room(dir, entry.size(), &format!("the data of {host}"), "")?;
         File::create_new(&path).and_then(|mut file| io::copy(&mut entry, &mut file)).map_err(failed)?;
         if within == BACKUP {
-            backup = Some(Backup { name: format!("{} of {host}", name.display()), path });
+            backup = Some(SalvageBackup { name: format!("{} of {host}", name.display()), path });
         }
     }
-    Ok((Directory { data_dir: dir.to_owned(), wal_dir: None, host: Some(host.to_owned()) }, backup))
+    Ok((MemberFiles { data_dir: dir.to_owned(), wal_dir: None, host: Some(host.to_owned()) }, backup))
 }

@@ -6,7 +6,7 @@ use etcd_errors::Failure;
 use etcd_facts::clock;
 use etcd_local::disk;
 use etcd_os::files;
-use etcd_salvage::Backup;
+use etcd_salvage::SalvageBackup;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -21,20 +21,20 @@ pub(super) fn newest(backup_dir: &Path, cluster_id: Option<u64>) -> Vec<PathBuf>
     salvage::candidates(cluster_id, files_in(backup_dir), files_in(&backup_dir.join(DIRECTORY)), clock::now())
 }
 
-pub(super) fn is_packed(backup: &Backup) -> bool {
+pub(super) fn is_packed(backup: &SalvageBackup) -> bool {
     backup.path.extension().is_some_and(|end| end == "zst")
 }
 
 /// Writes the plain snapshot to `path`. After a failure, that does not exist.
-pub(super) fn unpack(backup: &Backup, path: PathBuf) -> Result<Backup, Failure> {
+pub(super) fn unpack(backup: &SalvageBackup, path: PathBuf) -> Result<SalvageBackup, Failure> {
     let outcome = copy_plain(backup, &path);
     if outcome.is_err() {
         let _ = files::remove(&path);
     }
-    outcome.map(|()| Backup { name: backup.name.clone(), path })
+    outcome.map(|()| SalvageBackup { name: backup.name.clone(), path })
 }
 
-fn copy_plain(backup: &Backup, path: &Path) -> Result<(), Failure> {
+fn copy_plain(backup: &SalvageBackup, path: &Path) -> Result<(), Failure> {
     let failed = |error: io::Error| Failure::io(format_args!("unpack the backup {}", backup.name), error);
     let mut packed = File::open(&backup.path).and_then(zstd::Decoder::new).map_err(failed)?;
     let mut plain = File::create_new(path).map_err(failed)?;

@@ -2,7 +2,7 @@
 
 use super::cluster::ClusterRestore;
 use crate::common::observed::Observed;
-use etcd_catalog::recording::Piece;
+use etcd_catalog::recording::TimelineFile;
 use etcd_errors::{Force, Playbook};
 use etcd_facts::Snapshot;
 
@@ -18,7 +18,7 @@ impl ClusterRestore<'_> {
 
         let rebuilt = self.request.rebuilt.as_ref();
         let recorded =
-            rebuilt.map_or(Some(0), |recipe| Some(recipe.revision - Piece::read_any(&recipe.base)?.1.last))?;
+            rebuilt.map_or(Some(0), |recipe| Some(recipe.revision - TimelineFile::read_any(&recipe.base)?.1.last))?;
         let at_most = if rebuilt.is_some() { "up to " } else { "" };
         let count = match later.count.saturating_sub(recorded.unsigned_abs()) {
             0 => return None,

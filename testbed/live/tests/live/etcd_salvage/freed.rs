@@ -2,13 +2,13 @@
 
 use super::offsets;
 use super::runs::{damage, killed, put, salvage_of};
-use etcd_salvage::{Report, Salvage, Verdict};
+use etcd_salvage::{Salvage, SalvageReport, SalvageVerdict};
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::salvage::damage::PAGE;
 use etcd_trial::salvage::image::{Content, DB, Image};
 
 /// Salvages a changed copy of the first member.
-fn salvage(cluster: &Cluster, change: impl FnOnce(&mut Image)) -> Report {
+fn salvage(cluster: &Cluster, change: impl FnOnce(&mut Image)) -> SalvageReport {
     let (mut image, dir) = (Image::read(&cluster.member(0).data_dir()).unwrap(), tempfile::tempdir().unwrap());
     change(&mut image);
     image.write(&dir.path().join("data")).unwrap();
@@ -68,11 +68,11 @@ fn without_a_log_the_freed_pages_show_a_tree_that_lags() {
         lose_log(image);
         *image.file(DB) = older;
     });
-    super::is(&salvage(&cluster, |_| {}), Verdict::Consistent, &["from /"]);
+    super::is(&salvage(&cluster, |_| {}), SalvageVerdict::Consistent, &["from /"]);
 
     let report = salvage(&cluster, |image| append_pages(image.file(DB), &newest));
     let causes = ["although one of its pages has", "the log lacks the entries that would confirm it"];
-    super::is(&report, Verdict::Partial, &causes);
+    super::is(&report, SalvageVerdict::Partial, &causes);
 }
 
 #[test]
@@ -82,11 +82,11 @@ fn a_gap_before_the_last_entry_does_not_hide_a_tree_that_lags() {
     cluster.etcdctl(&["role", "add", "reader"]);
     cluster.member(0).stop();
     damage(cluster.member(0), |image| [&b"/next-to-last"[..], b"/last"].iter().for_each(|key| lose_entry(image, key)));
-    super::is(&salvage(&cluster, |_| {}), Verdict::Complete, &["4 keys"]);
+    super::is(&salvage(&cluster, |_| {}), SalvageVerdict::Complete, &["4 keys"]);
 
     let report = salvage(&cluster, |image| make_stale(image, b"/last"));
     let cause = "db cannot be used: it ends at revision 3, although one of its pages has 5";
-    super::is(&report, Verdict::Consistent, &["from the empty start", cause]);
+    super::is(&report, SalvageVerdict::Consistent, &["from the empty start", cause]);
 }
 
 #[test]
@@ -96,10 +96,10 @@ fn a_compaction_does_not_hide_a_tree_that_lags() {
     cluster.etcdctl(&["compact", "--physical", "5"]);
     cluster.member(0).stop();
     damage(cluster.member(0), lose_log);
-    super::is(&salvage(&cluster, |_| {}), Verdict::Consistent, &["4 keys"]);
+    super::is(&salvage(&cluster, |_| {}), SalvageVerdict::Consistent, &["4 keys"]);
 
     let report = salvage(&cluster, |image| make_stale(image, b"/last"));
-    super::is(&report, Verdict::Partial, &["it ends at revision 3, although one of its pages has 5"]);
+    super::is(&report, SalvageVerdict::Partial, &["it ends at revision 3, although one of its pages has 5"]);
 }
 
 #[test]
@@ -111,7 +111,7 @@ fn a_transaction_that_was_not_finished_is_no_tree_that_lags() {
         let transaction = |page: &usize| u64::from_le_bytes(db.get(page + 64, 8).try_into().unwrap());
         db.set([0, PAGE].into_iter().max_by_key(transaction).unwrap(), &[0; PAGE]);
     });
-    super::is(&report, Verdict::Complete, &["member/snap/db and 1 entry of the log"]);
+    super::is(&report, SalvageVerdict::Complete, &["member/snap/db and 1 entry of the log"]);
 }
 
 /// Grants a lease, and returns its ID.
@@ -129,13 +129,13 @@ fn a_freed_leaf_shows_leases_that_lag() {
     ["/after", "/last"].iter().for_each(|key| put(&cluster, key));
     cluster.member(0).kill();
 
-    super::is(&salvage(&cluster, lose_log), Verdict::Consistent, &["3 keys"]);
+    super::is(&salvage(&cluster, lose_log), SalvageVerdict::Consistent, &["3 keys"]);
 
     let report = salvage(&cluster, |image| {
         lose_log(image);
         make_stale(image, &last.to_be_bytes());
     });
-    super::is(&report, Verdict::Partial, &["may be older than its keys", &format!("lease {next_to_last:x}")]);
+    super::is(&report, SalvageVerdict::Partial, &["may be older than its keys", &format!("lease {next_to_last:x}")]);
 }
 
 #[test]
@@ -152,7 +152,7 @@ fn the_log_explains_the_freed_leaf_of_a_revoked_lease() {
         append_pages(image.file(DB), &before);
         lose_entry(image, b"/lost");
     });
-    super::is(&report, Verdict::Complete, &["2 keys"]);
+    super::is(&report, SalvageVerdict::Complete, &["2 keys"]);
 }
 
 #[test]
@@ -174,12 +174,16 @@ fn a_freed_leaf_of_roles_needs_the_log_or_a_backup() {
         let log = super::log(image);
         log.truncate(offsets(log, bytes)[0]);
     };
-    super::is(&salvage(&cluster, |image| cut_at(b"/last", image)), Verdict::Consistent, &["4 keys"]);
+    super::is(&salvage(&cluster, |image| cut_at(b"/last", image)), SalvageVerdict::Consistent, &["4 keys"]);
 
     damage(cluster.member(0), |image| cut_at(b"writer", image));
-    super::is(&salvage(&cluster, |_| {}), Verdict::Partial, &["two versions of its users or roles", "may be back"]);
+    super::is(
+        &salvage(&cluster, |_| {}),
+        SalvageVerdict::Partial,
+        &["two versions of its users or roles", "may be back"],
+    );
 
     let with_backup = Salvage { backups: vec![backup.into()], ..salvage_of(cluster.member(0).data_dir()) };
     let report = with_backup.write(&cluster.directory().join("salvaged.db")).unwrap();
-    super::is(&report, Verdict::Consistent, &["4 keys", "member/snap/db"]);
+    super::is(&report, SalvageVerdict::Consistent, &["4 keys", "member/snap/db"]);
 }

@@ -2,7 +2,7 @@
 
 use super::runs::{damage, put, salvage_of};
 use super::{is, log, offsets};
-use etcd_salvage::{Backup, Report, Salvage, Verdict};
+use etcd_salvage::{Salvage, SalvageBackup, SalvageReport, SalvageVerdict};
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use etcd_trial::salvage::damage::{SECTOR, frames};
 use etcd_trial::salvage::image::{DB, Image};
@@ -47,11 +47,11 @@ fn with_part_of(image: &Image, part: &str, other: &Image) -> Image {
 }
 
 /// Salvages these files. Returns the report, and the keys of the result.
-pub(super) fn salvage(image: &Image, backups: &[&Path], version: Version) -> (Report, String) {
+pub(super) fn salvage(image: &Image, backups: &[&Path], version: Version) -> (SalvageReport, String) {
     let dir = tempfile::tempdir().unwrap();
     let (data_dir, target) = (dir.path().join("data"), dir.path().join("salvaged.db"));
     image.write(&data_dir).unwrap();
-    let backups = backups.iter().map(|path| Backup::from(path.to_path_buf())).collect();
+    let backups = backups.iter().map(|path| SalvageBackup::from(path.to_path_buf())).collect();
     let report = Salvage { backups, etcd: version.executable("etcd"), ..salvage_of(data_dir) }.write(&target).unwrap();
 
     let keys = etcd_database::read_file(&target, |file| etcd_database::read_keys(file, b"/")).unwrap();
@@ -59,7 +59,7 @@ pub(super) fn salvage(image: &Image, backups: &[&Path], version: Version) -> (Re
 }
 
 #[track_caller]
-fn gives(image: &Image, backups: &[&Path], (verdict, keys): (Verdict, &str), parts: &[&str]) {
+fn gives(image: &Image, backups: &[&Path], (verdict, keys): (SalvageVerdict, &str), parts: &[&str]) {
     let (report, found) = salvage(image, backups, Version::Debian);
     is(&report, verdict, parts);
     assert_eq!(found, keys, "{report}");
@@ -93,21 +93,21 @@ fn a_log_that_starts_with_a_restore_is_applied_to_an_earlier_backup_without_a_pr
     let whole = stopped(&cluster);
     let (lost, keys) = (without(&whole, DB), "/a1 /a2 /a3 /a4 /a5 /new");
 
-    gives(&lost, &[&restored], (Verdict::Partial, keys), &["the log starts with a restore", "restored.db"]);
-    gives(&lost, &[&later], (Verdict::Partial, &format!("{keys} /taken-back")), &["deleted keys may be back"]);
-    gives(&lost, &[&restored, &after], (Verdict::Complete, keys), &["from the backup", "after.db"]);
-    gives(&whole, &[&restored], (Verdict::Complete, keys), &[]);
+    gives(&lost, &[&restored], (SalvageVerdict::Partial, keys), &["the log starts with a restore", "restored.db"]);
+    gives(&lost, &[&later], (SalvageVerdict::Partial, &format!("{keys} /taken-back")), &["deleted keys may be back"]);
+    gives(&lost, &[&restored, &after], (SalvageVerdict::Complete, keys), &["from the backup", "after.db"]);
+    gives(&whole, &[&restored], (SalvageVerdict::Complete, keys), &[]);
 
     // A copy has a new time, but lacks the log's writes.
     let copy = cluster.directory().join("copy.db");
     std::fs::write(&copy, std::fs::read(&restored).unwrap()).unwrap();
-    gives(&lost, &[&copy], (Verdict::Partial, keys), &["the log starts with a restore"]);
+    gives(&lost, &[&copy], (SalvageVerdict::Partial, keys), &["the log starts with a restore"]);
 
     // After another restore, the same index stands for other keys.
     restore_and_start(&cluster, &later);
     put(&cluster, "/newer");
     let (report, _) = salvage(&without(&stopped(&cluster), DB), &[&after], Version::Debian);
-    is(&report, Verdict::Partial, &["after.db was taken before the log had its entry"]);
+    is(&report, SalvageVerdict::Partial, &["after.db was taken before the log had its entry"]);
 }
 
 #[test]
@@ -121,9 +121,9 @@ fn a_database_is_kept_after_a_start_without_its_log() {
     put(&cluster, "/new");
 
     let image = stopped(&cluster);
-    gives(&image, &[], (Verdict::Consistent, "/a1 /a2 /a3 /new"), &["a log that was deleted or cut"]);
+    gives(&image, &[], (SalvageVerdict::Consistent, "/a1 /a2 /a3 /new"), &["a log that was deleted or cut"]);
     let (report, _) = salvage(&without(&image, DB), &[&backup], Version::Debian);
-    is(&report, Verdict::Partial, &["backup.db has the same members, but writes that the result lacks"]);
+    is(&report, SalvageVerdict::Partial, &["backup.db has the same members, but writes that the result lacks"]);
 }
 
 #[test]
@@ -137,7 +137,7 @@ fn a_database_is_kept_after_a_start_with_a_log_that_was_cut() {
     });
     start_anyway(&cluster);
     put(&cluster, "/new");
-    gives(&stopped(&cluster), &[], (Verdict::Consistent, "/a1 /a2 /a3 /a4 /a5 /new"), &["deleted or cut"]);
+    gives(&stopped(&cluster), &[], (SalvageVerdict::Consistent, "/a1 /a2 /a3 /a4 /a5 /new"), &["deleted or cut"]);
 }
 
 #[test]
@@ -149,7 +149,12 @@ fn a_backup_shows_that_a_cluster_has_started_again_without_its_data() {
     std::fs::remove_dir_all(cluster.member(0).data_dir()).unwrap();
     cluster.member(0).start();
     put_all(&cluster, "/new1 /new2");
-    gives(&stopped(&cluster), &[&backup], (Verdict::Consistent, "/new1 /new2"), &["backup.db has the same members"]);
+    gives(
+        &stopped(&cluster),
+        &[&backup],
+        (SalvageVerdict::Consistent, "/new1 /new2"),
+        &["backup.db has the same members"],
+    );
 }
 
 #[test_case("other", "belong to different clusters"; "with other IDs")]
@@ -164,18 +169,18 @@ fn a_database_is_kept_beside_the_log_of_another_cluster(token: &str, cause: &str
     put_all(&cluster, "/b1 /b2 /b3 /b4");
     let other = stopped(&cluster);
 
-    gives(&with_part_of(&own, "member/wal", &other), &[], (Verdict::Partial, "/a1 /a2"), &[cause]);
+    gives(&with_part_of(&own, "member/wal", &other), &[], (SalvageVerdict::Partial, "/a1 /a2"), &[cause]);
 
     // One more segment does not make the log another cluster's.
     let mut mixed = own.clone();
     *mixed.file("member/wal/0000000000000001-0000000000000009.wal") = log(&mut other.clone()).clone();
-    let verdict = if token == "other" { Verdict::Complete } else { Verdict::Consistent };
+    let verdict = if token == "other" { SalvageVerdict::Complete } else { SalvageVerdict::Consistent };
     gives(&mixed, &[], (verdict, "/a1 /a2"), &["not used"]);
 }
 
-#[test_case(false, Verdict::Complete; "a torn last write")]
-#[test_case(true, Verdict::Consistent; "a hole before committed entries")]
-fn the_copy_that_a_repair_leaves_shows_what_etcd_has_cut(has_later_entries: bool, verdict: Verdict) {
+#[test_case(false, SalvageVerdict::Complete; "a torn last write")]
+#[test_case(true, SalvageVerdict::Consistent; "a hole before committed entries")]
+fn the_copy_that_a_repair_leaves_shows_what_etcd_has_cut(has_later_entries: bool, verdict: SalvageVerdict) {
     let cluster = single();
     put(&cluster, "/before");
     let older = stopped(&cluster);
@@ -225,14 +230,14 @@ fn a_transaction_that_has_met_another_database_is_named() {
     gives(
         &without(&stopped(&cluster), DB),
         &[],
-        (Verdict::Partial, ""),
+        (SalvageVerdict::Partial, ""),
         &["fails when the log is applied again", "the keys /a3"],
     );
 
     // etcd applies the log in the same way.
     std::fs::remove_file(cluster.member(0).data_dir().join(DB)).unwrap();
     cluster.member(0).start();
-    gives(&stopped(&cluster), &[], (Verdict::Consistent, ""), &["a client has read /a3 with revision 4"]);
+    gives(&stopped(&cluster), &[], (SalvageVerdict::Consistent, ""), &["a client has read /a3 with revision 4"]);
 }
 
 #[test]
@@ -246,7 +251,7 @@ fn a_put_that_etcd_has_skipped_is_missed_although_its_key_was_put_again() {
     put_all(&cluster, "/same /same /same");
 
     let mixed = with_part_of(&stopped(&cluster), DB, &other);
-    gives(&mixed, &[], (Verdict::Consistent, "/same"), &[]);
+    gives(&mixed, &[], (SalvageVerdict::Consistent, "/same"), &[]);
 }
 
 #[test]
@@ -255,13 +260,13 @@ fn a_transaction_that_has_failed_for_its_client_too_leaves_no_doubt() {
     assert!(swap(&cluster, "/raced", 0) && !swap(&cluster, "/raced", 0));
     assert!(swap(&cluster, "/retried", 0) && swap(&cluster, "/retried", 3));
     assert!(!swap(&cluster, "/retried", 3) && swap(&cluster, "/retried", 4));
-    gives(&without(&stopped(&cluster), DB), &[], (Verdict::Complete, "/raced /retried"), &[]);
+    gives(&without(&stopped(&cluster), DB), &[], (SalvageVerdict::Complete, "/raced /retried"), &[]);
 
     // This backup has seen the start.
     cluster.member(0).start();
     let backup = back_up(&cluster, "backup.db");
     assert!(!swap(&cluster, "/raced", 0));
-    gives(&without(&stopped(&cluster), DB), &[&backup], (Verdict::Complete, "/raced /retried"), &[]);
+    gives(&without(&stopped(&cluster), DB), &[&backup], (SalvageVerdict::Complete, "/raced /retried"), &[]);
 }
 
 #[test]
@@ -279,7 +284,12 @@ fn writes_that_a_restore_has_taken_back_are_noticed_after_a_compaction() {
     damage(cluster.member(0), |image| *image = mixed.clone());
     cluster.member(0).start();
     cluster.etcdctl(&["compact", "7", "--physical"]);
-    gives(&stopped(&cluster), &[], (Verdict::Consistent, "/same /taken-back"), &["which the log has used itself"]);
+    gives(
+        &stopped(&cluster),
+        &[],
+        (SalvageVerdict::Consistent, "/same /taken-back"),
+        &["which the log has used itself"],
+    );
 }
 
 #[test]
@@ -289,7 +299,7 @@ fn a_revision_from_before_its_key_is_noticed_after_a_compaction() {
     assert!(!swap(&cluster, "/b", 2));
     put(&cluster, "/c");
     cluster.etcdctl(&["compact", "4", "--physical"]);
-    gives(&stopped(&cluster), &[], (Verdict::Consistent, "/a /b /c"), &["a client has read /b with revision 2"]);
+    gives(&stopped(&cluster), &[], (SalvageVerdict::Consistent, "/a /b /c"), &["a client has read /b with revision 2"]);
 }
 
 #[test]
@@ -308,7 +318,7 @@ fn a_backup_of_other_members_that_has_run_with_the_log_is_not_passed_over() {
     put(&cluster, "/new");
     let backup = back_up(&cluster, "backup.db");
     let (report, _) = salvage(&with_part_of(&stopped(&cluster), DB, &other), &[&backup], Version::Debian);
-    assert_ne!(report.verdict, Verdict::Complete, "{report}");
+    assert_ne!(report.verdict, SalvageVerdict::Complete, "{report}");
 }
 
 #[test]
@@ -320,7 +330,12 @@ fn a_database_of_another_history_is_kept_although_the_log_has_compacted_its_revi
     cluster.member(0).start();
     put_all(&cluster, "/new /new /new");
     cluster.etcdctl(&["compact", "4", "--physical"]);
-    gives(&with_part_of(&stopped(&cluster), DB, &own), &[], (Verdict::Partial, "/old"), &["have different histories"]);
+    gives(
+        &with_part_of(&stopped(&cluster), DB, &own),
+        &[],
+        (SalvageVerdict::Partial, "/old"),
+        &["have different histories"],
+    );
 }
 
 #[test]
@@ -337,7 +352,7 @@ fn a_swap_of_a_revision_that_the_result_never_reaches_is_named() {
     restore_and_start(&cluster, &backup);
     put(&cluster, "/first");
     assert!(swap(&cluster, "/a", 4));
-    gives(&with_part_of(&stopped(&cluster), DB, &earlier), &[], (Verdict::Partial, "/first"), &["the keys /a"]);
+    gives(&with_part_of(&stopped(&cluster), DB, &earlier), &[], (SalvageVerdict::Partial, "/first"), &["the keys /a"]);
 }
 
 #[test]
@@ -346,5 +361,5 @@ fn a_swap_of_a_key_that_the_whole_log_never_made_is_named_after_a_compaction() {
     put_all(&cluster, "/a /b");
     assert!(!swap(&cluster, "/unknown", 2) && swap(&cluster, "/b", 3));
     cluster.etcdctl(&["compact", "3", "--physical"]);
-    gives(&without(&stopped(&cluster), DB), &[], (Verdict::Partial, "/a /b"), &["the keys /unknown"]);
+    gives(&without(&stopped(&cluster), DB), &[], (SalvageVerdict::Partial, "/a /b"), &["the keys /unknown"]);
 }

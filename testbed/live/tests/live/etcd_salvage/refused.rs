@@ -1,7 +1,7 @@
 //! What cannot be salvaged gets an error with the cause, and leaves no file.
 
 use super::runs::{damage, directory, killed, salvage_of};
-use etcd_salvage::{Backup, Salvage, Verdict};
+use etcd_salvage::{Salvage, SalvageBackup, SalvageVerdict};
 use etcd_testbed::{Cluster, Options, Tmpfs, Version};
 use etcd_trial::salvage::damage::PAGE;
 use etcd_trial::salvage::image::DB;
@@ -60,7 +60,7 @@ fn a_loop_of_pages_and_absurd_lengths_are_damage() {
             }
         });
         let report = salvage_of(member.data_dir()).write(&dir.join(format!("{number}.db"))).unwrap();
-        super::is(&report, Verdict::Partial, &[cause]);
+        super::is(&report, SalvageVerdict::Partial, &[cause]);
     }
 }
 
@@ -80,10 +80,10 @@ fn a_backup_of_another_history_with_the_same_members_is_not_continued() {
     (0..20).for_each(|number| drop(cluster.etcdctl(&["put", &format!("/other/{number}"), "value"])));
     member.stop();
 
-    let report = Salvage { backups: vec![Backup::from(other)], ..salvage_of(member.data_dir()) }
+    let report = Salvage { backups: vec![SalvageBackup::from(other)], ..salvage_of(member.data_dir()) }
         .write(&dir.join("out.db"))
         .unwrap();
-    super::is(&report, Verdict::Complete, &["26 keys", "other.db cannot be used"]);
+    super::is(&report, SalvageVerdict::Complete, &["26 keys", "other.db cannot be used"]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use super::histories::salvage;
 use super::is;
 use etcd_client::{PutOptions, Txn, TxnOp};
-use etcd_salvage::Verdict;
+use etcd_salvage::SalvageVerdict;
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::salvage::image::{DB, Image};
 use etcd_trial::salvage::journal::{PASSWORD, log_in};
@@ -52,18 +52,23 @@ fn written(operation: TxnOp) -> Image {
     Image::read(&cluster.member(0).data_dir()).unwrap()
 }
 
-#[test_case(nested("/outside"), "/outside", Verdict::Partial; "a nested put without the permission")]
-#[test_case(leased(SHARED_LEASE), "/app/leased", Verdict::Partial; "a lease with a key of another user")]
-#[test_case(nested("/app/inside"), "/app/inside", Verdict::Complete; "a nested put with the permission")]
-#[test_case(leased(OWN_LEASE), "/app/leased", Verdict::Complete; "a lease of its own")]
-fn only_a_database_shows_the_outcome_of_a_disputed_request_by_version(operation: TxnOp, key: &str, verdict: Verdict) {
+#[test_case(nested("/outside"), "/outside", SalvageVerdict::Partial; "a nested put without the permission")]
+#[test_case(leased(SHARED_LEASE), "/app/leased", SalvageVerdict::Partial; "a lease with a key of another user")]
+#[test_case(nested("/app/inside"), "/app/inside", SalvageVerdict::Complete; "a nested put with the permission")]
+#[test_case(leased(OWN_LEASE), "/app/leased", SalvageVerdict::Complete; "a lease of its own")]
+fn only_a_database_shows_the_outcome_of_a_disputed_request_by_version(
+    operation: TxnOp,
+    key: &str,
+    verdict: SalvageVerdict,
+) {
     let mut image = written(operation);
     let (report, keys) = salvage(&image, &[], Version::V3_5);
-    assert!(report.verdict == Verdict::Complete && keys == format!("/admin {key}"), "{keys}: {report}");
+    assert!(report.verdict == SalvageVerdict::Complete && keys == format!("/admin {key}"), "{keys}: {report}");
 
     image.0.remove(Path::new(DB));
     let (report, keys) = salvage(&image, &[], Version::V3_5);
-    assert_eq!(keys.contains(key), verdict == Verdict::Complete, "{keys}: {report}");
-    let parts: &[&str] = if verdict == Verdict::Partial { &["some patch releases of etcd deny", key] } else { &[] };
+    assert_eq!(keys.contains(key), verdict == SalvageVerdict::Complete, "{keys}: {report}");
+    let parts: &[&str] =
+        if verdict == SalvageVerdict::Partial { &["some patch releases of etcd deny", key] } else { &[] };
     is(&report, verdict, parts);
 }

@@ -2,7 +2,7 @@
 
 use crate::module::run;
 use etcd_modules::{EtcdSalvage, EtcdSnapshot};
-use etcd_salvage::{Directory, Salvage, Verdict};
+use etcd_salvage::{MemberFiles, Salvage, SalvageVerdict};
 use etcd_testbed::{Cluster, Member, Options, Version, wait_for};
 use etcd_trial::chance::Chance;
 use etcd_trial::salvage::damage::{PAGE, frames};
@@ -19,8 +19,8 @@ use test_case::test_case;
 /// The variable with which this executable salvages the directory `data` in another one.
 const CHILD: &str = "SALVAGE_IN";
 
-pub(super) fn directory(data_dir: PathBuf) -> Directory {
-    Directory { data_dir, wal_dir: None, host: None }
+pub(super) fn directory(data_dir: PathBuf) -> MemberFiles {
+    MemberFiles { data_dir, wal_dir: None, host: None }
 }
 
 pub(super) fn salvage_of(data_dir: PathBuf) -> Salvage {
@@ -113,7 +113,7 @@ fn every_key_is_back_after_a_power_cut(change: fn(&mut Image, Content), cause: &
 
     let target = cluster.directory().join("salvaged.db");
     let report = salvage_of(member.data_dir()).write(&target).unwrap();
-    super::is(&report, Verdict::Complete, &[said]);
+    super::is(&report, SalvageVerdict::Complete, &[said]);
     restore(&target, member, &cluster).unwrap();
     member.start();
     assert_eq!(keys(&cluster), before);
@@ -231,7 +231,7 @@ fn a_killed_salvage_is_repeated() {
             etcd_database::verify(&target, false).unwrap();
             std::fs::remove_file(&target).unwrap();
         }
-        assert_eq!(salvage_of(member.data_dir()).write(&target).unwrap().verdict, Verdict::Complete);
+        assert_eq!(salvage_of(member.data_dir()).write(&target).unwrap().verdict, SalvageVerdict::Complete);
         assert_eq!(std::fs::read_dir(&out).unwrap().count(), 1, "kill {kill} has left files");
         assert_eq!(Image::read(&member.data_dir()).unwrap(), image);
     }

@@ -2,7 +2,7 @@
 
 use super::offsets;
 use super::runs::{damage, salvage_of};
-use etcd_salvage::{Report, Salvage, Verdict};
+use etcd_salvage::{Salvage, SalvageReport, SalvageVerdict};
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::salvage::image::DB;
 use test_case::test_case;
@@ -14,7 +14,7 @@ const FIRST: &str = "role add one; role add two; user add app:secret; user grant
 const LOST: &[u8] = b"lost";
 
 /// Salvages a member after these commands, which may fail, with bytes of its database replaced.
-fn salvage(version: Version, options: Options, commands: &str, replaced: Option<(&[u8], &[u8])>) -> Report {
+fn salvage(version: Version, options: Options, commands: &str, replaced: Option<(&[u8], &[u8])>) -> SalvageReport {
     let cluster = Cluster::start(version, 1, options);
     for command in [FIRST, commands].join("; ").split("; ") {
         let result = cluster.try_etcdctl(&Vec::from_iter(command.split(' ')));
@@ -43,21 +43,29 @@ fn salvage(version: Version, options: Options, commands: &str, replaced: Option<
 #[test_case("role grant-permission one read /b", b"\x12\x02/b", b"\x12\x02/c", "authRoles, one"; "a granted permission")]
 fn the_log_shows_a_lost_change(command: &str, old: &[u8], new: &[u8], place: &str) {
     let cause = format!("db cannot be used: in the bucket {place} lacks the last grant or revocation");
-    super::is(&salvage(Version::Debian, Options::default(), command, Some((old, new))), Verdict::Complete, &[&cause]);
+    super::is(
+        &salvage(Version::Debian, Options::default(), command, Some((old, new))),
+        SalvageVerdict::Complete,
+        &[&cause],
+    );
 }
 
 #[test_case(Options::default(), "role add kept-1; role add kept-2; put /lost 1"; "more than entries are lost")]
 #[test_case(Options::auth("secret"), "role add kept-1; put /a 1; put /lost 1"; "no user or role has changed since")]
 fn the_log_before_a_gap_shows_missing_roles(options: Options, commands: &str) {
     let report = salvage(Version::Debian, options, commands, Some((b"kept-", b"kelp-")));
-    super::is(&report, Verdict::Consistent, &["db cannot be used: in the bucket authRoles, kept-1 is not as the log"]);
+    super::is(
+        &report,
+        SalvageVerdict::Consistent,
+        &["db cannot be used: in the bucket authRoles, kept-1 is not as the log"],
+    );
 }
 
 #[test_case(Options::default(); "without authentication")]
 #[test_case(Options::auth("secret"); "with authentication")]
 fn a_lost_entry_explains_a_missing_role(options: Options) {
     let report = salvage(Version::Debian, options, "role add lost; put /a 1; role delete lost", None);
-    super::is(&report, Verdict::Complete, &["is damaged at byte"]);
+    super::is(&report, SalvageVerdict::Complete, &["is damaged at byte"]);
     assert_eq!(report.damage.len(), 1, "{report}");
 }
 
@@ -66,7 +74,11 @@ fn a_finished_compaction_leaves_nothing_that_its_own_revision_has_replaced() {
     let [old, new] = [2_i64, 3].map(|revision| [&b"finishedCompactRev"[..], &revision.to_be_bytes()].concat());
     let commands = "put /a 1; put /a 2; compact --physical 2";
     let report = salvage(Version::Debian, Options::default(), commands, Some((&old, &new)));
-    super::is(&report, Verdict::Complete, &["db cannot be used: the key /a has a change at revision 3 that does not"]);
+    super::is(
+        &report,
+        SalvageVerdict::Complete,
+        &["db cannot be used: the key /a has a change at revision 3 that does not"],
+    );
 }
 
 #[test]
@@ -82,6 +94,6 @@ fn refused_and_replaced_grants_are_no_damage_by_version() {
     ];
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let report = salvage(version, Options::default(), &commands.join("; "), None);
-        assert!(report.verdict == Verdict::Complete && report.damage.is_empty(), "{report}");
+        assert!(report.verdict == SalvageVerdict::Complete && report.damage.is_empty(), "{report}");
     }
 }

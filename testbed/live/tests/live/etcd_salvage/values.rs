@@ -1,7 +1,7 @@
 //! Damage within a value or a role, which leaves its leaf readable, and which the entries that were applied last do not show.
 
 use super::runs::{damage, put, salvage_of};
-use etcd_salvage::{Backup, Report, Salvage, Verdict};
+use etcd_salvage::{Salvage, SalvageBackup, SalvageReport, SalvageVerdict};
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use etcd_trial::salvage::damage::{PAGE, SECTOR};
 use etcd_trial::salvage::image::{Content, DB};
@@ -52,7 +52,7 @@ fn age_meta_page(db: &mut Content, age: usize) {
 }
 
 /// Salvages its changed database without its log.
-fn salvage(change: impl FnOnce(&mut Content)) -> Report {
+fn salvage(change: impl FnOnce(&mut Content)) -> SalvageReport {
     let cluster = stopped();
     lose_log(&cluster, change);
     salvage_with(&cluster, &[])
@@ -65,8 +65,8 @@ fn lose_log(cluster: &Cluster, change: impl FnOnce(&mut Content)) {
     });
 }
 
-fn salvage_with(cluster: &Cluster, backups: &[&str]) -> Report {
-    let backups = backups.iter().map(|name| Backup::from(cluster.directory().join(name))).collect();
+fn salvage_with(cluster: &Cluster, backups: &[&str]) -> SalvageReport {
+    let backups = backups.iter().map(|name| SalvageBackup::from(cluster.directory().join(name))).collect();
     let dir = tempfile::tempdir().unwrap();
     Salvage { backups, ..salvage_of(cluster.member(0).data_dir()) }.write(&dir.path().join("salvaged.db")).unwrap()
 }
@@ -85,14 +85,18 @@ fn ends(db: &Content, letter: u8, size: usize) -> Vec<usize> {
 
 #[test]
 fn large_entries_are_sound() {
-    super::is(&salvage(|_| {}), Verdict::Consistent, &["1 key"]);
+    super::is(&salvage(|_| {}), SalvageVerdict::Consistent, &["1 key"]);
 }
 
 #[test]
 fn an_entry_with_a_zeroed_end_is_in_doubt() {
     let lose_end = |letter| salvage(|db| ends(db, letter, SECTOR).into_iter().for_each(|at| db.set(at, &[0; SECTOR])));
-    super::is(&lose_end(b'v'), Verdict::Partial, &["the key /large has a value that ends in a sector of zeros"]);
-    super::is(&lose_end(b'r'), Verdict::Partial, &["in the bucket authRoles, an entry ends in a sector of zeros"]);
+    super::is(&lose_end(b'v'), SalvageVerdict::Partial, &["the key /large has a value that ends in a sector of zeros"]);
+    super::is(
+        &lose_end(b'r'),
+        SalvageVerdict::Partial,
+        &["in the bucket authRoles, an entry ends in a sector of zeros"],
+    );
 }
 
 #[test]
@@ -104,7 +108,7 @@ fn a_value_with_a_stale_overflow_page_is_in_doubt() {
     });
     let had_another_value = salvage(|db| ends(db, b'v', PAGE).into_iter().for_each(|at| db.set(at, &[b'o'; PAGE])));
     for report in [was_a_leaf, had_another_value] {
-        super::is(&report, Verdict::Partial, &["is that of another write", "1 key", "/large"]);
+        super::is(&report, SalvageVerdict::Partial, &["is that of another write", "1 key", "/large"]);
     }
 }
 
@@ -115,10 +119,14 @@ fn a_put_before_a_gap_in_the_log_shows_a_stale_page() {
         let segment = super::log(image);
         segment.set(segment.used().windows(6).position(|bytes| bytes == b"reader").unwrap(), &[0; 6]);
     });
-    super::is(&salvage_with(&cluster, &[]), Verdict::Complete, &["is damaged at byte"]);
+    super::is(&salvage_with(&cluster, &[]), SalvageVerdict::Complete, &["is damaged at byte"]);
 
     damage(cluster.member(0), |image| replace_middle(image.file(DB)));
-    super::is(&salvage_with(&cluster, &[]), Verdict::Partial, &["the log has other bytes there", "the keys /large"]);
+    super::is(
+        &salvage_with(&cluster, &[]),
+        SalvageVerdict::Partial,
+        &["the log has other bytes there", "the keys /large"],
+    );
 }
 
 #[test]
@@ -130,24 +138,24 @@ fn a_backup_that_no_log_continues_shows_a_stale_page() {
     std::fs::write(cluster.directory().join("damaged.db"), damaged.get(0, length as usize)).unwrap();
 
     lose_log(&cluster, |_| {});
-    super::is(&salvage_with(&cluster, &["backup.db"]), Verdict::Consistent, &[from_database]);
-    super::is(&salvage_with(&cluster, &["damaged.db"]), Verdict::Consistent, &[from_database]);
+    super::is(&salvage_with(&cluster, &["backup.db"]), SalvageVerdict::Consistent, &[from_database]);
+    super::is(&salvage_with(&cluster, &["damaged.db"]), SalvageVerdict::Consistent, &[from_database]);
 
     lose_log(&cluster, replace_middle);
     let report = salvage_with(&cluster, &["backup.db"]);
-    super::is(&report, Verdict::Partial, &["backup.db has other bytes there", "the keys /large"]);
+    super::is(&report, SalvageVerdict::Partial, &["backup.db has other bytes there", "the keys /large"]);
 }
 
 #[test]
 fn a_freed_leaf_shows_a_page_that_the_last_transaction_has_lost() {
     let cluster = restored();
     damage(cluster.member(0), |image| replace_in_last_leaf(image.file(DB)));
-    super::is(&salvage_with(&cluster, &[]), Verdict::Complete, &["from the older meta page", "another leaf of"]);
+    super::is(&salvage_with(&cluster, &[]), SalvageVerdict::Complete, &["from the older meta page", "another leaf of"]);
     let salvaged = cluster.directory().join("salvaged.db");
     salvage_of(cluster.member(0).data_dir()).write(&salvaged).unwrap();
 
     lose_log(&cluster, |_| {});
-    super::is(&salvage_with(&cluster, &[]), Verdict::Partial, &["another leaf of", "the keys /large"]);
+    super::is(&salvage_with(&cluster, &[]), SalvageVerdict::Partial, &["another leaf of", "the keys /large"]);
 
     restore(&salvaged, cluster.member(0), &cluster).unwrap();
     cluster.member(0).start();
@@ -159,7 +167,7 @@ fn a_transaction_that_was_not_finished_is_not_preferred() {
     let cluster = restored();
     damage(cluster.member(0), |image| age_meta_page(image.file(DB), 0));
     let report = salvage_with(&cluster, &[]);
-    super::is(&report, Verdict::Complete, &["member/snap/db and"]);
+    super::is(&report, SalvageVerdict::Complete, &["member/snap/db and"]);
     assert!(!report.base.contains("older meta page"), "{report}");
 }
 
@@ -172,12 +180,12 @@ fn a_file_that_has_lost_a_meta_page_needs_a_copy_of_each_large_value() {
     cluster.etcdctl(&["lease", "grant", "36000"]);
     cluster.member(0).stop();
     lose_log(&cluster, |db| age_meta_page(db, 1));
-    super::is(&salvage_with(&cluster, &[]), Verdict::Partial, &["do not follow each other", "the keys /large"]);
-    super::is(&salvage_with(&cluster, &["backup.db"]), Verdict::Consistent, &["member/snap/db"]);
+    super::is(&salvage_with(&cluster, &[]), SalvageVerdict::Partial, &["do not follow each other", "the keys /large"]);
+    super::is(&salvage_with(&cluster, &["backup.db"]), SalvageVerdict::Consistent, &["member/snap/db"]);
 }
 
 /// Salvages a member whose log has lost its end, with the entries of the last two transactions of its database.
-fn salvage_after(last: &[&str]) -> Report {
+fn salvage_after(last: &[&str]) -> SalvageReport {
     let cluster = restored();
     cluster.member(0).start();
     cluster.etcdctl(&["role", "add", "reader"]);
@@ -199,15 +207,19 @@ fn salvage_after(last: &[&str]) -> Report {
 
 #[test]
 fn a_disk_that_has_lost_the_end_of_the_log_may_have_lost_pages_of_the_last_transaction() {
-    super::is(&salvage_after(&["del", "/next-to-last"]), Verdict::Consistent, &["3 keys"]);
-    super::is(&salvage_after(&["role", "add", "writer"]), Verdict::Consistent, &["4 keys"]);
+    super::is(&salvage_after(&["del", "/next-to-last"]), SalvageVerdict::Consistent, &["3 keys"]);
+    super::is(&salvage_after(&["role", "add", "writer"]), SalvageVerdict::Consistent, &["4 keys"]);
 
     let report = salvage_after(&["put", "/new", &"n".repeat(9000)]);
-    super::is(&report, Verdict::Partial, &["the log has lost its last writes", "users and roles are not damaged"]);
+    super::is(
+        &report,
+        SalvageVerdict::Partial,
+        &["the log has lost its last writes", "users and roles are not damaged"],
+    );
     assert_eq!(report.doubts.unwrap().keys, ["/new"]);
 
     let report = salvage_after(&["role", "grant-permission", "reader", "read", &"p".repeat(1200)]);
-    super::is(&report, Verdict::Partial, &["would confirm the bucket authRoles", "permissions may be back"]);
+    super::is(&report, SalvageVerdict::Partial, &["would confirm the bucket authRoles", "permissions may be back"]);
 }
 
 #[test]
@@ -219,7 +231,7 @@ fn the_backup_from_which_a_cluster_was_restored_shows_a_stale_page() {
         starts.into_iter().for_each(|start| db.set(start.next_multiple_of(PAGE), &[b'o'; PAGE]));
     });
     let report = salvage_with(&cluster, &["backup.db"]);
-    super::is(&report, Verdict::Partial, &["backup.db has other members", "backup.db has other bytes there"]);
+    super::is(&report, SalvageVerdict::Partial, &["backup.db has other members", "backup.db has other bytes there"]);
 }
 
 #[test]
@@ -230,9 +242,9 @@ fn a_backup_with_the_same_auth_revision_shows_a_stale_role() {
     cluster.etcdctl(&["put", "/key", "value"]);
     cluster.member(0).stop();
     lose_log(&cluster, |_| {});
-    super::is(&salvage_with(&cluster, &["backup.db", "later.db"]), Verdict::Consistent, &["2 keys"]);
+    super::is(&salvage_with(&cluster, &["backup.db", "later.db"]), SalvageVerdict::Consistent, &["2 keys"]);
 
     lose_log(&cluster, |db| ends(db, b'r', 1).into_iter().for_each(|at| db.set(at, b"o")));
     let report = salvage_with(&cluster, &["backup.db", "later.db"]);
-    super::is(&report, Verdict::Partial, &["later.db has other users or roles", "permissions may be back"]);
+    super::is(&report, SalvageVerdict::Partial, &["later.db has other users or roles", "permissions may be back"]);
 }

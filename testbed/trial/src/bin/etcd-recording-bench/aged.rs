@@ -3,7 +3,7 @@
 use crate::row;
 use crate::site::{NAME, Site};
 use anyhow::{Context as _, Result};
-use etcd_catalog::recording::{Kind, Piece};
+use etcd_catalog::recording::{TimelineFile, TimelineFileKind};
 use etcd_client::Client;
 use std::collections::VecDeque;
 use std::fs;
@@ -53,11 +53,19 @@ async fn measure(objects: u32, period: Duration) -> Result<Measured> {
 fn age(site: &Site, objects: u32) -> Result<()> {
     let directory = site.store.directory().join("data/backups/recording");
     let names = site.store.rclone(&["lsf", "store:backups/recording"]);
-    let base = names.lines().filter_map(|name| Piece::read(NAME, name, 0)).find(Piece::is_base).context("a base")?;
+    let base = names
+        .lines()
+        .filter_map(|name| TimelineFile::read(NAME, name, 0))
+        .find(TimelineFile::is_base)
+        .context("a base")?;
     let content = fs::read(directory.join(&base.name).join("xl.meta"))?;
 
     for number in 1..=objects {
-        let piece = Piece { kind: Kind::Segment, time: base.time - Duration::from_secs(3) * number, ..base.clone() };
+        let piece = TimelineFile {
+            kind: TimelineFileKind::Segment,
+            time: base.time - Duration::from_secs(3) * number,
+            ..base.clone()
+        };
         let object = directory.join(piece.named(NAME, ".zst.age").name);
         fs::create_dir(&object)?;
         fs::write(object.join("xl.meta"), &content)?;

@@ -1,7 +1,7 @@
 //! Forwards requests to the store, and notes what passes.
 
 use crate::site::NAME;
-use etcd_catalog::recording::Piece;
+use etcd_catalog::recording::TimelineFile;
 use etcd_testbed::Store;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
@@ -60,7 +60,7 @@ impl Gateway {
         self.listings.fetch_add(head.contains("list-type=").into(), Relaxed);
 
         let name = head.strip_prefix("PUT /backups/recording/").and_then(|rest| rest.split(' ').next());
-        if let Some(piece) = name.and_then(|name| Piece::read(NAME, name, 0)) {
+        if let Some(piece) = name.and_then(|name| TimelineFile::read(NAME, name, 0)) {
             self.uploaded.fetch_max(piece.last, Relaxed);
         }
     }

@@ -5,7 +5,7 @@ use crate::site::cluster;
 use anyhow::{Context as _, Result, ensure};
 use crc_fast::{CrcAlgorithm, Digest};
 use etcd_client::{Client, Txn, TxnOp};
-use etcd_recording::segment::{Link, Record};
+use etcd_recording::segment::{Link, SegmentRecord};
 use etcd_trial::chance::Chance;
 use etcd_trial::cost::{Cost, median, megabytes, ours_of};
 use etcd_trial::executable::succeed;
@@ -61,14 +61,14 @@ fn record(tape: &mut Tape, revisions: u32) -> Result<()> {
     for put in workload(revisions) {
         let (revision, message) = (put.mod_revision, put.encode_to_vec());
         hash.update(&[&revision.to_be_bytes()[..], b"_", &[0; 8], &message].concat());
-        tape.write(Record::Begin { revision, earliest: now, latest: now })?;
-        tape.write(Record::Put(&message))?;
-        tape.write(Record::Commit(Link::default()))?;
+        tape.write(SegmentRecord::Begin { revision, earliest: now, latest: now })?;
+        tape.write(SegmentRecord::Put(&message))?;
+        tape.write(SegmentRecord::Commit(Link::default()))?;
         if revision % SEGMENT == 0 {
             tape.cut()?;
         }
     }
-    tape.write(Record::Hash { revision: tape.revision(), compacted: -1, hash: hash.finalize().try_into()? })?;
+    tape.write(SegmentRecord::Hash { revision: tape.revision(), compacted: -1, hash: hash.finalize().try_into()? })?;
     tape.cut().map(drop)
 }
 

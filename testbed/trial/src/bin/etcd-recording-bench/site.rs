@@ -2,7 +2,7 @@
 
 use crate::gateway::Gateway;
 use anyhow::{Context as _, Result, ensure};
-use etcd_catalog::recording::{Piece, Timeline};
+use etcd_catalog::recording::{Timeline, TimelineFile};
 use etcd_facts::recorder::RecorderStatus;
 use etcd_testbed::{Cluster, Options, Store, Version, wait_for};
 use etcd_trial::executable;
@@ -93,7 +93,7 @@ impl Site {
     /// The last revision that the files in the bucket lead to.
     pub(crate) fn uploaded(&self) -> i64 {
         let names = self.store.rclone(&["lsf", "store:backups/recording"]);
-        let timelines = Timeline::group(names.lines().filter_map(|name| Piece::read(NAME, name, 0)));
+        let timelines = Timeline::group(names.lines().filter_map(|name| TimelineFile::read(NAME, name, 0)));
         timelines.iter().flat_map(Timeline::spans).map(|span| span.to.revision).max().unwrap_or(0)
     }
 

@@ -1,7 +1,7 @@
 //! Damaged and hostile segments are refused, or give exactly what they say. `PROPTEST_CASES` lengthens the run.
 
 use super::*;
-use crate::segment::Reader;
+use crate::segment::SegmentReader;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
@@ -19,13 +19,13 @@ type Frame = (u8, Vec<u8>);
 fn sample() -> Vec<u8> {
     let put = key_value(b"/b", LAST, 7);
     let further = [
-        Record::Quiet(time_of(LAST - 1)),
-        Record::Hash { revision: BASE - 1, compacted: -1, hash: 1 },
+        SegmentRecord::Quiet(time_of(LAST - 1)),
+        SegmentRecord::Hash { revision: BASE - 1, compacted: -1, hash: 1 },
         begin(LAST),
-        Record::Delete(b"/a"),
-        Record::Put(&put),
-        Record::Commit(Link::default()),
-        Record::Lease { id: 7, ttl: 30 },
+        SegmentRecord::Delete(b"/a"),
+        SegmentRecord::Put(&put),
+        SegmentRecord::Commit(Link::default()),
+        SegmentRecord::Lease { id: 7, ttl: 30 },
     ];
     segment(BASE, LAST - 1, 0, &further)
 }
@@ -53,8 +53,8 @@ fn seal(frames: &[Frame]) -> Vec<u8> {
 
 /// Reads all records, and writes them again.
 fn copy(segment: &[u8]) -> io::Result<Vec<u8>> {
-    let mut reader = Reader::new(segment)?;
-    let mut writer = Writer::new(Vec::new(), reader.header())?;
+    let mut reader = SegmentReader::new(segment)?;
+    let mut writer = SegmentWriter::new(Vec::new(), reader.header())?;
     while let Some(record) = reader.record()? {
         writer.write(record)?;
     }
@@ -114,7 +114,7 @@ fn model(frames: &[Frame], target: i64) -> Vec<(Vec<u8>, i64)> {
         match frames.next().unwrap() {
             (b'B', payload) => assert_eq!(payload[..8], (revision + 1).to_le_bytes()),
             (b'P', payload) => {
-                let put: crate::segment::KeyValue = prost::Message::decode(&payload[..]).unwrap();
+                let put: crate::segment::KeyMetadata = prost::Message::decode(&payload[..]).unwrap();
                 keys.insert(put.key, put.mod_revision);
             }
             (b'D', key) => drop(keys.remove(key)),
@@ -158,7 +158,7 @@ proptest! {
     fn reading_hostile_records_loses_nothing(frames in hostile_frames()) {
         let segment = seal(&frames);
         prop_assert!(copy(&segment).ok().is_none_or(|copy| copy == segment));
-        if let Ok(end) = Reader::new(&segment[..]).and_then(Reader::salvage) {
+        if let Ok(end) = SegmentReader::new(&segment[..]).and_then(SegmentReader::salvage) {
             let salvaged = [&segment[..end.length as usize], &end.ending()].concat();
             prop_assert_eq!(copy(&salvaged).unwrap(), salvaged);
         }
@@ -170,8 +170,8 @@ proptest! {
         let (place, bit) = (Place::new(), bit.index(content.len() * 8));
         content[bit / 8] ^= 1 << (bit % 8);
         content.truncate(if truncates { bit / 8 } else { usize::MAX });
-        let name = place.add(Kind::Segment, BASE, LAST, &content);
-        match place.rebuild(Target::Revision(target)) {
+        let name = place.add(TimelineFileKind::Segment, BASE, LAST, &content);
+        match place.rebuild(RestorePoint::Revision(target)) {
             Ok(rebuilt) => {
                 prop_assert_eq!(place.new_keys(), model(&edited(Vec::new()), target));
                 let is_intact = zstd::decode_all(&content[..]).is_ok_and(|unpacked| unpacked == sample());
@@ -184,8 +184,8 @@ proptest! {
     #[test]
     fn rebuilding_hostile_records_gives_their_keys(frames in hostile_frames(), revision in BASE..=LAST, by_time: bool) {
         let place = Place::new();
-        let name = place.add(Kind::Segment, BASE, LAST, &seal(&frames));
-        match place.rebuild(if by_time { Target::Time(time_of(revision)) } else { Target::Revision(revision) }) {
+        let name = place.add(TimelineFileKind::Segment, BASE, LAST, &seal(&frames));
+        match place.rebuild(if by_time { RestorePoint::Time(time_of(revision)) } else { RestorePoint::Revision(revision) }) {
             Ok(rebuilt) => {
                 let fits = if by_time { rebuilt.time <= time_of(revision) } else { rebuilt.revision == revision };
 prop_assert!(fits, "{:?}", rebuilt);

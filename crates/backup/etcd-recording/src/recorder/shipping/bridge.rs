@@ -8,8 +8,8 @@ use crate::recorder::room::Room;
 use crate::recorder::spool::Change;
 use crate::recorder::state::{Current, Shared};
 use crate::recorder::tail::{Tail, unpacked};
-use crate::segment::{Header, Link, Linker, Record, Writer};
-use etcd_catalog::recording::{Kind, Piece, Span, Target, Timeline};
+use crate::segment::{Header, Link, Linker, SegmentRecord, SegmentWriter};
+use etcd_catalog::recording::{RestorePoint, Span, Timeline, TimelineFile, TimelineFileKind};
 use etcd_database::changes;
 use etcd_errors::Failure;
 use jiff::Timestamp;
@@ -40,7 +40,9 @@ impl<'a> Bridges<'a> {
         held: &Held,
     ) -> Result<bool, Failure> {
         let gap = gap_before(&remote.timelines(&own.lineage), held.from.min(span.from));
-        let Some((gap, base)) = gap.zip(own.base_for(Target::Revision(span.from.revision))) else { return Ok(false) };
+        let Some((gap, base)) = gap.zip(own.base_for(RestorePoint::Revision(span.from.revision))) else {
+            return Ok(false);
+        };
 
         let key = (gap.timeline.clone(), gap.from.revision, base.name.clone());
         if gap.tag != 0 && !self.open.contains(&key) && fork(self.shared, &own.id).is_none() {
@@ -61,7 +63,7 @@ impl<'a> Bridges<'a> {
 }
 
 /// The segment with the revisions of the gap. `None` if the base has compacted some of them, or has other data before them.
-fn segment(shared: &Shared, base: &Piece, gap: &Gap) -> io::Result<Option<(Piece, File)>> {
+fn segment(shared: &Shared, base: &TimelineFile, gap: &Gap) -> io::Result<Option<(TimelineFile, File)>> {
     let Current { cluster_id, lineage, .. } = recorded_from(shared, base)?;
     let base = unpack(shared, base)?;
     let previous = link(&base, gap.from.revision, cluster_id)?;
@@ -70,27 +72,28 @@ fn segment(shared: &Shared, base: &Piece, gap: &Gap) -> io::Result<Option<(Piece
     }
 
     let header = Header { cluster_id, timeline: gap.timeline.clone(), after: gap.from.revision, previous };
-    let mut writer = Writer::new(tempfile::tempfile_in(&shared.dir)?, &header)?;
+    let mut writer = SegmentWriter::new(tempfile::tempfile_in(&shared.dir)?, &header)?;
     if copy_changes(&base, gap, cluster_id, &mut writer)? < gap.to.revision {
         return Ok(None);
     }
-    changes::leases(&base, |id, ttl| writer.write(Record::Lease { id, ttl })).map_err(io::Error::other)?;
+    changes::leases(&base, |id, ttl| writer.write(SegmentRecord::Lease { id, ttl })).map_err(io::Error::other)?;
 
-    let piece = writer.position().piece(Piece::at(lineage, header.timeline, Kind::Segment, gap.from));
+    let piece =
+        writer.position().piece(TimelineFile::at(lineage, header.timeline, TimelineFileKind::Segment, gap.from));
     let mut file = writer.finish()?;
     file.rewind()?;
     Ok(Some((piece, file)))
 }
 
 /// Only segments have the whole cluster ID.
-fn recorded_from(shared: &Shared, base: &Piece) -> io::Result<Current> {
+fn recorded_from(shared: &Shared, base: &TimelineFile) -> io::Result<Current> {
     let mut store = shared.store();
     let own = store.timelines().map_err(io::Error::other)?.into_iter().find(|one| one.id == base.timeline);
     let tail = own.and_then(|own| Tail::read(&mut store, &own));
     tail.map(|tail| tail.of).ok_or_else(|| io::Error::other("the last segment of its timeline is damaged"))
 }
 
-fn unpack(shared: &Shared, base: &Piece) -> io::Result<File> {
+fn unpack(shared: &Shared, base: &TimelineFile) -> io::Result<File> {
     // The segment can be as large as the base.
     let size = 2 * shared.state().database;
     Room::of(shared).and_then(|room| room.check(size)).map_err(io::Error::other)?;
@@ -109,17 +112,17 @@ fn link(base: &File, revision: i64, cluster_id: u64) -> io::Result<Link> {
 }
 
 /// Returns the last revision that follows without a break.
-fn copy_changes(base: &File, gap: &Gap, cluster_id: u64, writer: &mut Writer<File>) -> io::Result<i64> {
+fn copy_changes(base: &File, gap: &Gap, cluster_id: u64, writer: &mut SegmentWriter<File>) -> io::Result<i64> {
     let (earliest, latest) = (gap.from.time.min(gap.to.time), gap.to.time);
     let (mut last, mut begun) = (gap.from.revision, None::<Linker>);
-    let commit = |writer: &mut Writer<File>, begun: Option<Linker>| {
-        begun.map_or(Ok(()), |linker| writer.write(Record::Commit(linker.finish(cluster_id))))
+    let commit = |writer: &mut SegmentWriter<File>, begun: Option<Linker>| {
+        begun.map_or(Ok(()), |linker| writer.write(SegmentRecord::Commit(linker.finish(cluster_id))))
     };
 
     changes::since(base, last + 1, |revision, deletes, message| {
         if revision == last + 1 && revision <= gap.to.revision {
             commit(writer, begun.replace(Linker::default()))?;
-            writer.write(Record::Begin { revision, earliest, latest })?;
+            writer.write(SegmentRecord::Begin { revision, earliest, latest })?;
             last = revision;
         }
         let Some(linker) = begun.as_mut().filter(|_| revision == last) else { return Ok(()) };

@@ -4,7 +4,7 @@
 //! names tell whether both have the same revisions.
 
 use crate::segment::Link;
-use etcd_catalog::recording::{Point, Span, Target, Timeline};
+use etcd_catalog::recording::{Point, RestorePoint, Span, Timeline};
 
 /// How many files are compared to find where two timelines have parted.
 const COMPARED: usize = 30;
@@ -52,7 +52,7 @@ pub(super) fn held(timelines: &[Timeline], own: Span, is_latest: bool, tag: &mut
     let mut all = Vec::new();
     for &(remote, span) in spans.iter().filter(|(_, span)| span.overlaps(own)) {
         let mut ends: Vec<(i64, u32)> = remote.pieces().iter().map(|piece| (piece.last, piece.tag)).collect();
-        ends.retain(|(last, tag)| *tag != 0 && [span, own].iter().all(|span| span.has(Target::Revision(*last))));
+        ends.retain(|(last, tag)| *tag != 0 && [span, own].iter().all(|span| span.has(RestorePoint::Revision(*last))));
         ends.sort_unstable();
         let same = ends
             .iter()
@@ -125,13 +125,13 @@ pub(super) fn step(held: &[Held], wanted: Span) -> Step<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use etcd_catalog::recording::Piece;
+    use etcd_catalog::recording::TimelineFile;
 
     /// Revisions 10 to 30, whose tags are their numbers.
     fn remote() -> Timeline {
         let names = ["10-10-0000000a.db", "10-20-00000014.seg", "20-30-0000001e.seg"];
-        let pieces =
-            names.map(|end| Piece::read("a", &format!("a-aaaaaaaa-cccccccc-19700101T010000Z-{end}"), 0).unwrap());
+        let pieces = names
+            .map(|end| TimelineFile::read("a", &format!("a-aaaaaaaa-cccccccc-19700101T010000Z-{end}"), 0).unwrap());
         Timeline::group(pieces).remove(0)
     }
 
@@ -158,7 +158,8 @@ mod tests {
 
     /// For a base at revision 30, which is taken an hour after the end of the others.
     fn after_a_pause(others: &[&str], tag: u32) -> usize {
-        let pieces = others.iter().map(|end| Piece::read("a", &format!("a-aaaaaaaa-dddddddd-{end}"), 0).unwrap());
+        let pieces =
+            others.iter().map(|end| TimelineFile::read("a", &format!("a-aaaaaaaa-dddddddd-{end}"), 0).unwrap());
         let timelines = [vec![remote()], Timeline::group(pieces)].concat();
         let base = Point { revision: 30, time: "1970-01-01T02:00:00Z".parse().unwrap() };
         held(&timelines, Span { from: base, to: base }, true, &mut |_| tag).len()
@@ -174,7 +175,8 @@ mod tests {
     #[test]
     fn a_gap_follows_the_last_timeline_that_no_restore_has_left() {
         let gap = |others: &[&str], revision| {
-            let pieces = others.iter().map(|end| Piece::read("a", &format!("a-aaaaaaaa-dddddddd-{end}"), 0).unwrap());
+            let pieces =
+                others.iter().map(|end| TimelineFile::read("a", &format!("a-aaaaaaaa-dddddddd-{end}"), 0).unwrap());
             let to = Point { revision, time: "1970-01-01T02:00:00Z".parse().unwrap() };
             gap_before(&[vec![remote()], Timeline::group(pieces)].concat(), to).map(|gap| (gap.from.revision, gap.tag))
         };

@@ -6,9 +6,9 @@ use crate::RecordingFiles;
 use crate::recorder::state::Shared;
 use crate::recorder::tail::unpacked;
 use etcd_catalog::Lineage;
-use etcd_catalog::recording::{self, Piece, Timeline};
+use etcd_catalog::recording::{self, Timeline, TimelineFile};
 use etcd_errors::Failure;
-use etcd_stores::{Access, Destination};
+use etcd_stores::{Destination, StoreAccess};
 use jiff::Timestamp;
 use std::collections::{BTreeSet, HashSet};
 use std::fs::File;
@@ -27,10 +27,10 @@ pub(super) struct Remote<'a> {
     destination: &'a Destination,
     store: RecordingFiles,
     /// What was listed, and uploaded since.
-    pub(super) pieces: Vec<Piece>,
+    pub(super) pieces: Vec<TimelineFile>,
     pub(super) listed: Instant,
     /// What was added since the running survey began, which may not see it. `None` without one.
-    added: Option<Vec<Piece>>,
+    added: Option<Vec<TimelineFile>>,
     opened: Instant,
 }
 
@@ -38,7 +38,7 @@ impl<'a> Remote<'a> {
     /// Makes no request yet.
     pub(super) fn open(shared: &'a Shared, destination: &'a Destination) -> Result<Self, Failure> {
         let keys = shared.secrets.credentials(destination)?;
-        let access = Access { scratch: &shared.dir, ..Access::new(&keys, 4 * REQUEST) };
+        let access = StoreAccess { scratch: &shared.dir, ..StoreAccess::new(&keys, 4 * REQUEST) };
         let store = RecordingFiles::new(&shared.settings.cluster, &destination.place, access)?;
         Ok(Self {
             shared,
@@ -90,12 +90,12 @@ impl<'a> Remote<'a> {
         Ok(has_grown)
     }
 
-    fn learn(&mut self, found: Vec<Piece>) {
+    fn learn(&mut self, found: Vec<TimelineFile>) {
         found.into_iter().for_each(|piece| self.add(piece));
         (self.pieces, self.listed) = (view::fold(take(&mut self.pieces), Timestamp::now()), Instant::now());
     }
 
-    pub(super) fn add(&mut self, piece: Piece) {
+    pub(super) fn add(&mut self, piece: TimelineFile) {
         self.added.iter_mut().for_each(|added| added.push(piece.clone()));
         self.pieces.push(piece);
     }
@@ -121,7 +121,7 @@ impl<'a> Remote<'a> {
     }
 
     /// Replaces what is known, unless the survey began before that was listed.
-    pub(super) fn take_survey(&mut self, pieces: Vec<Piece>) {
+    pub(super) fn take_survey(&mut self, pieces: Vec<TimelineFile>) {
         if let Some(added) = self.added.take() {
             self.pieces = pieces;
             self.learn(added);
@@ -137,17 +137,17 @@ impl<'a> Remote<'a> {
     pub(super) fn put_segment(
         &mut self,
         local: &mut RecordingFiles,
-        segment: &Piece,
+        segment: &TimelineFile,
         after: i64,
         timeline: &str,
-    ) -> Result<Piece, Failure> {
+    ) -> Result<TimelineFile, Failure> {
         let sliced = slice(local, segment, after, timeline, &self.shared.dir);
         let (piece, file) = sliced.map_err(|error| self.unreadable(segment, &error))?;
         self.put(piece, file)
     }
 
     /// Uploads a segment that was made for the destination.
-    pub(super) fn put(&mut self, piece: Piece, file: impl Read + Send) -> Result<Piece, Failure> {
+    pub(super) fn put(&mut self, piece: TimelineFile, file: impl Read + Send) -> Result<TimelineFile, Failure> {
         self.store.timeout = REQUEST + Duration::from_secs(piece.size / 100_000);
         let stored = self.store.put(piece, &self.destination.packing, || Ok(file))?;
         self.add(stored.clone());
@@ -155,11 +155,11 @@ impl<'a> Remote<'a> {
     }
 
     /// Uploads a base of this host.
-    pub(super) fn put_base(&mut self, base: &Piece, timeline: &str) -> Result<Piece, Failure> {
+    pub(super) fn put_base(&mut self, base: &TimelineFile, timeline: &str) -> Result<TimelineFile, Failure> {
         let local = &mut self.shared.store();
         let size = unpacked_size(local, base).map_err(|error| self.unreadable(base, &error))?;
         self.store.timeout = self.shared.settings.timeout;
-        let piece = Piece { timeline: timeline.to_owned(), size, ..base.clone() };
+        let piece = TimelineFile { timeline: timeline.to_owned(), size, ..base.clone() };
         self.store.put(piece, &self.destination.packing, move || unpacked(local, base))
     }
 
@@ -169,7 +169,7 @@ impl<'a> Remote<'a> {
     }
 
     /// A store may forbid this, and have rules of its own. So only the journal tells, and only once.
-    pub(super) fn delete(&mut self, old: &[&Piece]) {
+    pub(super) fn delete(&mut self, old: &[&TimelineFile]) {
         if let Err(failure) = self.store.delete(old) {
             let mut state = self.shared.state();
             if state.undeletable.insert(self.store.address().to_owned()) {
@@ -181,7 +181,7 @@ impl<'a> Remote<'a> {
     }
 
     /// Takes a damaged file out of the recording on this host. It would hold up all later ones; as a gap, it causes a new base.
-    fn unreadable(&self, piece: &Piece, error: &io::Error) -> Failure {
+    fn unreadable(&self, piece: &TimelineFile, error: &io::Error) -> Failure {
         let path = self.shared.dir.join(&piece.name);
         if File::open(&path).is_ok() && unpacked_size(&mut self.shared.store(), piece).is_err() {
             let _ = std::fs::rename(&path, self.shared.dir.join(format!("{}.damaged", piece.name)));
@@ -191,6 +191,6 @@ impl<'a> Remote<'a> {
 }
 
 /// Fails unless the file matches the checksum of its compression.
-fn unpacked_size(store: &mut RecordingFiles, piece: &Piece) -> io::Result<u64> {
+fn unpacked_size(store: &mut RecordingFiles, piece: &TimelineFile) -> io::Result<u64> {
     unpacked(store, piece).and_then(|mut input| io::copy(&mut input, &mut io::sink()))
 }

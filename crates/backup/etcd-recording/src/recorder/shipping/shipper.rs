@@ -8,7 +8,7 @@ use super::{slice, view};
 use crate::RecordingFiles;
 use crate::recorder::recognition::fork;
 use crate::recorder::state::{Progress, Shared, new_timeline};
-use etcd_catalog::recording::{Piece, Span, Target, Timeline};
+use etcd_catalog::recording::{RestorePoint, Span, Timeline, TimelineFile};
 use etcd_errors::Failure;
 use etcd_os::wait::Wait;
 use etcd_stores::Destination;
@@ -47,11 +47,11 @@ pub(super) struct Shipper<'a> {
     /// The tags of own revisions, by timeline and revision.
     tags: HashMap<(String, i64), u32>,
     /// The uploaded parts of unfinished segments: by own timeline and first revision, and the timeline in the destination.
-    parts: BTreeMap<(String, i64, String), Vec<Piece>>,
+    parts: BTreeMap<(String, i64, String), Vec<TimelineFile>>,
     /// The count of hashes and leases at the last upload.
     notes: u64,
     /// A base takes long, so segments do not wait for it.
-    base: Option<JoinHandle<Result<Piece, Failure>>>,
+    base: Option<JoinHandle<Result<TimelineFile, Failure>>>,
     base_failure: Option<(Instant, Failure)>,
 }
 
@@ -198,7 +198,7 @@ impl<'a> Shipper<'a> {
         Ok(())
     }
 
-    fn note_base(&mut self, remote: &mut Remote<'_>, stored: Piece) {
+    fn note_base(&mut self, remote: &mut Remote<'_>, stored: TimelineFile) {
         self.survey.expires = Some(stored.lineage.clone());
         remote.add(stored);
     }
@@ -221,8 +221,11 @@ impl<'a> Shipper<'a> {
     /// The part of a span that is in the window. The present state always is.
     fn wanted(&self, own: &Timeline, span: Span, is_current: bool) -> Option<Span> {
         let start = Timestamp::now().checked_sub(self.shared.settings.keep).unwrap_or(Timestamp::MIN);
-        let old =
-            own.pieces().iter().map(Piece::end).filter(|end| end.time <= start && end.revision <= span.to.revision);
+        let old = own
+            .pieces()
+            .iter()
+            .map(TimelineFile::end)
+            .filter(|end| end.time <= start && end.revision <= span.to.revision);
         (is_current || span.to.time > start).then(|| Span { from: old.fold(span.from, Ord::max), to: span.to })
     }
 
@@ -260,7 +263,7 @@ impl<'a> Shipper<'a> {
 
     /// Gives a base to a timeline in the destination that has lost its own. Its segments may have what no member has any more.
     fn replace_base(&mut self, remote: &mut Remote<'_>, own: &Timeline, wanted: Span) -> Result<(), Failure> {
-        let Some(base) = own.base_for(Target::Revision(wanted.from.revision)) else { return Ok(()) };
+        let Some(base) = own.base_for(RestorePoint::Revision(wanted.from.revision)) else { return Ok(()) };
         for timeline in remote.timelines(&own.lineage).iter().filter(|timeline| !timeline.has_base()) {
             let first = timeline
                 .chain(base.last)
@@ -277,8 +280,9 @@ impl<'a> Shipper<'a> {
 
     /// Begins a timeline in the destination, and uploads it up to this revision.
     fn begin(&mut self, remote: &mut Remote<'_>, own: &Timeline, revision: i64) -> Result<Held, Failure> {
-        let base =
-            own.base_for(Target::Revision(revision)).ok_or_else(|| self.shared.unwritable("a base is missing"))?;
+        let base = own
+            .base_for(RestorePoint::Revision(revision))
+            .ok_or_else(|| self.shared.unwritable("a base is missing"))?;
         let mut held =
             Held { timeline: new_timeline()?, from: base.end(), to: base.last, proven: base.last, has_parted: false };
         let stored = remote.put_base(base, &held.timeline)?;
@@ -321,7 +325,7 @@ impl<'a> Shipper<'a> {
         Ok(())
     }
 
-    fn start_base(&mut self, next: Option<(Piece, String)>) {
+    fn start_base(&mut self, next: Option<(TimelineFile, String)>) {
         let Some((base, timeline)) = next else {
             self.base_failure = None;
             return;
@@ -353,13 +357,13 @@ fn has_begun(remote: &Remote<'_>, own: &Timeline, span: Span) -> bool {
     there.any(|other| other.overlaps(span) && other.to.time >= span.from.time)
 }
 
-fn bases_of<'a>(remote: &'a Remote<'_>, held: &'a Held) -> impl DoubleEndedIterator<Item = &'a Piece> {
+fn bases_of<'a>(remote: &'a Remote<'_>, held: &'a Held) -> impl DoubleEndedIterator<Item = &'a TimelineFile> {
     remote.pieces.iter().filter(|piece| piece.is_base() && piece.timeline == held.timeline)
 }
 
 /// The first own base that is newer than those of the timeline in the destination, with that timeline.
-fn next_base(remote: &Remote<'_>, own: &Timeline, held: &Held) -> Option<(Piece, String)> {
-    let newest = bases_of(remote, held).map(Piece::end).max()?;
+fn next_base(remote: &Remote<'_>, own: &Timeline, held: &Held) -> Option<(TimelineFile, String)> {
+    let newest = bases_of(remote, held).map(TimelineFile::end).max()?;
     let base = own.bases().find(|base| base.end() > newest && base.last <= held.proven && !held.has_parted)?;
     Some((base.clone(), held.timeline.clone()))
 }

@@ -2,8 +2,8 @@
 //!
 //! A piece without a name stands for several files, which were folded or skipped.
 
-use crate::Page;
-use etcd_catalog::recording::{Kind, Piece};
+use crate::RecordingPage;
+use etcd_catalog::recording::{TimelineFile, TimelineFileKind};
 use etcd_errors::Failure;
 use etcd_facts::clock;
 use itertools::Itertools;
@@ -17,19 +17,19 @@ const FOLDED: i64 = 3600;
 const PAGE: u64 = 3000;
 
 /// Lists one page, as `Store::page` does.
-pub(super) type Lister<'a> = &'a mut dyn FnMut(&str, &str) -> Result<Page, Failure>;
+pub(super) type Lister<'a> = &'a mut dyn FnMut(&str, &str) -> Result<RecordingPage, Failure>;
 
 /// The result of a listing.
 #[derive(Debug, Default)]
 pub(super) struct View {
-    pub(super) pieces: Vec<Piece>,
+    pub(super) pieces: Vec<TimelineFile>,
     /// How many pages a complete listing has, or would have.
     pub(super) pages: u64,
 }
 
 /// Lists the start and the end of each timeline whose names begin with `start`. Until a complete listing, what is between them counts
 /// as being there, unless `known` has that timeline.
-pub(super) fn skim(list: Lister<'_>, start: &str, known: &[Piece], now: Timestamp) -> Result<View, Failure> {
+pub(super) fn skim(list: Lister<'_>, start: &str, known: &[TimelineFile], now: Timestamp) -> Result<View, Failure> {
     let (mut view, mut after) = (View::default(), String::new());
     loop {
         let page = list(start, &after)?;
@@ -58,7 +58,7 @@ pub(super) fn skim(list: Lister<'_>, start: &str, known: &[Piece], now: Timestam
 }
 
 /// The files of a timeline from this time on.
-pub(super) fn since(list: Lister<'_>, stem: &str, time: Timestamp) -> Result<Vec<Piece>, Failure> {
+pub(super) fn since(list: Lister<'_>, stem: &str, time: Timestamp) -> Result<Vec<TimelineFile>, Failure> {
     let (mut pieces, mut next) = (Vec::new(), Some(format!("{stem}{}", clock::compact(time))));
     while let Some(after) = next {
         let page = list(stem, &after)?;
@@ -69,7 +69,7 @@ pub(super) fn since(list: Lister<'_>, stem: &str, time: Timestamp) -> Result<Vec
 }
 
 /// Bisects the time for the last page of the timeline of this file. That of a cluster in use is found at once.
-fn find_end(list: Lister<'_>, known: &Piece, now: Timestamp) -> Result<Vec<Piece>, Failure> {
+fn find_end(list: Lister<'_>, known: &TimelineFile, now: Timestamp) -> Result<Vec<TimelineFile>, Failure> {
     let (stem, mut low, mut high, mut probe) = (known.stem(), known.time, now, now - RECENT);
     while high.duration_since(low) > RECENT {
         let page = list(stem, &format!("{stem}{}", clock::compact(probe)))?;
@@ -84,30 +84,36 @@ fn find_end(list: Lister<'_>, known: &Piece, now: Timestamp) -> Result<Vec<Piece
 }
 
 /// What stands for the files between two that were listed: their segments, and bases at both ends.
-fn assumed(before: &Piece, after: &Piece) -> Vec<Piece> {
+fn assumed(before: &TimelineFile, after: &TimelineFile) -> Vec<TimelineFile> {
     if after.after <= before.last {
         return Vec::new();
     }
 
-    let segments = Piece {
-        kind: Kind::Segment,
+    let segments = TimelineFile {
+        kind: TimelineFileKind::Segment,
         after: before.last,
         last: after.after,
         tag: 0,
         name: String::new(),
         ..after.clone()
     };
-    let base = |revision, time| Piece { kind: Kind::Base, after: revision, last: revision, time, ..segments.clone() };
+    let base = |revision, time| TimelineFile {
+        kind: TimelineFileKind::Base,
+        after: revision,
+        last: revision,
+        time,
+        ..segments.clone()
+    };
     vec![base(before.last, before.time), base(after.after, after.time), segments]
 }
 
 /// Joins old segments that follow each other. Gaps and bases stay, and so does a tag for each period.
-pub(super) fn fold(mut pieces: Vec<Piece>, now: Timestamp) -> Vec<Piece> {
+pub(super) fn fold(mut pieces: Vec<TimelineFile>, now: Timestamp) -> Vec<TimelineFile> {
     pieces.sort_by(|one, other| order(one).cmp(&order(other)));
     pieces.dedup();
 
-    let period = |piece: &Piece| piece.time.as_second() / FOLDED;
-    let mut folded: Vec<Piece> = Vec::new();
+    let period = |piece: &TimelineFile| piece.time.as_second() / FOLDED;
+    let mut folded: Vec<TimelineFile> = Vec::new();
     for piece in pieces {
         let is_old = !piece.is_base() && piece.time.as_second() < now.as_second() - FOLDED;
         let earlier = folded.pop_if(|earlier| {
@@ -119,10 +125,10 @@ pub(super) fn fold(mut pieces: Vec<Piece>, now: Timestamp) -> Vec<Piece> {
                 && period(earlier) == period(&piece)
         });
         folded.push(match earlier {
-            Some(earlier) => Piece {
+            Some(earlier) => TimelineFile {
                 after: earlier.after.min(piece.after),
                 name: String::new(),
-                ..std::cmp::max_by_key(earlier, piece, Piece::end)
+                ..std::cmp::max_by_key(earlier, piece, TimelineFile::end)
             },
             None => piece,
         });
@@ -130,7 +136,7 @@ pub(super) fn fold(mut pieces: Vec<Piece>, now: Timestamp) -> Vec<Piece> {
     folded
 }
 
-fn order(piece: &Piece) -> impl Ord + '_ {
+fn order(piece: &TimelineFile) -> impl Ord + '_ {
     (&piece.timeline, piece.time, piece.last, piece.after, &piece.name)
 }
 
@@ -147,8 +153,9 @@ pub(super) fn complete(list: Lister<'_>, start: &str, named: usize, now: Timesta
 }
 
 /// The ID of a cluster that `own` was restored from, and that has uploaded since, within the last day.
-pub(super) fn living_parent(pieces: &[Piece], own: &etcd_catalog::Lineage, now: Timestamp) -> Option<String> {
-    let (ours, others): (Vec<&Piece>, Vec<&Piece>) = pieces.iter().partition(|piece| piece.lineage.id() == own.id());
+pub(super) fn living_parent(pieces: &[TimelineFile], own: &etcd_catalog::Lineage, now: Timestamp) -> Option<String> {
+    let (ours, others): (Vec<&TimelineFile>, Vec<&TimelineFile>) =
+        pieces.iter().partition(|piece| piece.lineage.id() == own.id());
     // Clocks differ a little.
     let began = ours.iter().map(|piece| piece.time).min()? + SignedDuration::from_secs(10);
     let later = others.into_iter().filter(|piece| piece.time > began.max(now - SignedDuration::from_hours(24)));
@@ -166,21 +173,23 @@ mod tests {
     }
 
     /// A base, and a segment with one revision every three seconds.
-    fn uploads(label: &str, count: i64) -> Vec<Piece> {
-        let base = Piece::read("main", &format!("main-{label}-c0000000-20270115T080000Z-0-0-00000001.db"), 1).unwrap();
+    fn uploads(label: &str, count: i64) -> Vec<TimelineFile> {
+        let base =
+            TimelineFile::read("main", &format!("main-{label}-c0000000-20270115T080000Z-0-0-00000001.db"), 1).unwrap();
         let segment = |last| {
-            Piece { kind: Kind::Segment, time: time(last), after: last - 1, last, ..base.clone() }.named("main", "")
+            TimelineFile { kind: TimelineFileKind::Segment, time: time(last), after: last - 1, last, ..base.clone() }
+                .named("main", "")
         };
         std::iter::once(base.clone()).chain((1..=count).map(segment)).collect()
     }
 
     /// The result, and the number of requests.
-    fn listed(bucket: &[Piece], read: impl FnOnce(Lister<'_>) -> Result<View, Failure>) -> (View, usize) {
+    fn listed(bucket: &[TimelineFile], read: impl FnOnce(Lister<'_>) -> Result<View, Failure>) -> (View, usize) {
         let mut requests = 0;
         let view = read(&mut |_, after| {
             requests += 1;
             let rest = &bucket[bucket.partition_point(|piece| piece.name.as_str() <= after)..];
-            Ok(Page {
+            Ok(RecordingPage {
                 pieces: rest.iter().take(1000).cloned().collect(),
                 next: rest.get(1000).map(|_| rest[999].name.clone()),
             })
@@ -188,7 +197,7 @@ mod tests {
         (view.unwrap(), requests)
     }
 
-    fn spans(pieces: Vec<Piece>) -> Vec<(i64, i64)> {
+    fn spans(pieces: Vec<TimelineFile>) -> Vec<(i64, i64)> {
         Timeline::group(pieces)
             .iter()
             .flat_map(Timeline::spans)

@@ -1,6 +1,6 @@
 //! The settings of a destination in S3.
 
-use crate::place::Place;
+use crate::place::StorePlace;
 
 pub(super) const OPTIONS: &[&str] = &[
     "endpoint",
@@ -56,7 +56,7 @@ impl Bucket {
         }
     }
 
-    pub(super) fn of(place: &Place) -> Result<Self, String> {
+    pub(super) fn of(place: &StorePlace) -> Result<Self, String> {
         let (options, mut parts) = (&place.options, place.address.split('/').filter(|part| !part.is_empty()));
         let name = parts.nth(1).unwrap_or_default();
 
@@ -85,7 +85,7 @@ impl Bucket {
     }
 }
 
-pub(super) fn address(place: &Place) -> Result<Option<String>, String> {
+pub(super) fn address(place: &StorePlace) -> Result<Option<String>, String> {
     let (_, path) = place.address.split_once("://").unwrap_or_default();
     if let Some(letter) = path.chars().find(|letter| !letter.is_ascii_alphanumeric() && !"._-=/".contains(*letter)) {
         return Err(format!("bucket or prefix has {letter:?}; use only letters and digits of ASCII, and . _ - = /"));
@@ -95,6 +95,6 @@ pub(super) fn address(place: &Place) -> Result<Option<String>, String> {
     Ok((!bucket.name.is_empty() && path.split('/').all(|part| part != ".")).then(|| bucket.to_string()))
 }
 
-pub(super) fn identity(place: &Place) -> serde_json::Value {
+pub(super) fn identity(place: &StorePlace) -> serde_json::Value {
     Bucket::of(place).ok().map(|bucket| [bucket.endpoint, bucket.server_side_encryption, bucket.kms_key_id]).into()
 }

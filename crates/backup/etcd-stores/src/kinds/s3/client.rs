@@ -3,8 +3,8 @@
 use super::bucket::Bucket;
 use super::transport::{METADATA_SERVICE, Transport};
 use crate::credentials::Credentials;
-use crate::place::Place;
-use crate::store::Access;
+use crate::place::StorePlace;
+use crate::store::StoreAccess;
 use etcd_errors::{Failure, Fault, Setting, quoted};
 use etcd_http::root_cause;
 use futures_util::TryStreamExt;
@@ -48,7 +48,7 @@ impl Client {
     /// # Errors
     ///
     /// Kind `invalid_option` without credentials, or with settings that cannot be used.
-    pub(super) fn new(place: &Place, access: Access<'_>) -> Result<Self, Failure> {
+    pub(super) fn new(place: &StorePlace, access: StoreAccess<'_>) -> Result<Self, Failure> {
         let unusable = |problem: &str| Failure::invalid_option(format!("cannot use {place}: {problem}"));
         let bucket = &Bucket::of(place).map_err(|problem| unusable(&problem))?;
         let invalid = |error: &dyn Error| unusable(&root_cause(error));

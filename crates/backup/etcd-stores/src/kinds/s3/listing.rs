@@ -3,7 +3,7 @@
 //! `object_store` knows no versions, and fails a whole listing for one key that is no path, such as `PREFIX//x`.
 
 use super::client::Client;
-use crate::store::{self, Objects, Version};
+use crate::store::{self, ObjectVersion, Objects};
 use etcd_errors::{Failure, Fault};
 use object_store::aws::AwsAuthorizer;
 use object_store::client::{HttpRequest, HttpRequestBody, HttpService};
@@ -92,7 +92,7 @@ impl Client {
     }
 
     /// One page of [`Self::current`]: the names that begin with `start`, and follow `after`.
-    pub(super) fn current_page(&self, start: &str, after: &str) -> Result<store::Page, Failure> {
+    pub(super) fn current_page(&self, start: &str, after: &str) -> Result<store::StorePage, Failure> {
         let prefix = self.prefix();
         let [start, marker] = [start, after].map(|name| format!("{prefix}{name}"));
         let (mut objects, mut next) =
@@ -104,16 +104,16 @@ impl Client {
             let later = page.below(&prefix).into_iter().filter(|object| object.key.as_str() > after);
             objects.extend(later.map(|object| (object.key, object.size)));
             if next.is_empty() || !objects.is_empty() {
-                return Ok(store::Page { objects, has_more: !next.is_empty() });
+                return Ok(store::StorePage { objects, has_more: !next.is_empty() });
             }
         }
     }
 
     /// The versions that were deleted or overwritten, if the keys may list those.
-    pub(super) fn noncurrent(&self, start: &str) -> Result<Vec<Version>, Failure> {
+    pub(super) fn noncurrent(&self, start: &str) -> Result<Vec<ObjectVersion>, Failure> {
         let versions = self.objects(("versions", ""), start)?.into_iter().flatten();
         let versions = versions.filter(|version| !version.is_latest && !version.version_id.is_empty());
-        Ok(Vec::from_iter(versions.map(|found| Version {
+        Ok(Vec::from_iter(versions.map(|found| ObjectVersion {
             name: found.key,
             id: found.version_id,
             size: found.size,

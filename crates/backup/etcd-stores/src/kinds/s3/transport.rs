@@ -4,7 +4,7 @@
 //! certificate would hold up a backup for minutes. With a short one, a backup would fail while its store is busy or restarts.
 
 use super::bucket::Bucket;
-use crate::store::Access;
+use crate::store::StoreAccess;
 use etcd_http::root_cause;
 use object_store::ClientOptions;
 use object_store::client::{
@@ -75,7 +75,7 @@ impl Fault {
 }
 
 impl Transport {
-    pub(super) fn new(bucket: &Bucket, access: Access<'_>) -> Result<Self, String> {
+    pub(super) fn new(bucket: &Bucket, access: StoreAccess<'_>) -> Result<Self, String> {
         // It fails only if there is one already.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let mut builder = reqwest::Client::builder()

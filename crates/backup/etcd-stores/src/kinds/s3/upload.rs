@@ -1,7 +1,7 @@
 //! Streams a snapshot into a bucket while it is packed. A store shows an object only once it is complete.
 
 use super::client::Client;
-use crate::content::Content;
+use crate::content::ObjectContent;
 use crate::pack::Digest;
 use etcd_errors::{Failure, Fault};
 use futures_util::{StreamExt, TryStreamExt, stream};
@@ -46,7 +46,7 @@ impl Parts {
 
 impl Client {
     /// Stores the content, unless packing it fails. The store checks each part against the SHA-256 in its signed request.
-    pub(super) fn upload(&self, name: &str, content: Content<'_>) -> Result<Digest, Failure> {
+    pub(super) fn upload(&self, name: &str, content: ObjectContent<'_>) -> Result<Digest, Failure> {
         let (sender, mut receiver) = mpsc::channel(1);
         std::thread::scope(|scope| {
             let writer = scope.spawn(|| {

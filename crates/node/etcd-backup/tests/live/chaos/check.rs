@@ -4,7 +4,7 @@ use super::Plan;
 use super::observer::{self, Entry, State, digest};
 use super::system::{Era, MEMBERS, PLACES, Place, System, restore};
 use super::workload::{Operation, WEIGHTS};
-use etcd_catalog::recording::{Span, Target, Timeline, gaps};
+use etcd_catalog::recording::{RestorePoint, Span, Timeline, gaps};
 use etcd_testbed::{Cluster, Options, PATIENCE, Version, wait_for};
 use fastrand::Rng;
 use std::collections::BTreeSet;
@@ -31,7 +31,7 @@ impl<'a> Recorded<'a> {
     }
 
     fn has(&self, revision: i64) -> bool {
-        self.spans.iter().any(|span| span.has(Target::Revision(revision)))
+        self.spans.iter().any(|span| span.has(RestorePoint::Revision(revision)))
     }
 
     /// Each timeline that lists the revision rebuilds it. If none does, each one refuses. Returns how many files were
@@ -40,7 +40,7 @@ impl<'a> Recorded<'a> {
         let mut proved = 0;
         for timeline in &self.timelines {
             let what = format!("revision {revision} of timeline {} in {:?}", timeline.id, self.place);
-            if timeline.spans().iter().any(|span| span.has(Target::Revision(revision))) {
+            if timeline.spans().iter().any(|span| span.has(RestorePoint::Revision(revision))) {
                 let rebuilt = self.system.rebuild(self.place, timeline, revision).expect(&what);
                 assert_eq!(rebuilt.revision, revision, "{what}");
                 assert_same(&read_file(&self.system.rebuilt(), revision), &self.era.log.states[&revision], &what);

@@ -3,7 +3,7 @@
 use super::workload::{Log, Workload};
 use crate::Site;
 use crate::stores::{Offsite, keys, shell};
-use etcd_catalog::recording::{Target, Timeline};
+use etcd_catalog::recording::{RestorePoint, Timeline};
 use etcd_errors::Failure;
 use etcd_facts::clock;
 use etcd_facts::recorder::{RECORDER_STATUS, RecorderStatus};
@@ -242,7 +242,7 @@ impl System {
         etcd_recording::RecordingFiles::new(
             "main",
             &destination.place,
-            etcd_stores::Access::new(&credentials, PATIENCE),
+            etcd_stores::StoreAccess::new(&credentials, PATIENCE),
         )
         .unwrap()
     }
@@ -262,7 +262,7 @@ impl System {
     pub(super) fn rebuild(&self, place: Place, timeline: &Timeline, revision: i64) -> Result<Rebuilt, Failure> {
         let identity = fs::read_to_string(self.offsite.path("identity")).unwrap();
         let mut recording = Recording::open(self.store(place), &timeline.id, Some(identity.into())).unwrap();
-        rebuild(&mut recording, Target::Revision(revision), &self.rebuilt(), 1 << 30)
+        rebuild(&mut recording, RestorePoint::Revision(revision), &self.rebuilt(), 1 << 30)
     }
 }
 

@@ -1,9 +1,9 @@
 //! The proof of a large database.
 
 use super::{count, put, record, start, timelines};
-use etcd_catalog::recording::Target;
+use etcd_catalog::recording::RestorePoint;
 use etcd_recording::rebuild::rebuild;
-use etcd_recording::segment::Record;
+use etcd_recording::segment::SegmentRecord;
 use etcd_recording::{Recording, RecordingFiles};
 use etcd_testbed::{Options, Version, wait_for};
 use etcd_trial::chance::Chance;
@@ -19,14 +19,15 @@ fn a_large_database_is_proved_without_the_member_hashing_it_by_version() {
         site.cluster.etcdctl(&["compact", "--physical", &put(site, "/a").to_string()]);
         let last = put(site, "/a");
         wait_for("a hash", || {
-            count(dir, |record| matches!(record, Record::Hash { revision, .. } if revision == last)) > 0
+            count(dir, |record| matches!(record, SegmentRecord::Hash { revision, .. } if revision == last)) > 0
         });
         assert_eq!(site.cluster.member(0).metric("etcd_mvcc_hash_rev_duration_seconds_count"), Some(0.0));
 
         let mut recording = Recording::open(RecordingFiles::local("main", dir), &timelines(dir)[0].id, None).unwrap();
         // A new cluster may get a second base, which needs no segment.
         recording.prefer_base(&timelines(dir)[0].bases().next().unwrap().name);
-        let rebuilt = rebuild(&mut recording, Target::Latest, &site.disk(0).join("rebuilt.db"), u64::MAX).unwrap();
+        let rebuilt =
+            rebuild(&mut recording, RestorePoint::Latest, &site.disk(0).join("rebuilt.db"), u64::MAX).unwrap();
         let reported: Value =
             serde_json::from_str(&site.cluster.etcdctl(&["endpoint", "hashkv", "-w", "json"])).unwrap();
         assert_eq!(reported[0]["HashKV"]["hash"], rebuilt.proof.unwrap().hash);

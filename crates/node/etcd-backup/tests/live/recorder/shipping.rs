@@ -3,7 +3,7 @@
 use super::*;
 use crate::buckets::request;
 use crate::stores::{Offsite, keys};
-use etcd_catalog::recording::{Piece, Target};
+use etcd_catalog::recording::{RestorePoint, TimelineFile};
 use etcd_recording::rebuild::rebuild;
 use etcd_stores::{Credentials, Destination};
 use nix::sys::signal::{Signal, kill};
@@ -77,7 +77,10 @@ fn a_store_that_was_down_gets_all_and_an_idle_cluster_leaves_it_alone_with_s3() 
     gateway.is_down.store(false, SeqCst);
     wait_for("the upload", || status(site, 0).destinations[0].revision == last);
     let names = store.rclone(&["lsf", "store:backups/recording"]);
-    assert_eq!(spans(&Timeline::group(names.lines().map(|name| Piece::read("main", name, 0).unwrap()))), [(1, last)]);
+    assert_eq!(
+        spans(&Timeline::group(names.lines().map(|name| TimelineFile::read("main", name, 0).unwrap()))),
+        [(1, last)]
+    );
     // The last hash may still follow.
     wait_for("several rounds without a request", || {
         let before = gateway.sent.load(SeqCst);
@@ -102,13 +105,19 @@ fn a_bucket_with_versions_gives_back_what_was_overwritten_or_deleted_with_s3() {
     }
     let (place, keys) =
         (Destination::read(&destination).unwrap().place, Credentials::parse(keys.to_string().as_bytes()).unwrap());
-    let mut store =
-        etcd_recording::RecordingFiles::new("main", &place, etcd_stores::Access::new(&keys, Duration::from_secs(60)))
-            .unwrap();
+    let mut store = etcd_recording::RecordingFiles::new(
+        "main",
+        &place,
+        etcd_stores::StoreAccess::new(&keys, Duration::from_secs(60)),
+    )
+    .unwrap();
     let (timeline, identity) =
         (store.timelines().unwrap().remove(0), fs::read_to_string(offsite.path("identity")).unwrap());
     let mut recording = Recording::open(store, &timeline.id, Some(identity.into())).unwrap();
-    assert_eq!(rebuild(&mut recording, Target::Latest, &offsite.path("rebuilt.db"), 1 << 30).unwrap().revision, last);
+    assert_eq!(
+        rebuild(&mut recording, RestorePoint::Latest, &offsite.path("rebuilt.db"), 1 << 30).unwrap().revision,
+        last
+    );
     assert!(recording.files().recovered().unwrap().contains("deleted or overwritten"));
 }
 
@@ -128,7 +137,7 @@ fn a_follower_continues_the_timeline_of_the_leader_and_replaces_lost_segments() 
         .unwrap();
     reaches(shared, put(site, "/c"));
     assert_eq!(spans(&timelines(shared)), [(1, 4)]);
-    assert_eq!(count(shared, |record| matches!(record, Record::Put(_))), 3);
+    assert_eq!(count(shared, |record| matches!(record, SegmentRecord::Put(_))), 3);
 }
 
 #[test_case(1; "compacted before the end of the other one")]
@@ -160,7 +169,7 @@ fn a_base_closes_the_gap_after_what_another_member_uploads_later(retained: i64) 
     let timeline = timelines(shared).into_iter().find(|timeline| timeline.spans()[0].from.revision == 1).unwrap();
     let mut recording = Recording::open(RecordingFiles::local("main", shared), &timeline.id, None).unwrap();
     let file = site.disks.path().join("rebuilt.db");
-    assert_eq!(rebuild(&mut recording, Target::Revision(deleted), &file, 1 << 30).unwrap().revision, deleted);
+    assert_eq!(rebuild(&mut recording, RestorePoint::Revision(deleted), &file, 1 << 30).unwrap().revision, deleted);
     assert_eq!(etcd_database::verify(&file, false).unwrap().contents.total_keys, 3);
 }
 
@@ -205,7 +214,7 @@ fn small_segments_are_merged_and_old_ones_expire() {
     let site = &start(Version::Debian, 1, Options::default());
     let shared = &share(site, 12);
     let _recorder = record(site, 0);
-    let (mut seen, mut is_merged) = (Vec::<Piece>::new(), false);
+    let (mut seen, mut is_merged) = (Vec::<TimelineFile>::new(), false);
     wait_for("a merge, and the window to move", || {
         reaches(shared, put(site, "/a"));
         let now = Vec::from_iter(timelines(shared)[0].segments().cloned());
