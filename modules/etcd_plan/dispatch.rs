@@ -2,7 +2,8 @@
 
 use etcd_errors::{Failure, Findings};
 use etcd_facts::{Context, Outcome};
-use etcd_planner::catalogue::history::{HistoryRequest, MergedChanges};
+use etcd_planner::backups::catalogue::history::{HistoryRequest, MergedChanges};
+use etcd_planner::backups::{self, catalogue, fetching};
 use etcd_planner::health::is_critical;
 use etcd_planner::maintenance::{self, jobs};
 use etcd_planner::removal::{self, last_snapshot};
@@ -10,7 +11,7 @@ use etcd_planner::restore::{self, keys, worker};
 use etcd_planner::start::{self, restart};
 use etcd_planner::status::usage::{self, UsageReport, UsageReportRequest};
 use etcd_planner::status::{self, StatusRequest, perf, preflight};
-use etcd_planner::{PlanRequest, backups, catalogue, consumers, fetching, monitoring, recovery, takeover, upgrade};
+use etcd_planner::{PlanRequest, consumers, monitoring, recovery, takeover, upgrade};
 use etcd_report::changes;
 use etcd_report::page::page;
 use serde::Serialize;

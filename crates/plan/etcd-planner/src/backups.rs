@@ -1,5 +1,10 @@
 //! Plans `state=backup`: the steps of role `etcd_backup`. It refuses to install timers on hosts where no backup can succeed.
 
+/// The snapshots in all places.
+pub mod catalogue;
+/// The newest snapshot of each cluster.
+pub mod fetching;
+
 use crate::common::answers::{Answers, read};
 use crate::common::hosts::{self, Purpose};
 use crate::common::jobs;

@@ -10,14 +10,10 @@
 
 /// `etcd-backup.yml`: sets up, takes, finds and fetches backups.
 pub mod backups;
-/// The snapshots in all places.
-pub mod catalogue;
 /// What the planners of several playbooks share.
 mod common;
 /// `etcd-consumers.yml`: applications that use a cluster.
 pub mod consumers;
-/// The newest snapshot of each cluster.
-pub mod fetching;
 /// The checks of health.
 pub mod health;
 /// `etcd-maintain.yml`: defragmentation, reboots, and outages.

@@ -13,11 +13,10 @@ mod steps;
 
 pub use request::MaintenanceRequest;
 
-use crate::common::disk_space;
-use crate::common::hosts;
 use crate::common::live::Listing;
 use crate::common::observed::{Live, LiveMember};
 use crate::common::steps::{Name, Row, Tag, Task};
+use crate::common::{disk_space, hosts};
 use crate::health::{MemberStatus, WORTH};
 use crate::status::ClusterStatus;
 use etcd_errors::{Command, Failure, Findings, Force, Playbook, Refusal, refusal};

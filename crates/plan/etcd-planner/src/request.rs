@@ -1,12 +1,13 @@
 //! What a run asks the planner for.
 
-use crate::fetching::FetchRequest;
+use crate::backups::fetching::FetchRequest;
+use crate::backups::{self, catalogue};
 use crate::maintenance::{self, jobs};
 use crate::restore::{self, ReadinessRequest, RestoreCheckRequest, keys};
 use crate::start::StartRequest;
 use crate::start::restart::RestartRequest;
 use crate::status::{self, perf, preflight, usage};
-use crate::{backups, catalogue, consumers, monitoring, recovery, removal, takeover, upgrade};
+use crate::{consumers, monitoring, recovery, removal, takeover, upgrade};
 use etcd_errors::{Findings, Invocation, Progress};
 use etcd_facts::Cluster;
 use serde::Deserialize;

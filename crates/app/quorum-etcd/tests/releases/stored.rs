@@ -159,7 +159,7 @@ fn every_other_file_loads() {
             _ if file.parent().unwrap().ends_with("recording") => {}
             "backup.json" | "status.json" | "drill.json" => {}
             name if name.starts_with("etcd-etcd-") => {}
-            // Its reader is private, and so is the test: crates/plan/etcd-planner/src/restoring/note.rs.
+            // Its reader is private, and so is the test: crates/plan/etcd-planner/src/common/restore_record.rs.
             "restore.json" => {}
             // So are those of etcd-metrics/src/memory.rs and etcd-operations/src/service/takeover/saved.rs.
             "metrics.json" | "unfinished.json" => {}
