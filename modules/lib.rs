@@ -80,7 +80,7 @@ modules! {
     EtcdConf: etcd_conf::SPEC, etcd_files::FilesRequest => etcd_files::run;
     EtcdConsumer: etcd_consumer::SPEC, etcd_access::consumers::ConsumerRequest => etcd_access::consumers::run;
     EtcdData: etcd_data::SPEC, data::DataParams => data::run;
-    EtcdDiagnose: etcd_diagnose::SPEC, etcd_observed::diagnose::Params => etcd_observed::diagnose::run;
+    EtcdDiagnose: etcd_diagnose::SPEC, etcd_observed::diagnose::DiagnoseRequest => etcd_observed::diagnose::run;
     EtcdFirewall: etcd_firewall::SPEC, firewall::FirewallParams => firewall::run;
     EtcdInfo: etcd_info::SPEC, etcd_info::InfoOptions => etcd_info::run;
     EtcdInventory: etcd_inventory::SPEC, etcd_desired::InventoryRequest => etcd_inventory::run;

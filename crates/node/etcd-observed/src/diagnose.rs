@@ -30,7 +30,7 @@ use etcd_host::facts::installer;
 use etcd_os::files::write_atomic;
 use etcd_os::systemd::{self, Unit};
 use secrets::Secrets;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::fs::DirBuilder;
 use std::os::unix::fs::DirBuilderExt;
@@ -38,7 +38,7 @@ use std::path::PathBuf;
 
 /// The options.
 #[derive(Deserialize)]
-pub struct Params {
+pub struct DiagnoseRequest {
     state: State,
     name: String,
     unit: String,
@@ -63,8 +63,30 @@ enum State {
     Written,
 }
 
-/// Does what the parameters ask for or, in check mode, predicts it.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+/// The result of each state.
+#[derive(Debug, Serialize)]
+#[serde(untagged)]
+pub enum Diagnosis {
+    /// What a host has collected.
+    Collected {
+        /// The state of its member, in one line.
+        summary: String,
+        /// The known patterns in the member's log.
+        findings: Vec<patterns::PatternMatches>,
+        /// Its files, compressed and encoded.
+        archive: String,
+    },
+    /// What the controller has written.
+    Written {
+        /// One bundle for each cluster.
+        files: Vec<PathBuf>,
+        /// The lines for the user.
+        report: Vec<String>,
+    },
+}
+
+/// Collects the files of a host, or writes the bundles of all clusters.
+pub fn run(params: DiagnoseRequest, context: &Context) -> Result<Outcome<Diagnosis>, Failure> {
     let passwords: Vec<&str> = params.passwords.iter().chain(&params.login_password).map(String::as_str).collect();
     match params.state {
         State::Collected => collect(&params, &passwords),
@@ -80,7 +102,7 @@ pub fn shared_log(journal: &str, passwords: &[&str]) -> String {
 }
 
 /// Reads the host. A part that cannot be read has the reason in its file.
-fn collect(params: &Params, passwords: &[&str]) -> Result<Outcome, Failure> {
+fn collect(params: &DiagnoseRequest, passwords: &[&str]) -> Result<Outcome<Diagnosis>, Failure> {
     let failed = |error| Failure::io("compress the files", error);
     let theirs =
         installer::unit_of(params.data_dir.as_ref()).filter(|_| params.unit == etcd_host::supervisor::USUAL_UNIT);
@@ -111,14 +133,12 @@ fn collect(params: &Params, passwords: &[&str]) -> Result<Outcome, Failure> {
         ),
         None => summary,
     };
-    Ok(Outcome::new(false)
-        .with("summary", summary)
-        .with("findings", findings)
-        .with("archive", secrets.hide_from_masking(archive.encode().map_err(failed)?)))
+    let archive = secrets.hide_from_masking(archive.encode().map_err(failed)?);
+    Ok(Outcome::of(false, Diagnosis::Collected { summary, findings, archive }))
 }
 
 /// Writes one file for each cluster.
-fn write(params: &Params, passwords: &[&str], context: &Context) -> Result<Outcome, Failure> {
+fn write(params: &DiagnoseRequest, passwords: &[&str], context: &Context) -> Result<Outcome<Diagnosis>, Failure> {
     let time = clock::compact(clock::now());
     let (mut files, mut report) = (Vec::new(), Vec::new());
     for (name, cluster) in &params.clusters {
@@ -137,5 +157,5 @@ fn write(params: &Params, passwords: &[&str], context: &Context) -> Result<Outco
         report.extend(headlines);
         files.push(path);
     }
-    Ok(Outcome::new(!files.is_empty()).with("files", files).with("report", report))
+    Ok(Outcome::of(!files.is_empty(), Diagnosis::Written { files, report }))
 }

@@ -1,5 +1,7 @@
 //! Plans `state=backup`: the steps of role `etcd_backup`. It refuses to install timers on hosts where no backup can succeed.
 
+/// The steps that role `etcd_backup` can take.
+mod action;
 /// The snapshots in all places.
 pub mod catalogue;
 /// The newest snapshot of each cluster.
@@ -11,6 +13,7 @@ use crate::common::jobs;
 use crate::common::kubernetes::Release;
 use crate::common::observed::{Observed, members_seen, runs};
 use crate::common::steps::{RoleSteps, StepList, Tag};
+use action::Action;
 use etcd_errors::{Failure, Findings, Playbook, Refusal, listed, refusal};
 use etcd_facts::{Cluster, Context, Job, Part, Place};
 use serde::{Deserialize, Serialize};
@@ -29,28 +32,6 @@ pub struct BackupPlanRequest {
     tags: Vec<Tag>,
     /// `etcd_snapshot`, or the target in a recording.
     snapshot: String,
-}
-
-/// What a step does, in the order in which a run does it.
-#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
-#[serde(tag = "name", rename_all = "snake_case")]
-pub(crate) enum Action {
-    /// Give a static pod's host the programs of `etcd_archive`, for its drills.
-    UnpackPrograms {
-        release: Release,
-    },
-    ApplyJobs,
-    PredictCopies,
-    Run,
-    List,
-    History,
-    FetchNamed,
-    DrillNamed,
-    /// Find the newest backups on the members, and plan the following steps with them.
-    Newest,
-    Fetch,
-    Drill,
-    GiveUp,
 }
 
 /// The result of `state=backup`.

@@ -63,9 +63,9 @@ pub enum PlanRequest {
     /// Take over members that others have installed.
     Takeover(takeover::TakeoverRequest),
     /// List snapshots, or choose one.
-    Catalogue(catalogue::Request),
+    Catalogue(catalogue::CatalogueRequest),
     /// Put the changes that were read in order, or choose other timelines.
-    Scanned(catalogue::scanned::Request),
+    Scanned(catalogue::scanned::ScannedRequest),
     /// Show the changes that were read from recordings.
     History(catalogue::history::HistoryRequest),
     /// Check a request to put keys back.
@@ -118,7 +118,7 @@ impl PlanRequest {
             | Self::Backup(backups::BackupPlanRequest { clusters, .. })
             | Self::Monitor(monitoring::MonitoringRequest { clusters, .. })
             | Self::Consumers(consumers::ConsumersRequest { clusters, .. })
-            | Self::Catalogue(catalogue::Request { clusters, .. })
+            | Self::Catalogue(catalogue::CatalogueRequest { clusters, .. })
             | Self::History(catalogue::history::HistoryRequest { clusters, .. })
             | Self::Keys(keys::KeysCheckRequest { clusters, .. })
             | Self::Worker(crate::restore::worker::WorkerRequest { clusters, .. })

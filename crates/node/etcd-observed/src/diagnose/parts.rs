@@ -1,6 +1,6 @@
 //! The host's files and the output of its programs.
 
-use crate::diagnose::Params;
+use crate::diagnose::DiagnoseRequest;
 use etcd_config::file::to_yaml;
 use etcd_host::supervisor::{State, Supervisor};
 use etcd_os::programs;
@@ -53,7 +53,7 @@ pub(crate) const PARTS: [(&str, &str, &[&str]); 10] = [
 
 /// Reads all parts. Those that cannot be read have the reason instead.
 pub(crate) fn read(
-    params: &Params,
+    params: &DiagnoseRequest,
     supervisor: &dyn Supervisor,
     state: Option<&State>,
 ) -> impl Iterator<Item = (&'static str, String)> {

@@ -96,7 +96,7 @@ pub(crate) const PATTERNS: [Pattern; 31] = [
 
 /// The lines of a member's log that fit a pattern.
 #[derive(Clone, Debug, Serialize)]
-pub struct Finding {
+pub struct PatternMatches {
     /// The name of the pattern.
     pub pattern: String,
     /// How many lines there are.
@@ -117,11 +117,11 @@ impl Pattern {
 }
 
 /// Counts the lines that fit a pattern.
-pub fn count<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<Finding> {
+pub fn count<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<PatternMatches> {
     let found = lines.filter_map(|line| Some((PATTERNS.iter().position(|pattern| pattern.fits(line))?, line)));
     let time = |line: &str| line.split(' ').next().unwrap_or_default().to_owned();
     let finding = |(index, lines): (usize, Vec<&str>)| {
-        Some(Finding {
+        Some(PatternMatches {
             pattern: PATTERNS[index].name.to_owned(),
             count: lines.len() as u64,
             first: time(lines.first()?),

@@ -1,6 +1,6 @@
 //! The first file: table of contents, hosts that could not be asked, and the findings in the logs of all members.
 
-use crate::diagnose::Params;
+use crate::diagnose::DiagnoseRequest;
 use crate::diagnose::log::{BEFORE, SINCE};
 use crate::diagnose::parts::PARTS;
 use crate::diagnose::patterns::PATTERNS;
@@ -19,7 +19,7 @@ pub(crate) struct Host<'a> {
 }
 
 /// The hosts of a cluster.
-pub(crate) fn hosts<'a>(cluster: &'a Value, params: &'a Params) -> Vec<Host<'a>> {
+pub(crate) fn hosts<'a>(cluster: &'a Value, params: &'a DiagnoseRequest) -> Vec<Host<'a>> {
     let members = cluster["members"].as_array().into_iter().flatten();
     let host = |member: &'a Value| {
         let name = member["host"].as_str()?;

@@ -9,17 +9,52 @@ mod request;
 pub mod scanned;
 
 use etcd_catalog::Catalog;
-use etcd_errors::{Command, Failure, Findings, refusal};
-use etcd_facts::Outcome;
+use etcd_catalog::Drills;
+use etcd_errors::Command;
+use etcd_errors::Failure;
+use etcd_errors::Findings;
+use etcd_errors::Refusal;
+use etcd_errors::refusal;
+use etcd_facts::changes::Query;
 use etcd_facts::location::Location;
 use history::Reads;
+pub use request::CatalogueRequest;
 use request::Inquiry;
-pub use request::Request;
+use serde::Serialize;
+
+/// The result of `state=catalogue`.
+#[derive(Debug, Serialize)]
+pub struct CataloguePlan {
+    table: Vec<String>,
+    /// `None` if the user has only asked for the table.
+    #[serde(flatten)]
+    selected: Option<Selected>,
+}
+
+/// What the following steps read.
+#[derive(Debug, Serialize)]
+#[serde(untagged)]
+enum Selected {
+    Source {
+        chosen: Location,
+        history: Vec<String>,
+        recorded_revision: i64,
+        #[serde(flatten)]
+        drills: Option<Drills>,
+        /// The destinations without a copy, if the purpose is a drill.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        refusals: Option<Vec<Refusal>>,
+    },
+    Period {
+        reads: Reads,
+        scans: Vec<Location>,
+        query: Query,
+        renamed: bool,
+    },
+}
 
 /// Plans `state=catalogue`.
-pub fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failure> {
-    let mut outcome = Outcome::new(false);
-    let mut table = Vec::new();
+pub fn plan(request: &CatalogueRequest, findings: &mut Findings) -> Result<CataloguePlan, Failure> {
     let names: Vec<&str> = request.clusters.keys().map(String::as_str).collect();
     if let [first, _, ..] = names[..]
         && let Some(what) = request.for_one_cluster()
@@ -29,42 +64,46 @@ pub fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failur
             names.join(" and ")));
         findings.report()?;
     }
+
+    let mut plan = CataloguePlan { table: Vec::new(), selected: None };
     for cluster in request.clusters.values() {
         let catalog = request.catalog(cluster);
-        let planned = match (&request.inquiry, &request.file) {
+        let selected = match (&request.inquiry, &request.file) {
             (Some(inquiry), _) => scans(&catalog, inquiry, findings),
-            (None, None) => Some((Outcome::new(false), catalog.tables(findings))),
             (None, Some(file)) => source(&catalog, file, findings),
+            (None, None) => {
+                plan.table.extend(catalog.tables(findings));
+                continue;
+            }
         };
-        if let Some((values, lines)) = planned {
-            table.extend(lines);
-            outcome = values;
+        if let Some((selected, lines)) = selected {
+            plan.table.extend(lines);
+            plan.selected = Some(selected);
         }
     }
     findings.report()?;
-    Ok(outcome.with("table", table))
+    Ok(plan)
 }
 
 /// The results and the lines for the backup that `file` stands for.
-fn source(catalog: &Catalog, file: &Location, findings: &mut Findings) -> Option<(Outcome, Vec<String>)> {
+fn source(catalog: &Catalog, file: &Location, findings: &mut Findings) -> Option<(Selected, Vec<String>)> {
     let (source, lines) = catalog.source(file, findings)?;
 
-    let mut outcome = Outcome::new(false).with("chosen", source.location).with("history", source.history.ids());
-    if let Some(drills) = source.drills {
-        outcome = outcome.with("refusals", &drills.unproved).with_fields(drills);
-    }
-    Some((outcome.with("recorded_revision", source.recorded_revision), lines))
+    let selected = Selected::Source {
+        chosen: source.location,
+        history: source.history.ids().to_vec(),
+        recorded_revision: source.recorded_revision,
+        refusals: source.drills.as_ref().map(|drills| drills.unproved.clone()),
+        drills: source.drills,
+    };
+    Some((selected, lines))
 }
 
 /// The results and the lines for the period of `-t etcd_history`.
-fn scans(catalog: &Catalog, inquiry: &Inquiry, findings: &mut Findings) -> Option<(Outcome, Vec<String>)> {
+fn scans(catalog: &Catalog, inquiry: &Inquiry, findings: &mut Findings) -> Option<(Selected, Vec<String>)> {
     let query = inquiry.query().map_err(|refusal| findings.problems.push(refusal)).ok()?;
     let (parts, lines) = catalog.period(&query, findings)?;
 
-    let outcome = Outcome::new(false)
-        .with("reads", Reads::of(&parts.locations))
-        .with("scans", &parts.locations)
-        .with("query", query)
-        .with("renamed", parts.is_renamed);
-    Some((outcome, lines))
+    let reads = Reads::of(&parts.locations);
+    Some((Selected::Period { reads, scans: parts.locations, query, renamed: parts.is_renamed }, lines))
 }

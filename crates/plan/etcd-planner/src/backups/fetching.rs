@@ -1,6 +1,6 @@
 //! Chooses the newest snapshot of each cluster among all its hosts, and collects its problems.
 
-use super::Action;
+use super::action::Action;
 use crate::common::steps::{RoleSteps, StepList, Tag};
 use etcd_catalog::series::SeriesEntry;
 use etcd_catalog::{Histories, Lineage, NamedSnapshot};

@@ -9,23 +9,23 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// On which machine each part is read.
-#[derive(Serialize)]
-pub(super) struct Reads<'a> {
-    on_hosts: Vec<Read<'a>>,
-    /// Those in buckets, and the encrypted ones, because the private key never goes to a host.
-    on_controller: Vec<Read<'a>>,
+#[derive(Debug, Serialize)]
+pub(super) struct Reads {
+    on_hosts: Vec<Read>,
+    /// The parts in buckets, and the encrypted ones, because the private key never goes to a host.
+    on_controller: Vec<Read>,
 }
 
-#[derive(Serialize)]
-struct Read<'a> {
+#[derive(Debug, Serialize)]
+struct Read {
     /// Its position among all parts.
     index: usize,
-    source: &'a Location,
+    source: Location,
 }
 
-impl<'a> Reads<'a> {
-    pub(super) fn of(scans: &'a [Location]) -> Self {
-        let all = scans.iter().enumerate().map(|(index, source)| Read { index, source });
+impl Reads {
+    pub(super) fn of(scans: &[Location]) -> Self {
+        let all = scans.iter().cloned().enumerate().map(|(index, source)| Read { index, source });
         let (on_controller, on_hosts) = all.partition(|Read { source, .. }| {
             source.host.is_empty() || source.selection.as_ref().is_some_and(|part| part.encrypted)
         });

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct CatalogueRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// What `etcd_storage` has found on each host.
     pub(super) indexed: Answers<Index>,
@@ -34,7 +34,7 @@ pub struct Request {
     pub(super) inquiry: Option<Inquiry>,
 }
 
-impl Request {
+impl CatalogueRequest {
     /// What the hosts of a cluster and the controller have listed.
     pub(super) fn catalog(&self, cluster: &Cluster) -> Catalog {
         let mut catalog = Catalog {

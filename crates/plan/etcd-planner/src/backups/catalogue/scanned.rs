@@ -1,14 +1,13 @@
 //! Plans `state=scanned`: puts the parts of a period in order, or has other timelines chosen in place of damaged files.
 
-use etcd_facts::Outcome;
 use etcd_facts::changes::Changes;
 use serde::Deserialize;
-use serde_json::json;
+use serde::Serialize;
 use std::collections::BTreeSet;
 
 /// The request.
 #[derive(Debug, Deserialize)]
-pub struct Request {
+pub struct ScannedRequest {
     /// What `etcd_storage` has returned for each of the catalogue's `reads`.
     scanned: Vec<Answer>,
     /// The files that the catalogue has left out already.
@@ -28,28 +27,45 @@ struct Item {
     index: usize,
 }
 
-/// Each further round leaves out more files, so there is a last one.
+/// The result of `state=scanned`.
+#[derive(Debug, Serialize)]
+pub struct ScannedPlan {
+    /// The changes of each part, oldest first. Empty if files are damaged.
+    parts: Vec<Changes>,
+    steps: Vec<ChooseTimelines>,
+}
+
+/// The step that chooses again, without the damaged files.
+#[derive(Debug, Serialize)]
+#[serde(tag = "name", rename = "choose_timelines")]
+struct ChooseTimelines {
+    /// It is a step of the run as a whole.
+    hosts: [String; 0],
+    damaged: BTreeSet<String>,
+}
+
+/// Plans `state=scanned`. Each further round leaves out more files, so there is a last one.
 #[must_use]
-pub fn run(Request { mut scanned, mut damaged }: Request) -> Outcome {
+pub fn plan(ScannedRequest { mut scanned, mut damaged }: ScannedRequest) -> ScannedPlan {
     scanned.sort_by_key(|answer| answer.item.index);
     damaged.extend(scanned.iter().flat_map(|answer| answer.damaged.clone()));
 
     let parts: Option<Vec<Changes>> = scanned.into_iter().map(|answer| answer.changes).collect();
-    let again = parts.is_none().then(|| json!({ "name": "choose_timelines", "hosts": [], "damaged": damaged }));
-    Outcome::new(false).with("parts", parts.unwrap_or_default()).with("steps", Vec::from_iter(again))
+    let again = parts.is_none().then_some(ChooseTimelines { hosts: [], damaged });
+    ScannedPlan { parts: parts.unwrap_or_default(), steps: Vec::from_iter(again) }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::Value;
+    use serde_json::{Value, json};
 
     fn part(index: usize) -> Value {
         json!({ "item": { "index": index }, "changes": Changes { left_out: index.try_into().unwrap(), ..Changes::default() } })
     }
 
     fn planned(scanned: &[Value]) -> Value {
-        run(serde_json::from_value(json!({ "scanned": scanned, "damaged": ["a"] })).unwrap()).values.into()
+        json!(plan(serde_json::from_value(json!({ "scanned": scanned, "damaged": ["a"] })).unwrap()))
     }
 
     #[test]
