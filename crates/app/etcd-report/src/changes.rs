@@ -7,7 +7,7 @@ use etcd_facts::text::columns;
 use jiff::Timestamp;
 
 /// An interval of more milliseconds is shown with both ends.
-const WIDE: i64 = 3000;
+const WIDE_INTERVAL_MILLISECONDS: i64 = 3000;
 
 /// The table with its notes. `restore` runs the playbook of restores for this cluster.
 #[must_use]
@@ -166,7 +166,7 @@ fn table(headings: &[&str], rows: impl Iterator<Item = (Vec<String>, Vec<String>
 }
 
 fn is_wide(time: Interval) -> bool {
-    time.earliest != 0 && time.latest.saturating_sub(time.earliest) > WIDE
+    time.earliest != 0 && time.latest.saturating_sub(time.earliest) > WIDE_INTERVAL_MILLISECONDS
 }
 
 fn time(time: Interval) -> String {

@@ -4,8 +4,8 @@ use crate::status::HEADING;
 use crate::{status, usage};
 use etcd_errors::{Failure, Fault};
 use etcd_facts::{Urgency, clock};
-use etcd_planner::health::{Finding, Status};
-use etcd_planner::status::usage::Usage;
+use etcd_planner::health::{Finding, HealthReport};
+use etcd_planner::status::usage::DatabaseUsage;
 use minijinja::Environment;
 use minijinja::value::Serde;
 use serde_json::{Value, json};
@@ -16,8 +16,11 @@ use std::collections::BTreeMap;
 /// # Errors
 ///
 /// Fails if the template has a defect.
-pub fn page(clusters: &BTreeMap<String, Status>, usages: &BTreeMap<String, Usage>) -> Result<String, Failure> {
-    let section = |(name, status): (&String, &Status)| {
+pub fn page(
+    clusters: &BTreeMap<String, HealthReport>,
+    usages: &BTreeMap<String, DatabaseUsage>,
+) -> Result<String, Failure> {
+    let section = |(name, status): (&String, &HealthReport)| {
         json!({
             "summary": status::summary(status, name),
             "colour": colour(status),
@@ -38,7 +41,7 @@ pub fn page(clusters: &BTreeMap<String, Status>, usages: &BTreeMap<String, Usage
     Ok(page.replace("&#x2f;", "/") + "\n")
 }
 
-fn charts(usage: &Usage) -> Value {
+fn charts(usage: &DatabaseUsage) -> Value {
     json!({
         "summary": usage::summary(usage),
         "findings": labelled(&usage.findings),
@@ -53,7 +56,7 @@ fn labelled(findings: &[Finding]) -> Vec<(Urgency, String, &String)> {
 }
 
 /// The class of a cluster's headline, by its most urgent finding.
-fn colour(status: &Status) -> &'static str {
+fn colour(status: &HealthReport) -> &'static str {
     match status.findings.iter().map(|finding| finding.urgency).min() {
         _ if status.serves != Some(true) => "bad",
         Some(Urgency::Critical) => "bad",
@@ -65,9 +68,9 @@ fn colour(status: &Status) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use etcd_planner::health::{MemberStatus, Role};
+    use etcd_planner::health::{MemberRole, MemberStatus};
 
-    fn clusters() -> BTreeMap<String, Status> {
+    fn clusters() -> BTreeMap<String, HealthReport> {
         let member = |name: &str, role| MemberStatus {
             name: name.to_owned(),
             host: Some("10.0.0.1".to_owned()),
@@ -81,12 +84,12 @@ mod tests {
             certificate_days: Some(30),
             disk_free: None,
         };
-        let members = vec![member("etcd-1", Role::Leader), member("<i>", Role::Down)];
+        let members = vec![member("etcd-1", MemberRole::Leader), member("<i>", MemberRole::Down)];
         let findings =
             vec![Finding::new(etcd_planner::health::Check::Hosts, Urgency::Warning, "see </ul> & /var/log".to_owned())];
         BTreeMap::from([(
             "<a>".to_owned(),
-            Status {
+            HealthReport {
                 serves: Some(true),
                 backup: None,
                 drill: None,

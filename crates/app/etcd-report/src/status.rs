@@ -3,13 +3,13 @@
 use etcd_errors::grouped;
 use etcd_facts::size;
 use etcd_facts::text::with_heading;
-use etcd_planner::health::{MemberStatus, Role, Status};
+use etcd_planner::health::{HealthReport, MemberRole, MemberStatus};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 
 /// The status as text.
 #[must_use]
-pub fn report(clusters: &BTreeMap<String, Status>) -> Vec<String> {
+pub fn report(clusters: &BTreeMap<String, HealthReport>) -> Vec<String> {
     let mut lines = Vec::new();
     for (name, status) in clusters {
         lines.push(summary(status, name));
@@ -27,8 +27,9 @@ pub(crate) const HEADING: [&str; 9] =
 
 /// Whether a cluster serves, in one line.
 #[must_use]
-pub fn summary(status: &Status, name: &str) -> String {
-    let serving = status.members.iter().filter(|row| !matches!(row.role, Role::Down | Role::Unknown)).count();
+pub fn summary(status: &HealthReport, name: &str) -> String {
+    let serving =
+        status.members.iter().filter(|row| !matches!(row.role, MemberRole::Down | MemberRole::Unknown)).count();
     match status.serves {
         Some(true) => format!("cluster {name} serves, with {serving} of {} members", status.members.len()),
         Some(false) => format!("cluster {name} does not serve"),
@@ -38,13 +39,13 @@ pub fn summary(status: &Status, name: &str) -> String {
 
 /// The members of a cluster, with a heading.
 #[must_use]
-pub fn table(status: &Status) -> Vec<String> {
+pub fn table(status: &HealthReport) -> Vec<String> {
     with_heading(&HEADING, status.members.iter().map(|row| cells(row).to_vec()))
 }
 
 /// The checks that were not made, in one line. `None` if all were.
 #[must_use]
-pub fn omissions(status: &Status) -> Option<String> {
+pub fn omissions(status: &HealthReport) -> Option<String> {
     let by_reason = grouped(status.not_checked.iter().map(|check| (&check.reason, check.code)));
     let groups = by_reason.into_iter().sorted_by_key(|(_, codes)| codes.first().copied());
     let text = groups.map(|(reason, codes)| format!("{} ({reason})", codes.iter().join(", "))).join("; ");
@@ -53,7 +54,7 @@ pub fn omissions(status: &Status) -> Option<String> {
 
 /// When a cluster had its last backup, and its last restore drill.
 #[must_use]
-pub fn safety(status: &Status) -> String {
+pub fn safety(status: &HealthReport) -> String {
     let time = |time: &Option<String>| time.clone().unwrap_or_else(|| "never".to_owned());
     let copies = status.drilled_copies.iter().map(|(destination, at)| format!(", from {destination}: {}", time(at)));
     format!(

@@ -2,7 +2,7 @@
 
 use etcd_facts::text::{columns, with_heading};
 use etcd_facts::usage::{Breakdown, Group, Key};
-use etcd_planner::status::usage::{Change, Growth, Usage, bytes, label};
+use etcd_planner::status::usage::{DatabaseUsage, GroupGrowth, Growth, bytes, label};
 use serde::Serialize;
 
 /// Numbers, and a name in the last column, where it may be long.
@@ -33,7 +33,7 @@ pub(crate) struct Part {
 
 /// The whole report as text.
 #[must_use]
-pub fn report(usage: &Usage) -> Vec<String> {
+pub fn report(usage: &DatabaseUsage) -> Vec<String> {
     let parts = parts(usage)
         .map(|part| vec![part.name.to_owned(), part.size, format!("{} %", part.percent), part.meaning.to_owned()]);
     let mut lines = [vec![summary(usage)], columns(&parts), remarks(usage)].concat();
@@ -46,13 +46,13 @@ pub fn report(usage: &Usage) -> Vec<String> {
     lines
 }
 
-pub(crate) fn summary(usage: &Usage) -> String {
+pub(crate) fn summary(usage: &DatabaseUsage) -> String {
     let Breakdown { source, size, total_keys, revision, quota, .. } = &usage.database;
     let share = quota.filter(|quota| *quota > 0).map(|quota| format!(", {} % of the quota", size * 100 / quota));
     format!("{source}: {}{}, with {total_keys} keys at revision {revision}", bytes(*size), share.unwrap_or_default())
 }
 
-pub(crate) fn parts(usage: &Usage) -> [Part; 4] {
+pub(crate) fn parts(usage: &DatabaseUsage) -> [Part; 4] {
     let Breakdown { size, live, history, overhead, free, .. } = usage.database;
     [
         ("live", live, "the current revision of each key"),
@@ -70,7 +70,7 @@ pub(crate) fn parts(usage: &Usage) -> [Part; 4] {
 }
 
 /// The totals of the leases and of the growth.
-pub(crate) fn remarks(usage: &Usage) -> Vec<String> {
+pub(crate) fn remarks(usage: &DatabaseUsage) -> Vec<String> {
     let leases = &usage.database.leases;
     let mut lines = vec![format!(
         "leases: {}, of which {} have no key; keys with a lease: {}, with {}",
@@ -89,7 +89,7 @@ pub(crate) fn remarks(usage: &Usage) -> Vec<String> {
 }
 
 /// The tables that have rows.
-pub(crate) fn tables(usage: &Usage) -> Vec<Table> {
+pub(crate) fn tables(usage: &DatabaseUsage) -> Vec<Table> {
     let Breakdown { resources, namespaces, prefixes, largest_keys, most_revisions, leases, .. } = &usage.database;
     let mut tables = Vec::new();
     for (kind, groups) in [("RESOURCE", resources), ("NAMESPACE", namespaces), ("PREFIX", prefixes)] {
@@ -130,7 +130,7 @@ fn key_row(key: &Key) -> Row {
     Row { cells, bar: Some([key.live, key.history]) }
 }
 
-fn change_row(Change { by, uncertainty }: &Change) -> Row {
+fn change_row(GroupGrowth { by, uncertainty }: &GroupGrowth) -> Row {
     let within = if *uncertainty > 0 { format!(" (within {})", bytes(*uncertainty)) } else { String::new() };
     let cells = vec![signed(by.live), signed(by.history), format!("{:+}", by.total_keys), label(&by.name) + &within];
     Row { cells, bar: None }

@@ -7,7 +7,7 @@ pub mod catalogue;
 /// The newest snapshot of each cluster.
 pub mod fetching;
 
-use crate::common::answers::{Answers, read};
+use crate::common::answers::{HostResults, read};
 use crate::common::hosts::{self, Purpose};
 use crate::common::jobs;
 use crate::common::kubernetes::Release;
@@ -25,7 +25,7 @@ use std::path::PathBuf;
 pub struct BackupPlanRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
-    pub(crate) observed: Answers,
+    pub(crate) observed: HostResults,
     /// Whether the run takes a backup. If not, it may prepare hosts that get their cluster later.
     starts: bool,
     /// Without any, the hosts are only checked.

@@ -31,13 +31,13 @@ mod split;
 /// The status of a cluster: its members, and the results of all checks.
 mod status;
 
-pub use crate::common::disk_space::Disk;
+pub use crate::common::disk_space::MemberDisks;
 pub(crate) use checks::Inventory;
 pub use checks::{Check, Finding, NotChecked};
 pub(crate) use cluster::{alarm_cause, alarm_kinds, version_range};
-pub use evidence::{Evidence, Expiry, HostFacts, Witness};
-pub(crate) use limits::{CERTIFICATE_WARNING_DAYS, DefragLimits, FULL, WORTH};
+pub use evidence::{CertificateExpiry, Evidence, HostFacts, Witness};
+pub(crate) use limits::{CERTIFICATE_WARNING_DAYS, DEFRAG_MIN_UNUSED_PERCENT, DefragLimits, QUOTA_WARNING_PERCENT};
 pub(crate) use members::row;
-pub use members::{MemberStatus, Role};
+pub use members::{MemberRole, MemberStatus};
 pub(crate) use remedy::Remedy;
-pub use status::{Status, is_critical};
+pub use status::{HealthReport, is_critical};

@@ -17,20 +17,20 @@ use crate::common::live::Listing;
 use crate::common::observed::{Live, LiveMember};
 use crate::common::steps::{Name, Row, Tag, Task};
 use crate::common::{disk_space, hosts};
-use crate::health::{MemberStatus, WORTH};
+use crate::health::{DEFRAG_MIN_UNUSED_PERCENT, MemberStatus};
 use crate::status::ClusterStatus;
 use etcd_errors::{Command, Failure, Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Client, Context, Member, size};
 use itertools::Itertools;
 use serde::Serialize;
-use steps::{Action, Maintenance, Turn};
+use steps::{Action, ClusterWork, Maintenance};
 
 /// The result of `state=maintain`.
 #[derive(Debug, Serialize)]
 pub struct MaintenancePlan<'a> {
     steps: Vec<Task<Action>>,
     table: Vec<String>,
-    turns: Vec<Turn>,
+    turns: Vec<ClusterWork>,
     /// The hosts whose members another installer has set up.
     unmanaged: Vec<&'a str>,
 }
@@ -111,7 +111,7 @@ impl ClusterStatus<'_> {
         };
         let name = &self.cluster.name;
         let quota = self.cluster.members.first().map_or(0, |member| member.quota);
-        let mut turn = Turn { cluster: name.clone(), host: host.to_owned(), quota, ..Turn::default() };
+        let mut turn = ClusterWork { cluster: name.clone(), host: host.to_owned(), quota, ..ClusterWork::default() };
         let mut rows = Vec::new();
         for operation in operations {
             match operation {
@@ -131,8 +131,12 @@ impl ClusterStatus<'_> {
                     findings.problems.extend(self.obstacles(live));
                     turn.defragment = true;
                     turn.space = disk_space::spaces(self.cluster, &self.seen, live);
-                    turn.unused_above =
-                        self.cluster.members.first().map_or(WORTH, |member| member.unused.0.min(WORTH)) - 1;
+                    turn.unused_above = self
+                        .cluster
+                        .members
+                        .first()
+                        .map_or(DEFRAG_MIN_UNUSED_PERCENT, |member| member.unused.0.min(DEFRAG_MIN_UNUSED_PERCENT))
+                        - 1;
                     self.defragment(&member_rows, &turn, &mut rows, findings);
                 }
                 Tag::EtcdDisarm => self.disarm(live, &mut turn, &mut rows, findings),
@@ -158,7 +162,13 @@ impl ClusterStatus<'_> {
     }
 
     /// Plans the defragmentation of the members whose disks have room for it.
-    fn defragment(&self, member_rows: &[MemberStatus], turn: &Turn, rows: &mut Vec<Row>, findings: &mut Findings) {
+    fn defragment(
+        &self,
+        member_rows: &[MemberStatus],
+        turn: &ClusterWork,
+        rows: &mut Vec<Row>,
+        findings: &mut Findings,
+    ) {
         for status in member_rows {
             let Some(row) = defragmentation(status, turn.unused_above) else { continue };
             let member = self.cluster.members.iter().find(|member| status.host.as_ref() == Some(&member.host));
@@ -185,7 +195,7 @@ impl ClusterStatus<'_> {
         })
     }
 
-    fn disarm(&self, live: &Live, turn: &mut Turn, rows: &mut Vec<Row>, findings: &mut Findings) {
+    fn disarm(&self, live: &Live, turn: &mut ClusterWork, rows: &mut Vec<Row>, findings: &mut Findings) {
         let name = &self.cluster.name;
         if live.has_alarm(AlarmKind::Corrupt) {
             findings.problems.push(refusal!(CorruptAlarm, name, recover = Playbook::Recover;

@@ -1,6 +1,6 @@
 //! Plans `state=monitor`: the members' timer, and the monitoring servers.
 
-use crate::common::answers::{Answers, read};
+use crate::common::answers::{HostResults, read};
 use crate::common::monitors::{Servers, Update};
 use crate::common::steps::{RoleSteps, StepList, Tag};
 use crate::common::{authorities, jobs};
@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 pub struct MonitoringRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
-    observed: Answers,
+    observed: HostResults,
     monitored: BTreeMap<String, Monitored>,
     servers: Servers,
     /// Without any, only the certificates are checked.

@@ -50,7 +50,7 @@ use std::collections::BTreeMap;
 use tasks::{Action, DataOwner, Recovery};
 
 /// The maximum number of passes in a run.
-const PASSES: u32 = 5;
+const MAX_PASSES: u32 = 5;
 
 /// The result of `state=recover`.
 #[derive(Debug, Serialize)]
@@ -105,7 +105,7 @@ struct Host {
 /// Plans the repair of all clusters in the run.
 fn plan_clusters(request: &RecoveryRequest, findings: &mut Findings) -> Recovery {
     let mut recovery = diagnose(request, findings);
-    if request.passes() >= PASSES && !recovery.steps.is_empty() {
+    if request.passes() >= MAX_PASSES && !recovery.steps.is_empty() {
         recovery = recovery.given_up();
     }
     let tried = request.tried().into_iter().map(|(host, tried)| (host.clone(), tried.clone())).collect();
@@ -223,7 +223,7 @@ impl Recovery {
     /// Ends the run with a message about the remaining work.
     fn given_up(mut self) -> Self {
         self.left.push(refusal!(RepairIncomplete, "", recover = Playbook::Recover;
-            "problems remain after {PASSES} passes, the most that one run makes ({}); still to do: {}; run {recover} again",
+            "problems remain after {MAX_PASSES} passes, the most that one run makes ({}); still to do: {}; run {recover} again",
             self.found.join("; "), self.intends.join("; ")));
         Self { found: self.found, left: self.left, complete: self.complete, ..Self::default() }
     }

@@ -1,6 +1,6 @@
 //! Plans to restore a cluster from a snapshot, or to put the previous data back.
 //!
-//! Before the first member is stopped, the restore is recorded on every host ([`Note`]), and etcd does not start until
+//! Before the first member is stopped, the restore is recorded on every host (`RestoreRecord`), and etcd does not start until
 //! all hosts are done. So the next run can continue an interrupted restore with the same token, or undo it.
 
 /// Putting the previous data back.
@@ -36,7 +36,7 @@ pub(crate) use checks::without;
 pub use request::RestoreRequest;
 pub use tasks::RestorePlan;
 
-use crate::common::answers::{Answers, read};
+use crate::common::answers::{HostResults, read};
 use crate::common::hosts::{self, Purpose};
 use crate::common::restore_record;
 use cluster::ClusterRestore;
@@ -97,7 +97,7 @@ pub struct ReadinessRequest {
 #[derive(Debug, Deserialize)]
 pub struct RestoreCheckRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
-    pub(crate) observed: Answers,
+    pub(crate) observed: HostResults,
     pub(crate) restore: Plan,
     /// The results of `etcd_data` on hosts whose previous data was put back, and on those that had none.
     pub(crate) returned: BTreeMap<String, Moved>,

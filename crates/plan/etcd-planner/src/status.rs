@@ -33,9 +33,9 @@ pub mod usage;
 
 pub(crate) use cluster::ClusterStatus;
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use crate::common::applications::Inspections;
-use crate::health::Status;
+use crate::health::HealthReport;
 use etcd_errors::Findings;
 use etcd_facts::Cluster;
 use evidence::Described;
@@ -47,7 +47,7 @@ use std::collections::BTreeMap;
 pub struct StatusRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
-    pub(crate) observed: Answers,
+    pub(crate) observed: HostResults,
     /// The results of `etcd_consumer` on the hosts of applications, and on the controller.
     consumers: Inspections,
     local_consumers: Inspections,
@@ -58,7 +58,7 @@ pub struct StatusRequest {
 }
 
 /// The status of all clusters.
-pub fn of_clusters(asked: &StatusRequest, findings: &mut Findings) -> BTreeMap<String, Status> {
+pub fn of_clusters(asked: &StatusRequest, findings: &mut Findings) -> BTreeMap<String, HealthReport> {
     let status = |(name, cluster): (&String, &Cluster)| {
         let planner = ClusterStatus::new(cluster, &asked.observed, findings);
         let mut of_other_hosts = applications::findings(cluster, &asked.consumers);

@@ -3,7 +3,7 @@
 /// Compares a running member with the inventory.
 mod comparison;
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use crate::common::disk_space;
 use crate::common::hosts::{self, Purpose, WITHOUT_TAKEOVER};
 use crate::common::observed::Live;
@@ -24,9 +24,9 @@ use std::path::Path;
 pub struct TakeoverRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
-    observed: Answers,
+    observed: HostResults,
     /// The results of `etcd_adopt`.
-    instances: Answers<Vec<Instance>>,
+    instances: HostResults<Vec<Instance>>,
     /// The hosts, as `etcd_inventory` returned them.
     desired: BTreeMap<String, Desired>,
 }

@@ -3,7 +3,7 @@
 use crate::metrics::memory::Memory;
 use crate::metrics::settings::Settings;
 use etcd_facts::{Facts, Urgency};
-use etcd_planner::health::{Check, Disk, Evidence, Expiry, HostFacts, Status};
+use etcd_planner::health::{CertificateExpiry, Check, Evidence, HealthReport, HostFacts, MemberDisks};
 use std::collections::BTreeMap;
 
 /// The level of each check's worst finding: 0 for none, 1 for a note, 2 for a warning, and 3 if it is critical. A check without a
@@ -13,7 +13,7 @@ pub(crate) fn levels(settings: &Settings, facts: &Facts, memory: &Memory) -> Vec
     Check::GENERAL.into_iter().filter_map(|code| Some((code.to_string(), level(&status, code)?))).collect()
 }
 
-fn level(status: &Status, code: Check) -> Option<u8> {
+fn level(status: &HealthReport, code: Check) -> Option<u8> {
     match status.findings.iter().find(|finding| finding.code == code).map(|finding| finding.urgency) {
         Some(Urgency::Critical) => Some(3),
         Some(Urgency::Warning) => Some(2),
@@ -31,10 +31,10 @@ fn evidence(settings: &Settings, facts: &Facts, memory: &Memory) -> Evidence {
 
     for (kind, expiry) in settings.expiries() {
         let end = expiry.certificate.min(expiry.authority.unwrap_or(i64::MAX));
-        evidence.certificates.push(Expiry::at(format!("{member} ({kind})"), end, facts.clock));
+        evidence.certificates.push(CertificateExpiry::at(format!("{member} ({kind})"), end, facts.clock));
     }
     if let Some(space) = facts.space {
-        evidence.add_disk(Disk {
+        evidence.add_disk(MemberDisks {
             member: member.clone(),
             host: member.clone(),
             data_dir: settings.own.data_dir.display().to_string(),

@@ -12,14 +12,14 @@ use std::path::PathBuf;
 /// The facts that a module such as `etcd_info` returned on each host, and the errors of hosts without facts.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(from = "BTreeMap<String, Value>", bound = "T: DeserializeOwned")]
-pub(crate) struct Answers<T = Observed> {
+pub(crate) struct HostResults<T = Observed> {
     /// The value `etcd` of the results.
     pub(crate) found: BTreeMap<String, T>,
     /// Why that value cannot be parsed.
     pub(crate) unexpected: BTreeMap<String, String>,
     /// The errors of hosts that were reached.
     pub(crate) failed: BTreeMap<String, String>,
-    /// Those of them whose task has an invalid option, so that the cause is not the host.
+    /// The failed hosts whose task has an invalid option, so that the cause is not the host.
     pub(crate) invalid: BTreeSet<String>,
     /// The errors of hosts that could not be reached.
     pub(crate) unreachable: BTreeMap<String, String>,
@@ -27,7 +27,7 @@ pub(crate) struct Answers<T = Observed> {
 
 /// What a task with a loop has registered, by the host that ran it.
 #[derive(Debug, Deserialize)]
-pub(crate) struct Loops<T>(BTreeMap<String, Loop<T>>);
+pub(crate) struct LoopResults<T>(BTreeMap<String, Loop<T>>);
 
 /// A skipped loop has no results.
 #[derive(Debug, Deserialize)]
@@ -36,7 +36,7 @@ struct Loop<T> {
     results: Vec<T>,
 }
 
-impl<T> Loops<T> {
+impl<T> LoopResults<T> {
     pub(crate) fn all(&self) -> impl Iterator<Item = &T> {
         self.0.values().flat_map(|registered| &registered.results)
     }
@@ -47,7 +47,7 @@ impl<T> Loops<T> {
     }
 }
 
-impl<T: DeserializeOwned> From<BTreeMap<String, Value>> for Answers<T> {
+impl<T: DeserializeOwned> From<BTreeMap<String, Value>> for HostResults<T> {
     /// Converts the registered results. A result with `results` comes from a loop over hosts, with the host in `item`.
     fn from(registered: BTreeMap<String, Value>) -> Self {
         let (found, invalid, [unexpected, failed, unreachable]) = Default::default();
@@ -68,7 +68,7 @@ impl<T: DeserializeOwned> From<BTreeMap<String, Value>> for Answers<T> {
     }
 }
 
-impl<T: DeserializeOwned> Answers<T> {
+impl<T: DeserializeOwned> HostResults<T> {
     fn add(&mut self, host: &str, result: &Value) {
         if let Some(facts) = result.get("etcd") {
             match T::deserialize(facts) {
@@ -107,7 +107,7 @@ impl<T: DeserializeOwned> Answers<T> {
 /// The facts of a cluster's hosts. Hosts without facts are left out.
 pub(crate) fn read<'a>(
     cluster: &'a Cluster,
-    observed: &Answers,
+    observed: &HostResults,
     findings: &mut Findings,
 ) -> BTreeMap<&'a str, Observed> {
     let hosts = || cluster.members.iter().map(|member| member.host.as_str());
@@ -143,7 +143,7 @@ mod tests {
             "d": { "skipped": true },
             "e": { "results": [{ "item": "x", "etcd": { "version": null } }, { "item": "y", "failed": true }] },
         });
-        let answers: Answers<Value> = serde_json::from_value(registered).unwrap();
+        let answers: HostResults<Value> = serde_json::from_value(registered).unwrap();
         assert_eq!(answers.found.keys().collect::<Vec<_>>(), ["a", "x"]);
         assert_eq!(answers.failed["b"], "no such user");
         assert_eq!(answers.failed.keys().collect::<Vec<_>>(), ["b", "y"]);

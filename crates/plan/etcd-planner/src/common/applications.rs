@@ -1,11 +1,11 @@
 //! What the hosts of applications have reported.
 
-use super::answers::Loops;
+use super::answers::LoopResults;
 use etcd_facts::consumers::Place;
 use serde::Deserialize;
 
 /// The results for applications, by a host of their cluster.
-pub(crate) type Inspections = Loops<Inspected>;
+pub(crate) type Inspections = LoopResults<Inspected>;
 
 /// The result of `etcd_consumer` in check mode. Failures have only a message.
 #[derive(Debug, Default, Deserialize)]

@@ -6,7 +6,7 @@ use etcd_facts::{Cluster, Fact, Installed, Issuer, Member};
 use std::collections::BTreeMap;
 
 /// `etcd_force=renew_ca` renews a CA that expires in fewer days than this.
-const SOON: i64 = etcd_facts::Trust::SOON_DAYS;
+const CA_RENEWAL_DAYS: i64 = etcd_facts::Trust::SOON_DAYS;
 
 /// Members with a valid certificate of another CA than the one in their directory, and that certificate.
 pub(crate) struct ForeignCertificates<'a>(pub(crate) Vec<(&'a Member, &'a Installed)>);
@@ -29,7 +29,7 @@ impl<'a> ForeignCertificates<'a> {
         self.0.iter().map(|(member, _)| member.host.as_str()).collect()
     }
 
-    /// Those whose host trusts that CA.
+    /// Keeps the certificates whose own host trusts their issuer.
     pub(crate) fn trusted_there(self) -> Self {
         Self(self.0.into_iter().filter(|(_, installed)| installed.issued_by.is_some()).collect())
     }
@@ -118,7 +118,7 @@ fn is_renewed(member: &Member, seen: &Observed, issuer: &Issuer) -> bool {
     let subject = issuer.description.split(&issuer.fingerprint).next().unwrap_or_default();
     let named = member.authority.as_ref().is_some_and(|authority| authority.description.starts_with(subject));
     // These runs replace any certificate, so the host reports no error.
-    let renews = member.is_forced(Force::RenewCa) && days(member).is_some_and(|days| days < SOON);
+    let renews = member.is_forced(Force::RenewCa) && days(member).is_some_and(|days| days < CA_RENEWAL_DAYS);
     let verified = seen.certificate_request.as_ref().is_some_and(|request| request.error.is_none());
     named && verified && !renews && !member.is_forced(Force::ForeignCa)
 }

@@ -37,8 +37,8 @@ pub(crate) fn nearly_full(member: &Member, seen: &Observed) -> Vec<(u64, String)
 }
 
 /// The member's file systems, if they report their free space.
-pub(crate) fn disk(member: &Member, seen: &Observed) -> Option<Disk> {
-    Some(Disk {
+pub(crate) fn disk(member: &Member, seen: &Observed) -> Option<MemberDisks> {
+    Some(MemberDisks {
         member: member.name.clone(),
         host: member.host.clone(),
         data_dir: member.data_dir.clone(),
@@ -101,7 +101,7 @@ pub(crate) fn saving(live: Option<&Live>) -> String {
 
 /// The file systems of a member.
 #[derive(Clone, Debug)]
-pub struct Disk {
+pub struct MemberDisks {
     /// The member's name.
     pub member: String,
     /// Its host.
@@ -116,7 +116,7 @@ pub struct Disk {
     pub large_wal: Option<WalSize>,
 }
 
-impl Disk {
+impl MemberDisks {
     /// The file systems on which etcd cannot go on for long: the free bytes of each, and a message.
     pub(crate) fn nearly_full(&self) -> Vec<(u64, String)> {
         let wal = format!("its next WAL file of {}", free(WAL_FILE));

@@ -37,7 +37,7 @@ pub(crate) use schemes::is_http;
 pub(crate) use standalone::standalone;
 pub(crate) use stopped::stopped;
 
-use super::answers::Answers;
+use super::answers::HostResults;
 use super::kubernetes;
 use super::observed::{Observed, members_seen};
 use check::{HostCheck, UNIT};
@@ -153,7 +153,7 @@ fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
 }
 
 /// The hosts of such members, which have none of the collection's files.
-pub(crate) fn unmanaged(observed: &Answers) -> Vec<&str> {
+pub(crate) fn unmanaged(observed: &HostResults) -> Vec<&str> {
     observed.found.iter().filter(|(_, seen)| seen.host.has_other_installer()).map(|(host, _)| host.as_str()).collect()
 }
 
@@ -188,7 +188,7 @@ impl HostCheck<'_> {
 }
 
 /// Finds hosts of the run that are the same machine.
-pub(crate) fn one_machine(observed: &Answers) -> Vec<Refusal> {
+pub(crate) fn one_machine(observed: &HostResults) -> Vec<Refusal> {
     let machines: Vec<(&str, &Machine)> =
         observed.found.iter().map(|(host, seen)| (host.as_str(), &seen.host.machine)).collect();
     let mut problems = Vec::new();

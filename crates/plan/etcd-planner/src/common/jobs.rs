@@ -1,6 +1,6 @@
 //! The differences of jobs that hosts have reported, as the steps and refusals of a run, and as findings.
 
-use super::answers::{Answers, read};
+use super::answers::{HostResults, read};
 use super::hosts::paths;
 use super::observed::{Observed, job_files, members_seen};
 use super::steps::{Row, StepList};
@@ -15,7 +15,7 @@ use std::path::PathBuf;
 pub(crate) fn plan<A: Copy + Ord>(
     apply: A,
     clusters: &BTreeMap<String, Cluster>,
-    answers: &Answers,
+    answers: &HostResults,
     findings: &mut Findings,
 ) -> StepList<A> {
     let mut steps = StepList::default();

@@ -1,6 +1,6 @@
 //! How monitoring hosts differ from the inventory, as the rows and refusals of a run, and as findings.
 
-use super::answers::Loops;
+use super::answers::LoopResults;
 use super::steps::Row;
 use etcd_errors::{Command, Refusal, refusal};
 use etcd_facts::Monitor;
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 /// The results of `etcd_monitor` in check mode.
-pub(crate) type Servers = Loops<Inspected>;
+pub(crate) type Servers = LoopResults<Inspected>;
 
 /// The result on one monitoring host.
 #[derive(Debug, Default, Deserialize)]
@@ -35,7 +35,7 @@ pub(crate) struct Update<'a> {
 }
 
 impl Servers {
-    /// Those with a difference, or `all`. One whose inspection has failed fails the run after the members' steps.
+    /// The monitoring hosts with a difference, or `all`. One whose inspection has failed fails the run after the members' steps.
     pub(crate) fn updates(&self, all: bool) -> Vec<Update<'_>> {
         let due = self.all().filter(|one| !one.unreachable && (all || !one.changes.is_empty() || one.msg.is_some()));
         due.map(|one| Update { monitor: &one.item, certificates: &one.certificates }).collect()

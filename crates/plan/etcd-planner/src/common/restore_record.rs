@@ -13,7 +13,7 @@ use std::path::Path;
 
 /// The record of a restore on one host.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub(crate) struct Note {
+pub(crate) struct RestoreRecord {
     pub(crate) cluster: String,
     pub(crate) phase: Phase,
     /// The token of the restored cluster. It contains the time, so the token of a later restore is greater.
@@ -56,7 +56,7 @@ pub(crate) struct Note {
     pub(crate) revision: Option<i64>,
 }
 
-impl Note {
+impl RestoreRecord {
     /// The ID of the restored cluster, and the earlier ones.
     pub(crate) fn lineage(&self) -> Lineage {
         Lineage::of(std::iter::once(&self.cluster_id).chain(&self.restored_from))
@@ -114,7 +114,7 @@ impl Note {
 }
 
 /// Reads the record of a restore.
-pub(crate) fn read(noted: Option<&Value>) -> Result<Option<Note>, String> {
+pub(crate) fn read(noted: Option<&Value>) -> Result<Option<RestoreRecord>, String> {
     let Some(noted) = noted.filter(|noted| !noted.is_null()) else { return Ok(None) };
     if let Some(problem) = noted["error"].as_str() {
         return Err(problem.to_owned());
@@ -191,7 +191,7 @@ pub(crate) fn or_put_back(rollback: Option<&Command>) -> String {
 }
 
 /// The record of a restore. It is kept after the restore, because it contains the location of the previous data.
-pub(crate) const NOTE: &str = "/var/lib/etcd-restore/restore.json";
+pub(crate) const RESTORE_RECORD: &str = "/var/lib/etcd-restore/restore.json";
 
 /// While this drop-in exists, the unit does not start, neither at boot nor manually nor by another run.
 pub(crate) const FENCE: &str = "/etc/systemd/system/etcd.service.d/restore.conf";

@@ -162,7 +162,7 @@ impl<A: Copy + Ord> StepList<A> {
         self.0.retain(|step| keeps(step.action));
     }
 
-    /// The same for the steps of some hosts.
+    /// Keeps the selected steps on these hosts, and all steps on the others.
     pub(crate) fn retain_on(&mut self, hosts: &[String], keeps: impl Fn(A) -> bool) {
         self.0.retain(|step| !hosts.contains(&step.host) || keeps(step.action));
     }
@@ -202,7 +202,7 @@ impl<A: Copy + Ord> StepList<A> {
         tasks
     }
 
-    /// The same, after the table in check mode.
+    /// The tasks of the role, which in check mode begin with the table.
     pub(crate) fn tasks_with_table(&self, check_mode: bool) -> Vec<Task<A>> {
         let table = Task::printing(Name::Show, self.table()).filter(|_| check_mode);
         table.into_iter().chain(self.tasks(check_mode)).collect()

@@ -17,7 +17,7 @@ impl Observed {
         self.host.supervised.as_ref()
     }
 
-    /// The same if it has the name and the peer URL of this member, wherever its data is.
+    /// The member that another tool configures, if it has the name and the peer URL of this member, wherever its data is.
     pub(crate) fn supervised_as(&self, member: &Member) -> Option<&Supervised> {
         let own = self.supervised().filter(|own| own.settings.name == member.name)?;
         own.settings.advertise_peer_urls.iter().any(|url| same_url(url, &member.peer_url)).then_some(own)
@@ -54,7 +54,7 @@ impl Observed {
         self.supervised().map_or(self.unit.is_active(), |own| own.runs)
     }
 
-    /// The same for messages.
+    /// The state in which its supervisor has the member, for messages.
     pub(crate) fn activity(&self) -> String {
         let Some(own) = self.supervised() else { return format!("systemd: {}", self.unit.active_state) };
         let state = match &own.unit {

@@ -1,6 +1,6 @@
 //! The request of `state=consumers`.
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use crate::common::applications::Inspections;
 use etcd_facts::Cluster;
 use etcd_facts::consumers::Consumers;
@@ -27,7 +27,7 @@ pub struct ConsumersRequest {
     /// The applications of each cluster that has any, as `etcd_inventory` returned them.
     pub(super) applications: BTreeMap<String, Consumers>,
     /// The results of `etcd_info` on any members.
-    pub(super) observed: Answers,
+    pub(super) observed: HostResults,
     /// Whether the applications are inspected, and the results.
     pub(super) inspected: bool,
     pub(super) consumers: Inspections,

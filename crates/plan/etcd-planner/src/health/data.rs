@@ -1,7 +1,7 @@
 //! Whether the members have the same data, and whether it has room within the quota.
 
 use super::checks::{Check, Checks};
-use super::limits::FULL;
+use super::limits::QUOTA_WARNING_PERCENT;
 use super::remedy::Remedy;
 use crate::common::live::Listing;
 use etcd_errors::grouped;
@@ -61,7 +61,7 @@ impl Checks<'_> {
             return self.skip(Check::Quota, "no member has reported one");
         }
         let largest = rows.iter().filter_map(|row| Some((row.share()?, row))).max_by_key(|(share, _)| *share);
-        let Some((share @ FULL.., row)) = largest else { return };
+        let Some((share @ QUOTA_WARNING_PERCENT.., row)) = largest else { return };
         let message = format!(
             "the database of {} has {share} % of its quota, and at 100 % cluster {} accepts no writes: {}",
             row.name,

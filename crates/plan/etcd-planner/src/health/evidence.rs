@@ -2,7 +2,7 @@
 
 use super::limits::{CERTIFICATE_WARNING_DAYS, DefragLimits, SECONDS_PER_DAY};
 use super::members::{MemberStatus, row};
-use crate::common::disk_space::Disk;
+use crate::common::disk_space::MemberDisks;
 use etcd_facts::{Backups, Fact, Facts, Hashes, Live, Timer};
 use std::collections::BTreeMap;
 
@@ -28,11 +28,11 @@ pub struct Evidence {
     /// The comparison of the voters' keys.
     pub hashes: Fact<Hashes>,
     /// The certificates whose expiry is known.
-    pub certificates: Vec<Expiry>,
+    pub certificates: Vec<CertificateExpiry>,
     /// The members that have TLS, and whose certificate is not known.
     pub unknown_certificates: Vec<String>,
     /// The disks whose free space is known.
-    pub disks: Vec<Disk>,
+    pub disks: Vec<MemberDisks>,
     /// The hosts that were read.
     pub hosts: Vec<HostFacts>,
     /// Whether those are the hosts of all members.
@@ -53,7 +53,7 @@ impl Evidence {
     }
 
     /// Adds a disk, and shows its free space in the row of its member.
-    pub fn add_disk(&mut self, disk: Disk) {
+    pub fn add_disk(&mut self, disk: MemberDisks) {
         for row in self.members.iter_mut().filter(|row| row.name == disk.member) {
             row.disk_free = Some(disk.space.data);
         }
@@ -63,7 +63,7 @@ impl Evidence {
 
 /// When a certificate expires.
 #[derive(Clone, Debug)]
-pub struct Expiry {
+pub struct CertificateExpiry {
     /// Whose certificate it is: a host, a member or a client.
     pub holder: String,
     /// Whole days until then; negative once it has expired.
@@ -72,7 +72,7 @@ pub struct Expiry {
     pub warning_days: i64,
 }
 
-impl Expiry {
+impl CertificateExpiry {
     /// From its end and the present time, in seconds since 1970.
     #[must_use]
     pub fn at(holder: String, end: i64, now: i64) -> Self {

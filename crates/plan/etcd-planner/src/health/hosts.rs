@@ -1,8 +1,8 @@
 //! Certificates that expire, disks that are full, and clocks that differ.
 
-use super::Disk;
+use super::MemberDisks;
 use super::checks::{Check, Checks};
-use super::evidence::Expiry;
+use super::evidence::CertificateExpiry;
 use super::remedy::Remedy;
 use etcd_facts::Urgency;
 use etcd_local::space::WAL_FILE;
@@ -17,7 +17,9 @@ impl Checks<'_> {
         if !evidence.unknown_certificates.is_empty() {
             self.skip(Check::Certificates, format!("unknown for {}", evidence.unknown_certificates.join(", ")));
         }
-        for Expiry { holder, days, .. } in evidence.certificates.iter().filter(|one| one.days < one.warning_days) {
+        for CertificateExpiry { holder, days, .. } in
+            evidence.certificates.iter().filter(|one| one.days < one.warning_days)
+        {
             let next = self.next_step(Remedy::Renew(holder));
             if *days >= 0 {
                 let message = format!("the certificate of {holder} expires in {days} days: {next}");
@@ -38,7 +40,7 @@ impl Checks<'_> {
         } else if !unknown.is_empty() {
             self.skip(Check::Disks, format!("unknown for {unknown}"));
         }
-        for (bytes, message) in evidence.disks.iter().flat_map(Disk::nearly_full) {
+        for (bytes, message) in evidence.disks.iter().flat_map(MemberDisks::nearly_full) {
             self.add(Check::Disks, if bytes < WAL_FILE { Urgency::Critical } else { Urgency::Warning }, [message]);
         }
     }

@@ -1,10 +1,10 @@
 //! From which values a cluster needs attention.
 
 /// The share of the quota, in percent, from which the database needs attention.
-pub(crate) const FULL: i64 = 80;
+pub(crate) const QUOTA_WARNING_PERCENT: i64 = 80;
 
 /// The share of a database that is unused, in percent, from which defragmentation helps.
-pub(crate) const WORTH: i64 = 10;
+pub(crate) const DEFRAG_MIN_UNUSED_PERCENT: i64 = 10;
 
 /// Below how many days of validity a certificate needs attention, whenever the inventory renews it.
 pub(crate) const CERTIFICATE_WARNING_DAYS: i64 = 7;
@@ -24,8 +24,8 @@ impl DefragLimits {
     pub(super) fn are_exceeded(self, size: i64, used: i64, quota: Option<i64>) -> bool {
         let unused = size - used;
         let is_wasteful = percent(unused, size) >= self.percent && unused >= self.bytes;
-        let is_full = quota.is_some_and(|quota| quota > 0 && percent(size, quota) >= FULL);
-        is_wasteful || is_full && percent(unused, size) >= WORTH
+        let is_full = quota.is_some_and(|quota| quota > 0 && percent(size, quota) >= QUOTA_WARNING_PERCENT);
+        is_wasteful || is_full && percent(unused, size) >= DEFRAG_MIN_UNUSED_PERCENT
     }
 }
 

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, derive_more::Display)]
 #[serde(rename_all = "snake_case")]
 #[display(rename_all = "snake_case")]
-pub enum Role {
+pub enum MemberRole {
     /// It leads the cluster.
     Leader,
     /// It votes.
@@ -29,7 +29,7 @@ pub struct MemberStatus {
     /// None if the inventory lacks it.
     pub host: Option<String>,
     /// What it does.
-    pub role: Role,
+    pub role: MemberRole,
     /// Its release of etcd.
     pub version: Option<String>,
     /// How many raft entries it has not applied yet.
@@ -67,11 +67,11 @@ pub(crate) fn row(
     let status = listed.and_then(|listed| listed.status.as_ref());
     let leader = live.and_then(|live| live.leader.as_deref());
     let role = match listed {
-        Some(listed) if !listed.healthy => Role::Down,
-        Some(listed) if listed.is_learner => Role::Learner,
-        Some(listed) if leader == Some(&listed.id) => Role::Leader,
-        Some(_) => Role::Follower,
-        None => Role::Unknown,
+        Some(listed) if !listed.healthy => MemberRole::Down,
+        Some(listed) if listed.is_learner => MemberRole::Learner,
+        Some(listed) if leader == Some(&listed.id) => MemberRole::Leader,
+        Some(_) => MemberRole::Follower,
+        None => MemberRole::Unknown,
     };
     let statuses = live.iter().flat_map(|live| &live.members).filter_map(|member| member.status.as_ref());
     let newest = statuses.map(|status| status.raft_index).max();

@@ -11,11 +11,11 @@ use jiff::Timestamp;
 use std::collections::BTreeSet;
 
 /// By how many seconds a recorder may be behind its cluster.
-const LAG: u64 = 60;
-/// The same for a destination.
-const COPY_LAG: u64 = 300;
+const MAX_LAG_SECONDS: u64 = 60;
+/// By how many seconds the copy in a destination may be behind.
+const MAX_COPY_LAG_SECONDS: u64 = 300;
 /// For how many seconds a gap is a warning. Nothing fills it, so it is a note afterwards.
-const RECENT: i64 = 86_400;
+const GAP_WARNING_SECONDS: i64 = 86_400;
 const JOURNAL: &str = "journalctl -u etcd-recorder there";
 
 /// From one time to another.
@@ -91,7 +91,7 @@ impl Checks<'_> {
                 let state = if status.is_recording { "has a problem" } else { "does not record" };
                 format!("{state} ({error}): it keeps trying, so correct the cause; {JOURNAL} has more")
             }
-            None if status.lag_seconds <= LAG => return None,
+            None if status.lag_seconds <= MAX_LAG_SECONDS => return None,
             None if status.is_recording => {
                 format!("is {} s behind its cluster: {}", status.lag_seconds, self.next_step(Remedy::MeasureRecorder))
             }
@@ -111,7 +111,7 @@ impl Checks<'_> {
              etcd-recorder on them has the reason; to see what can be restored: {}",
             Playbook::Backup.run().limit(name).tag("etcd_list")
         );
-        let urgency = if now - to.as_second() < RECENT { Urgency::Warning } else { Urgency::Note };
+        let urgency = if now - to.as_second() < GAP_WARNING_SECONDS { Urgency::Warning } else { Urgency::Note };
         Some(Finding::new(Check::Recording, urgency, message))
     }
 }
@@ -125,7 +125,7 @@ fn unshipped(host: &str, Shipped { destination, lag_seconds, error, .. }: &Shipp
         Some(error) => Some(format!(
             "the recorder on {host} cannot copy to {destination} ({error}): correct that, and it sends what is missing"
         )),
-        None => (*lag_seconds > COPY_LAG).then(|| {
+        None => (*lag_seconds > MAX_COPY_LAG_SECONDS).then(|| {
             format!(
                 "the recording in {destination} is {lag_seconds} s behind that on {host}: check whether the \
                  destination is slow or hangs; {JOURNAL} has more"

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 /// How a cluster is.
 #[derive(Debug, Deserialize, Serialize)]
-pub struct Status {
+pub struct HealthReport {
     /// Whether it has a leader, and so accepts writes. None if it cannot be queried.
     pub serves: Option<bool>,
     /// When the last backup was taken.
@@ -29,18 +29,18 @@ pub struct Status {
 
 /// Whether any finding is critical.
 #[must_use]
-pub fn is_critical(clusters: &BTreeMap<String, Status>) -> bool {
+pub fn is_critical(clusters: &BTreeMap<String, HealthReport>) -> bool {
     clusters.values().flat_map(|status| &status.findings).any(|finding| finding.urgency == Urgency::Critical)
 }
 
 impl Evidence {
     /// Makes all checks that need no inventory.
     #[must_use]
-    pub fn status(self) -> Status {
+    pub fn status(self) -> HealthReport {
         self.status_with(None)
     }
 
-    pub(crate) fn status_with(self, inventory: Option<&dyn Inventory>) -> Status {
+    pub(crate) fn status_with(self, inventory: Option<&dyn Inventory>) -> HealthReport {
         let findings = inventory.map(Inventory::findings).unwrap_or_default();
         let mut checks = Checks { evidence: &self, inventory, findings, not_checked: Vec::new() };
         checks.make_all();
@@ -50,7 +50,7 @@ impl Evidence {
         findings.dedup_by(|one, other| (one.urgency, &one.message) == (other.urgency, &other.message));
 
         let backups = Vec::from_iter(self.hosts.iter().filter_map(|host| host.backups.as_ref()));
-        Status {
+        HealthReport {
             serves: self.serves,
             backup: backups.iter().filter_map(|backups| backups.taken_at.clone()).max(),
             drill: backups.iter().filter_map(|backups| backups.drilled_at.clone()).max(),

@@ -1,6 +1,6 @@
 //! Plans `state=jobs`: installs, updates and removes the autopilot.
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use crate::common::jobs;
 use crate::common::steps::RoleSteps;
 use etcd_errors::{Failure, Findings};
@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 pub struct JobsRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
-    pub(super) observed: Answers,
+    pub(super) observed: HostResults,
 }
 
 /// What a step does, in the order in which a run does it.

@@ -2,7 +2,7 @@
 
 use super::request::MaintenanceRequest;
 use super::steps::Action;
-use crate::common::answers::{Answers, read};
+use crate::common::answers::{HostResults, read};
 use crate::common::observed::Observed;
 use crate::common::steps::StepList;
 use crate::common::{hosts, kubernetes, shutdowns, waves};
@@ -79,8 +79,8 @@ impl ClusterStatus<'_> {
     fn reboots(
         &self,
         members: &[&Member],
-        inspections: &Answers<Inspection>,
-        outside: &Answers,
+        inspections: &HostResults<Inspection>,
+        outside: &HostResults,
         steps: &mut StepList<Action>,
         findings: &mut Findings,
     ) {

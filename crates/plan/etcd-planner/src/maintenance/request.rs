@@ -1,6 +1,6 @@
 //! The request of `state=maintain`.
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use crate::common::steps::Tag;
 use etcd_facts::Cluster;
 use etcd_facts::reboot::Inspection;
@@ -12,15 +12,15 @@ use std::collections::BTreeMap;
 pub struct MaintenanceRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
-    pub(crate) observed: Answers,
-    /// The same from members that are not in the run.
-    pub(super) outside: Answers,
+    pub(crate) observed: HostResults,
+    /// The results of `etcd_info` on members that are not in the run.
+    pub(super) outside: HostResults,
     /// The hosts of the run.
     pub(super) hosts: Vec<String>,
     /// The tags of the run.
     pub(super) tags: Vec<Tag>,
     /// The results of `etcd_reboot`, once the plan has asked for them.
-    pub(super) reboots: Option<Answers<Inspection>>,
+    pub(super) reboots: Option<HostResults<Inspection>>,
 }
 
 /// The tags that ask for an operation, in the order of these.

@@ -9,7 +9,7 @@ use serde::Serialize;
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "name", rename_all = "snake_case")]
 pub(super) enum Action {
-    /// Do the [`Turn`] of a cluster that serves.
+    /// Do the [`ClusterWork`] of a cluster that serves.
     Maintain,
     Snapshot,
     Stop,
@@ -32,12 +32,12 @@ pub(super) enum Action {
 pub(super) struct Maintenance {
     pub(super) steps: StepList<Action>,
     /// Clusters that one of their hosts maintains.
-    pub(super) turns: Vec<Turn>,
+    pub(super) turns: Vec<ClusterWork>,
 }
 
 /// The work on a cluster, in the words of module `etcd_maintenance`.
 #[derive(Debug, Default, Serialize)]
-pub(crate) struct Turn {
+pub(crate) struct ClusterWork {
     pub(super) cluster: String,
     /// The host that does it.
     pub(super) host: String,

@@ -1,6 +1,6 @@
 //! The request: the options of the run, the results of its tasks, and the previous plan.
 
-use crate::common::answers::{Answers, Loops};
+use crate::common::answers::{HostResults, LoopResults};
 use crate::common::steps::Delegation;
 use etcd_errors::{Force, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Hashes, Salvaged, Tried};
@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Debug, Deserialize)]
 pub struct RecoveryRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
-    pub(super) observed: Answers,
+    pub(super) observed: HostResults,
     /// The host whose data a cluster without quorum continues with. Empty if it is not set.
     pub(super) from: String,
     /// The snapshot to restore. Empty if it is not set.
@@ -26,9 +26,9 @@ pub struct RecoveryRequest {
     /// The results of `etcd_service` for members that were started.
     started: BTreeMap<String, Tried>,
     /// The result of `etcd_salvage`.
-    pub(super) salvaged: Answers<Salvaged>,
+    pub(super) salvaged: HostResults<Salvaged>,
     /// The results of `etcd_info` for clusters whose hashes were queried. They are the same on each host.
-    compared: Loops<OfCluster>,
+    compared: LoopResults<OfCluster>,
     /// The previous plan. `None` in the first pass.
     pub(super) recovery: Option<Last>,
 }

@@ -13,7 +13,7 @@ use etcd_errors::{Force, Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Member, Part};
 
 /// Below so many free bytes, a disk is a fault, and not only a risk for the status to report.
-const FULL: u64 = 16 << 20;
+const DISK_FULL_BYTES: u64 = 16 << 20;
 
 /// The repairs that the members need.
 #[derive(Default)]
@@ -177,7 +177,7 @@ impl ClusterRecovery<'_> {
         let disks = serving.flat_map(|(member, seen)| {
             disk_space::nearly_full(member, seen).into_iter().map(move |disk| (member, disk))
         });
-        let full = disks.filter(|(_, (bytes, _))| *bytes < FULL);
+        let full = disks.filter(|(_, (bytes, _))| *bytes < DISK_FULL_BYTES);
         full.map(|(member, (_, message))| refusal!(NoSpace, member.host; "{message}")).collect()
     }
 

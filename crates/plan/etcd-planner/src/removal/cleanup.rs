@@ -1,6 +1,6 @@
 //! The files and directories that a removal deletes, apart from the data and the jobs.
 
-use crate::common::restore_record::{FENCE, NOTE};
+use crate::common::restore_record::{FENCE, RESTORE_RECORD};
 use etcd_facts::{Directory, File, Job, MEMBER_RECORD, PASSWORD_FILE, PROGRAM, State};
 use etcd_host::patching::drop_ins;
 use etcd_host::unit_file;
@@ -17,7 +17,7 @@ const FILES: &[&str] = &[
     "/var/lib/etcd-status/perf.prom",
     // The data that a restore has moved is kept.
     FENCE,
-    NOTE,
+    RESTORE_RECORD,
     etcd_facts::timelines::ROLLBACK_RECORD,
     "/etc/etcd/ca.crt",
     "/etc/etcd/server.crt",

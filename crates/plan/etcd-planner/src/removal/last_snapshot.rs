@@ -3,7 +3,7 @@
 //! Clients can write until the members stop, which is after that snapshot. So the members' logs are read then. If the newest one has
 //! later writes, its host saves the member's data, and the earlier snapshot is deleted.
 
-use crate::common::answers::{Answers, Loops, read};
+use crate::common::answers::{HostResults, LoopResults, read};
 use crate::common::observed::{Observed, members_seen};
 use crate::common::steps::{StepList, Task};
 use etcd_errors::{Command, Failure, Findings, Refusal, refusal};
@@ -17,9 +17,9 @@ use std::path::PathBuf;
 pub struct LastSnapshotRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info` on the hosts whose members were stopped.
-    observed: Answers,
+    observed: HostResults,
     /// The results of `etcd_snapshot` for the clusters that served.
-    saved: Loops<Saved>,
+    saved: LoopResults<Saved>,
 }
 
 /// The snapshot of a cluster that served.

@@ -1,6 +1,6 @@
 //! The request of `state=remove`.
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use etcd_errors::{Command, Refusal, refusal};
 use etcd_facts::{Cluster, Steps};
 use itertools::Itertools;
@@ -14,9 +14,9 @@ use std::path::PathBuf;
 pub struct RemovalRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info` on the hosts of the run.
-    pub(super) observed: Answers,
+    pub(super) observed: HostResults,
     /// The results of `etcd_info` on members outside of the run.
-    pub(super) outside: Answers,
+    pub(super) outside: HostResults,
     /// The hosts of the run.
     pub(super) hosts: Vec<String>,
     /// `etcd_rm_members`: members that are no longer in the inventory, by name, address or ID. If set, the hosts of the

@@ -20,7 +20,7 @@ impl ClusterRemoval<'_> {
         }
     }
 
-    /// The same for the members of `etcd_rm_members`, which the inventory may lack.
+    /// Deletes the scrape targets of the members in `etcd_rm_members`, which the inventory may lack.
     pub(super) fn deregister_named(&self, removal: &mut Removal) {
         let members = self.view.iter().flat_map(|view| &view.members);
         let leaving = members.filter(|member| removal.leaving.iter().any(|leaving| leaving.id == member.id));

@@ -2,7 +2,7 @@
 
 use super::cluster::ClusterRestore;
 use super::plan::Plan;
-use crate::common::restore_record::Note;
+use crate::common::restore_record::RestoreRecord;
 use etcd_errors::{Command, Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Phase};
 use itertools::Itertools;
@@ -22,7 +22,7 @@ impl ClusterRestore<'_> {
         let mut notes = BTreeMap::new();
         for host in &self.cluster.hosts {
             match self.notes.get(host.as_str()).filter(|own| note.covers(own)) {
-                Some(own) => drop(notes.insert(host.clone(), Note { phase: Phase::Returning, ..own.clone() })),
+                Some(own) => drop(notes.insert(host.clone(), RestoreRecord { phase: Phase::Returning, ..own.clone() })),
                 None if self.holds(host, &note.cluster_id) => findings.problems.push(refusal!(RollbackImpossible, host,
                     remove = Playbook::Remove.run().limit(host);
                     "{host} holds restored data, but has no record of where its previous data is: look for it next to the data directory; if there is none, because the host joined later, remove it from the cluster ({remove}), and then from the inventory")),
@@ -76,14 +76,14 @@ impl ClusterRestore<'_> {
     }
 
     /// Whether the previous data still has to be put back. After it was put back, later changes are intended.
-    fn is_away(&self, host: &str, own: &Note) -> bool {
+    fn is_away(&self, host: &str, own: &RestoreRecord) -> bool {
         let returned = self.notes.get(host).is_some_and(|note| note.phase == Phase::Returned);
         let data = self.seen.get(host).map(|seen| &seen.data);
         !returned && data.is_none_or(|data| data.state != own.former || data.member_id != own.former_member_id)
     }
 
     /// Refuses if too many hosts had no data before the restore, because the others would have no quorum.
-    fn too_few(&self, note: &Note, empty: &[String]) -> Option<Refusal> {
+    fn too_few(&self, note: &RestoreRecord, empty: &[String]) -> Option<Refusal> {
         if self.rollback(note).is_some() {
             return None;
         }
@@ -106,7 +106,7 @@ impl ClusterRestore<'_> {
     }
 
     /// Refuses to start the data of an interrupted force-new-cluster with the other members.
-    fn lone(&self, notes: &BTreeMap<String, Note>) -> Option<Refusal> {
+    fn lone(&self, notes: &BTreeMap<String, RestoreRecord>) -> Option<Refusal> {
         let (host, own) = notes.iter().find(|(_, own)| own.former_alone)?;
         let aside = own.asides.first().map_or("what was moved aside", String::as_str);
         (self.cluster.members.len() > 1).then(|| {
@@ -119,7 +119,7 @@ impl ClusterRestore<'_> {
     }
 
     /// Refuses to start a cluster on each node again.
-    fn apart(&self, notes: &BTreeMap<String, Note>) -> Option<Refusal> {
+    fn apart(&self, notes: &BTreeMap<String, RestoreRecord>) -> Option<Refusal> {
         let (host, own) = notes.iter().find(|(_, own)| own.former_apart)?;
         let database = format!("{host}:{}/member/snap/db", own.asides.first().map_or("DIRECTORY", String::as_str));
         Some(refusal!(RollbackImpossible, self.name(),
@@ -129,7 +129,7 @@ impl ClusterRestore<'_> {
     }
 
     /// Refuses if the previous data belongs to several clusters.
-    fn of_several(&self, notes: &BTreeMap<String, Note>) -> Option<Refusal> {
+    fn of_several(&self, notes: &BTreeMap<String, RestoreRecord>) -> Option<Refusal> {
         let former: BTreeSet<&String> = notes.values().filter_map(|note| note.former_cluster_id.as_ref()).collect();
         (former.len() > 1 && self.interrupted().is_some_and(|first| notes.values().any(|note| note.time != first.time))).then(|| {
             let former = former.iter().map(|id| id.as_str()).join(" and ");

@@ -2,7 +2,7 @@
 
 use super::cluster::{ClusterRestore, saved_members};
 use crate::common::observed::{hosts_unseen, in_use, members_seen};
-use crate::common::restore_record::Note;
+use crate::common::restore_record::RestoreRecord;
 use crate::common::{hosts, kubernetes};
 use etcd_catalog::Lineage;
 use etcd_cluster::membership::address;
@@ -185,8 +185,11 @@ impl ClusterRestore<'_> {
     /// The cluster IDs that the hosts have, and those that they were restored from.
     fn own_history(&self) -> Lineage {
         let held = Lineage::of(self.seen.values().filter_map(|observed| observed.data.cluster_id.as_ref()));
-        let restored =
-            self.notes.values().map(Note::lineage).filter(|lineage| lineage.id().is_some_and(|id| held.has(id)));
+        let restored = self
+            .notes
+            .values()
+            .map(RestoreRecord::lineage)
+            .filter(|lineage| lineage.id().is_some_and(|id| held.has(id)));
         restored.fold(held.clone(), |all, lineage| all.then(&lineage))
     }
 

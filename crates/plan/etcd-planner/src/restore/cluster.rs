@@ -3,7 +3,7 @@
 use super::plan::Plan;
 use super::request::RestoreRequest;
 use crate::common::observed::{Live, Observed};
-use crate::common::restore_record::Note;
+use crate::common::restore_record::RestoreRecord;
 use etcd_facts::{Cluster, DataState, Listed, Snapshot};
 use itertools::Itertools;
 use std::collections::BTreeMap;
@@ -22,7 +22,7 @@ pub(super) struct ClusterRestore<'a> {
     pub(super) cluster: &'a Cluster,
     pub(super) request: &'a RestoreRequest,
     pub(super) seen: BTreeMap<&'a str, Observed>,
-    pub(super) notes: BTreeMap<&'a str, Note>,
+    pub(super) notes: BTreeMap<&'a str, RestoreRecord>,
 }
 
 impl ClusterRestore<'_> {

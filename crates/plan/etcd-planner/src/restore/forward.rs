@@ -4,7 +4,7 @@ use super::cluster::{ClusterRestore, saved_members};
 use super::interrupted::Continuation;
 use super::plan::Plan;
 use crate::common::observed::{Observed, members_seen};
-use crate::common::restore_record::{Note, or_put_back};
+use crate::common::restore_record::{RestoreRecord, or_put_back};
 use crate::common::{identity, kubernetes, moved};
 use etcd_errors::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Data, DataState, MAX_BUMP, Phase, Snapshot, clock};
@@ -67,7 +67,7 @@ impl ClusterRestore<'_> {
         }
         let time = begun.map_or(now, |note| note.time.clone());
         let fresh = |host: &str| self.note(host, snapshot, &time);
-        let note = |host: &str| Note {
+        let note = |host: &str| RestoreRecord {
             phase: Phase::Restoring,
             token: token.clone(),
             cluster_id: cluster_id.clone(),
@@ -157,12 +157,12 @@ impl ClusterRestore<'_> {
     }
 
     /// The host's record of an interrupted restore, which contains the location of the previous data.
-    fn kept(&self, host: &str, begun: Option<&Note>) -> Option<Note> {
+    fn kept(&self, host: &str, begun: Option<&RestoreRecord>) -> Option<RestoreRecord> {
         self.notes.get(host).filter(|note| begun.is_some_and(|begun| begun.covers(note))).cloned()
     }
 
     /// Creates the record of a new restore, with the current data of the host.
-    fn note(&self, host: &str, snapshot: &Snapshot, time: &str) -> Note {
+    fn note(&self, host: &str, snapshot: &Snapshot, time: &str) -> RestoreRecord {
         let seen = self.seen.get(host);
         let mut data = seen.map(|seen| seen.data.clone()).unwrap_or_default();
         // A rollback must not start the empty cluster of a pod that has lost its data.
@@ -170,7 +170,7 @@ impl ClusterRestore<'_> {
         if is_lost && self.cluster.members.len() > 1 {
             data = Data { state: DataState::Absent, ..Data::default() };
         }
-        Note {
+        RestoreRecord {
             cluster: self.name().to_owned(),
             phase: Phase::Restoring,
             token: String::new(),

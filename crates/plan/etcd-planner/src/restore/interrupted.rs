@@ -1,7 +1,7 @@
 //! Finds interrupted restores of earlier runs, and decides how this run continues.
 
 use super::cluster::ClusterRestore;
-use crate::common::restore_record::{Note, or_put_back};
+use crate::common::restore_record::{RestoreRecord, or_put_back};
 use etcd_errors::{Command, Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::{Phase, Snapshot};
 
@@ -11,14 +11,14 @@ pub(super) enum Continuation<'a> {
     /// Starts a new restore, because no other one is in progress.
     New,
     /// Continues an interrupted restore.
-    Continue(&'a Note),
+    Continue(&'a RestoreRecord),
     /// Replaces an interrupted restore, and keeps the data from before that.
-    Replace(&'a Note),
+    Replace(&'a RestoreRecord),
 }
 
 impl ClusterRestore<'_> {
     /// The last restore or rollback that was interrupted before all hosts were done.
-    pub(super) fn interrupted(&self) -> Option<&Note> {
+    pub(super) fn interrupted(&self) -> Option<&RestoreRecord> {
         self.notes.values().filter(|note| note.fenced()).max_by_key(|note| &note.token)
     }
 
@@ -29,7 +29,7 @@ impl ClusterRestore<'_> {
     }
 
     /// The last restore in the phase in which members may start.
-    fn starting(&self) -> Option<&Note> {
+    fn starting(&self) -> Option<&RestoreRecord> {
         self.notes.values().filter(|note| note.phase == Phase::Starting).max_by_key(|note| &note.token)
     }
 
@@ -54,7 +54,7 @@ impl ClusterRestore<'_> {
         Continuation::New
     }
 
-    fn is_same(&self, note: &Note, snapshot: &Snapshot) -> bool {
+    fn is_same(&self, note: &RestoreRecord, snapshot: &Snapshot) -> bool {
         note.sha256 == snapshot.sha256 && note.initial_cluster == self.cluster.initial_cluster
     }
 
@@ -68,7 +68,7 @@ impl ClusterRestore<'_> {
     }
 
     /// Refuses to continue an interrupted restore with another snapshot or other members.
-    fn other_than(&self, note: &Note, snapshot: &Snapshot) -> Option<Refusal> {
+    fn other_than(&self, note: &RestoreRecord, snapshot: &Snapshot) -> Option<Refusal> {
         let name = self.name();
         let replace = "or replace it with this one, which keeps the data from before:";
         if note.phase == Phase::Returning {
@@ -99,7 +99,7 @@ impl ClusterRestore<'_> {
 
     /// Refuses to recreate a member with the same ID after the restored cluster has started, because the member would
     /// have lost its raft votes.
-    fn part_lost(&self, note: &Note) -> Option<Refusal> {
+    fn part_lost(&self, note: &RestoreRecord) -> Option<Refusal> {
         if !self.was_started(&note.cluster_id) {
             return None;
         }
@@ -113,12 +113,12 @@ impl ClusterRestore<'_> {
     }
 
     /// The options that finish the interrupted restore.
-    pub(super) fn same_again(&self, note: &Note) -> Command {
+    pub(super) fn same_again(&self, note: &RestoreRecord) -> Command {
         note.same_again(self.cluster, &self.seen)
     }
 
     /// The command that undoes the restore, if that is possible.
-    pub(super) fn rollback(&self, note: &Note) -> Option<Command> {
+    pub(super) fn rollback(&self, note: &RestoreRecord) -> Option<Command> {
         note.rollback(self.cluster, self.notes.values())
     }
 

@@ -1,7 +1,7 @@
 //! The plan of a restore, which the role passes from one call to the next.
 
 use crate::common::kubernetes::Release;
-use crate::common::restore_record::Note;
+use crate::common::restore_record::RestoreRecord;
 use etcd_facts::Snapshot;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -32,7 +32,7 @@ pub(crate) struct Plan {
     /// The start time of the restore.
     pub(super) time: String,
     /// The record for each host.
-    pub(super) notes: BTreeMap<String, Note>,
+    pub(super) notes: BTreeMap<String, RestoreRecord>,
     /// Hosts that had no data before the restore, and must have none after a rollback.
     pub(super) empty: Vec<String>,
     /// Hosts without data that are configured to create a cluster.

@@ -1,7 +1,7 @@
 //! Checks whether the cluster has reached the requested state, after all its members were started.
 
 use super::plan::Plan;
-use crate::common::answers::{Answers, read};
+use crate::common::answers::{HostResults, read};
 use crate::common::jobs;
 use crate::common::logins::unknown_password;
 use crate::common::observed::{Contents, Live, Observed};
@@ -53,7 +53,7 @@ struct MovedTo {
 pub(crate) fn prove(
     clusters: &BTreeMap<String, Cluster>,
     plan: &Plan,
-    observed: &Answers,
+    observed: &HostResults,
     moved: [&BTreeMap<String, Moved>; 2],
     findings: &mut Findings,
 ) -> Result<Proof, Failure> {

@@ -1,6 +1,6 @@
 //! The request: the options of the run, and the result of verifying the snapshot.
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use etcd_errors::{ErrorKind, Force, Refusal, refusal};
 use etcd_facts::kubernetes::ControlPlane;
 use etcd_facts::timelines::Recipe;
@@ -14,9 +14,9 @@ use std::path::PathBuf;
 #[derive(Debug, Deserialize)]
 pub struct RestoreRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
-    pub(super) observed: Answers,
+    pub(super) observed: HostResults,
     /// The results of `etcd_kubernetes`.
-    pub(super) control_planes: Answers<ControlPlane>,
+    pub(super) control_planes: HostResults<ControlPlane>,
     /// The hosts of the run.
     pub(super) hosts: Vec<String>,
     /// Whether the previous data is put back.

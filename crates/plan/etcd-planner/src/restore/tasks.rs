@@ -3,7 +3,7 @@
 use self::Step::{Preparing, Replacing, Starting};
 use super::plan::Plan;
 use crate::common::kubernetes::Release;
-use crate::common::restore_record::{FENCE, NOTE, Note};
+use crate::common::restore_record::{FENCE, RESTORE_RECORD, RestoreRecord};
 use crate::common::steps::{StepList, Task};
 use etcd_errors::Refusal;
 use etcd_facts::timelines::ROLLBACK_RECORD;
@@ -214,7 +214,7 @@ impl Plan {
         }
     }
 
-    fn files(&self, note: Option<&Note>, has_unit: bool) -> Files {
+    fn files(&self, note: Option<&RestoreRecord>, has_unit: bool) -> Files {
         let (starts, ends) =
             if self.rollback { (Phase::Returned, Phase::Returned) } else { (Phase::Starting, Phase::Restored) };
         let noted = |phase| note.map(|note| note.file(phase));
@@ -226,7 +226,9 @@ impl Plan {
             // The record is kept until the restore is checked, because only it shows what is left to do.
             start: noted(starts).into_iter().chain([File::absent(FENCE)]).collect(),
             end: match noted(ends) {
-                Some(file) if self.rollback => vec![File { path: ROLLBACK_RECORD.into(), ..file }, File::absent(NOTE)],
+                Some(file) if self.rollback => {
+                    vec![File { path: ROLLBACK_RECORD.into(), ..file }, File::absent(RESTORE_RECORD)]
+                }
                 file => file.into_iter().collect(),
             },
         }
@@ -247,12 +249,12 @@ impl Plan {
     }
 }
 
-impl Note {
+impl RestoreRecord {
     /// The file with the record for this phase.
     fn file(&self, phase: Phase) -> File {
         let note = Self { phase, ..self.clone() };
         let content = serde_json::to_string_pretty(&note).unwrap_or_default() + "\n";
-        File::text(NOTE, content).mode("0600")
+        File::text(RESTORE_RECORD, content).mode("0600")
     }
 }
 

@@ -1,6 +1,6 @@
 //! Plans `state=worker`: chooses the host for work that any member can do, such as comparing a snapshot with the cluster.
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use etcd_errors::{Failure, Fault};
 use etcd_facts::Cluster;
 use etcd_facts::backup::Index;
@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 #[derive(Debug, Deserialize)]
 pub struct WorkerRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
-    indexed: Answers<Index>,
+    indexed: HostResults<Index>,
 }
 
 /// The result of `state=worker`.

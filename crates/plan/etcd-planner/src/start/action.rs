@@ -49,7 +49,7 @@ pub(crate) enum Action {
     CreateCa,
     RenewCa,
     InstallCertificate,
-    /// The same as `CopyCertificatesFirst`, for hosts that have only just got their directories.
+    /// Copy the user's certificates to hosts that have only just got their directories.
     CopyCertificates,
     /// Require the peer name, once all certificates have it.
     RestrictPeers,
@@ -66,7 +66,7 @@ pub(crate) enum Action {
     Restart {
         wave: usize,
     },
-    /// Like `Authenticate` and `WritePassword`, for a cluster that this run has started.
+    /// Set up the users, and write the root password, of a cluster that this run has started.
     #[serde(rename = "authenticate")]
     AuthenticateStarted,
     #[serde(rename = "write_password")]

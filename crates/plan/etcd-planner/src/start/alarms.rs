@@ -2,7 +2,7 @@
 
 use super::cluster::ClusterStart;
 use crate::common::live::Listing;
-use crate::health::FULL;
+use crate::health::QUOTA_WARNING_PERCENT;
 use etcd_errors::Playbook;
 use etcd_facts::{AlarmKind, Member};
 
@@ -18,7 +18,7 @@ impl ClusterStart<'_> {
         let quota = self.cluster.members.iter().map(|member| member.quota).filter(|quota| *quota >= 0).min();
         // etcd takes 0 for its default, and a negative quota for none.
         let quota = quota.map_or(i64::MAX, |quota| if quota == 0 { 2 << 30 } else { quota });
-        let fits = |size: i64| size.saturating_mul(100) / quota < FULL;
+        let fits = |size: i64| size.saturating_mul(100) / quota < QUOTA_WARNING_PERCENT;
         let has_room =
             live.members.iter().all(|listed| listed.status.as_ref().is_some_and(|status| fits(status.db_size)));
         self.members_seen().find(|(_, seen)| seen.serving).map(|(member, _)| member).filter(|_| applies && has_room)

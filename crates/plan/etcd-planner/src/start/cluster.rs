@@ -1,7 +1,7 @@
 //! A cluster with the facts of its hosts, and the scope of the run: what all checks and steps begin with.
 
 use super::joining::Joining;
-use crate::common::answers::{Answers, read};
+use crate::common::answers::{HostResults, read};
 use crate::common::identity;
 use crate::common::monitors::Servers;
 use crate::common::observed::{Live, Observed, hosts_unseen, members_seen};
@@ -62,8 +62,8 @@ pub(super) struct ClusterStart<'a> {
 impl<'a> ClusterStart<'a> {
     pub(super) fn new(
         cluster: &'a Cluster,
-        observed: &Answers,
-        outside: &Answers,
+        observed: &HostResults,
+        outside: &HostResults,
         scope: Scope<'a>,
         findings: &mut Findings,
     ) -> Self {

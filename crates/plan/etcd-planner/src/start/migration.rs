@@ -38,7 +38,7 @@ impl ClusterStart<'_> {
             .collect()
     }
 
-    /// Those that the inventory was read with.
+    /// The members that keep http for their peers, as the inventory was read.
     pub(super) fn kept_plain(&self) -> Plain {
         let kept = self.cluster.members.iter().filter(|member| member.security.tls && is_http(&member.peer_url));
         kept.map(|member| member.host.clone()).collect()
@@ -48,7 +48,7 @@ impl ClusterStart<'_> {
         !self.plain().is_empty() || !self.kept_plain().is_empty()
     }
 
-    /// The same before the cluster has been asked. Only that knows whether it has the peer URL of the last member's file.
+    /// Whether the cluster may be moving to TLS, before it has been queried. Only the cluster knows whether it has the peer URL of the last member's file.
     pub(super) fn may_migrate(&self) -> bool {
         self.cluster.members.iter().any(|member| member.security.plain_clients)
     }
@@ -81,7 +81,7 @@ impl ClusterStart<'_> {
         plain
     }
 
-    /// Those that this round needs instead of [`Self::kept_plain`].
+    /// The members with http for their peers that this round needs instead of [`Self::kept_plain`].
     pub(super) fn other_round(&self) -> Option<Plain> {
         let (plain, kept) = (self.plain(), self.kept_plain());
         let has_begun = |host: &&String| {
@@ -99,7 +99,7 @@ impl ClusterStart<'_> {
         (wanted != kept).then_some(wanted)
     }
 
-    /// Those of the round after this one, if it succeeds.
+    /// The members that keep http for their peers in the next round, if this one succeeds.
     pub(super) fn next_round(&self) -> Plain {
         if self.lacks_certificates() { self.kept_plain() } else { self.without_next(self.kept_plain()) }
     }

@@ -5,7 +5,7 @@ use super::checks::Stage;
 use super::cluster::{ClusterStart, Scope};
 use super::settings::Settings;
 use super::{cleaning, firewall, migration};
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use crate::common::hosts;
 use crate::common::steps::{Delegation, StepList};
 use etcd_errors::Findings;
@@ -45,8 +45,8 @@ pub(crate) struct Round {
 /// Plans all clusters. They only have to be queried if the run starts members, and not all members serve as configured.
 pub(crate) fn plan_clusters(
     clusters: &BTreeMap<String, Cluster>,
-    observed: &Answers,
-    outside: &Answers,
+    observed: &HostResults,
+    outside: &HostResults,
     scope: Scope<'_>,
     findings: &mut Findings,
 ) -> Plan {

@@ -1,6 +1,6 @@
 //! The request of `state=start`.
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use crate::common::monitors::Servers;
 use etcd_facts::desired::Desired;
 use etcd_facts::{Cluster, Steps};
@@ -12,9 +12,9 @@ use std::collections::BTreeMap;
 pub struct StartRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
-    pub(crate) observed: Answers,
+    pub(crate) observed: HostResults,
     /// The results of `etcd_info` on members outside of the run.
-    pub(crate) outside: Answers,
+    pub(crate) outside: HostResults,
     /// Without it, the plan has no options for `etcd_conf`.
     pub(crate) desired: BTreeMap<String, Desired>,
     /// The monitoring hosts, and what the run has found on them.

@@ -2,7 +2,7 @@
 
 use super::action::Action;
 use super::cluster::ClusterStart;
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use crate::common::observed::Observed;
 use crate::common::steps::StepList;
 use etcd_errors::{Playbook, Refusal, refusal};
@@ -37,7 +37,7 @@ impl ClusterStart<'_> {
 }
 
 /// Whether the inventory has generated a password without asking the hosts, although one of them may have the cluster's.
-pub(super) fn is_presumed_wrongly(cluster: &Cluster, observed: &Answers) -> bool {
+pub(super) fn is_presumed_wrongly(cluster: &Cluster, observed: &HostResults) -> bool {
     let is_unused = |seen: &Observed| seen.data.state == DataState::Absent && !seen.has_other_password;
     cluster.generated_password.as_ref().is_some_and(|password| password.is_presumed)
         && !cluster.hosts.iter().all(|host| observed.found.get(host).is_some_and(is_unused))

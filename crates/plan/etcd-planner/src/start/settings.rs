@@ -42,7 +42,7 @@ pub(crate) struct Settings {
     /// Whether it is started, or restarted, without a check of the other members.
     forces_start: bool,
     forces_restart: bool,
-    /// The same with `etcd_force`, which applies until a member has failed in this run. Then the next one restarts only if that is safe.
+    /// Whether it restarts without a check of the other members until a member has failed in this run, as `etcd_force` allows.
     forces_restart_until_failure: bool,
     /// How it joins the running cluster.
     pub(super) joins: Option<Entry>,

@@ -28,7 +28,7 @@ impl ClusterStart<'_> {
             || !self.stays(member, seen) && (replaces || seen.other_version(member.version.as_deref()))
     }
 
-    /// The same if the run's tags select that step.
+    /// Whether etcd is to be installed on the host, and the run's tags select that step.
     pub(super) fn installs_now(&self, member: &Member, seen: &Observed) -> bool {
         self.scope.steps.install && self.installs(member, seen)
     }

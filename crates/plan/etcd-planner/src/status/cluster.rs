@@ -1,10 +1,10 @@
 //! A cluster with the facts of its hosts.
 
-use crate::common::answers::{Answers, read};
+use crate::common::answers::{HostResults, read};
 use crate::common::hosts;
 use crate::common::live::{Listing, leading, together};
 use crate::common::observed::{Live, LiveMember, Observed, runs};
-use crate::health::{self, DefragLimits, MemberStatus, Role};
+use crate::health::{self, DefragLimits, MemberRole, MemberStatus};
 use etcd_cluster::guard::quorum;
 use etcd_errors::{ErrorKind, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{ClientFiles, Cluster, DataState, Member, Place};
@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 /// A cluster with the facts of its hosts.
 pub(crate) struct ClusterStatus<'a> {
     pub(crate) cluster: &'a Cluster,
-    pub(crate) observed: &'a Answers,
+    pub(crate) observed: &'a HostResults,
     pub(crate) seen: BTreeMap<&'a str, Observed>,
     /// The host with the most complete view of the cluster.
     pub(crate) host: Option<&'a str>,
@@ -29,7 +29,7 @@ pub(crate) fn has_process(seen: &Observed) -> bool {
 }
 
 impl<'a> ClusterStatus<'a> {
-    pub(crate) fn new(cluster: &'a Cluster, observed: &'a Answers, findings: &mut Findings) -> Self {
+    pub(crate) fn new(cluster: &'a Cluster, observed: &'a HostResults, findings: &mut Findings) -> Self {
         let seen = read(cluster, observed, findings);
         let (host, two) = leading(cluster, &seen).map_or_else(|problem| (None, Some(problem)), |host| (host, None));
         let live = host.and_then(|host| together(&seen, host));
@@ -59,7 +59,7 @@ impl<'a> ClusterStatus<'a> {
                 .or_else(|| listed.map(LiveMember::label))
                 .unwrap_or_default(),
             host: member.map(|member| member.host.clone()),
-            role: if listed.is_none() && is_stopped { Role::Down } else { row.role },
+            role: if listed.is_none() && is_stopped { MemberRole::Down } else { row.role },
             version: row.version.or_else(|| seen?.version.clone()),
             quota: member.map(|member| member.quota),
             certificate_days: seen.and_then(Observed::certificate_days),

@@ -1,7 +1,7 @@
 //! What a run of role `etcd` would change or refuse. It is that role's own plan, so the status cannot miss what the role manages.
 
 use super::cluster::ClusterStatus;
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use crate::health::{Check, Finding};
 use crate::start::{self, Action, Scope};
 use etcd_errors::{Code, Findings, Playbook, grouped, listed};
@@ -15,16 +15,21 @@ fn whole_run() -> Scope<'static> {
 }
 
 impl ClusterStatus<'_> {
-    /// Those that are not among the `known` findings.
+    /// The differences from the inventory that are not among the `known` findings.
     pub(super) fn differences(&self, known: &[Finding]) -> Vec<Finding> {
         if self.live.is_none() {
             return Vec::new();
         }
         let clusters = [(self.cluster.name.clone(), self.cluster.clone())].into();
         let (mut findings, converge) = (Findings::default(), Playbook::Etcd.run().limit(&self.cluster.name));
-        let mut steps =
-            start::plan_clusters(&clusters, self.observed, &Answers::from(BTreeMap::new()), whole_run(), &mut findings)
-                .steps;
+        let mut steps = start::plan_clusters(
+            &clusters,
+            self.observed,
+            &HostResults::from(BTreeMap::new()),
+            whole_run(),
+            &mut findings,
+        )
+        .steps;
         steps.retain(|action| !has_own_finding(action));
         let rows = steps.rows();
         let due = rows.iter().filter(|row| self.is_ours_and_serves(&row.host));

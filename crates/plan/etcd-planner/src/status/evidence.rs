@@ -3,7 +3,9 @@
 use super::cluster::{ClusterStatus, has_process};
 use crate::common::observed::{Observed, members_seen};
 use crate::common::{disk_space, jobs};
-use crate::health::{CERTIFICATE_WARNING_DAYS, Evidence, Expiry, Finding, HostFacts, Inventory, Remedy, Witness};
+use crate::health::{
+    CERTIFICATE_WARNING_DAYS, CertificateExpiry, Evidence, Finding, HostFacts, Inventory, Remedy, Witness,
+};
 use etcd_errors::Playbook;
 use etcd_facts::{DataState, Difference, Fact, Hashes, Job, Timer};
 
@@ -127,9 +129,9 @@ fn witness(host: &str, seen: &Observed) -> Option<Witness> {
     })
 }
 
-fn expiry(host: &str, seen: &Observed) -> Option<Expiry> {
+fn expiry(host: &str, seen: &Observed) -> Option<CertificateExpiry> {
     let warning_days = if seen.is_supervised() { FOREIGN_CERTIFICATE_WARNING_DAYS } else { CERTIFICATE_WARNING_DAYS };
-    Some(Expiry { holder: host.to_owned(), days: seen.certificate_days()?, warning_days })
+    Some(CertificateExpiry { holder: host.to_owned(), days: seen.certificate_days()?, warning_days })
 }
 
 /// Whether the job lacks a file that no run can put back.

@@ -2,7 +2,7 @@
 
 use super::cluster::ClusterStatus;
 use crate::common::observed::Observed;
-use crate::health::{FULL, MemberStatus};
+use crate::health::{MemberStatus, QUOTA_WARNING_PERCENT};
 use etcd_errors::Playbook;
 use etcd_facts::size;
 
@@ -29,7 +29,7 @@ impl ClusterStatus<'_> {
         let defragmented =
             self.member_rows().into_iter().map(|row| MemberStatus { db_size: row.db_size_in_use, ..row });
         match defragmented.filter_map(|row| row.share().zip(row.db_size)).max() {
-            Some((FULL.., in_use)) => format!(
+            Some((QUOTA_WARNING_PERCENT.., in_use)) => format!(
                 "{} are in use, so defragmentation is not enough: {usage} shows what fills it, and whether compaction \
                  or only deleting helps",
                 size(in_use)

@@ -10,7 +10,7 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// How often an operation must have been measured. With fewer values, the 99th percentile means nothing.
-const ENOUGH: u64 = 100;
+const MIN_SAMPLES: u64 = 100;
 
 /// The request, with the results of `etcd_perf`.
 #[derive(Debug, Deserialize)]
@@ -181,7 +181,7 @@ impl Measurements<'_> {
     fn finding(&self, label: &str, member: &Member, perf: &Perf, timing: &Timing) -> Option<Finding> {
         let Limit { microseconds: [note, warning], what, next } = self.limit(member, perf, timing);
         let now = timing.current().p99;
-        if timing.current().count < ENOUGH {
+        if timing.current().count < MIN_SAMPLES {
             return None;
         }
         // Far below the limit, the buckets of the histogram are too wide for a comparison.

@@ -5,7 +5,7 @@ mod checks;
 /// The result of comparing a value of a host with its limit.
 mod verdict;
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use checks::Measured;
 use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
 use etcd_facts::text::with_heading;
@@ -19,7 +19,7 @@ use verdict::{Comparison, Verdict};
 pub struct PreflightCheckRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_preflight`.
-    pub(crate) observed: Answers<Preflight>,
+    pub(crate) observed: HostResults<Preflight>,
     preflight: Reaction,
 }
 
@@ -60,7 +60,7 @@ pub fn check(request: &PreflightCheckRequest, findings: &mut Findings) -> Result
 /// Checks all hosts that were measured. `now` is the controller's time, in seconds since 1970.
 fn compare_hosts(asked: &PreflightCheckRequest, now: i64) -> Report {
     let mut report = Report::default();
-    let Answers { found, unexpected, .. } = &asked.observed;
+    let HostResults { found, unexpected, .. } = &asked.observed;
     report.problems.extend(
         unexpected
             .iter()
@@ -81,7 +81,7 @@ fn compare_hosts(asked: &PreflightCheckRequest, now: i64) -> Report {
 }
 
 /// A host that was not measured.
-fn missing(host: &str, observed: &Answers<Preflight>) -> Comparison {
+fn missing(host: &str, observed: &HostResults<Preflight>) -> Comparison {
     let (why, status) = (observed.why_unknown(host), Playbook::Status.run().tag("etcd_preflight"));
     Comparison::unknown("all", Verdict::Problem, format!("{host} {why}: correct that, then check it again: {status}"))
 }

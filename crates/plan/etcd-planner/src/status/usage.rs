@@ -7,12 +7,12 @@ mod growth;
 /// The names and sizes of keys, as the report of usage prints them.
 mod names;
 
-pub use growth::{Change, Growth};
+pub use growth::{GroupGrowth, Growth};
 pub use names::{bytes, label};
 
 use super::cluster::ClusterStatus;
-use crate::common::answers::Answers;
-use crate::health::{FULL, Finding, Role, Status};
+use crate::common::answers::HostResults;
+use crate::health::{Finding, HealthReport, MemberRole, QUOTA_WARNING_PERCENT};
 use etcd_errors::{Command, Findings, Playbook};
 use etcd_facts::Cluster;
 use etcd_facts::usage::Breakdown;
@@ -24,21 +24,21 @@ use std::collections::BTreeMap;
 #[derive(Debug, Deserialize)]
 pub struct ReadersRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
-    observed: Answers,
+    observed: HostResults,
 }
 
 /// The request, with the results of `etcd_usage`.
 #[derive(Debug, Deserialize)]
 pub struct UsageReportRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
-    /// Those of members.
-    measured: Answers<Breakdown>,
+    /// The databases that were read on members.
+    measured: HostResults<Breakdown>,
     databases: Box<Snapshots>,
     top: usize,
     /// Whether to return the report as a web page too.
     pub page: bool,
     /// The status, if the run has reported it too.
-    pub status: BTreeMap<String, Status>,
+    pub status: BTreeMap<String, HealthReport>,
 }
 
 /// The snapshots that the user has named.
@@ -56,11 +56,17 @@ pub fn readers(request: &ReadersRequest) -> Vec<String> {
 }
 
 /// The host of the largest database among the followers. The leader is spared unless only its database is full.
-fn reader(cluster: &Cluster, observed: &Answers) -> Option<String> {
+fn reader(cluster: &Cluster, observed: &HostResults) -> Option<String> {
     let rows = ClusterStatus::new(cluster, observed, &mut Findings::default()).member_rows();
     let inspected = rows.into_iter().filter(|row| row.host.iter().any(|host| observed.found.contains_key(host)));
-    let best = inspected
-        .max_by_key(|row| (row.role != Role::Down, row.share() >= Some(FULL), row.role == Role::Follower, row.db_size));
+    let best = inspected.max_by_key(|row| {
+        (
+            row.role != MemberRole::Down,
+            row.share() >= Some(QUOTA_WARNING_PERCENT),
+            row.role == MemberRole::Follower,
+            row.db_size,
+        )
+    });
     best?.host
 }
 
@@ -68,7 +74,7 @@ fn reader(cluster: &Cluster, observed: &Answers) -> Option<String> {
 #[derive(Debug)]
 pub struct UsageReport {
     /// The databases that were read, by cluster.
-    pub clusters: BTreeMap<String, Usage>,
+    pub clusters: BTreeMap<String, DatabaseUsage>,
     /// Why the databases of the other clusters were not read.
     pub unread: Vec<String>,
 }
@@ -106,14 +112,19 @@ impl UsageReportRequest {
         })
     }
 
-    fn usage(&self, cluster: &Cluster, database: Breakdown) -> Usage {
+    fn usage(&self, cluster: &Cluster, database: Breakdown) -> DatabaseUsage {
         of_database(Some(&cluster.name), database, self.databases.earlier_file.as_ref(), self.top)
     }
 }
 
 /// The report on one database, with the `top` largest of each kind. Only a `cluster` of the inventory gets playbooks as the next step.
 #[must_use]
-pub fn of_database(cluster: Option<&str>, mut database: Breakdown, earlier: Option<&Breakdown>, top: usize) -> Usage {
+pub fn of_database(
+    cluster: Option<&str>,
+    mut database: Breakdown,
+    earlier: Option<&Breakdown>,
+    top: usize,
+) -> DatabaseUsage {
     let growth = earlier.map(|earlier| growth::between(earlier, &database, top));
     let all = database.prefixes.largest.clone();
     database.prefixes.largest.retain(|prefix| !all.iter().any(|longer| repeats(prefix, longer)));
@@ -122,12 +133,12 @@ pub fn of_database(cluster: Option<&str>, mut database: Breakdown, earlier: Opti
     for groups in [&mut database.prefixes, &mut database.resources, &mut database.namespaces] {
         groups.keep(top);
     }
-    Usage { database, growth, findings }
+    DatabaseUsage { database, growth, findings }
 }
 
 /// What fills one database.
 #[derive(Debug, Serialize)]
-pub struct Usage {
+pub struct DatabaseUsage {
     /// Its contents.
     #[serde(flatten)]
     pub database: Breakdown,

@@ -14,14 +14,14 @@ use std::collections::BTreeMap;
 /// The turn of a member. One that is down comes first, because the others have the quorum without it, and the leader
 /// comes last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Turn {
+enum Position {
     Down,
     Learner,
     Follower,
     Leader,
 }
 
-impl Turn {
+impl Position {
     fn of(live: &Live, candidate: &Candidate<'_>) -> Self {
         match candidate.listed {
             listed if !listed.healthy => Self::Down,
@@ -48,8 +48,8 @@ impl ClusterUpgrade<'_> {
         let due = candidates
             .iter()
             .filter(|candidate| candidate.is_due(route) || ends && live.leader.as_ref() == Some(&candidate.listed.id));
-        let mut due: Vec<(Turn, &Candidate<'_>)> =
-            due.map(|candidate| (Turn::of(live, candidate), candidate)).collect();
+        let mut due: Vec<(Position, &Candidate<'_>)> =
+            due.map(|candidate| (Position::of(live, candidate), candidate)).collect();
         // The sort is stable, so followers keep the order of `etcd_seq`.
         due.sort_by_key(|(turn, _)| *turn);
         let limit = if outage || self.request.pause_after == 0 { due.len() } else { self.request.pause_after };
@@ -63,7 +63,7 @@ impl ClusterUpgrade<'_> {
             upgrade.hosts.insert(candidate.member.host.clone(), plan);
         }
         let first = if outage || due.is_empty() { 0 } else { upgrade.first_wave(candidates.len()) };
-        let one_is_down = due.iter().any(|(turn, _)| *turn == Turn::Down);
+        let one_is_down = due.iter().any(|(turn, _)| *turn == Position::Down);
         let serves = candidates.iter().find(|candidate| candidate.listed.healthy && !due.is_empty());
         let saves = serves.filter(|_| self.live.is_some()).map(|candidate| &candidate.member.host);
         if let Some(host) = saves {
@@ -77,7 +77,7 @@ impl ClusterUpgrade<'_> {
             findings.problems.extend(keys.problems);
             let mut plan = HostPlan {
                 ends_downgrade: ends && candidate.version == Some(to),
-                unguarded: self.check_mode && one_is_down && *turn != Turn::Down,
+                unguarded: self.check_mode && one_is_down && *turn != Position::Down,
                 from: candidate.version.map(|version| version.to_string()),
                 to: Some(to.to_string()),
                 checks_v2_store: candidate.version.map_or_else(
@@ -142,10 +142,10 @@ impl Candidate<'_> {
 
 impl HostPlan {
     /// The step for the table of the plan.
-    fn row(&self, host: &str, turn: Turn, action: Action, verb: &str) -> Row {
+    fn row(&self, host: &str, turn: Position, action: Action, verb: &str) -> Row {
         let to = self.to.as_deref().unwrap_or_default();
         let step = match (self.from == self.to, self.checks_v2_store) {
-            (true, _) if turn == Turn::Down => format!("start etcd {to}"),
+            (true, _) if turn == Position::Down => format!("start etcd {to}"),
             (true, _) if self.ends_downgrade => "end the downgrade of the cluster".to_owned(),
             (true, _) => format!("finish the upgrade to etcd {to}"),
             (false, true) => format!("check its data for v2 content, {verb} etcd to {to}"),
@@ -154,9 +154,9 @@ impl HostPlan {
         let from = self.from.as_deref().unwrap_or("an unknown version");
         let why = match turn {
             _ if action == Action::StartAll => format!("it has {from}; all members are stopped meanwhile"),
-            Turn::Down => format!("it has {from}, and is down, so it comes first"),
-            Turn::Learner | Turn::Follower => format!("it has {from}"),
-            Turn::Leader => format!("it has {from}, and is the leader, which comes last"),
+            Position::Down => format!("it has {from}, and is down, so it comes first"),
+            Position::Learner | Position::Follower => format!("it has {from}"),
+            Position::Leader => format!("it has {from}, and is the leader, which comes last"),
         };
         Row::new(host, step, why)
     }

@@ -1,6 +1,6 @@
 //! The request of `state=upgrade`.
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use crate::common::applications::Inspections;
 use etcd_facts::{Cluster, Object};
 use serde::Deserialize;
@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 pub struct UpgradeRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`, with the hashes of the members' data.
-    pub(super) observed: Answers,
+    pub(super) observed: HostResults,
     /// `etcd_upgrade_path`: whether one run may take several steps.
     pub(super) path: bool,
     /// `etcd_upgrade_pause_after`: how many members of each cluster a run upgrades. 0 means all.

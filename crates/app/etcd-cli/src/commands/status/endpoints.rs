@@ -7,7 +7,7 @@ use etcd_cluster::connection::{Session, has_tls};
 use etcd_cluster::view::{self, ClusterView, Health, MemberView};
 use etcd_errors::{ErrorKind, Failure, refused};
 use etcd_facts::{Backups, clock, hex};
-use etcd_planner::health::{Evidence, Expiry, HostFacts, Role, Witness};
+use etcd_planner::health::{CertificateExpiry, Evidence, HostFacts, MemberRole, Witness};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -123,7 +123,7 @@ impl Survey {
             Evidence::of_cluster(hex(view.id), Some(live), &view.members.iter().filter_map(quota).collect());
         for (member, row) in view.members.iter().zip(&mut evidence.members) {
             if is_unasked(member) && self.connected.is_none() && view.leader != Some(member.id) {
-                row.role = Role::Unknown;
+                row.role = MemberRole::Unknown;
             }
         }
 
@@ -170,7 +170,7 @@ async fn add_certificates(session: &Session, evidence: &mut Evidence) {
         let is_shared = endpoints.iter().filter(|other| **other == row.host).count() > 1;
         let holder =
             if is_shared { format!("a server behind {endpoint}") } else { format!("{} at {endpoint}", row.name) };
-        let expiry = Expiry::at(holder, end, now);
+        let expiry = CertificateExpiry::at(holder, end, now);
         row.certificate_days = (!is_shared).then_some(expiry.days);
         evidence.certificates.push(expiry);
     }

@@ -6,7 +6,7 @@ use etcd_facts::{Facts, Holds, Live, clock};
 use etcd_host::facts::{Running, running};
 use etcd_local::space;
 use etcd_observed::info;
-use etcd_planner::health::{Disk, Evidence, Expiry, HostFacts};
+use etcd_planner::health::{CertificateExpiry, Evidence, HostFacts, MemberDisks};
 use std::path::Path;
 
 const NAME: &str = "this host";
@@ -30,22 +30,22 @@ pub(super) fn add(evidence: &mut Evidence, connection: &Connection, is_own: bool
     }
 }
 
-fn client_certificate(connection: &Connection) -> Option<Expiry> {
+fn client_certificate(connection: &Connection) -> Option<CertificateExpiry> {
     let path = connection.client_cert.as_ref().filter(|_| connection.endpoints.iter().any(|url| has_tls(url)))?;
     let expiry = etcd_pki::ca::expiry(path, connection.ca_cert.as_deref().unwrap_or(Path::new("")))?;
     let end = expiry.certificate.min(expiry.authority.unwrap_or(i64::MAX));
-    Some(Expiry::at(format!("this client, {},", path.display()), end, clock::now().as_second()))
+    Some(CertificateExpiry::at(format!("this client, {},", path.display()), end, clock::now().as_second()))
 }
 
 /// The disk of a process, if that is a member of the cluster. With etcd's default peer URL, other clusters have the same IDs.
-fn disk_of(running: &Running, live: &Live) -> Option<Disk> {
+fn disk_of(running: &Running, live: &Live) -> Option<MemberDisks> {
     let Holds::Member { member_id, cluster_id } = &running.process.holds else { return None };
     let listed = live.members.iter().find(|listed| listed.id == *member_id && live.id == *cluster_id)?;
     let settings = running.process.settings.known();
     if settings.is_some_and(|settings| !share_url(&settings.advertise_client_urls, &listed.client_urls)) {
         return None;
     }
-    Some(Disk {
+    Some(MemberDisks {
         member: listed.name.clone(),
         host: NAME.to_owned(),
         data_dir: running.process.data_dir.display().to_string(),
@@ -56,9 +56,9 @@ fn disk_of(running: &Running, live: &Live) -> Option<Disk> {
 }
 
 /// The disk of this host's member if that does not run, as after its disk has filled up.
-fn configured_disk() -> Option<Disk> {
+fn configured_disk() -> Option<MemberDisks> {
     let settings = space::configured(Path::new(space::CONFIG_FILE))?;
-    Some(Disk {
+    Some(MemberDisks {
         host: NAME.to_owned(),
         data_dir: settings.data_dir.display().to_string(),
         wal_dir: settings.wal_dir.as_ref().map(|path| path.display().to_string()),
@@ -69,7 +69,7 @@ fn configured_disk() -> Option<Disk> {
 }
 
 /// The facts of the host, as the playbook and the metrics get them.
-fn facts(connection: &Connection, disk: Option<&Disk>) -> Option<Facts> {
+fn facts(connection: &Connection, disk: Option<&MemberDisks>) -> Option<Facts> {
     let mut request = info::InfoRequest::new(Connection {
         endpoints: connection.endpoints.clone(),
         ca_cert: connection.ca_cert.clone(),

@@ -1,6 +1,6 @@
 //! What the user asks for, and what was listed.
 
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use etcd_catalog::{Catalog, CatalogPurpose};
 use etcd_errors::{Refusal, refusal};
 use etcd_facts::backup::{Form, Index};
@@ -16,9 +16,9 @@ use std::collections::BTreeMap;
 pub struct CatalogueRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// What `etcd_storage` has found on each host.
-    pub(super) indexed: Answers<Index>,
+    pub(super) indexed: HostResults<Index>,
     /// What it has found in buckets, registered for one host of each cluster.
-    pub(super) stored: Answers<Index>,
+    pub(super) stored: HostResults<Index>,
     /// The snapshot that the user asks for, as `etcd_inventory` returned it. Without it, there is only a table.
     pub(super) file: Option<Location>,
     pub(super) purpose: CatalogPurpose,

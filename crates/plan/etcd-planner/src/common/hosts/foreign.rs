@@ -9,7 +9,7 @@ use etcd_facts::{Configured, DataState, EtcdProcess, Fact, Holds, Installer, Mem
 use std::path::Path;
 
 /// The maximum length of a command line in messages.
-const SHOWN: usize = 200;
+const MAX_COMMAND_LENGTH: usize = 200;
 
 /// The units of other instances that the run stops and disables.
 pub(crate) fn replaced(member: &Member, seen: &Observed) -> Vec<String> {
@@ -256,7 +256,7 @@ fn stopping(process: &EtcdProcess) -> String {
 
 pub(super) fn shown(process: &EtcdProcess) -> String {
     let command = process.command.join(" ");
-    let cut = command.char_indices().nth(SHOWN).map_or(command.len(), |(place, _)| place);
+    let cut = command.char_indices().nth(MAX_COMMAND_LENGTH).map_or(command.len(), |(place, _)| place);
     let rest = if cut < command.len() { " ..." } else { "" };
     format!("process {}: {}{rest}", process.pid, command.get(..cut).unwrap_or_default())
 }

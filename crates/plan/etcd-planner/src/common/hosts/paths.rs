@@ -28,7 +28,7 @@ pub(crate) fn unwritable(member: &Member, observed: &Observed, parts: &[Part]) -
     mark::refusal(host, &foreign).into_iter().chain(obstructed).chain(untrusted).collect()
 }
 
-/// The same for all hosts of a cluster.
+/// Refuses to write these parts on each host of a cluster where [`unwritable`] does.
 pub(crate) fn all_unwritable(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, parts: &[Part]) -> Vec<Refusal> {
     members_seen(cluster, observed).flat_map(|(member, observed)| unwritable(member, observed, parts)).collect()
 }
@@ -51,7 +51,7 @@ pub(super) fn unstartable(member: &Member, observed: &Observed) -> Vec<Refusal> 
     closed.into_iter().chain(untrusted).collect()
 }
 
-/// The same for the directory of its configuration, which role `etcd` repairs.
+/// Refuses to start a member whose user cannot reach the directory of its configuration, which role `etcd` repairs.
 pub(crate) fn closed_configuration(member: &Member, observed: &Observed) -> Option<Refusal> {
     access::closed_refusal(&member.host, &Vec::from_iter(of(&observed.host.paths.closed, &[Part::Config])))
 }

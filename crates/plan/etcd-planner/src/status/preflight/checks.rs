@@ -1,26 +1,26 @@
 //! What etcd needs of a host. The limits come from etcd's hardware guide, and its guide to tuning.
 
 use super::verdict::{Comparison, Verdict};
-use crate::common::answers::Answers;
+use crate::common::answers::HostResults;
 use etcd_facts::text::milliseconds;
 use etcd_facts::{Cluster, Connection, Disk, Fact, Member, Preflight, size};
 use std::cmp::Reverse;
 use std::path::Path;
 
 /// The time that 99 % of the synced writes may take, in microseconds.
-const SLOW: u64 = 10_000;
-const TOO_SLOW: u64 = 50_000;
+const SLOW_SYNC_MICROSECONDS: u64 = 10_000;
+const MAX_SYNC_MICROSECONDS: u64 = 50_000;
 /// The free bytes that a separate directory for the write-ahead log needs.
-const LOG: i64 = 1_000_000_000;
+const MIN_WAL_FREE_BYTES: i64 = 1_000_000_000;
 /// The memory that etcd needs beside its database.
-const MEMORY: i64 = 1_000_000_000;
+const BASE_MEMORY_BYTES: i64 = 1_000_000_000;
 /// The open files for many clients, and for a few.
-const FILES: u64 = 10_000;
-const TOO_FEW_FILES: u64 = 1024;
+const ADVISED_OPEN_FILES: u64 = 10_000;
+const MIN_OPEN_FILES: u64 = 1024;
 /// The milliseconds between clocks. Members warn each other from the first one on. The second one also applies to the
 /// controller, which issues the certificates: with few forks, the hosts are measured long before it compares them.
-const APART: u64 = 1000;
-const FAR_APART: u64 = 600_000;
+const CLOCK_WARNING_MILLISECONDS: u64 = 1000;
+const MAX_CLOCK_MILLISECONDS: u64 = 600_000;
 
 /// A check of a single number.
 type NumberCheck<T> = fn(&T, u64) -> Comparison;
@@ -31,7 +31,7 @@ pub(super) struct Measured<'a> {
     pub(super) cluster: &'a Cluster,
     /// The measurements of this host, and those of all.
     pub(super) own: &'a Preflight,
-    pub(super) observed: &'a Answers<Preflight>,
+    pub(super) observed: &'a HostResults<Preflight>,
     /// The controller's time, in seconds since 1970.
     pub(super) now: i64,
 }
@@ -81,15 +81,19 @@ impl Measured<'_> {
     fn disk(&self, disk: &Disk) -> [Comparison; 3] {
         let (host, path) = (&self.member.host, disk.path.display());
         let has_database = disk.path == Path::new(&self.member.data_dir);
-        let (least, enough) = if has_database { (self.member.quota, self.member.quota * 2) } else { (LOG / 2, LOG) };
+        let (least, enough) = if has_database {
+            (self.member.quota, self.member.quota * 2)
+        } else {
+            (MIN_WAL_FREE_BYTES / 2, MIN_WAL_FREE_BYTES)
+        };
         let free = i64::try_from(disk.free).unwrap_or(i64::MAX);
         let (weight, fault) = weakness(&disk.kind);
         [
             Comparison {
                 name: "synced write",
                 value: milliseconds(disk.p99),
-                limit: milliseconds(SLOW),
-                verdict: above(disk.p99, SLOW, TOO_SLOW),
+                limit: milliseconds(SLOW_SYNC_MICROSECONDS),
+                verdict: above(disk.p99, SLOW_SYNC_MICROSECONDS, MAX_SYNC_MICROSECONDS),
                 message: format!(
                     "1 % of the synced writes to {path} on {host} take {} or more, and half of them {}, for which every change in etcd has to wait: use a local SSD that other programs do not write to",
                     milliseconds(disk.p99),
@@ -124,12 +128,12 @@ impl Measured<'_> {
 
     fn memory(&self, total: u64) -> Comparison {
         let total = i64::try_from(total).unwrap_or(i64::MAX);
-        let enough = self.member.quota + MEMORY;
+        let enough = self.member.quota + BASE_MEMORY_BYTES;
         Comparison {
             name: "memory",
             value: size(total),
             limit: size(enough),
-            verdict: below(total, enough, MEMORY / 2),
+            verdict: below(total, enough, BASE_MEMORY_BYTES / 2),
             message: format!(
                 "{} has {} of memory for etcd, whose database may grow to {}, and requests wait for the disk once it does not fit: add memory, or lower etcd_quota_backend_bytes",
                 self.member.host,
@@ -156,8 +160,8 @@ impl Measured<'_> {
         Comparison {
             name: "open files",
             value: count.to_string(),
-            limit: FILES.to_string(),
-            verdict: below(count, FILES, TOO_FEW_FILES),
+            limit: ADVISED_OPEN_FILES.to_string(),
+            verdict: below(count, ADVISED_OPEN_FILES, MIN_OPEN_FILES),
             message: format!(
                 "etcd can open only {count} files on {}, and needs one for each connection: raise LimitNOFILE in the drop-ins of etcd.service, or the limit of the container",
                 self.member.host
@@ -191,14 +195,18 @@ impl Measured<'_> {
         apart.sort_unstable();
         let of_members = apart.get(apart.len() / 2).copied().unwrap_or_default();
         let of_controller = self.own.clock.saturating_sub(self.now).saturating_mul(1000);
-        let use_members = compared && of_controller.unsigned_abs() <= FAR_APART;
-        let (apart, limit) = if use_members { (of_members, APART) } else { (of_controller, FAR_APART) };
+        let use_members = compared && of_controller.unsigned_abs() <= MAX_CLOCK_MILLISECONDS;
+        let (apart, limit) = if use_members {
+            (of_members, CLOCK_WARNING_MILLISECONDS)
+        } else {
+            (of_controller, MAX_CLOCK_MILLISECONDS)
+        };
         let seconds = apart.unsigned_abs() / 1000;
         Comparison {
             name: "clock",
             value: format!("{seconds} s"),
             limit: format!("{} s", limit / 1000),
-            verdict: above(apart.unsigned_abs(), limit, FAR_APART),
+            verdict: above(apart.unsigned_abs(), limit, MAX_CLOCK_MILLISECONDS),
             message: format!(
                 "the clock of {} is {seconds} s {} that of {}, and certificates are valid only at the right time: synchronize it, for example with chrony",
                 self.member.host,

@@ -22,7 +22,7 @@ pub(super) struct Comparison {
 }
 
 impl Comparison {
-    /// That of a value that could not be measured.
+    /// The result for a value that could not be measured.
     pub(super) fn unknown(name: &'static str, verdict: Verdict, message: String) -> Self {
         Self { name, value: "unknown".into(), limit: "-".into(), verdict, message }
     }

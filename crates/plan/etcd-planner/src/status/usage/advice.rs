@@ -1,7 +1,7 @@
 //! Says what fills a database, and whether defragmentation, compaction or only deleting makes room.
 
 use super::names::{bytes, label};
-use crate::health::{Check, FULL, Finding, WORTH};
+use crate::health::{Check, DEFRAG_MIN_UNUSED_PERCENT, Finding, QUOTA_WARNING_PERCENT};
 use etcd_errors::{Force, Invocation, Playbook};
 use etcd_facts::Urgency;
 use etcd_facts::usage::Breakdown;
@@ -30,13 +30,13 @@ impl Remedy {
 }
 
 pub(super) fn finding(cluster: Option<&str>, database: &Breakdown) -> Finding {
-    let limit = database.quota.filter(|quota| *quota > 0).map_or(i64::MAX, |quota| quota / 100 * FULL);
+    let limit = database.quota.filter(|quota| *quota > 0).map_or(i64::MAX, |quota| quota / 100 * QUOTA_WARNING_PERCENT);
     let (urgency, state) = match (database.nospace, database.size >= limit) {
         (true, _) => (Urgency::Critical, "the database has the alarm NOSPACE; "),
         (false, true) => (Urgency::Warning, "the database is nearly full; "),
         (false, false) => (Urgency::Note, ""),
     };
-    let remedy = Remedy::reaching(database, limit.min(database.size / 100 * (100 - WORTH)));
+    let remedy = Remedy::reaching(database, limit.min(database.size / 100 * (100 - DEFRAG_MIN_UNUSED_PERCENT)));
     let mut message = format!("{state}{}{}", largest(database).unwrap_or_default(), effect(remedy, database));
     // A snapshot does not tell what the cluster needs now.
     if urgency != Urgency::Note && database.quota.is_some() {
@@ -77,7 +77,7 @@ fn by_hand(remedy: Remedy, database: &Breakdown) -> String {
     let steps = steps.into_iter().flatten().map(|words| Invocation::current().etcdctl(words)).join(" && ");
 
     let first = match remedy {
-        _ if database.quota.is_some_and(|quota| database.size < quota / 100 * FULL) => {
+        _ if database.quota.is_some_and(|quota| database.size < quota / 100 * QUOTA_WARNING_PERCENT) => {
             return format!(
                 "the quota has room again, so end the alarm with {}",
                 Invocation::current().etcdctl("alarm disarm")

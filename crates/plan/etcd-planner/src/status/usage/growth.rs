@@ -34,11 +34,11 @@ pub(super) fn reversed(growth: &Growth) -> Option<Finding> {
 }
 
 /// The groups that have certainly changed.
-fn changes(earlier: &Groups, later: &Groups) -> Vec<Change> {
+fn changes(earlier: &Groups, later: &Groups) -> Vec<GroupGrowth> {
     let mut changes = BTreeMap::new();
     for (groups, sign) in [(earlier, -1), (later, 1)] {
         for group in &groups.largest {
-            let change = changes.entry(&group.name).or_insert_with(|| Change {
+            let change = changes.entry(&group.name).or_insert_with(|| GroupGrowth {
                 by: Group { name: group.name.clone(), ..Group::default() },
                 uncertainty: earlier.unlisted + later.unlisted,
             });
@@ -51,11 +51,11 @@ fn changes(earlier: &Groups, later: &Groups) -> Vec<Change> {
     changes.into_values().filter(|change| extent(change) > change.uncertainty).collect()
 }
 
-fn extent(change: &Change) -> i64 {
+fn extent(change: &GroupGrowth) -> i64 {
     change.by.live.abs() + change.by.history.abs()
 }
 
-fn largest(mut changes: Vec<Change>, top: usize) -> Vec<Change> {
+fn largest(mut changes: Vec<GroupGrowth>, top: usize) -> Vec<GroupGrowth> {
     changes.sort_by_key(|change| Reverse(extent(change)));
     changes.truncate(top);
     changes
@@ -66,27 +66,27 @@ fn largest(mut changes: Vec<Change>, top: usize) -> Vec<Change> {
 pub struct Growth {
     /// The earlier snapshot.
     pub since: String,
-    /// Of the revision.
+    /// The number of revisions between them.
     pub revisions: i64,
-    /// Of the whole database.
+    /// The growth of the whole database.
     pub size: i64,
-    /// Of the current revisions.
+    /// The growth of the current revisions.
     pub live: i64,
-    /// Of the other revisions.
+    /// The growth of the older revisions.
     pub history: i64,
-    /// Of the number of keys.
+    /// The change in the number of keys.
     pub total_keys: i64,
     /// The prefixes that have changed most.
-    pub prefixes: Vec<Change>,
-    /// The same for resources.
-    pub resources: Vec<Change>,
-    /// The same for namespaces.
-    pub namespaces: Vec<Change>,
+    pub prefixes: Vec<GroupGrowth>,
+    /// The resources of Kubernetes that have changed most.
+    pub resources: Vec<GroupGrowth>,
+    /// The namespaces of Kubernetes that have changed most.
+    pub namespaces: Vec<GroupGrowth>,
 }
 
 /// The difference of one group.
 #[derive(Debug, Serialize)]
-pub struct Change {
+pub struct GroupGrowth {
     /// The later numbers minus the earlier ones.
     #[serde(flatten)]
     pub by: Group,

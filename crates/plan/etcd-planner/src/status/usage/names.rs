@@ -3,12 +3,12 @@
 use etcd_facts::size;
 
 /// How many characters of a name a table shows.
-const NAME: usize = 160;
+const MAX_NAME_LENGTH: usize = 160;
 
 /// The name of a key or a group for people.
 #[must_use]
 pub fn label(name: &str) -> String {
-    match name.char_indices().nth(NAME) {
+    match name.char_indices().nth(MAX_NAME_LENGTH) {
         Some((end, _)) => format!("{}...", &name[..end]),
         None if name.is_empty() => "(no prefix)".to_owned(),
         None => name.to_owned(),
