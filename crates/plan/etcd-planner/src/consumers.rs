@@ -19,7 +19,7 @@ use crate::common::restore_record::restored_at;
 use crate::common::steps::{RoleSteps, StepList};
 use ending::Ending;
 use etcd_errors::{Failure, Findings, Refusal};
-use etcd_facts::{AuthState, Context};
+use etcd_facts::{AuthState, Cluster, Context};
 use itertools::Itertools;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,44 +44,8 @@ pub fn plan<'a>(
     let (mut plans, mut steps, check_mode) = (BTreeMap::new(), StepList::default(), context.check_mode);
     for (name, cluster) in &request.clusters {
         let seen = read(cluster, &request.observed, findings);
-        // An isolated member may have an old member list.
-        let views = seen.values().filter_map(|seen| seen.cluster.as_ref()).max_set_by_key(|live| live.leader.is_some());
-        let voters: Vec<&LiveMember> =
-            views.iter().flat_map(|live| &live.members).filter(|member| !member.is_learner).collect();
+        let mut plan = updates(request, cluster, &seen, check_mode);
         let applications = request.applications.get(name);
-        let desired = applications.map(|desired| desired.endpoints.clone()).unwrap_or_default();
-        let mut endpoints = desired.clone();
-        endpoints.retain(|url| voters.iter().any(|voter| voter.client_urls.contains(url)));
-        let serving: BTreeSet<&String> =
-            voters.iter().filter(|voter| voter.healthy).flat_map(|voter| &voter.client_urls).collect();
-        let auth = views.last().and_then(|live| live.auth);
-        let newest = seen.values().filter_map(Observed::release).max();
-        let results = request.consumers.on(&cluster.hosts);
-        let hosts = |has: fn(&Inspected) -> bool| -> BTreeSet<&str> {
-            results.iter().filter(|result| has(result)).map(|result| result.item.host.as_str()).collect()
-        };
-        let missed = hosts(|result| result.failed || result.unreachable);
-        let behind = results.iter().filter(|result| result.outdated || missed.contains(result.item.host.as_str()));
-        let due = results.iter().filter(|result| !result.actions.is_empty());
-        let mut plan = Plan {
-            endpoints: if endpoints.is_empty() { desired } else { endpoints },
-            serving: serving.into_iter().cloned().collect(),
-            restored_at: seen.values().find_map(restored_at).unwrap_or_default(),
-            etcd_version: newest.map(|version| version.to_string()).unwrap_or_default(),
-            // In check mode, the cluster may not exist yet. Authentication that is off stays off.
-            creates_users: !check_mode && auth != Some(AuthState::Off) && cluster.authenticates(),
-            deletes_users: !check_mode || auth == Some(AuthState::On),
-            due: due
-                .map(|result| Due { item: &result.item, certify: result.certify, actions: &result.actions })
-                .collect(),
-            controller: applications.map(|desired| desired.controller.as_slice()).unwrap_or_default(),
-            waits: Vec::new(),
-            remaining: Vec::new(),
-            behind: behind.map(|result| result.item.name.as_str()).collect(),
-            failed: hosts(|result| result.failed),
-            missed,
-            refusals: Vec::new(),
-        };
         let first = cluster.members.iter().find(|member| request.batch.contains(&member.host));
         if let Some(first) = first {
             let places = applications.map(|applications| applications.hosts.as_slice()).unwrap_or_default();
@@ -94,6 +58,54 @@ pub fn plan<'a>(
     findings.report()?;
     let refusals = plans.values().flat_map(|plan| plan.refusals.clone()).collect();
     Ok(ConsumersPlan { steps: steps.for_role(context, Vec::new()), refusals, consumers: plans })
+}
+
+/// The endpoints of a cluster, and the applications that are due for an update.
+fn updates<'a>(
+    request: &'a ConsumersRequest,
+    cluster: &Cluster,
+    seen: &BTreeMap<&str, Observed>,
+    check_mode: bool,
+) -> Plan<'a> {
+    // An isolated member may have an old member list.
+    let views = seen.values().filter_map(|seen| seen.cluster.as_ref()).max_set_by_key(|live| live.leader.is_some());
+    let voters: Vec<&LiveMember> =
+        views.iter().flat_map(|live| &live.members).filter(|member| !member.is_learner).collect();
+
+    let applications = request.applications.get(&cluster.name);
+    let desired = applications.map(|desired| desired.endpoints.clone()).unwrap_or_default();
+    let mut endpoints = desired.clone();
+    endpoints.retain(|url| voters.iter().any(|voter| voter.client_urls.contains(url)));
+    let serving: BTreeSet<&String> =
+        voters.iter().filter(|voter| voter.healthy).flat_map(|voter| &voter.client_urls).collect();
+    let auth = views.last().and_then(|live| live.auth);
+    let newest = seen.values().filter_map(Observed::release).max();
+
+    let results = request.consumers.on(&cluster.hosts);
+    let hosts = |has: fn(&Inspected) -> bool| -> BTreeSet<&str> {
+        results.iter().filter(|result| has(result)).map(|result| result.item.host.as_str()).collect()
+    };
+    let missed = hosts(|result| result.failed || result.unreachable);
+    let behind = results.iter().filter(|result| result.outdated || missed.contains(result.item.host.as_str()));
+    let due = results.iter().filter(|result| !result.actions.is_empty());
+
+    Plan {
+        endpoints: if endpoints.is_empty() { desired } else { endpoints },
+        serving: serving.into_iter().cloned().collect(),
+        restored_at: seen.values().find_map(restored_at).unwrap_or_default(),
+        etcd_version: newest.map(|version| version.to_string()).unwrap_or_default(),
+        // In check mode, the cluster may not exist yet. Authentication that is off stays off.
+        creates_users: !check_mode && auth != Some(AuthState::Off) && cluster.authenticates(),
+        deletes_users: !check_mode || auth == Some(AuthState::On),
+        due: due.map(|result| Due { item: &result.item, certify: result.certify, actions: &result.actions }).collect(),
+        controller: applications.map(|desired| desired.controller.as_slice()).unwrap_or_default(),
+        waits: Vec::new(),
+        remaining: Vec::new(),
+        behind: behind.map(|result| result.item.name.as_str()).collect(),
+        failed: hosts(|result| result.failed),
+        missed,
+        refusals: Vec::new(),
+    }
 }
 
 /// Completes the plan for what the run is about to do. Returns the refusal that ends the run on all hosts.

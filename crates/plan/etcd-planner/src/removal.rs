@@ -70,6 +70,7 @@ fn plan_clusters(request: &RemovalRequest, findings: &mut Findings) -> Removal {
     };
     findings.problems.extend(request.unselected());
     findings.problems.extend(hosts::one_machine(&request.observed));
+
     let (mut unknown, mut known) = (members.clone().unwrap_or_default(), Vec::new());
     for cluster in request.clusters.values() {
         let planner = ClusterRemoval::new(cluster, request, findings);
@@ -98,12 +99,23 @@ fn plan_clusters(request: &RemovalRequest, findings: &mut Findings) -> Removal {
         planner.steps(&mut removal);
         planner.remark(&mut removal);
     }
+
     // Some may have left in an interrupted run. If it is all of them, a name is probably mistyped.
     let mistyped = members.is_some_and(|members| members.len() == unknown.len());
     let known = known.join("; ");
     let refusal =
         |name: &String| refusal!(NoSuchMember, name; "{name} is not a member, so there is nothing to remove: {known}");
     findings.refuse_if(mistyped, unknown.iter().map(refusal));
+
+    add_deregistration(request, &mut removal);
+    for host in &request.hosts {
+        removal.hosts.entry(host.clone()).or_default();
+    }
+    removal
+}
+
+/// Has one host delete the scrape targets of all removed members.
+fn add_deregistration(request: &RemovalRequest, removal: &mut Removal) {
     if !removal.hosts.is_empty() || !removal.targets.is_empty() {
         // With `run_once`, an unreachable monitoring host would end the run for all hosts.
         let first = request.hosts.iter().find(|host| request.observed.asked(host));
@@ -114,8 +126,4 @@ fn plan_clusters(request: &RemovalRequest, findings: &mut Findings) -> Removal {
             }
         }
     }
-    for host in &request.hosts {
-        removal.hosts.entry(host.clone()).or_default();
-    }
-    removal
 }

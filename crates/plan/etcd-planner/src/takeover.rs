@@ -60,14 +60,6 @@ pub fn plan<'a>(
     findings.problems.extend(hosts::one_machine(&request.observed));
     for cluster in request.clusters.values() {
         let status = ClusterStatus::new(cluster, &request.observed, findings);
-        if let Some(broken) = hosts::manual_repair(cluster, &status.seen) {
-            findings.problems.push(broken);
-            continue;
-        }
-        if let Some(down) = down(&status) {
-            findings.problems.push(down);
-            continue;
-        }
         let members = match members(request, &status) {
             Ok(members) => members,
             Err(problems) => {
@@ -75,6 +67,7 @@ pub fn plan<'a>(
                 continue;
             }
         };
+
         let token = members
             .iter()
             .find_map(|(_, _, instance)| instance.text("initial-cluster-token"))
@@ -87,6 +80,7 @@ pub fn plan<'a>(
             continue;
         };
         findings.problems.extend(unfit(&status, live));
+
         due.sort_by_key(|(_, seen, _)| seen.data.member_id == live.leader);
         for (wave, (member, _, instance)) in due.into_iter().enumerate() {
             let host = member.host.as_str();
@@ -105,12 +99,20 @@ pub fn plan<'a>(
             tokens.insert(host, cluster.token.as_deref().unwrap_or(token));
         }
     }
+
     findings.report()?;
     findings.warnings.extend(interruptions(&request.clusters, &waves));
     findings.warnings.extend((!steps.is_empty()).then(|| LOGIN_SHELLS.to_owned()));
-    let closing = if steps.is_empty() {
+    let closing = closing(&steps, context.check_mode);
+    let staged = tokens.iter().filter_map(|(host, token)| Some((*host, staged(request.desired.get(*host)?, token))));
+    Ok(TakeoverPlan { steps: steps.for_role(context, closing), configurations: staged.collect(), tokens })
+}
+
+/// The lines at the end of the run.
+fn closing(steps: &StepList<Action>, check_mode: bool) -> Vec<String> {
+    if steps.is_empty() {
         vec!["all members have this collection's unit already".to_owned()]
-    } else if context.check_mode {
+    } else if check_mode {
         Vec::new()
     } else {
         vec![
@@ -121,9 +123,7 @@ pub fn plan<'a>(
                 Playbook::Etcd
             ),
         ]
-    };
-    let staged = tokens.iter().filter_map(|(host, token)| Some((*host, staged(request.desired.get(*host)?, token))));
-    Ok(TakeoverPlan { steps: steps.for_role(context, closing), configurations: staged.collect(), tokens })
+    }
 }
 
 /// The files for a member that still runs: its data keeps its owner, and the new unit waits beside the old files.
@@ -158,6 +158,10 @@ fn members<'a, 'b>(
     request: &'a TakeoverRequest,
     status: &'b ClusterStatus<'a>,
 ) -> Result<Vec<Running<'a, 'b>>, Vec<Refusal>> {
+    if let Some(problem) = hosts::manual_repair(status.cluster, &status.seen).or_else(|| down(status)) {
+        return Err(vec![problem]);
+    }
+
     let name = &status.cluster.name;
     // By the cause, and whether an adoption helps.
     let mut causes: BTreeMap<(String, bool), Vec<&str>> = BTreeMap::new();

@@ -53,6 +53,7 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
     if !problems.is_empty() {
         return problems;
     }
+
     let repairs = purpose == Purpose::Repair;
     for check in checks(cluster, seen) {
         if let Some(problem) = check.not_root() {
@@ -68,36 +69,9 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
         if check.is_unmanaged() {
             continue;
         }
-        if let Some(problem) = check.relocated().or_else(|| check.relocated_by_tool()) {
-            // All other facts are those of the wrong directory.
-            problems.push(problem);
-            continue;
-        }
-        let instances = check.foreign(purpose);
-        if purpose == Purpose::Remove && instances.is_empty() && !check.uses_http() {
-            problems.extend(paths::unwritable(check.member, check.seen, &[Part::Unit]));
-        }
-        problems.extend(instances);
-        if purpose == Purpose::Upgrade {
-            problems.extend(check.shared_executable());
-            problems.extend(paths::unwritable(check.member, check.seen, &[Part::Release]));
-        }
-        if purpose != Purpose::Remove {
-            problems.extend(paths::unstartable(check.member, check.seen));
-            problems.extend(check.changed_by_drop_ins());
-        }
-        if purpose == Purpose::Repair {
-            problems.extend(other_release(&check.member.host, check.seen));
-            problems.extend(replaced_release(&check.member.host, check.seen));
-        }
-        if matches!(purpose, Purpose::Repair | Purpose::Upgrade) {
-            problems.extend(paths::closed_configuration(check.member, check.seen));
-        }
-        if purpose.writes() {
-            problems.extend(check.places());
-        }
-        problems.extend(check.in_memory(purpose));
+        problems.extend(check.problems_of_ours(purpose));
     }
+
     problems.extend(expired_files(&cluster.name, seen).filter(|_| repairs));
     let others = checks(cluster, seen).filter(|check| !(repairs && check.seen.is_supervised()));
     let unmanaged =
@@ -177,6 +151,41 @@ fn checks<'a>(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> impl 
 }
 
 impl HostCheck<'_> {
+    /// The problems of a host whose member this collection has set up, or is to set up.
+    fn problems_of_ours(&self, purpose: Purpose) -> Vec<Refusal> {
+        if let Some(problem) = self.relocated().or_else(|| self.relocated_by_tool()) {
+            // All other facts are those of the wrong directory.
+            return vec![problem];
+        }
+
+        let mut problems = Vec::new();
+        let instances = self.foreign(purpose);
+        if purpose == Purpose::Remove && instances.is_empty() && !self.uses_http() {
+            problems.extend(paths::unwritable(self.member, self.seen, &[Part::Unit]));
+        }
+        problems.extend(instances);
+        if purpose == Purpose::Upgrade {
+            problems.extend(self.shared_executable());
+            problems.extend(paths::unwritable(self.member, self.seen, &[Part::Release]));
+        }
+        if purpose != Purpose::Remove {
+            problems.extend(paths::unstartable(self.member, self.seen));
+            problems.extend(self.changed_by_drop_ins());
+        }
+        if purpose == Purpose::Repair {
+            problems.extend(other_release(&self.member.host, self.seen));
+            problems.extend(replaced_release(&self.member.host, self.seen));
+        }
+        if matches!(purpose, Purpose::Repair | Purpose::Upgrade) {
+            problems.extend(paths::closed_configuration(self.member, self.seen));
+        }
+        if purpose.writes() {
+            problems.extend(self.places());
+        }
+        problems.extend(self.in_memory(purpose));
+        problems
+    }
+
     fn not_root(&self) -> Option<Refusal> {
         let uid = self.facts.uid;
         (uid != 0).then(|| {

@@ -18,13 +18,13 @@ use itertools::Itertools;
 impl ClusterRecovery<'_> {
     /// Returns the problems that prevent any action.
     pub(super) fn lost(&self, recovery: &mut Recovery) -> Vec<Refusal> {
-        let name = &self.cluster.name;
         if let Some(result) = self.salvaged() {
             return Vec::from_iter(result.map(|accepted| self.restore_salvaged(accepted, recovery)).err());
         }
         if let Some(problems) = self.readdress(recovery) {
             return problems;
         }
+
         // Starting members would only fail, with errors that look like damage.
         if let Some(problem) = Moved::of(self.cluster, &self.seen).all().filter(|_| self.request.snapshot.is_empty()) {
             return vec![problem];
@@ -33,6 +33,7 @@ impl ClusterRecovery<'_> {
         if let Some(problem) = self.access_denied() {
             return vec![problem];
         }
+
         let remains = match self.remains() {
             Ok(remains) => remains,
             Err(problem) => return vec![problem],
@@ -43,6 +44,7 @@ impl ClusterRecovery<'_> {
         {
             return vec![problem];
         }
+
         let finishes =
             self.wants_data_of().and_then(|member| self.seen(member)).is_some_and(Observed::may_be_own_cluster);
         // Start all members with data before the quorum counts as lost, because the inventory may have hosts that never were members.
@@ -50,18 +52,9 @@ impl ClusterRecovery<'_> {
         let hopeless = remains.whole.len() + self.alive_elsewhere().len() < quorum(self.voters(&remains));
         // A salvage takes the data as it is.
         if !(idle.is_empty() || hopeless && self.wants_salvage(&remains)) {
-            // Members that cannot reach a quorum take minutes to fail, and then hosts that are away prevent the restore.
-            let absent: Vec<&str> = hosts_unseen(self.cluster, &self.seen).collect();
-            let restores = hopeless && !self.request.snapshot.is_empty();
-            if let Some(problem) = restore::without(&absent).filter(|_| restores) {
-                return vec![problem];
-            }
-            self.bring_up(&remains, &idle, recovery);
-            if hopeless && !restores {
-                self.mention_recording(recovery);
-            }
-            return vec![];
+            return self.start_idle(&remains, &idle, hopeless, recovery);
         }
+
         let unmounted: Vec<Refusal> = self.members_seen().filter_map(|(member, _)| self.unmounted(member)).collect();
         if !unmounted.is_empty() {
             return unmounted;
@@ -74,6 +67,7 @@ impl ClusterRecovery<'_> {
         if remains.whole.is_empty() && !self.wants_salvage(&remains) {
             return self.no_data(&remains, recovery);
         }
+
         let voters = self.voters(&remains);
         if let Some(problems) = self.all_moved(&remains, voters, recovery) {
             return problems;
@@ -85,6 +79,52 @@ impl ClusterRecovery<'_> {
         if self.wants_salvage(&remains) {
             return self.salvage(&remains, recovery);
         }
+        self.continue_without_quorum(&remains, voters, recovery)
+    }
+
+    /// Starts the members that have data. `hopeless` is whether they are too few for a quorum.
+    fn start_idle(
+        &self,
+        remains: &Remains<'_>,
+        idle: &[&Found<'_>],
+        hopeless: bool,
+        recovery: &mut Recovery,
+    ) -> Vec<Refusal> {
+        // Members that cannot reach a quorum take minutes to fail, and then hosts that are away prevent the restore.
+        let absent: Vec<&str> = hosts_unseen(self.cluster, &self.seen).collect();
+        let restores = hopeless && !self.request.snapshot.is_empty();
+        if let Some(problem) = restore::without(&absent).filter(|_| restores) {
+            return vec![problem];
+        }
+        self.bring_up(remains, idle, recovery);
+        if hopeless && !restores {
+            self.mention_recording(recovery);
+        }
+        Vec::new()
+    }
+
+    /// Restores the named snapshot, or continues with the data of the named member. Without either, the user has to choose.
+    fn continue_without_quorum(&self, remains: &Remains<'_>, voters: usize, recovery: &mut Recovery) -> Vec<Refusal> {
+        let found = self.describe_loss(remains, voters);
+        if !self.request.snapshot.is_empty() {
+            self.restore_snapshot(found, recovery);
+            return vec![];
+        }
+        let Some(from) = self.wants_data_of() else {
+            return vec![self.options(&found, remains)];
+        };
+        let problems = self.force_problems(from, remains);
+        if problems.is_empty() {
+            recovery.found.push(found);
+            self.mention_recording(recovery);
+            self.force_new_cluster(from, remains, recovery);
+        }
+        problems
+    }
+
+    /// What is left of a cluster that has lost its quorum.
+    fn describe_loss(&self, remains: &Remains<'_>, voters: usize) -> String {
+        let name = &self.cluster.name;
         let mut found = format!(
             "cluster {name} has lost its quorum: of {voters} members, data is left on {}",
             with_logs(&remains.whole)
@@ -95,20 +135,7 @@ impl ClusterRecovery<'_> {
         if let Some(away) = self.away() {
             found = format!("{found}, and {away}");
         }
-        if !self.request.snapshot.is_empty() {
-            self.restore_snapshot(found, recovery);
-            return vec![];
-        }
-        let Some(from) = self.wants_data_of() else {
-            return vec![self.options(&found, &remains)];
-        };
-        let problems = self.force_problems(from, &remains);
-        if problems.is_empty() {
-            recovery.found.push(found);
-            self.mention_recording(recovery);
-            self.force_new_cluster(from, &remains, recovery);
-        }
-        problems
+        found
     }
 
     /// Lets role `etcd_restore` finish an interrupted restore.

@@ -14,39 +14,14 @@ use std::path::PathBuf;
 
 impl ClusterRestore<'_> {
     pub(super) fn restore(&self, findings: &mut Findings) -> Plan {
-        if let Some(variable) = self.request.variable_of_keys() {
-            findings.problems.push(refusal!(InvalidRestore, self.name(), keys = Command::again().tag("etcd_keys"); "{variable} is set, but this run would replace all keys: to put only those back, add {keys}"));
-        }
-        if self.wanted_bump().is_none() {
-            let bump = self.request.bump();
-            findings.problems.push(refusal!(InvalidRestore, self.name();
-                "etcd_restore_bump is {bump}: use a whole number from 0 to {MAX_BUMP}"));
-        }
+        self.check_options(findings);
         let Some(snapshot) = &self.request.snapshot() else {
             findings.problems.push(self.no_snapshot());
             return Plan::default();
         };
         let continuation = self.continuation(snapshot, findings);
-        if !snapshot.alarms.is_empty() {
-            findings.warnings.push(format!(
-                "snapshot {} has the alarm {}, with which the restored cluster starts: with NOSPACE it rejects writes, and with CORRUPT all requests, until {recover} has repaired that",
-                snapshot.path, snapshot.alarms.join(" and "), recover = Playbook::Recover
-            ));
-        }
-        findings.warnings.extend(crate::common::v2::lost_by_restore(self.cluster, &self.seen));
-        self.check_keys(snapshot, findings);
-        findings.problems.extend(self.too_old(snapshot));
-        findings.problems.extend(self.too_large(snapshot));
-        let unconfigured = |(member, seen)| moved::unconfigured(self.cluster, member, seen);
-        findings.problems.extend(members_seen(self.cluster, &self.seen).filter_map(unconfigured));
-        if !matches!(continuation, Continuation::Continue(_)) {
-            findings.problems.extend(self.unknown_members());
-            findings.warnings.extend(self.later_writes(snapshot));
-            match self.foreign(snapshot) {
-                Some(refusal) => findings.problems.push(refusal),
-                None => findings.warnings.extend(self.unrelated(snapshot)),
-            }
-        }
+        self.check_snapshot(snapshot, &continuation, findings);
+
         let begun = match continuation {
             Continuation::New => None,
             Continuation::Continue(note) | Continuation::Replace(note) => Some(note),
@@ -60,11 +35,13 @@ impl ClusterRestore<'_> {
             }
         };
         let revision = revision.unwrap_or_else(|| snapshot.revision.saturating_add_unsigned(bump));
+
         let cluster_id = identity::founding_id(self.cluster, &token);
         let moves = self.may_still_run() || !self.all_hold(&cluster_id);
         if moves {
             findings.problems.extend(self.used(begun.is_some() || (self.request.recovers && self.live().is_none())));
         }
+
         let time = begun.map_or(now, |note| note.time.clone());
         let fresh = |host: &str| self.note(host, snapshot, &time);
         let note = |host: &str| RestoreRecord {
@@ -83,6 +60,7 @@ impl ClusterRestore<'_> {
             ..self.kept(host, begun).unwrap_or_else(|| fresh(host))
         };
         let notes = BTreeMap::from_iter(self.cluster.hosts.iter().map(|host| (host.clone(), note(host))));
+
         let asides = notes.iter().flat_map(|(host, note)| note.asides.iter().map(move |path| format!("{host}:{path}")));
         let had_data = notes.values().any(|note| note.former != DataState::Absent);
         let rollback = notes.values().next().and_then(|note| note.rollback(self.cluster, notes.values()));
@@ -105,6 +83,44 @@ impl ClusterRestore<'_> {
             token,
             time,
             ..self.common_plan()
+        }
+    }
+
+    /// Refuses variables that a restore of all keys cannot follow.
+    fn check_options(&self, findings: &mut Findings) {
+        if let Some(variable) = self.request.variable_of_keys() {
+            findings.problems.push(refusal!(InvalidRestore, self.name(), keys = Command::again().tag("etcd_keys"); "{variable} is set, but this run would replace all keys: to put only those back, add {keys}"));
+        }
+        if self.wanted_bump().is_none() {
+            let bump = self.request.bump();
+            findings.problems.push(refusal!(InvalidRestore, self.name();
+                "etcd_restore_bump is {bump}: use a whole number from 0 to {MAX_BUMP}"));
+        }
+    }
+
+    /// Checks whether the snapshot fits the cluster, and warns of what the restore loses.
+    fn check_snapshot(&self, snapshot: &Snapshot, continuation: &Continuation<'_>, findings: &mut Findings) {
+        if !snapshot.alarms.is_empty() {
+            findings.warnings.push(format!(
+                "snapshot {} has the alarm {}, with which the restored cluster starts: with NOSPACE it rejects writes, and with CORRUPT all requests, until {recover} has repaired that",
+                snapshot.path, snapshot.alarms.join(" and "), recover = Playbook::Recover
+            ));
+        }
+        findings.warnings.extend(crate::common::v2::lost_by_restore(self.cluster, &self.seen));
+        self.check_keys(snapshot, findings);
+
+        findings.problems.extend(self.too_old(snapshot));
+        findings.problems.extend(self.too_large(snapshot));
+        let unconfigured = |(member, seen)| moved::unconfigured(self.cluster, member, seen);
+        findings.problems.extend(members_seen(self.cluster, &self.seen).filter_map(unconfigured));
+
+        if !matches!(continuation, Continuation::Continue(_)) {
+            findings.problems.extend(self.unknown_members());
+            findings.warnings.extend(self.later_writes(snapshot));
+            match self.foreign(snapshot) {
+                Some(refusal) => findings.problems.push(refusal),
+                None => findings.warnings.extend(self.unrelated(snapshot)),
+            }
         }
     }
 

@@ -61,6 +61,7 @@ pub fn plan<'a>(start: &'a StartRequest, context: &Context, findings: &mut Findi
         round: start.round,
         check_mode: context.check_mode,
     };
+
     let mut plan = plan_clusters(&start.clusters, &start.observed, &start.outside, scope, findings);
     refuse_unloaded(start, &plan, findings)?;
 
@@ -73,6 +74,7 @@ pub fn plan<'a>(start: &'a StartRequest, context: &Context, findings: &mut Findi
     if plan.steps.iter().any(|(action, _)| matches!(action, Action::Configure | Action::WriteDirectories)) {
         plan.steps.merge(Action::Configure, files::is_write);
     }
+
     plan.summary.splice(..0, start.done.clone());
     let lines = [&plan.summary[..], &plan.closing].concat();
     let summary_of_jobs = Job::ALL.map(|job| (job, lines_about(job, &lines))).into();
@@ -83,6 +85,7 @@ pub fn plan<'a>(start: &'a StartRequest, context: &Context, findings: &mut Findi
         // A recovery has a report of its own.
         tasks.extend(Task::printing(Name::Summarize, lines.clone()));
     }
+
     let others = start.desired.iter().filter(|(host, _)| plan.steps.has(Action::UpdateOthers, host));
     let values = StepValues {
         table: plan.steps.table(),

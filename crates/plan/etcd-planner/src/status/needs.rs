@@ -5,10 +5,10 @@ use super::{perf, pods};
 use crate::common::hosts::{self, Purpose};
 use crate::common::live::{Listing, is_at};
 use crate::common::moved::Moved;
-use crate::common::observed::{LiveMember, Observed, runs};
+use crate::common::observed::{Live, LiveMember, Observed, runs};
 use crate::common::restore_record::under_way;
 use crate::common::supervision::are_supervised;
-use crate::common::{force_new_cluster, jobs, kubernetes, releases};
+use crate::common::{displaced, force_new_cluster, jobs, kubernetes, releases, shutdowns, v2, zones};
 use crate::health::{Check, Finding, alarm_cause, alarm_kinds, version_range};
 use etcd_errors::{Code, Force, Playbook, Refusal, grouped, refusal};
 use etcd_facts::{AlarmKind, DataState, Job, Member, Urgency};
@@ -24,7 +24,7 @@ impl ClusterStatus<'_> {
         };
 
         // First, because it is the cause of an outage, and a cluster that started empty has no other finding.
-        let displaced = crate::common::displaced::refusal(self.cluster, &self.seen);
+        let displaced = displaced::refusal(self.cluster, &self.seen);
         add(Check::Members, Urgency::Critical, Refusal::messages(displaced.as_slice()));
 
         let (outage, alarms) = (self.outage(), self.alarms());
@@ -45,9 +45,9 @@ impl ClusterStatus<'_> {
         add(Check::Hosts, Urgency::Warning, self.disabled_units());
         add(Check::Hosts, Urgency::Warning, self.pods());
         add(Check::Hosts, Urgency::Warning, self.external_control_plane().into_iter().collect());
-        add(Check::Hosts, Urgency::Note, crate::common::zones::risks(self.cluster, |_| true));
-        add(Check::Hosts, Urgency::Note, Refusal::messages(&crate::common::shutdowns::scheduled(&self.seen)));
-        add(Check::Hosts, Urgency::Note, crate::common::shutdowns::automatic(&self.seen).into_iter().collect());
+        add(Check::Hosts, Urgency::Note, zones::risks(self.cluster, |_| true));
+        add(Check::Hosts, Urgency::Note, Refusal::messages(&shutdowns::scheduled(&self.seen)));
+        add(Check::Hosts, Urgency::Note, shutdowns::automatic(&self.seen).into_iter().collect());
         add(Check::Disks, Urgency::Warning, self.small_disks());
 
         if !self.is_hidden() && self.split_pods().is_none() {
@@ -74,11 +74,7 @@ impl ClusterStatus<'_> {
             None => add(Check::Advisories, Urgency::Warning, self.insecure().into_iter().collect()),
         }
         add(Check::Jobs, Urgency::Warning, self.differing_jobs());
-        add(
-            Check::Backups,
-            Urgency::Warning,
-            crate::common::v2::finding(self.cluster, &self.seen).into_iter().collect(),
-        );
+        add(Check::Backups, Urgency::Warning, v2::finding(self.cluster, &self.seen).into_iter().collect());
         add(Check::Backups, Urgency::Note, self.without_backups().into_iter().collect());
         add(Check::Inventory, Urgency::Note, self.pending());
         needs
@@ -214,6 +210,7 @@ impl ClusterStatus<'_> {
         if let Some(unmounted) = seen.unmounted(host).filter(|_| !healthy) {
             return Some(unmounted.message);
         }
+
         // Without a leader, the member list is unknown.
         let live = self.live.as_ref()?;
         let Some(listed) = listed else {
@@ -226,6 +223,7 @@ impl ClusterStatus<'_> {
             };
             return Some(format!("{host} is not a member of cluster {name}{rest}"));
         };
+
         let label = listed.label();
         if !listed.peer_urls.is_empty() && !is_at(listed, &member.peer_url) {
             let (id, url) = (&listed.id, &member.peer_url);
@@ -254,25 +252,7 @@ impl ClusterStatus<'_> {
                 format!("{label} is still a learner: promote it with {run}")
             }),
             (false, _) => {
-                // A member that was stopped because of its data must not start with that again.
-                let starts = own && !runs(seen) && !seen.data.alone && !live.accuses(listed);
-                let next = if let Some(next) = pods::starting(seen) {
-                    next
-                } else if seen.foreign_unit().is_some() {
-                    format!("{}; {} repairs it", seen.activity(), Playbook::Recover)
-                } else if seen.host.dormant().is_some() && seen.data.state == DataState::Absent {
-                    format!("its data is gone, so run etcdctl member remove {}; then {}", listed.id, hosts::JOIN)
-                } else if let Some(installer) = seen.host.dormant() {
-                    installer.starting()
-                } else if let Some(unit) = seen.unmanaged().and_then(|process| process.unit.as_ref()) {
-                    format!("journalctl -u {} says why", etcd_errors::quoted(unit))
-                } else if let Some(closed) = crate::common::hosts::paths::closed_configuration(member, seen) {
-                    closed.message
-                } else if starts && !seen.is_supervised() {
-                    format!("start it with {converge}", converge = Playbook::Etcd)
-                } else {
-                    format!("{recover} repairs it", recover = Playbook::Recover)
-                };
+                let next = next_step_when_down(member, seen, listed, live);
                 Some(format!("{label} on {host} does not serve{reason}: {next}"))
             }
         }
@@ -341,5 +321,29 @@ fn check_of(cause: &Refusal) -> Check {
         Code::SplitCluster => Check::Split,
         Code::CertificateExpired => Check::Certificates,
         _ => Check::Leader,
+    }
+}
+
+/// What brings back a member that does not serve.
+fn next_step_when_down(member: &Member, seen: &Observed, listed: &LiveMember, live: &Live) -> String {
+    let own = seen.data.member_id.as_ref() == Some(&listed.id);
+    // A member that was stopped because of its data must not start with that again.
+    let starts = own && !runs(seen) && !seen.data.alone && !live.accuses(listed);
+    if let Some(next) = pods::starting(seen) {
+        next
+    } else if seen.foreign_unit().is_some() {
+        format!("{}; {} repairs it", seen.activity(), Playbook::Recover)
+    } else if seen.host.dormant().is_some() && seen.data.state == DataState::Absent {
+        format!("its data is gone, so run etcdctl member remove {}; then {}", listed.id, hosts::JOIN)
+    } else if let Some(installer) = seen.host.dormant() {
+        installer.starting()
+    } else if let Some(unit) = seen.unmanaged().and_then(|process| process.unit.as_ref()) {
+        format!("journalctl -u {} says why", etcd_errors::quoted(unit))
+    } else if let Some(closed) = hosts::paths::closed_configuration(member, seen) {
+        closed.message
+    } else if starts && !seen.is_supervised() {
+        format!("start it with {converge}", converge = Playbook::Etcd)
+    } else {
+        format!("{recover} repairs it", recover = Playbook::Recover)
     }
 }

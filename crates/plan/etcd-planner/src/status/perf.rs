@@ -64,6 +64,14 @@ pub(crate) struct Measurements<'a> {
 pub fn of_clusters(asked: &SpeedRequest, context: &Context) -> Speeds {
     let mut speeds = Speeds::default();
     for (name, cluster) in &asked.clusters {
+        speeds.add(name, cluster, asked, context);
+    }
+    speeds
+}
+
+impl Speeds {
+    /// Adds the measurements of a cluster, and its lines of the report.
+    fn add(&mut self, name: &str, cluster: &Cluster, asked: &SpeedRequest, context: &Context) {
         let written = || cluster.hosts.iter().filter_map(|host| asked.written.get(host));
         let perfs = cluster.members.iter().map(|member| (member, perf(asked.measured.get(&member.host))));
         let writes = written().any(|result| result["skipped"] != true);
@@ -71,14 +79,15 @@ pub fn of_clusters(asked: &SpeedRequest, context: &Context) -> Speeds {
         let check = Measurements { perfs: perfs.collect(), compares: !writes };
         let load = written().map(|result| &result["load"]).find(|load| !load.is_null());
         let typed = load.and_then(|load| serde_json::from_value::<Load>(load.clone()).ok());
-        speeds.report.push(format!("cluster {name}, p99 of its members"));
-        speeds.report.extend(check.table());
+
+        self.report.push(format!("cluster {name}, p99 of its members"));
+        self.report.extend(check.table());
         let stopped = match typed {
             Some(Load { writes: 0, stopped: Some(reason), .. }) => {
                 Some(format!("nothing was written to cluster {name}: {reason}"))
             }
             Some(load) => {
-                speeds.report.push(format!(
+                self.report.push(format!(
                     "{} writes per second: p50 {}, p99 {}, longest {}",
                     load.per_second,
                     milliseconds(load.p50),
@@ -101,19 +110,19 @@ pub fn of_clusters(asked: &SpeedRequest, context: &Context) -> Speeds {
             )),
             None => None,
         };
+
         let findings = check.findings();
-        speeds.report.extend(findings.iter().map(ToString::to_string));
-        speeds.report.extend(stopped.iter().map(|reason| format!("WARNING: {reason}")));
-        speeds.stopped.extend(stopped);
+        self.report.extend(findings.iter().map(ToString::to_string));
+        self.report.extend(stopped.iter().map(|reason| format!("WARNING: {reason}")));
+        self.stopped.extend(stopped);
+
         let members = cluster.members.iter().map(|member| {
             let result = asked.measured.get(&member.host).map(|result| result["perf"].clone());
             (member.name.clone(), result.unwrap_or_default())
         });
-        speeds
-            .clusters
-            .insert(name.clone(), ClusterSpeed { members: members.collect(), load: load.cloned(), findings });
+        self.clusters
+            .insert(name.to_owned(), ClusterSpeed { members: members.collect(), load: load.cloned(), findings });
     }
-    speeds
 }
 
 /// How fast a member is by the result of its host, or why that is not known.

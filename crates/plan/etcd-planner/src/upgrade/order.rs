@@ -8,6 +8,7 @@ use crate::common::observed::Live;
 use crate::common::steps::Row;
 use crate::common::waves::awaits_consumers;
 use etcd_config::upgrade::{Gate, Step};
+use etcd_config::version::Version;
 use etcd_errors::{Findings, grouped};
 use std::collections::BTreeMap;
 
@@ -54,14 +55,8 @@ impl ClusterUpgrade<'_> {
         due.sort_by_key(|(turn, _)| *turn);
         let limit = if outage || self.request.pause_after == 0 { due.len() } else { self.request.pause_after };
         let waiting = due.split_off(limit.min(due.len()));
-        for member in &self.cluster.members {
-            upgrade.hosts.insert(member.host.clone(), HostPlan::default());
-        }
-        for candidate in candidates {
-            let version = candidate.version.map(|version| version.to_string());
-            let plan = HostPlan { from: version.clone(), to: version, ..HostPlan::default() };
-            upgrade.hosts.insert(candidate.member.host.clone(), plan);
-        }
+
+        self.add_unchanged_hosts(candidates, upgrade);
         let first = if outage || due.is_empty() { 0 } else { upgrade.first_wave(candidates.len()) };
         let one_is_down = due.iter().any(|(turn, _)| *turn == Position::Down);
         let serves = candidates.iter().find(|candidate| candidate.listed.healthy && !due.is_empty());
@@ -69,6 +64,7 @@ impl ClusterUpgrade<'_> {
         if let Some(host) = saves {
             upgrade.steps.add(Action::Snapshot, host).announce(disk_space::saving(Some(live)));
         }
+
         for (wave, (turn, candidate)) in due.iter().enumerate() {
             let host = &candidate.member.host;
             // A member that is down may have a later version already.
@@ -91,16 +87,8 @@ impl ClusterUpgrade<'_> {
                 Ok(release) => plan.tools = release.map(|release| release.to_string()),
                 Err(problem) => findings.problems.push(problem),
             }
-            if let Some(release) = &plan.tools {
-                let step = upgrade.steps.add(Action::InstallTools, host);
-                step.changes(format!("unpack etcd {release}"), "it has no etcdutl to check its data with");
-            }
-            if candidate.version != Some(to) {
-                upgrade
-                    .steps
-                    .add(Action::Install, host)
-                    .announce(format!("installing etcd {to} from a release archive"));
-            }
+
+            add_installations(candidate, to, &plan, upgrade);
             let preparations = [
                 (Action::StopAll, outage),
                 (Action::SaveDatabase, outage && saves.is_none() && !self.check_mode),
@@ -116,18 +104,37 @@ impl ClusterUpgrade<'_> {
             }
             upgrade.hosts.insert(host.clone(), plan);
         }
+
         let waiting: Vec<String> = waiting.iter().map(|(_, candidate)| candidate.member.host.clone()).collect();
-        let pause = format!("etcd_upgrade_pause_after is {}", self.request.pause_after);
-        let postponed = format!("{} etcd to {next} in the next run", route.verb());
-        upgrade.later.extend(waiting.iter().map(|host| Row::new(host, &postponed, &pause)));
         let remaining: Vec<String> = route.steps.iter().skip(1).map(|step| step.to.to_string()).collect();
-        if !remaining.is_empty() {
-            let steps = format!("{} etcd to {}", route.verb(), remaining.join(", then to "));
-            upgrade.later.push(Row::new(&self.cluster.name, steps, "the next steps of the whole cluster"));
-        }
+        upgrade.later.extend(self.later_rows(route, &waiting, &remaining));
         let next = (!due.is_empty()).then(|| next.to_string());
         let plan = ClusterPlan { versions: versions(candidates), next, remaining, waiting };
         upgrade.clusters.insert(self.cluster.name.clone(), plan);
+    }
+
+    /// Gives each host the plan of a member that keeps its version.
+    fn add_unchanged_hosts(&self, candidates: &[Candidate<'_>], upgrade: &mut Upgrade) {
+        for member in &self.cluster.members {
+            upgrade.hosts.insert(member.host.clone(), HostPlan::default());
+        }
+        for candidate in candidates {
+            let version = candidate.version.map(|version| version.to_string());
+            let plan = HostPlan { from: version.clone(), to: version, ..HostPlan::default() };
+            upgrade.hosts.insert(candidate.member.host.clone(), plan);
+        }
+    }
+
+    /// The rows for the hosts that wait for the next run, and for the versions that follow this one.
+    fn later_rows(&self, route: &Route, waiting: &[String], remaining: &[String]) -> Vec<Row> {
+        let pause = format!("etcd_upgrade_pause_after is {}", self.request.pause_after);
+        let postponed = format!("{} etcd to {} in the next run", route.verb(), route.next_version());
+        let mut rows = Vec::from_iter(waiting.iter().map(|host| Row::new(host, &postponed, &pause)));
+        if !remaining.is_empty() {
+            let steps = format!("{} etcd to {}", route.verb(), remaining.join(", then to "));
+            rows.push(Row::new(&self.cluster.name, steps, "the next steps of the whole cluster"));
+        }
+        rows
     }
 }
 
@@ -168,4 +175,16 @@ fn versions(candidates: &[Candidate<'_>]) -> BTreeMap<String, Vec<String>> {
         let version = candidate.version.map_or_else(|| "unknown".to_owned(), |version| version.to_string());
         (version, candidate.member.host.clone())
     }))
+}
+
+/// Adds the steps that unpack releases on the host of a member.
+fn add_installations(candidate: &Candidate<'_>, to: Version, plan: &HostPlan, upgrade: &mut Upgrade) {
+    let host = &candidate.member.host;
+    if let Some(release) = &plan.tools {
+        let step = upgrade.steps.add(Action::InstallTools, host);
+        step.changes(format!("unpack etcd {release}"), "it has no etcdutl to check its data with");
+    }
+    if candidate.version != Some(to) {
+        upgrade.steps.add(Action::Install, host).announce(format!("installing etcd {to} from a release archive"));
+    }
 }

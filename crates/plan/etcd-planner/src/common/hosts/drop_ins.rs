@@ -14,26 +14,8 @@ impl HostCheck<'_> {
                 return vec![refusal!(DropIn, host; "the drop-ins of {UNIT} on {host} cannot be read: {reason}")];
             }
         };
-        let problem = |drop_in: &DropIn| {
-            let path = drop_in.path.display();
-            let cause = match &drop_in.changes {
-                Fact::Known(changes) if changes.is_empty() => return None,
-                Fact::Known(changes) => {
-                    format!("changes how etcd runs ({})", changes.join(", "))
-                }
-                Fact::Unknown(reason) => format!("cannot be read ({reason}), and may change how etcd runs"),
-            };
-            // Other services may need a drop-in that applies to all.
-            let next = if is_own(&drop_in.path) {
-                format!("remove it (rm {path}")
-            } else {
-                let (directory, name) = (format!("/etc/systemd/system/{UNIT}.d"), drop_in.path.file_name()?.display());
-                format!("mask it for etcd only (mkdir -p {directory} && ln -s /dev/null {directory}/{name}")
-            };
-            Some(refusal!(DropIn, host;
-                "{path} on {host} {cause}: {next} && systemctl daemon-reload), and set options of etcd in etcd_config_extra instead"))
-        };
-        drop_ins.iter().filter_map(problem).collect()
+
+        drop_ins.iter().filter_map(|drop_in| refusal_of(drop_in, host)).collect()
     }
 
     pub(super) fn drop_ins(&self) -> Option<String> {
@@ -52,4 +34,25 @@ impl HostCheck<'_> {
 /// Whether the drop-in applies only to this unit.
 fn is_own(path: &Path) -> bool {
     path.parent().is_some_and(|parent| parent.ends_with(format!("{UNIT}.d")))
+}
+
+/// Refuses a drop-in that changes how etcd runs, or may do so.
+fn refusal_of(drop_in: &DropIn, host: &str) -> Option<Refusal> {
+    let path = drop_in.path.display();
+    let cause = match &drop_in.changes {
+        Fact::Known(changes) if changes.is_empty() => return None,
+        Fact::Known(changes) => {
+            format!("changes how etcd runs ({})", changes.join(", "))
+        }
+        Fact::Unknown(reason) => format!("cannot be read ({reason}), and may change how etcd runs"),
+    };
+    // Other services may need a drop-in that applies to all.
+    let next = if is_own(&drop_in.path) {
+        format!("remove it (rm {path}")
+    } else {
+        let (directory, name) = (format!("/etc/systemd/system/{UNIT}.d"), drop_in.path.file_name()?.display());
+        format!("mask it for etcd only (mkdir -p {directory} && ln -s /dev/null {directory}/{name}")
+    };
+    Some(refusal!(DropIn, host;
+                "{path} on {host} {cause}: {next} && systemctl daemon-reload), and set options of etcd in etcd_config_extra instead"))
 }
