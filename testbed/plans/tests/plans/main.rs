@@ -25,9 +25,6 @@ mod space;
 mod start;
 /// How clusters are.
 mod status;
-/// What the status finds on single members.
-mod status_members;
-mod status_recording;
 /// `state=upgrade`.
 mod upgrade;
 

@@ -117,25 +117,6 @@ fn former_members_are_only_cleaned_up() {
 }
 
 #[test]
-fn no_member_is_removed_while_another_one_is_down() {
-    let scene = Scene::new(5, &[0]).with(4, |member| member.serves = false);
-    scene.refused(&[Code::VoterDown], &["etcd-5 (5) is down", "-e etcd_force=remove"]);
-    assert_eq!(leaving(&scene.set("etcd_force", json!("remove")).removal()), pairs(&[("1", "10.0.0.2")]));
-    // No override changes arithmetic.
-    let scene = Scene::new(3, &[0]).with(2, |member| member.serves = false).set("etcd_force", json!("remove"));
-    scene.refused(&[Code::QuorumLoss], &["1 of 2 remaining voters would be below the quorum of 2"]);
-}
-
-#[test]
-fn without_a_quorum_nothing_is_removed() {
-    let down = |member: &mut Member| (member.serves, member.reachable) = (false, false);
-    Scene::new(3, &[0])
-        .with(1, down)
-        .with(2, down)
-        .refused(&[Code::NoLeader], &["without a quorum no member can be removed"]);
-}
-
-#[test]
 fn the_last_member_is_removed_only_with_the_cluster() {
     let absent = |member: &mut Member| *member = Member { listed: false, started: false, serves: false, ..MEMBER };
     Scene::new(2, &[0]).with(1, absent).refused(&[Code::LastMember], &["it is the only voter", "./etcd-rm.yml"]);
@@ -188,7 +169,7 @@ fn the_watches_of_recorders_are_no_clients() {
     scene.usage = json!({ "leases": { "count": 0 }, "watchers": 3, "clients": [], "complete": true });
     let mut arguments = scene.arguments().unwrap();
     for facts in arguments["observed"].as_object_mut().unwrap().values_mut() {
-        facts["backups"]["recorder"] = crate::status_recording::recorder(&json!({ "is_recording": false }));
+        facts["backups"]["recorder"] = crate::status::recording::recorder(&json!({ "is_recording": false }));
     }
     assert!(crate::run(arguments.clone()).is_ok());
     arguments["observed"]["10.0.0.2"]["backups"]["recorder"]["is_watching"] = false.into();

@@ -1,5 +1,10 @@
 //! How clusters are, and what they need.
 
+/// What the status finds on single members.
+mod members;
+/// The findings about recorders.
+pub(crate) mod recording;
+
 use crate::upgrade::scene::{Scene, down};
 use proptest::prelude::*;
 use serde_json::{Value, json};
