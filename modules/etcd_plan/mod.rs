@@ -40,7 +40,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("preflight", Kind::Str, &["What to do about problems of the hosts: V(skip) only returns them, V(warn) warns, and V(refuse) fails. With O(state=preflight), where O(observed) has the results of M(quorum.etcd.etcd_preflight)."])
             .choices(&["skip", "warn", "refuse"])
             .default(Default::Str("skip")),
-        Opt::new("outside", Kind::Dict, &["The same on members that are not in the run."]).default(Default::EmptyDict),
+        Opt::new("outside", Kind::Dict, &["The result of M(quorum.etcd.etcd_info) on members that are not in the run."]).default(Default::EmptyDict),
         Opt::new("steps", Kind::Dict, &["What the tags select, as M(quorum.etcd.etcd_inventory) returned it. With O(state=start) and O(state=remove)."]),
         Opt::new("starts", Kind::Bool, &["Whether the run starts members. If it does not, what would be unsafe to start is only a warning. With O(state=start); with O(state=backup), whether it starts a backup."])
             .default(Default::Bool(false)),
@@ -82,11 +82,11 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .choices(&["etcd_snapshot", "etcd_restore_time", "etcd_restore_revision"])
             .default(Default::Str("etcd_snapshot")),
         Opt::new("key_prefix", Kind::Str, &["C(etcd_restore_prefix). With O(state=keys); O(state=restore) refuses it."]).default(Default::Str("")),
-        Opt::new("revision", Kind::Int, &["The same for C(etcd_restore_revision), unless the snapshot was O(rebuilt)."]),
-        Opt::new("namespace", Kind::Str, &["The same for C(etcd_restore_namespace)."]).default(Default::Str("")),
-        Opt::new("key", Kind::Raw, &["The same for C(etcd_restore_key)."]),
-        Opt::new("object", Kind::Str, &["The same for C(etcd_restore_object)."]),
-        Opt::new("until_revision", Kind::Int, &["The same for C(etcd_restore_until)."]),
+        Opt::new("revision", Kind::Int, &["C(etcd_restore_revision), unless the snapshot was O(rebuilt). With O(state=keys); O(state=restore) refuses it."]),
+        Opt::new("namespace", Kind::Str, &["C(etcd_restore_namespace). With O(state=keys); O(state=restore) refuses it."]).default(Default::Str("")),
+        Opt::new("key", Kind::Raw, &["C(etcd_restore_key). With O(state=keys); O(state=restore) refuses it."]),
+        Opt::new("object", Kind::Str, &["C(etcd_restore_object). With O(state=keys); O(state=restore) refuses it."]),
+        Opt::new("until_revision", Kind::Int, &["C(etcd_restore_until). With O(state=keys); O(state=restore) refuses it."]),
         Opt::new("replaces", Kind::Bool, &["Whether keys may be overwritten or deleted. With O(state=keys)."]).default(Default::Bool(false)),
         Opt::new("instances", Kind::Dict, &["The result of M(quorum.etcd.etcd_adopt) on each host. With O(state=takeover)."]).default(Default::EmptyDict),
         Opt::new("desired", Kind::Dict, &["The C(hosts) that M(quorum.etcd.etcd_inventory) returned. With O(state=start) and O(state=takeover)."]).default(Default::EmptyDict),
@@ -95,7 +95,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("hosts", Kind::List(&Kind::Str), &["The hosts of the run. With O(state=remove), O(state=restore), O(state=recover) and O(state=maintain)."])
             .default(Default::Strs(&[])),
         Opt::new("consumers", Kind::Dict, &["What a loop with M(quorum.etcd.etcd_consumer) in check mode returned on each host. With O(state=status) and O(state=consumers)."]).default(Default::EmptyDict),
-        Opt::new("servers", Kind::Dict, &["The same for M(quorum.etcd.etcd_monitor) on the monitoring hosts. With O(state=start), O(state=monitor) and O(state=status)."]).default(Default::EmptyDict),
+        Opt::new("servers", Kind::Dict, &["What a loop with M(quorum.etcd.etcd_monitor) in check mode returned on the monitoring hosts. With O(state=start), O(state=monitor) and O(state=status)."]).default(Default::EmptyDict),
         Opt::new("waited", Kind::Dict, &["What such a loop returned while it waited for the C(waits) of RV(consumers). With O(state=consumers)."]).default(Default::EmptyDict),
         Opt::new("batch", Kind::List(&Kind::Str), &["The hosts of the current batch. The first one of each cluster looks after its applications; nothing is refused for other clusters. With O(state=consumers)."])
             .default(Default::Strs(&[])),
@@ -130,7 +130,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("predicted", Kind::Dict, &["The result of M(quorum.etcd.etcd_snapshot) in check mode on each host. With O(state=restore_ready)."]).default(Default::EmptyDict),
         Opt::new("returned", Kind::Dict, &["The result of M(quorum.etcd.etcd_data) on each host whose previous data is put back, in check mode with O(state=restore_ready)."])
             .default(Default::EmptyDict),
-        Opt::new("emptied", Kind::Dict, &["The same on hosts that had no data before. With O(state=restored)."]).default(Default::EmptyDict),
+        Opt::new("emptied", Kind::Dict, &["The result of M(quorum.etcd.etcd_data) on hosts that had no data before. With O(state=restored)."]).default(Default::EmptyDict),
         Opt::new("sent", Kind::Dict, &["The result of sending the snapshot to each host. With O(state=restore_ready)."]).default(Default::EmptyDict),
         Opt::new("from", Kind::Str, &["The host with whose data a cluster without quorum continues. With O(state=recover)."]).default(Default::Str("")),
         Opt::new("started", Kind::Dict, &["What M(quorum.etcd.etcd_service) returned for the members to start. With O(state=recover)."]).default(Default::EmptyDict),
@@ -149,7 +149,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("applications", Kind::Dict, &["What M(quorum.etcd.etcd_consumer) returned for the applications of each cluster, with O(state=upgrade); the applications as M(quorum.etcd.etcd_inventory) returned them, with O(state=consumers)."]).default(Default::EmptyDict),
         Opt::new("previous", Kind::Dict, &["The result of the last call in this run; unset in the first call. With O(state=upgrade)."]),
         Opt::new("measured", Kind::Dict, &["The result of M(quorum.etcd.etcd_perf) on each host. With O(state=perf); with O(state=usage), that of M(quorum.etcd.etcd_usage)."]).default(Default::EmptyDict),
-        Opt::new("written", Kind::Dict, &["The same with C(mode=active), from before. With O(state=perf)."]).default(Default::EmptyDict),
+        Opt::new("written", Kind::Dict, &["The result of M(quorum.etcd.etcd_perf) with C(mode=active), from before the measurement. With O(state=perf)."]).default(Default::EmptyDict),
         Opt::new("databases", Kind::Dict, &["What M(quorum.etcd.etcd_usage) found in a C(file) and an C(earlier_file). With O(state=usage)."])
             .default(Default::EmptyDict),
         Opt::new("top", Kind::Int, &["How many rows each table has. With O(state=usage)."]).default(Default::Int(10)),
@@ -223,7 +223,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("report", "list", include_str!("docs/returned_report.txt")).when("O(state=recover), O(state=upgrade), O(state=status), O(state=perf) or O(state=preflight)"),
         Ret::new("problems", "list", "What etcd needs and a host does not have, each with the next step.").when("O(state=preflight)"),
         Ret::new("refusals", "list", include_str!("docs/returned_refusals.txt")).when("when refused, and with O(state=recover), O(state=restore_ready) or O(state=consumers)"),
-        Ret::new("advice", "list", "The same for what is allowed, but not advisable.").when("O(state=preflight)"),
+        Ret::new("advice", "list", "What is allowed on a host, but not advisable, each with the next step.").when("O(state=preflight)"),
         Ret::new("status", "dict", include_str!("docs/returned_status.txt")).when("O(state=status)"),
         Ret::new("turns", "list", "The clusters to maintain: C(cluster), C(host), the one that does it, and the options of M(quorum.etcd.etcd_maintenance).").when("O(state=maintain)"),
         Ret::new("perf", "dict", "For each cluster its C(members), as M(quorum.etcd.etcd_perf) measured them, the C(load), and the C(findings), as in RV(status).").when("O(state=perf)"),

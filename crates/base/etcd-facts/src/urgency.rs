@@ -1,7 +1,6 @@
 //! How urgent a finding of the status or of a diagnosis is.
 
-use serde::Deserialize;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// How urgent a finding is.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]

@@ -47,7 +47,7 @@ pub(crate) mod steps;
 pub(crate) mod supervision;
 /// Keys that no snapshot holds.
 pub(crate) mod v2;
-/// The order of restarts.
+/// What clients notice when members restart.
 pub(crate) mod waves;
 /// The loss of a zone.
 pub(crate) mod zones;

@@ -24,6 +24,7 @@ pub use request::RemovalRequest;
 
 use crate::common::hosts::{self, Purpose};
 use crate::common::steps::Task;
+use crate::common::zones;
 use cluster::ClusterRemoval;
 use etcd_errors::{Failure, Findings, refusal};
 use etcd_facts::Context;
@@ -74,8 +75,7 @@ fn plan_clusters(request: &RemovalRequest, findings: &mut Findings) -> Removal {
     let (mut unknown, mut known) = (members.clone().unwrap_or_default(), Vec::new());
     for cluster in request.clusters.values() {
         let planner = ClusterRemoval::new(cluster, request, findings);
-        let risks =
-            crate::common::zones::risks(cluster, |member| members.is_some() || !request.hosts.contains(&member.host));
+        let risks = zones::risks(cluster, |member| members.is_some() || !request.hosts.contains(&member.host));
         findings.warnings.extend(risks.iter().map(|risk| format!("after the removal, {risk}")));
         if let Some(members) = &members {
             let others = planner.take_out_named(members, &mut removal, findings);

@@ -3,7 +3,7 @@
 use crate::backups::fetching::FetchRequest;
 use crate::backups::{self, catalogue};
 use crate::maintenance::{self, jobs};
-use crate::restore::{self, ReadinessRequest, RestoreCheckRequest, keys};
+use crate::restore::{self, ReadinessRequest, RestoreCheckRequest, keys, worker};
 use crate::start::StartRequest;
 use crate::start::restart::RestartRequest;
 use crate::status::{self, perf, preflight, usage};
@@ -71,7 +71,7 @@ pub enum PlanRequest {
     /// Check a request to put keys back.
     Keys(keys::KeysCheckRequest),
     /// Choose a host for work that any member can do.
-    Worker(crate::restore::worker::WorkerRequest),
+    Worker(worker::WorkerRequest),
 }
 
 impl PlanRequest {
@@ -121,7 +121,7 @@ impl PlanRequest {
             | Self::Catalogue(catalogue::CatalogueRequest { clusters, .. })
             | Self::History(catalogue::history::HistoryRequest { clusters, .. })
             | Self::Keys(keys::KeysCheckRequest { clusters, .. })
-            | Self::Worker(crate::restore::worker::WorkerRequest { clusters, .. })
+            | Self::Worker(worker::WorkerRequest { clusters, .. })
             | Self::Fetch(FetchRequest { clusters, .. })
             | Self::Takeover(takeover::TakeoverRequest { clusters, .. }) => Some(clusters),
             Self::RestoreReady(_) | Self::Scanned(_) => None,

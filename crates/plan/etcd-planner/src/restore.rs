@@ -49,7 +49,37 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use tasks::Progress;
 
-/// Plans the restore or the rollback.
+/// The parameters of `state=restore_ready`.
+#[derive(Debug, Deserialize)]
+pub struct ReadinessRequest {
+    pub(crate) restore: Plan,
+    /// The results of `etcd_snapshot` in check mode.
+    pub(crate) predicted: Replies,
+    /// The results of `etcd_data` in check mode, if previous data is put back.
+    pub(crate) returned: Replies,
+    /// The results of `etcd_send`.
+    pub(crate) sent: Replies,
+}
+
+/// The parameters of `state=restored`.
+#[derive(Debug, Deserialize)]
+pub struct RestoreCheckRequest {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    pub(crate) observed: HostResults,
+    pub(crate) restore: Plan,
+    /// The results of `etcd_data` on hosts whose previous data was put back, and on those that had none.
+    pub(crate) returned: BTreeMap<String, Moved>,
+    pub(crate) emptied: BTreeMap<String, Moved>,
+}
+
+/// Plans `state=restore`.
+pub fn plan(request: &RestoreRequest, context: &Context, findings: &mut Findings) -> Result<RestorePlan, Failure> {
+    let plan = plan_cluster(request, findings);
+    findings.report()?;
+    Ok(plan.for_role(Progress::Inspected, context))
+}
+
+/// Plans the restore or the rollback of the only cluster of the run.
 fn plan_cluster(request: &RestoreRequest, findings: &mut Findings) -> Plan {
     let RestoreRequest { clusters, observed, .. } = request;
     let names: Vec<&str> = clusters.keys().map(String::as_str).collect();
@@ -79,36 +109,6 @@ fn plan_cluster(request: &RestoreRequest, findings: &mut Findings) -> Plan {
     findings.problems.extend(planner.guarded().into_iter().chain(planner.incomplete()).chain(planner.unfit()));
     planner.check_control_plane(findings);
     if request.rollback { planner.roll_back(findings) } else { planner.restore(findings) }
-}
-
-/// The parameters of `state=restore_ready`.
-#[derive(Debug, Deserialize)]
-pub struct ReadinessRequest {
-    pub(crate) restore: Plan,
-    /// The results of `etcd_snapshot` in check mode.
-    pub(crate) predicted: Replies,
-    /// The results of `etcd_data` in check mode, if previous data is put back.
-    pub(crate) returned: Replies,
-    /// The results of `etcd_send`.
-    pub(crate) sent: Replies,
-}
-
-/// The parameters of `state=restored`.
-#[derive(Debug, Deserialize)]
-pub struct RestoreCheckRequest {
-    pub(crate) clusters: BTreeMap<String, Cluster>,
-    pub(crate) observed: HostResults,
-    pub(crate) restore: Plan,
-    /// The results of `etcd_data` on hosts whose previous data was put back, and on those that had none.
-    pub(crate) returned: BTreeMap<String, Moved>,
-    pub(crate) emptied: BTreeMap<String, Moved>,
-}
-
-/// Plans `state=restore`.
-pub fn plan(request: &RestoreRequest, context: &Context, findings: &mut Findings) -> Result<RestorePlan, Failure> {
-    let plan = plan_cluster(request, findings);
-    findings.report()?;
-    Ok(plan.for_role(Progress::Inspected, context))
 }
 
 /// Plans `state=restore_ready`: whether all hosts can take the snapshot, and the steps that follow.

@@ -35,6 +35,7 @@ pub(crate) use cluster::ClusterStatus;
 
 use crate::common::answers::HostResults;
 use crate::common::applications::Inspections;
+use crate::common::monitors::Servers;
 use crate::health::HealthReport;
 use etcd_errors::Findings;
 use etcd_facts::Cluster;
@@ -52,7 +53,7 @@ pub struct StatusRequest {
     consumers: Inspections,
     local_consumers: Inspections,
     /// The results of `etcd_monitor`.
-    servers: crate::common::monitors::Servers,
+    servers: Servers,
     /// Whether to return the status as a web page too.
     pub page: bool,
 }

@@ -4,11 +4,11 @@
 mod comparison;
 
 use crate::common::answers::HostResults;
-use crate::common::disk_space;
 use crate::common::hosts::{self, Purpose, WITHOUT_TAKEOVER};
 use crate::common::observed::Live;
 use crate::common::steps::{RoleSteps, StepList};
 use crate::common::waves::interruptions;
+use crate::common::{disk_space, displaced};
 use crate::status::ClusterStatus;
 use comparison::Running;
 use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
@@ -74,7 +74,7 @@ pub fn plan<'a>(
             .unwrap_or("etcd-cluster");
         let mut due: Vec<_> = members.into_iter().filter(|(_, _, instance)| !instance.managed).collect();
         findings.problems.extend(comparison::problems(cluster, &due, &request.desired));
-        findings.problems.extend(crate::common::displaced::refusal(cluster, &status.seen).filter(|_| !due.is_empty()));
+        findings.problems.extend(displaced::refusal(cluster, &status.seen).filter(|_| !due.is_empty()));
         let Some(live) = status.live.as_ref().filter(|_| !due.is_empty()) else {
             findings.problems.extend(status.outage().into_iter().filter(|_| !due.is_empty()));
             continue;

@@ -23,12 +23,12 @@ mod tools;
 pub use request::UpgradeRequest;
 
 use crate::common::answers::read;
-use crate::common::force_new_cluster;
 use crate::common::hosts::{self, Purpose};
 use crate::common::live::{Listing, leading, together};
 use crate::common::observed::{Live, Observed, runs};
 use crate::common::restore_record::under_way;
 use crate::common::steps::{Task, table};
+use crate::common::{force_new_cluster, logins};
 use cluster::{Candidate, ClusterUpgrade};
 use etcd_errors::{Failure, Findings, Force, Manual, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Context, DataState, Member};
@@ -175,7 +175,7 @@ impl<'a> ClusterUpgrade<'a> {
     /// The message about a cluster of which no host knows the leader.
     fn unknown(&self) -> Refusal {
         let name = &self.cluster.name;
-        if let Some(rejection) = crate::common::logins::rejection(name, self.seen.values()) {
+        if let Some(rejection) = logins::rejection(name, self.seen.values()) {
             return rejection;
         }
         let mut reasons: Vec<String> = Vec::new();

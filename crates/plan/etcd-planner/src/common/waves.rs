@@ -1,4 +1,4 @@
-//! The order of restarts. Each wave has at most one member of each cluster, and the leader comes last.
+//! What clients notice when members restart in waves, each with at most one member of a cluster.
 
 use etcd_errors::Force;
 use etcd_facts::Cluster;

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 pub struct JobsRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
-    pub(super) observed: HostResults,
+    observed: HostResults,
 }
 
 /// What a step does, in the order in which a run does it.

@@ -45,6 +45,7 @@ impl ClusterRecovery<'_> {
         if voters().count() < 2 && !live.has_alarm(AlarmKind::Corrupt) {
             return Compared::Known(Sameness::default());
         }
+
         let Some(delegate) = self.delegate(live, &|_| true) else {
             recovery.left.push(refusal!(NoDelegate, name, recover = Playbook::Recover;
                 "no host with a serving member of cluster {name} can be reached over SSH, so the members' data cannot be compared: bring one of these hosts back, then run {recover} again"));
@@ -62,6 +63,7 @@ impl ClusterRecovery<'_> {
             }
             Some(Ok(hashes)) => hashes,
         };
+
         let held: BTreeMap<&str, Held> = live
             .members
             .iter()
@@ -81,6 +83,7 @@ impl ClusterRecovery<'_> {
                 "the data of too few members of cluster {name}, or not that of its leader, could be compared ({each}), and until then no member is recreated: run {recover} again"));
             return Compared::Wait;
         };
+
         let mut sameness = Sameness { hashes: each, ..Sameness::default() };
         let mut away = false;
         for (listed, of_it) in live.members.iter().filter_map(|listed| Some((listed, held.get(listed.id.as_str())?))) {

@@ -33,23 +33,12 @@ impl ClusterRecovery<'_> {
         let seen = self.seen(member);
         let listed = live.of_host(member, seen);
         let (Some(seen), Some(listed)) = (seen, listed) else {
-            let why = self.why_unseen(host);
-            return match (seen, listed) {
-                (Some(seen), None) => self.no_member(live, member, seen),
-                (None, Some(listed)) if !listed.healthy => Need::Left(refusal!(HostNotInspected, host,
-                    recover = Playbook::Recover, remove = Playbook::Remove.run().limit(host);
-                    "{host} {why}, and its member {} is down: correct that, and run {recover} again; if it never comes back: {remove}",
-                    listed.label())),
-                (None, None) => Need::Left(self.left_behind(member)),
-                // The host can be reached, and its problem may affect the member next.
-                (None, Some(listed)) if self.failed().contains(&host.as_str()) => {
-                    Need::Left(refusal!(HostNotInspected, host, recover = Playbook::Recover;
-                        "{host} {why}, although its member {} serves: correct that, and run {recover} again",
-                        listed.label()))
-                }
-                _ => Need::Nothing,
+            return match seen {
+                Some(seen) => self.no_member(live, member, seen),
+                None => self.need_of_uninspected(member, listed),
             };
         };
+
         let label = listed.label();
         if let Some(sentence) = self.unmounted(member).filter(|_| !listed.healthy) {
             return Need::Left(sentence);
@@ -59,20 +48,9 @@ impl ClusterRecovery<'_> {
             return if seen.data.left_wal { Need::ClearAndJoin(why) } else { Need::Join(why) };
         }
         if listed.healthy {
-            if let Some(sentence) = self.serves_without_data(member, seen, listed) {
-                return Need::Left(sentence);
-            }
-            let unfinished = listed.is_learner && !member.learns;
-            return if unfinished {
-                Need::Join(format!("{host} is still a learner of cluster {name}"))
-            } else if seen.may_be_own_cluster() {
-                Need::Start(format!("force-new-cluster was interrupted for {label} on {host}, which serves now"))
-            } else if seen.supervised().is_some_and(|own| own.stopped) {
-                Need::Start(format!("a run was interrupted while it stopped {label} on {host}"))
-            } else {
-                Need::Nothing
-            };
+            return self.need_of_serving(member, seen, listed);
         }
+
         match (seen.data.state, &seen.data.member_id, &seen.data.cluster_id) {
             (DataState::Absent, ..) => Need::Replace(listed, format!("the data of {label} on {host} is gone")),
             (DataState::Member, Some(id), Some(cluster)) if *id == listed.id && *cluster == live.id => {
@@ -94,6 +72,44 @@ impl ClusterRecovery<'_> {
                     seen.data.reason.as_deref().unwrap_or_default()
                 ),
             ),
+        }
+    }
+
+    /// The need of a host that has returned no facts.
+    fn need_of_uninspected<'b>(&self, member: &Member, listed: Option<&LiveMember>) -> Need<'b> {
+        let host = &member.host;
+        let why = self.why_unseen(host);
+        match listed {
+            Some(listed) if !listed.healthy => Need::Left(refusal!(HostNotInspected, host,
+                    recover = Playbook::Recover, remove = Playbook::Remove.run().limit(host);
+                    "{host} {why}, and its member {} is down: correct that, and run {recover} again; if it never comes back: {remove}",
+                    listed.label())),
+            None => Need::Left(self.left_behind(member)),
+            // The host can be reached, and its problem may affect the member next.
+            Some(listed) if self.failed().contains(&host.as_str()) => {
+                Need::Left(refusal!(HostNotInspected, host, recover = Playbook::Recover;
+                        "{host} {why}, although its member {} serves: correct that, and run {recover} again",
+                        listed.label()))
+            }
+            Some(_) => Need::Nothing,
+        }
+    }
+
+    /// The need of a member that serves.
+    fn need_of_serving<'b>(&self, member: &Member, seen: &Observed, listed: &LiveMember) -> Need<'b> {
+        let (name, host, label) = (&self.cluster.name, &member.host, listed.label());
+        if let Some(sentence) = self.serves_without_data(member, seen, listed) {
+            return Need::Left(sentence);
+        }
+        let unfinished = listed.is_learner && !member.learns;
+        if unfinished {
+            Need::Join(format!("{host} is still a learner of cluster {name}"))
+        } else if seen.may_be_own_cluster() {
+            Need::Start(format!("force-new-cluster was interrupted for {label} on {host}, which serves now"))
+        } else if seen.supervised().is_some_and(|own| own.stopped) {
+            Need::Start(format!("a run was interrupted while it stopped {label} on {host}"))
+        } else {
+            Need::Nothing
         }
     }
 

@@ -5,7 +5,7 @@
 
 use crate::common::answers::{HostResults, LoopResults, read};
 use crate::common::observed::{Observed, members_seen};
-use crate::common::steps::{StepList, Task};
+use crate::common::steps::{Delegation, StepList, Task};
 use etcd_errors::{Command, Failure, Findings, Refusal, refusal};
 use etcd_facts::{Cluster, Context, File, Log};
 use serde::{Deserialize, Serialize};
@@ -25,7 +25,7 @@ pub struct LastSnapshotRequest {
 /// The snapshot of a cluster that served.
 #[derive(Debug, Deserialize)]
 struct Saved {
-    item: crate::common::steps::Delegation,
+    item: Delegation,
     snapshot: SavedFile,
 }
 

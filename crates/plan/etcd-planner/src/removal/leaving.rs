@@ -2,8 +2,8 @@
 
 use super::cluster::{ClusterRemoval, labels};
 use super::plan::Removal;
-use crate::common::identity;
 use crate::common::leaving::Leaving;
+use crate::common::{identity, logins};
 use etcd_cluster::membership::{Peer, Roster};
 use etcd_errors::{Code, Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::Member;
@@ -165,7 +165,7 @@ impl<'a> ClusterRemoval<'a> {
 
     fn unseen(&self) -> Refusal {
         let hosts = || self.outside.iter().chain(&self.seen);
-        if let Some(rejection) = crate::common::logins::rejection(&self.cluster.name, hosts().map(|(_, seen)| seen)) {
+        if let Some(rejection) = logins::rejection(&self.cluster.name, hosts().map(|(_, seen)| seen)) {
             return rejection;
         }
         let reasons =

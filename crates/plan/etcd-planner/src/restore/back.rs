@@ -19,17 +19,8 @@ impl ClusterRestore<'_> {
                 "the hosts of cluster {} have no record of a restore, so there is nothing to roll back", self.name()));
             return Plan::default();
         };
-        let mut notes = BTreeMap::new();
-        for host in &self.cluster.hosts {
-            match self.notes.get(host.as_str()).filter(|own| note.covers(own)) {
-                Some(own) => drop(notes.insert(host.clone(), RestoreRecord { phase: Phase::Returning, ..own.clone() })),
-                None if self.holds(host, &note.cluster_id) => findings.problems.push(refusal!(RollbackImpossible, host,
-                    remove = Playbook::Remove.run().limit(host);
-                    "{host} holds restored data, but has no record of where its previous data is: look for it next to the data directory; if there is none, because the host joined later, remove it from the cluster ({remove}), and then from the inventory")),
-                // The host was not changed yet, or has its previous data back already.
-                None => {}
-            }
-        }
+
+        let notes = self.returning_records(note, findings);
         let empty: Vec<String> =
             notes.iter().filter(|(_, own)| own.former == DataState::Absent).map(|(host, _)| host.clone()).collect();
         findings.problems.extend(self.too_few(note, &empty).or_else(|| self.of_several(&notes)));
@@ -39,21 +30,8 @@ impl ClusterRestore<'_> {
         if moves {
             findings.problems.extend(self.used(self.interrupted().is_some()));
         }
-        let without = if empty.is_empty() {
-            String::new()
-        } else {
-            format!(
-                " {} had none, and its member stays down until {recover} recreates it from the others.",
-                empty.join(", "),
-                recover = Playbook::Recover
-            )
-        };
-        let prompt = format!(
-            "This puts back the data that cluster {} had on {} before its restore of {}.{without} All its members stop; their current data is kept under another name",
-            self.name(),
-            self.cluster.hosts.join(", "),
-            note.time
-        );
+
+        let prompt = self.rollback_prompt(note, &empty);
         Plan {
             rollback: true,
             moves,
@@ -73,6 +51,41 @@ impl ClusterRestore<'_> {
             ),
             ..self.common_plan()
         }
+    }
+
+    /// The records of the hosts whose previous data this rollback puts back.
+    fn returning_records(&self, note: &RestoreRecord, findings: &mut Findings) -> BTreeMap<String, RestoreRecord> {
+        let mut notes = BTreeMap::new();
+        for host in &self.cluster.hosts {
+            match self.notes.get(host.as_str()).filter(|own| note.covers(own)) {
+                Some(own) => drop(notes.insert(host.clone(), RestoreRecord { phase: Phase::Returning, ..own.clone() })),
+                None if self.holds(host, &note.cluster_id) => findings.problems.push(refusal!(RollbackImpossible, host,
+                    remove = Playbook::Remove.run().limit(host);
+                    "{host} holds restored data, but has no record of where its previous data is: look for it next to the data directory; if there is none, because the host joined later, remove it from the cluster ({remove}), and then from the inventory")),
+                // The host was not changed yet, or has its previous data back already.
+                None => {}
+            }
+        }
+        notes
+    }
+
+    /// The announcement of a rollback. The `empty` hosts had no data before the restore.
+    fn rollback_prompt(&self, note: &RestoreRecord, empty: &[String]) -> String {
+        let without = if empty.is_empty() {
+            String::new()
+        } else {
+            format!(
+                " {} had none, and its member stays down until {recover} recreates it from the others.",
+                empty.join(", "),
+                recover = Playbook::Recover
+            )
+        };
+        format!(
+            "This puts back the data that cluster {} had on {} before its restore of {}.{without} All its members stop; their current data is kept under another name",
+            self.name(),
+            self.cluster.hosts.join(", "),
+            note.time
+        )
     }
 
     /// Whether the previous data still has to be put back. After it was put back, later changes are intended.

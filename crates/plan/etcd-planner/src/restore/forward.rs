@@ -5,7 +5,7 @@ use super::interrupted::Continuation;
 use super::plan::Plan;
 use crate::common::observed::{Observed, members_seen};
 use crate::common::restore_record::{RestoreRecord, or_put_back};
-use crate::common::{identity, kubernetes, moved};
+use crate::common::{identity, kubernetes, moved, v2};
 use etcd_errors::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Data, DataState, MAX_BUMP, Phase, Snapshot, clock};
 use itertools::Itertools;
@@ -106,7 +106,7 @@ impl ClusterRestore<'_> {
                 snapshot.path, snapshot.alarms.join(" and "), recover = Playbook::Recover
             ));
         }
-        findings.warnings.extend(crate::common::v2::lost_by_restore(self.cluster, &self.seen));
+        findings.warnings.extend(v2::lost_by_restore(self.cluster, &self.seen));
         self.check_keys(snapshot, findings);
 
         findings.problems.extend(self.too_old(snapshot));

@@ -133,7 +133,6 @@ impl<'a> RestoredCluster<'a> {
 
     /// Checks the view of the cluster. Returns whether it accepts the root password.
     fn answers(&mut self) -> bool {
-        let name = &self.cluster.name;
         let views = || self.seen.values().filter_map(|seen| seen.cluster.as_ref());
         let hashes = views().find_map(|live| live.hashes.clone());
         let contents = views().find_map(|live| live.contents.clone());
@@ -142,22 +141,10 @@ impl<'a> RestoredCluster<'a> {
             .seen
             .values()
             .any(|seen| seen.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Auth));
-        if wrong && hashes.is_none() && are_supervised(self.cluster, &self.seen) {
-            self.warnings.push(format!(
-                "cluster {name} serves, but its data could not be compared, because {}",
-                unknown_password(name)
-            ));
-        } else if wrong && hashes.is_none() && self.plan.keeps_password {
-            self.problems.push("root still has the password of the snapshot, so jobs cannot log in".into());
-        } else if wrong && hashes.is_none() {
-            self.warnings.push(format!(
-                "cluster {name} serves, but its root password is that of the snapshot, not that of the inventory, so its data could not be compared. \
-                 To set the inventory's password: {converge}; \
-                 if that is unknown: {recover}",
-                converge = Playbook::Etcd.run().set("etcd_root_password_previous", "OLD_PASSWORD"),
-                recover = Playbook::Recover.run().force(Force::RootPassword)
-            ));
+        if wrong && hashes.is_none() {
+            self.report_rejected_password();
         }
+
         let Some(live) = live else {
             if !wrong {
                 let reason = self.seen.values().find_map(Observed::cluster_trouble).unwrap_or("it has no leader");
@@ -190,6 +177,27 @@ impl<'a> RestoredCluster<'a> {
             self.holds(&live, contents.as_ref(), snapshot);
         }
         hashes.is_some()
+    }
+
+    /// Reports that the data could not be compared, because the cluster rejects the inventory's root password.
+    fn report_rejected_password(&mut self) {
+        let name = &self.cluster.name;
+        if are_supervised(self.cluster, &self.seen) {
+            self.warnings.push(format!(
+                "cluster {name} serves, but its data could not be compared, because {}",
+                unknown_password(name)
+            ));
+        } else if self.plan.keeps_password {
+            self.problems.push("root still has the password of the snapshot, so jobs cannot log in".into());
+        } else {
+            self.warnings.push(format!(
+                "cluster {name} serves, but its root password is that of the snapshot, not that of the inventory, so its data could not be compared. \
+                 To set the inventory's password: {converge}; \
+                 if that is unknown: {recover}",
+                converge = Playbook::Etcd.run().set("etcd_root_password_previous", "OLD_PASSWORD"),
+                recover = Playbook::Recover.run().force(Force::RootPassword)
+            ));
+        }
     }
 
     fn members_of(&mut self, live: &Live) {

@@ -1,9 +1,9 @@
 //! Checks hosts without data. They create a cluster together, or join the running one. A second cluster is never created.
 
 use super::cluster::ClusterStart;
-use crate::common::identity;
 use crate::common::live::Listing;
 use crate::common::observed::{Live, Observed};
+use crate::common::{displaced, identity, logins};
 use etcd_cluster::guard;
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member};
@@ -43,7 +43,7 @@ impl ClusterStart<'_> {
             return Vec::new();
         }
         let members = self.with_data().map(|(_, seen)| seen).chain(self.others.values());
-        if let Some(rejection) = crate::common::logins::rejection(&self.cluster.name, members) {
+        if let Some(rejection) = logins::rejection(&self.cluster.name, members) {
             return vec![rejection];
         }
         let names = fresh.iter().map(|member| member.host.as_str()).join(", ");
@@ -96,7 +96,7 @@ impl ClusterStart<'_> {
                 of(&former[0]), own.name, own.data_dir.display()));
         }
 
-        if let Some(displaced) = crate::common::displaced::refusal(self.cluster, &self.seen) {
+        if let Some(displaced) = displaced::refusal(self.cluster, &self.seen) {
             return Some(displaced.or("to create a new, empty cluster anyway:", Force::Bootstrap));
         }
         Some(refusal!(FormerMember, self.cluster.name, recover = Playbook::Recover,

@@ -1,4 +1,5 @@
-//! Plans `state=restart`: the order in which members get their new files.
+//! Plans `state=restart`: the order in which members get their new files. Each wave has at most one member of each cluster,
+//! and the leader comes last.
 
 use super::action::Action;
 use crate::common::steps::{StepList, Task};

@@ -7,7 +7,7 @@ use etcd_facts::Cluster;
 use std::collections::BTreeMap;
 
 /// The problems for the status.
-pub(crate) fn findings(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<Finding> {
+pub(super) fn findings(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<Finding> {
     let finding =
         |problem: Problem| Finding::new(Check::Logins, problem.urgency(), problem.refusal(&cluster.name).message);
     // The comparison has logged in with the previous password, and reports the change.

@@ -1,6 +1,7 @@
 //! Checks that a member keeps its release. Only an upgrade may change that, because it checks the way and can go back.
 
 use crate::common::observed::Observed;
+use crate::common::restore_record;
 use etcd_config::version::Version;
 use etcd_errors::{Playbook, Refusal, refusal};
 
@@ -39,8 +40,7 @@ pub(crate) fn other_release(host: &str, seen: &Observed) -> Option<Refusal> {
 /// Refuses to start a member over whose etcd a package has installed another series.
 pub(crate) fn replaced_release(host: &str, seen: &Observed) -> Option<Refusal> {
     // Otherwise the unit starts another file, or a run of ours has chosen the release.
-    let is_unasked =
-        seen.unit_etcd.is_none() && !seen.upgrading && !crate::common::restore_record::is_in_progress(seen);
+    let is_unasked = seen.unit_etcd.is_none() && !seen.upgrading && !restore_record::is_in_progress(seen);
     let (has, installed) = seen.host.replaced_release.as_ref().zip(seen.version.as_ref()).filter(|_| is_unasked)?;
     Some(refusal!(ReleaseChanged, host, upgrade = Playbook::Upgrade.run().set("etcd_version", "VERSION");
         "the member of {host} has etcd {has}, but {installed} has been installed over that, and its next start would use it \
