@@ -3,6 +3,8 @@
 //!
 //! A pure function makes a plan or a list of problems from arguments and inventory. Only then is anything run.
 
+/// Which script was called.
+mod action;
 /// Addresses as people write them.
 mod address;
 /// The playbooks and Ansible's programs: where they are, and how they are called.
@@ -24,36 +26,13 @@ mod run;
 /// Finds the hosts that the arguments name.
 mod target;
 
+use report::complain;
+use run::REFUSED;
 use std::ffi::OsString;
-use std::io::Write;
 use std::process::ExitCode;
 
 /// The scripts' names, on which the multi-call executable dispatches.
 pub const SCRIPTS: &[&str] = &["etcd-add", "etcd-rm", "etcd-status"];
-
-/// The exit code when nothing was run because of wrong arguments, the inventory, or a missing program.
-const REFUSED: u8 = 2;
-/// The exit code after Ctrl-C.
-const INTERRUPTED: u8 = 130;
-
-/// The script's task.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Action {
-    Add,
-    Remove,
-    Status,
-}
-
-impl Action {
-    /// The name of the script.
-    fn name(self) -> &'static str {
-        match self {
-            Self::Add => "etcd-add",
-            Self::Remove => "etcd-rm",
-            Self::Status => "etcd-status",
-        }
-    }
-}
 
 /// Runs the script of this name with its command-line arguments.
 pub fn main(name: &str, words: impl Iterator<Item = OsString>) -> ExitCode {
@@ -72,14 +51,4 @@ pub fn main(name: &str, words: impl Iterator<Item = OsString>) -> ExitCode {
             ExitCode::from(REFUSED)
         }
     }
-}
-
-/// Writes to standard output. Errors of a closed pipe are ignored.
-fn say(text: &str) {
-    let _ = writeln!(std::io::stdout(), "{text}");
-}
-
-/// Writes to standard error.
-fn complain(text: &str) {
-    let _ = writeln!(std::io::stderr(), "{text}");
 }

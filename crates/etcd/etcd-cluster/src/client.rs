@@ -12,8 +12,6 @@ mod listeners;
 mod local;
 /// Requests over HTTP.
 mod pages;
-/// Unix sockets.
-pub(crate) mod socket;
 /// TCP and TLS.
 mod transport;
 /// A watch of all keys.
@@ -21,7 +19,6 @@ pub mod watch;
 
 pub use crate::channel::AuthStatus;
 pub use etcd_facts::AuthState;
-pub(crate) use identity::BALANCED_CONNECTIONS;
 
 use crate::channel::{self, Token, TokenCell};
 use crate::connection::{Login, Session, has_tls, normalise};

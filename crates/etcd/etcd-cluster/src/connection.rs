@@ -1,11 +1,11 @@
 //! The connection options that modules share, and the session that they result in.
 
 use crate::channel::TokenCell;
-use crate::client::socket;
-use crate::membership::address::{join, parts};
+use crate::socket;
 use crate::tls::Tls;
 use etcd_errors::{Failure, Setting};
 use etcd_facts::ClientFiles;
+use etcd_http::address::{join, parts};
 use itertools::Itertools;
 use secrecy::SecretString;
 use serde::Deserialize;
@@ -55,16 +55,17 @@ pub struct Policy {
 }
 
 impl Connection {
-    /// The same with the files that this host has.
-    fn with_present_files(&self) -> Self {
+    /// Reads the certificates, from `fallback_files` if this host does not have `ca_cert`.
+    fn read_tls(&self) -> Result<Tls, Failure> {
         let is_missing = self.ca_cert.as_ref().is_some_and(|path| !path.exists());
-        let Some(files) = self.fallback_files.clone().filter(|_| is_missing) else { return self.clone() };
-        let [ca_cert, client_cert, client_key] =
-            [files.ca_cert, files.client_cert, files.client_key].map(|path| Some(path.into()));
-        Self { ca_cert, client_cert, client_key, ..self.clone() }
+        let [ca_cert, client_cert, client_key] = match self.fallback_files.as_ref().filter(|_| is_missing) {
+            Some(files) => [&files.ca_cert, &files.client_cert, &files.client_key].map(|path| Some(Path::new(path))),
+            None => [&self.ca_cert, &self.client_cert, &self.client_key].map(Option::as_deref),
+        };
+        Tls::read(ca_cert, client_cert, client_key, self.policy.skips_verification)
     }
 
-    /// The same login and timeouts for a scratch server, whose self-signed certificate is also that of its clients.
+    /// A connection to a scratch server with this login and these timeouts. Its self-signed certificate is also that of its clients.
     #[must_use]
     pub fn for_scratch_server(&self, url: &str, certificate: PathBuf, key: PathBuf) -> Self {
         let (ca_cert, client_cert) = (Some(certificate.clone()), Some(certificate));
@@ -121,7 +122,7 @@ impl Session {
         let login = connection.login_user.clone().zip(connection.login_password.clone());
         Ok(Self {
             endpoints,
-            tls: if secure { Some(Tls::read(&connection.with_present_files())?) } else { None },
+            tls: if secure { Some(connection.read_tls()?) } else { None },
             login: login.map(|(user, password)| Arc::new(Login { user, password })),
             token: TokenCell::default(),
             config_files: vec!["/run/etcd/etcd.conf".into(), "/etc/etcd/etcd.conf".into()],

@@ -1,4 +1,6 @@
-//! The communication with etcd: connections, logins, cluster views, membership rules, and the lock.
+//! The communication with etcd: connections, logins, cluster views, membership rules, the lock, and keys.
+//!
+//! It changes no host, and writes no key that has changed since it was read.
 
 /// Alarms, parsed from a member's status.
 pub mod alarms;
@@ -34,6 +36,8 @@ pub mod quota;
 pub mod series;
 /// Streaming a snapshot from a member.
 pub mod snapshot;
+/// Unix sockets.
+mod socket;
 /// The TLS configuration of a session.
 mod tls;
 /// The view of a cluster, as reported by its members.

@@ -13,21 +13,21 @@ use etcd_facts::perf::Load;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::{Instant, MissedTickBehavior};
 
 /// The maximum duration in seconds.
-const LONGEST: u64 = 60;
+const MAX_SECONDS: u64 = 60;
 /// The length of each value in bytes.
-const VALUE: usize = 1024;
+const VALUE_BYTES: usize = 1024;
 /// What a write takes of the database, with its key and partly filled pages.
-const WRITE: u64 = 2048;
+const BYTES_PER_WRITE: u64 = 2048;
 /// A cluster suffers if more than 1 % of the writes take longer.
-const SLOW: Duration = Duration::from_secs(1);
+const SLOW_WRITE: Duration = Duration::from_secs(1);
 /// How long to wait for a write.
-const PATIENCE: Duration = Duration::from_secs(5);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How often to check the cluster.
-const CHECK: Duration = Duration::from_millis(500);
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
 /// How much to write, as in `etcdctl check perf`.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
@@ -68,7 +68,7 @@ pub fn metrics(session: &Session) -> Result<String, Failure> {
 /// closest one. `free` is how many bytes are free for its data. Why nothing was written is part of the result.
 #[must_use]
 pub fn write(session: &Session, size: Size, seconds: u64, free: u64) -> Option<Load> {
-    let seconds = seconds.clamp(1, LONGEST);
+    let seconds = seconds.clamp(1, MAX_SECONDS);
     let session = session.with_deadline(Instant::now() + Duration::from_secs(seconds + 30));
     let written = block_on(write_for(&session, size, seconds, free));
     written.unwrap_or_else(|failure| Some(Load { stopped: Some(failure.msg), ..Load::default() }))
@@ -82,7 +82,7 @@ async fn write_for(session: &Session, size: Size, seconds: u64, free: u64) -> Re
     }
     let led = Box::pin(leader::find(session)).await?;
     let (clients, rate) = size.rate();
-    let bytes = u64::from(rate) * seconds * WRITE;
+    let bytes = u64::from(rate) * seconds * BYTES_PER_WRITE;
     if let Some(problem) = problem(&led.view, client.quota().await?, bytes) {
         return Err(problem.into());
     }
@@ -92,6 +92,7 @@ async fn write_for(session: &Session, size: Size, seconds: u64, free: u64) -> Re
             "only {} MB are free on the disk of its leader, and etcd stops when a disk is full: write less with {less}",
             free / 1_000_000));
     }
+
     // The lease is not renewed, so the keys are deleted soon after an interruption.
     let lasts = Duration::from_secs(seconds + 10);
     let key = format!("{}perf", claim::PREFIX);
@@ -99,19 +100,34 @@ async fn write_for(session: &Session, size: Size, seconds: u64, free: u64) -> Re
     let Some(claim) = claimed else {
         return Err(refused!(OtherRun; "another run is writing to it: wait a minute, and run it again"));
     };
-    let (sender, mut written) = unbounded_channel();
+    let (sender, written) = unbounded_channel();
     let period = Duration::from_secs(1) * clients / rate;
     for number in 0..clients {
         // Each client has one key, so that all are deleted at once without a pause.
-        let put = claim::put_if(&format!("{key}/{number}"), &"x".repeat(VALUE), claim.lease, &[]);
+        let put = claim::put_if(&format!("{key}/{number}"), &"x".repeat(VALUE_BYTES), claim.lease, &[]);
         let first = Instant::now() + period * number / clients;
         tokio::spawn(write_often(client.clone(), put, first, period, sender.clone()));
     }
+
+    let load = measure(&client, &status, written, seconds).await;
+    // Otherwise, the lease expires.
+    let _ = claim::give_back(&client, claim.lease).await;
+    Ok(Some(load))
+}
+
+/// Collects the times of the writes until the time is over, or the cluster suffers.
+async fn measure(
+    client: &MemberClient,
+    status: &view::Status,
+    mut written: UnboundedReceiver<Result<Duration, Failure>>,
+    seconds: u64,
+) -> Load {
     let begun = Instant::now();
     let end = tokio::time::sleep(Duration::from_secs(seconds));
     tokio::pin!(end);
-    let mut checks = crate::polling(CHECK);
+    let mut checks = crate::polling(CHECK_INTERVAL);
     let mut times = Times::default();
+
     let stopped = loop {
         tokio::select! {
             Some(time) = written.recv() => match time {
@@ -123,19 +139,18 @@ async fn write_for(session: &Session, size: Size, seconds: u64, free: u64) -> Re
                 }
                 Err(failure) => break Some(failure.msg),
             },
-            _ = checks.tick() => if let Some(trouble) = trouble(&client, &status).await {
+            _ = checks.tick() => if let Some(trouble) = trouble(client, status).await {
                 break Some(trouble);
             },
             () = &mut end => break None,
         }
     };
+
     let elapsed = begun.elapsed();
     while let Ok(Ok(time)) = written.try_recv() {
         times.add(time);
     }
-    // Otherwise, the lease expires.
-    let _ = claim::give_back(&client, claim.lease).await;
-    Ok(Some(times.summary(elapsed, stopped)))
+    times.summary(elapsed, stopped)
 }
 
 /// Writes in this period, and reports how long each write took, until nobody listens. A later write fails, because its lease has ended.
@@ -151,7 +166,7 @@ async fn write_often(
     loop {
         turns.tick().await;
         let begun = Instant::now();
-        let written = claim::decide(&client.with_deadline(begun + PATIENCE), "write a key", &put).await;
+        let written = claim::decide(&client.with_deadline(begun + WRITE_TIMEOUT), "write a key", &put).await;
         if results.send(written.map(|_| begun.elapsed())).is_err() {
             return;
         }
@@ -187,7 +202,7 @@ fn smallest_load() -> Command {
 
 /// Why the load has to stop.
 async fn trouble(client: &MemberClient, before: &Status) -> Option<String> {
-    match view::status(&client.with_deadline(Instant::now() + PATIENCE)).await {
+    match view::status(&client.with_deadline(Instant::now() + WRITE_TIMEOUT)).await {
         Err(failure) => Some(failure.msg),
         Ok((_, now)) if (now.leader, now.raft_term) != (before.leader, before.raft_term) => {
             Some("the leader has changed".to_owned())
@@ -209,7 +224,7 @@ impl Times {
     fn add(&mut self, time: Duration) {
         *self.counts.entry(u64::try_from(time.as_micros()).unwrap_or(u64::MAX)).or_default() += 1;
         self.count += 1;
-        self.slow += u64::from(time > SLOW);
+        self.slow += u64::from(time > SLOW_WRITE);
     }
 
     /// The time that this percentage of the writes did not exceed.

@@ -204,3 +204,11 @@ impl Peer {
             || urls().filter_map(|url| address::host(url)).any(|host| address::same_host(&host, identity))
     }
 }
+
+impl MemberView {
+    /// The label and the health, as in `etcd-2 (2b598bfbc0ad43e2) is down (REASON)`.
+    #[must_use]
+    pub fn trouble(&self) -> String {
+        Peer::from(self).trouble()
+    }
+}

@@ -1,6 +1,5 @@
 //! The TLS configuration of a session. It accepts the certificates and keys that etcdctl accepts.
 
-use crate::connection::Connection;
 use etcd_errors::{Failure, Fault, Setting};
 use etcd_facts::clock;
 use etcd_http::{crypto, trust};
@@ -33,10 +32,15 @@ pub(crate) struct Tls {
 
 impl Tls {
     /// Fails if a file is missing, or is not in PEM format.
-    pub(crate) fn read(connection: &Connection) -> Result<Self, Failure> {
-        let ca = connection.ca_cert.as_deref().map(|path| Pem::read(path, "CERTIFICATE", "the CA certificate"));
+    pub(crate) fn read(
+        ca_cert: Option<&Path>,
+        client_cert: Option<&Path>,
+        client_key: Option<&Path>,
+        skips_verification: bool,
+    ) -> Result<Self, Failure> {
+        let ca = ca_cert.map(|path| Pem::read(path, "CERTIFICATE", "the CA certificate"));
         let ca = ca.transpose()?;
-        let identity = match (&connection.client_cert, &connection.client_key) {
+        let identity = match (client_cert, client_key) {
             (Some(certificate), Some(key)) => Some(Identity {
                 certificate: Pem::read(certificate, "CERTIFICATE", "the client certificate")?,
                 key: Pem::read(key, "PRIVATE KEY", "the client key")?,
@@ -49,7 +53,7 @@ impl Tls {
             Some(identity) => identity.rejection(),
             None => format!("it requires a client certificate: set {}", Setting::ClientFiles),
         };
-        let config = config(ca.as_ref(), identity.as_ref(), connection.policy.skips_verification).map(Arc::new);
+        let config = config(ca.as_ref(), identity.as_ref(), skips_verification).map(Arc::new);
         Ok(Self { config, rejection, has_ca: ca.is_some() })
     }
 }

@@ -1,5 +1,7 @@
 //! etcd's configuration: the file, the keys of each release, and the differences between releases. Also what etcd demands
 //! for the way from one release to another.
+//!
+//! It reads nothing of a host.
 
 /// The keys of the configuration file, by release.
 pub mod catalogue;

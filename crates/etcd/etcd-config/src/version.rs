@@ -60,15 +60,6 @@ impl Version {
         self.major == other.major && self.minor.abs_diff(other.minor) <= 1
     }
 
-    /// The release that a value of `etcd_version` stands for. A series, such as `3.5`, means its newest known release.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the string is not a version.
-    pub fn requested(text: &str) -> Result<Self, NotAVersion> {
-        crate::upgrade::Releases::known().resolve(text)?.map_or_else(|| text.parse(), Ok)
-    }
-
     /// Parses the output of `etcd --version`.
     #[must_use]
     pub fn from_output(output: &str) -> Option<Self> {

@@ -145,3 +145,8 @@ pub(crate) fn number32(bytes: &[u8], at: usize) -> Option<u32> {
 pub(crate) fn number64(bytes: &[u8], at: usize) -> Option<u64> {
     bytes.get(at..)?.first_chunk().map(|bytes| u64::from_le_bytes(*bytes))
 }
+
+/// Opens a file that has to be a database.
+pub(crate) fn open(file: &File) -> Result<Bolt<'_>, Damage> {
+    Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"))
+}

@@ -3,12 +3,12 @@
 //! The result has exactly the entries that those flags yield: an empty record at the new revision, and a scheduled compaction up to
 //! it. So members that were restored with and without them have equal hashes. [`crate::draft`] compacts the history itself instead.
 
+use crate::bolt::open;
 use crate::contents::Record;
 use crate::damage::Damage;
 use crate::draft::name_of;
 use crate::load::Loader;
 use crate::tree::{Bucket, Walk};
-use crate::verify::open;
 use std::collections::BTreeMap;
 use std::fs::File;
 

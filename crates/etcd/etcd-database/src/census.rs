@@ -79,7 +79,7 @@ pub struct Census {
     pub nospace: bool,
     /// Its size, in bytes.
     pub size: u64,
-    /// The same without free pages.
+    /// Its size without free pages, in bytes.
     pub in_use: u64,
     /// The pages of the bucket `key`.
     pub of_keys: u64,
@@ -88,7 +88,7 @@ pub struct Census {
 impl Census {
     /// Reads a snapshot whose SHA-256 was verified before.
     pub fn of_file(file: &File) -> Result<Self, Damage> {
-        Self::read(&super::verify::open(file)?)
+        Self::read(&crate::bolt::open(file)?)
     }
 
     /// Reads the whole database, which also checks its structure.
@@ -115,7 +115,7 @@ impl Census {
         Ok(census)
     }
 
-    /// Those of each key, in the order of the keys.
+    /// The records of each key, in the order of the keys.
     pub fn records(&self) -> impl Iterator<Item = &Records> {
         self.keys.iter().map(|(_, records)| records)
     }

@@ -1,10 +1,10 @@
 //! Reads the changes that a database has not compacted yet.
 
+use crate::bolt::open;
 use crate::census::Granted;
 use crate::contents::{Compaction, Record, records};
 use crate::damage::Damage;
 use crate::tree::visit_bucket;
-use crate::verify::open;
 use std::fs::File;
 use std::io;
 

@@ -91,7 +91,7 @@ impl Contents {
         Self::read_visiting(bolt, counts, &mut |_, _| Ok(()))
     }
 
-    /// The same, and passes on each record of the bucket `key`.
+    /// Like [`Self::read`], and passes on each record of the bucket `key`.
     pub(crate) fn read_visiting(
         bolt: &Bolt<'_>,
         counts: bool,

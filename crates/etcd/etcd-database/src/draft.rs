@@ -22,10 +22,10 @@ pub use leases::FALLBACK_TTL;
 pub use proof::{Checked, Verdict};
 pub use write::Written;
 
+use crate::bolt::open;
 use crate::census::Granted;
 use crate::contents::{Compaction, key_value, records};
 use crate::damage::Damage;
-use crate::verify::open;
 pub use history::History;
 use leases::MAX_TTL;
 use prost::Message;

@@ -5,11 +5,10 @@
 //! newest record of each key counts, and no deletions; if no key is left, all records count. From 3.4.34 and 3.5.16 on,
 //! deletions at the compacted revision never count. Earlier versions delete them, so the hash is the same.
 
-use crate::bolt::Bolt;
+use crate::bolt::{Bolt, open};
 use crate::contents::{Compaction, Contents, Record, entries, key_hash, records};
 use crate::crc::Crc;
 use crate::damage::Damage;
-use crate::verify::open;
 use fixedbitset::FixedBitSet;
 use prost::Message;
 use std::collections::{BTreeMap, HashMap};

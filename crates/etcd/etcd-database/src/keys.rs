@@ -48,7 +48,7 @@ pub fn read_parts(file: &File, select: impl for<'a> Fn(&[u8], &'a [u8]) -> Optio
 
 /// The revision up to which earlier versions may be gone.
 pub fn read_compacted(file: &File) -> Result<i64, Damage> {
-    Compaction::read(&super::verify::open(file)?).map(Compaction::revision)
+    Compaction::read(&crate::bolt::open(file)?).map(Compaction::revision)
 }
 
 /// Passes on each change that is not compacted, oldest first: its revision, its key, and `None` for a delete.
@@ -57,7 +57,7 @@ pub fn read_compacted(file: &File) -> Result<i64, Damage> {
 ///
 /// Fails if the file is not a valid etcd database.
 pub fn walk_changes(file: &File, mut visit: impl FnMut(i64, &[u8], Option<&KeyValue<'_>>)) -> Result<(), Damage> {
-    records(&super::verify::open(file)?, &mut |record, _, message| pass_change(record, message, &mut visit))
+    records(&crate::bolt::open(file)?, &mut |record, _, message| pass_change(record, message, &mut visit))
 }
 
 pub(crate) fn pass_change(

@@ -1,6 +1,7 @@
 //! Reads and writes etcd's bbolt database. A snapshot file is such a database, followed by its SHA-256.
 //!
-//! It opens no connection: the client depends on this crate, and not the other way.
+//! `kubernetes` and `objects` read the keys and values of an API server. It starts no server, and opens no connection:
+//! the client depends on this crate, and not the other way.
 
 pub mod bolt;
 mod bump;

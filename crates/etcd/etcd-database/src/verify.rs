@@ -1,6 +1,6 @@
 //! Verifies that a file is a complete and undamaged snapshot.
 
-use crate::bolt::Bolt;
+use crate::bolt::{Bolt, open};
 use crate::contents::{Contents, KeyValue, Record, SavedMember, entries};
 use crate::damage::Damage;
 use crate::keys::pass_change;
@@ -90,47 +90,18 @@ pub fn verify_with<T: Send>(
     }
     let file = File::open(path).map_err(unreadable)?;
     let size = file.metadata().map_err(unreadable)?.len();
-    let troubled = |trouble: Trouble, what: String| {
-        refusal(trouble, format!("{name} {what}"), "do not restore from it, use another one")
-    };
+
     let damaged = |damage: Damage| match damage {
         Damage::Io(error) => unreadable(error),
-        Damage::Structure(what) => troubled(Trouble::Damaged, format!("is damaged: {what}")),
+        Damage::Structure(what) => invalid(name, Trouble::Damaged, &format!("is damaged: {what}")),
     };
     let Some(bolt) = Bolt::open(&file).map_err(damaged)? else {
         let mut start = Vec::new();
         (&file).take(START).read_to_end(&mut start).map_err(unreadable)?;
-        return Err(match Packing::of(&start) {
-            Some(packing) => refused!(InvalidSnapshot; "{name} {}", packing.advice(name)),
-            None => refused!(InvalidSnapshot;
-                "{name} is not a snapshot of etcd: it does not start with a bbolt database; if it is packed or encrypted, unpack it \
-                 first; otherwise use another one"),
-        }
-        .with("trouble", Trouble::NoSnapshot));
+        return Err(not_a_snapshot(name, &start));
     };
-    let sealed = match shape(size, bolt.size()) {
-        Shape::Sealed => true,
-        Shape::Copy if without_hash => false,
-        Shape::Copy => {
-            let cause = format!(
-                "{name} is a copy of a member's database (member/snap/db), or a snapshot without its end: it has no \
-                 SHA-256 to check its content"
-            );
-            return Err(refusal(
-                Trouble::WithoutHash,
-                cause,
-                "use a snapshot instead, or accept the file without a check",
-            ));
-        }
-        Shape::Short(whole) => {
-            let what = format!("is truncated: {size} of {whole} bytes exist");
-            return Err(troubled(Trouble::Truncated, what));
-        }
-        Shape::Long(more) => {
-            let what = format!("is damaged: {more} bytes follow its database, instead of a SHA-256 of {SEAL_LENGTH}");
-            return Err(troubled(Trouble::Damaged, what));
-        }
-    };
+    let sealed = is_sealed(name, size, bolt.size(), without_hash)?;
+
     let body = if sealed { bolt.size() } else { size };
     let (contents, hash) = thread::scope(|scope| {
         let contents = scope.spawn(|| read(&bolt));
@@ -139,11 +110,48 @@ pub fn verify_with<T: Send>(
     });
     let hash = hash.map_err(unreadable)?;
     if sealed && !hash.fits {
-        let what = "is damaged: its content does not match the SHA-256 at its end".to_owned();
-        return Err(troubled(Trouble::WrongHash, what));
+        let what = "is damaged: its content does not match the SHA-256 at its end";
+        return Err(invalid(name, Trouble::WrongHash, what));
     }
     let contents = contents.map_err(|_| Failure::new(Fault::Internal, format!("reading {name} failed")))?;
     Ok(Snapshot { size, sha256: hash.hex, contents: contents.map_err(damaged)?, sealed })
+}
+
+/// Whether the size of the file shows that a SHA-256 follows its database. Refuses a size that fits no snapshot.
+fn is_sealed(name: &str, size: u64, database: u64, without_hash: bool) -> Result<bool, Failure> {
+    match shape(size, database) {
+        Shape::Sealed => Ok(true),
+        Shape::Copy if without_hash => Ok(false),
+        Shape::Copy => {
+            let cause = format!(
+                "{name} is a copy of a member's database (member/snap/db), or a snapshot without its end: it has no \
+                 SHA-256 to check its content"
+            );
+            Err(refusal(Trouble::WithoutHash, cause, "use a snapshot instead, or accept the file without a check"))
+        }
+        Shape::Short(whole) => {
+            Err(invalid(name, Trouble::Truncated, &format!("is truncated: {size} of {whole} bytes exist")))
+        }
+        Shape::Long(more) => {
+            let what = format!("is damaged: {more} bytes follow its database, instead of a SHA-256 of {SEAL_LENGTH}");
+            Err(invalid(name, Trouble::Damaged, &what))
+        }
+    }
+}
+
+/// The refusal of a file that begins with these bytes, which are no database.
+fn not_a_snapshot(name: &str, start: &[u8]) -> Failure {
+    let failure = match Packing::of(start) {
+        Some(packing) => refused!(InvalidSnapshot; "{name} {}", packing.advice(name)),
+        None => refused!(InvalidSnapshot;
+            "{name} is not a snapshot of etcd: it does not start with a bbolt database; if it is packed or encrypted, unpack it \
+             first; otherwise use another one"),
+    };
+    failure.with("trouble", Trouble::NoSnapshot)
+}
+
+fn invalid(name: &str, trouble: Trouble, what: &str) -> Failure {
+    refusal(trouble, format!("{name} {what}"), "do not restore from it, use another one")
 }
 
 /// Reads the contents of a snapshot whose SHA-256 was verified before.
@@ -192,13 +200,13 @@ pub fn read_members(file: &File) -> Result<Vec<SavedMember>, Damage> {
     read_running(file, |bolt| entries(bolt, b"members", SavedMember::read))
 }
 
-/// The same for whether authentication is on.
+/// Whether authentication is on in a database.
 pub fn read_authentication(file: &File) -> Result<bool, Damage> {
     let is_on = |name: &[u8], value: &[u8]| Some(name == b"authEnabled" && value == [1]);
     read_running(file, |bolt| Ok(entries(bolt, b"auth", is_on)?.contains(&true)))
 }
 
-/// The same for the number of its present and removed members.
+/// The number of present and removed members in a database.
 pub fn count_members_ever(file: &File) -> Result<usize, Damage> {
     let count = |bolt: &Bolt<'_>, bucket: &[u8]| entries(bolt, bucket, |_, _| Some(())).map(|found| found.len());
     read_running(file, |bolt| Ok(count(bolt, b"members")? + count(bolt, b"members_removed")?))
@@ -226,10 +234,6 @@ fn read_running<T>(file: &File, read: impl Fn(&Bolt<'_>) -> Result<T, Damage>) -
         }
     }
     Err(Damage::structure("it changes faster than it can be read"))
-}
-
-pub(crate) fn open(file: &File) -> Result<Bolt<'_>, Damage> {
-    Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"))
 }
 
 /// Whether the file is certainly not a snapshot, not even a damaged one, but something else or a member's database.

@@ -24,7 +24,7 @@ use std::time::Duration;
 pub const LOG_LINK: &str = "/memfd:etcd";
 /// How long etcd may take to exit after SIGTERM.
 const ENDING: Duration = Duration::from_secs(10);
-/// The process. It is killed when the value is dropped.
+/// The process of a scratch server. It is killed when the value is dropped.
 #[derive(Debug)]
 pub struct Beside {
     child: Child,

@@ -40,7 +40,7 @@ pub fn check_room(dir: &Path, size: u64, what: &str, next: &str) -> Result<(), F
     check_room_with(dir, size, FileSystem::reserve, (what, next))
 }
 
-/// The same with another reserve.
+/// Like [`check_room`], with another reserve.
 pub fn check_room_with(
     dir: &Path,
     size: u64,

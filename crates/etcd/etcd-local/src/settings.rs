@@ -2,6 +2,7 @@
 
 use etcd_config::file::{self, ConfigError};
 use etcd_facts::{Object, Settings};
+use etcd_os::process::flag_values;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -70,22 +71,10 @@ pub fn config_file(arguments: &[String], environment: &BTreeMap<String, String>)
     value(arguments, environment, "config-file").filter(|file| !file.is_empty()).map(PathBuf::from)
 }
 
-/// The values of a Go flag: with one or two hyphens, and the value after an equals sign or as the next argument.
-pub fn flags(arguments: &[String], name: &str) -> Vec<String> {
-    let value = |(at, argument): (usize, &String)| {
-        let flag = argument.strip_prefix("--").or_else(|| argument.strip_prefix('-'))?;
-        match flag.strip_prefix(name)? {
-            "" => arguments.get(at + 1).cloned(),
-            rest => rest.strip_prefix('=').map(ToOwned::to_owned),
-        }
-    };
-    arguments.iter().enumerate().filter_map(value).collect()
-}
-
 /// The last flag with this name, or else its variable.
 fn value(arguments: &[String], environment: &BTreeMap<String, String>, key: &str) -> Option<String> {
     let variable = format!("ETCD_{}", key.to_uppercase().replace('-', "_"));
-    flags(arguments, key).pop().or_else(|| environment.get(&variable).cloned())
+    flag_values(arguments, key).pop().or_else(|| environment.get(&variable).cloned())
 }
 
 #[cfg(test)]

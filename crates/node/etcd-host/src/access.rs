@@ -115,7 +115,7 @@ fn is_trusted_group(path: &Path, gid: u32) -> bool {
         || path.starts_with("/usr/local") && files::resolve_owner("0", "staff") == Ok((0, gid))
 }
 
-/// The same for all unpacked releases, and for the directory of their links. Each path is named once.
+/// What other users than root can change of all unpacked releases, and of the directory of their links. Each path is named once.
 #[must_use]
 pub fn exposed_releases(releases: &Releases) -> Vec<Obstruction> {
     let unpacked = files::entries(&releases.directory)

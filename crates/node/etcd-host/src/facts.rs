@@ -14,17 +14,15 @@ pub mod owners;
 /// Running etcd processes.
 mod processes;
 
-pub use processes::running;
+pub use processes::{Running, Wanted, running};
 
 use crate::kubernetes::MemberPod;
 use crate::patching::unattended;
-use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Installer, Machine, Paths, Supervised};
-use etcd_local::datadir::{self, DataDir};
+use etcd_facts::{Configured, Fact, Host, Installer, Machine, Paths, Supervised};
 use etcd_local::settings;
 use etcd_os::systemd::Unit;
 use etcd_os::{files, mounts};
-use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// Reads a file, and trims it. Errors contain the path.
 fn line(path: &str) -> Fact<String> {
@@ -38,31 +36,6 @@ fn line(path: &str) -> Fact<String> {
 fn machine() -> Machine {
     let network = std::fs::read_link("/proc/self/ns/net").map(|link| link.to_string_lossy().into_owned());
     Machine { id: line("/etc/machine-id"), boot: line("/proc/sys/kernel/random/boot_id"), network: network.into() }
-}
-
-/// The contents of a data directory.
-fn holds(data_dir: &Path, wal_dir: Option<&Path>) -> Holds {
-    match datadir::observe(data_dir, wal_dir) {
-        DataDir::Absent => Holds::Absent,
-        DataDir::Member(identity) => Holds::Member {
-            member_id: etcd_facts::hex(identity.member_id),
-            cluster_id: etcd_facts::hex(identity.cluster_id),
-        },
-        DataDir::Unreadable { reason } => Holds::Unreadable { reason },
-    }
-}
-
-/// The paths of the member.
-#[derive(Clone, Debug)]
-pub struct Wanted<'a> {
-    /// The data directory.
-    pub data_dir: &'a Path,
-    /// The WAL directory, if it is outside of the data directory.
-    pub wal_dir: Option<&'a Path>,
-    /// The configuration file.
-    pub config_file: &'a Path,
-    /// The directory in which the unit keeps copies of the files that the process was started with.
-    pub runtime_dir: &'a Path,
 }
 
 /// Observes the host, except for databases, versions, paths, firewall, fapolicyd and automatic reboots. Runs other programs
@@ -104,30 +77,13 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit, supervised: Option<Supervised>)
     }
 }
 
-/// A running etcd, with what it was started with.
-#[derive(Clone, Debug)]
-pub struct Running {
-    /// The process.
-    pub process: EtcdProcess,
-    /// Its environment, which may have secrets.
-    pub environment: BTreeMap<String, String>,
-    /// Its working directory.
-    pub directory: PathBuf,
-    /// The content of its configuration file, if it has one.
-    pub config: Option<Result<String, String>>,
-    /// The path by which the host reaches its data directory, also in a container.
-    pub data_dir: PathBuf,
-    /// The same for a separate WAL directory.
-    pub wal_dir: Option<PathBuf>,
-}
-
 fn configured(path: &Path) -> Fact<Option<Configured>> {
     if crate::mark::is_packaged_default(path) {
         return Fact::Known(None);
     }
     Fact::from(files::read_parsed(path, settings::of_file).map(|settings| {
         let settings = settings?;
-        let holds = holds(&settings.data_dir, settings.wal_dir.as_deref());
+        let holds = processes::holds(&settings.data_dir, settings.wal_dir.as_deref());
         Some(Configured { settings, holds })
     }))
 }
@@ -135,6 +91,7 @@ fn configured(path: &Path) -> Fact<Option<Configured>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use etcd_facts::Holds;
 
     #[test]
     fn a_configuration_that_cannot_be_read_is_not_none() {

@@ -1,9 +1,9 @@
 //! The member of this host: its facts, its releases and files, and the supervisor that starts it.
+//!
+//! It decides nothing for a cluster.
 
 /// Who can pass or change the directories on the way to a path.
 pub mod access;
-/// Other programs that run as services.
-pub mod daemons;
 /// The etcdutl that belongs to an etcd.
 pub mod etcdutl;
 /// The executable of etcd that a member runs.
@@ -24,7 +24,7 @@ pub mod mark;
 pub mod mask;
 /// The record of a host's member.
 pub mod own;
-/// What a package upgrade must leave alone, and whether it needs a reboot.
+/// What a package upgrade must leave alone, and what keeps a host from rebooting.
 pub mod patching;
 /// The releases of etcd.
 pub mod release;

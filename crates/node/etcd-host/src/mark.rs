@@ -3,7 +3,6 @@
 //! The mark is a comment in the first line. A format without comments is recognized by its content, or by a marked file that reads it.
 //! All releases have written the same marks, so no file has to change for one.
 
-use crate::patching::drop_ins;
 use crate::release::{CURRENT, PROGRAMS, Releases};
 use crate::unit_file::HEADER;
 use etcd_errors::{Force, Refusal, refusal};
@@ -47,6 +46,9 @@ struct Known {
     readers: Vec<PathBuf>,
 }
 
+/// The files that keep apt from upgrading etcd, and needrestart from restarting it. Of several pins, apt takes the first.
+pub const PACKAGE_HOLDS: [&str; 2] =
+    ["/etc/apt/preferences.d/00-quorum-etcd", "/etc/needrestart/conf.d/quorum-etcd.conf"];
 const UNITS: &str = "etc/systemd/system";
 const UNIT: &str = "etc/systemd/system/etcd.service";
 const CONFIG: &str = "etc/etcd/etcd.conf";
@@ -65,7 +67,7 @@ const OTHER_UNITS: [&str; 7] = [
 ];
 
 /// How much of a file is read.
-const MOST: u64 = 1 << 16;
+const MAX_READ_BYTES: u64 = 1 << 16;
 
 fn relative(path: impl AsRef<Path>) -> PathBuf {
     path.as_ref().strip_prefix("/").unwrap_or(path.as_ref()).to_owned()
@@ -110,7 +112,7 @@ static KNOWN: LazyLock<Vec<Known>> = LazyLock::new(|| {
         certificate("etc/etcd/peer.crt"),
         certificate("etc/etcd/peer.key"),
     ];
-    let holds = drop_ins::OF_MEMBER.map(|path| commented(path, Part::Holds));
+    let holds = PACKAGE_HOLDS.map(|path| commented(path, Part::Holds));
     fixed.into_iter().chain(holds).chain(Job::ALL.into_iter().flat_map(of_job)).collect()
 });
 
@@ -126,7 +128,7 @@ pub fn part(path: &Path) -> Option<Part> {
 
 /// What others have at all fixed paths of this host.
 #[must_use]
-pub fn all_foreign() -> Vec<(Part, ForeignFile)> {
+pub(crate) fn all_foreign() -> Vec<(Part, ForeignFile)> {
     let files = KNOWN.iter().filter_map(|known| Some((known.part?, foreign(&Path::new("/").join(&known.path))?)));
     let files = files.filter(|(_, file)| !is_packaged_default(&file.path));
     let releases = Releases::of_members();
@@ -171,9 +173,9 @@ pub fn foreign(path: &Path) -> Option<ForeignFile> {
     Some(ForeignFile { path: path.to_owned(), found })
 }
 
-/// The same for a link, whose mark is its target.
+/// What others have where the collection puts a link. A link has no content, so its target is the mark.
 #[must_use]
-pub fn foreign_link(path: &Path, target: &Path) -> Option<ForeignFile> {
+pub(crate) fn foreign_link(path: &Path, target: &Path) -> Option<ForeignFile> {
     path.symlink_metadata().ok()?;
     let found = match fs::read_link(path) {
         Ok(present) if present == target => return None,
@@ -232,7 +234,9 @@ impl Mark {
 
     fn is_on(self, path: &Path) -> bool {
         let mut start = Vec::new();
-        if !path.is_file() || File::open(path).and_then(|file| file.take(MOST).read_to_end(&mut start)).is_err() {
+        if !path.is_file()
+            || File::open(path).and_then(|file| file.take(MAX_READ_BYTES).read_to_end(&mut start)).is_err()
+        {
             return false;
         }
         let text = String::from_utf8_lossy(&start);

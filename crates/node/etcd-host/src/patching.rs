@@ -1,11 +1,9 @@
-//! What a package upgrade must leave alone, and whether it needs a reboot.
+//! What a package upgrade must leave alone, and what keeps a host from rebooting.
 
 /// Keeps apt from upgrading etcd, and needrestart from restarting services.
 pub mod drop_ins;
 /// Keeps dnf and zypper from upgrading etcd, and finds package managers at work.
 pub mod holds;
-/// Why a host needs a reboot.
-pub mod needs;
 /// Reboots that others have arranged.
 pub mod unattended;
 

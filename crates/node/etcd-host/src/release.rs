@@ -3,11 +3,13 @@
 //!
 //! So a single rename switches the release that members start with.
 
-use crate::mark;
+/// Takes over an installed etcd.
+mod adoption;
+
 use etcd_config::upgrade;
 use etcd_config::version::{KNOWN, Version};
 use etcd_errors::Command;
-use etcd_os::files::{existing, parent, remove, sync_dir, write_atomic};
+use etcd_os::files::{existing, parent, remove, sync_dir};
 use nix::errno::Errno;
 use nix::fcntl::{Flock, FlockArg};
 use std::ffi::OsString;
@@ -77,7 +79,7 @@ impl Releases {
 
     /// The link to the etcd of the current release, if there is one.
     #[must_use]
-    pub fn linked_etcd(&self) -> Option<PathBuf> {
+    pub(crate) fn linked_etcd(&self) -> Option<PathBuf> {
         let link = self.bin_dir.join("etcd");
         (std::fs::read_link(&link).ok()? == self.directory.join(CURRENT).join("etcd")).then_some(link)
     }
@@ -115,53 +117,6 @@ impl Releases {
             Some(version) => link(Path::new(&version.to_string()), &path),
             None => existing(remove(&path)).map(drop),
         }
-    }
-
-    /// Makes an installed etcd the current release, whether it comes from a package or was copied by hand. Its
-    /// executables are copied, unless it is one of the releases already. Returns its version.
-    ///
-    /// # Errors
-    ///
-    /// Fails if it does not exist, does not report its version, or cannot be copied. The current release is then
-    /// unchanged.
-    pub fn adopt(&self, etcd: &Path) -> io::Result<Version> {
-        let etcd = etcd.canonicalize()?;
-        let version = etcd_local::executable::etcd_version(&etcd)
-            .ok_or_else(|| io::Error::other(format!("{} does not report its version", etcd.display())))?;
-        if !self.has(version) {
-            create(&self.directory.join(version.to_string()))?;
-            // A directory without etcd counts as incomplete, so etcd comes last.
-            for name in PROGRAMS.into_iter().rev() {
-                let from = if name == "etcd" { etcd.clone() } else { parent(&etcd).join(name) };
-                if from.is_file() {
-                    write_atomic(&self.program(version, name), &std::fs::read(&from)?, None, MODE)?;
-                }
-            }
-        }
-        if self.current() != Some(version) {
-            self.switch(version)?;
-        }
-        Ok(version)
-    }
-
-    /// Links the executables that this release has, through the link to the current one. Files of the same names are
-    /// replaced, and kept under another name unless the current release has them.
-    ///
-    /// # Errors
-    ///
-    /// Fails if a link cannot be created.
-    pub fn link_programs(&self, release: Version) -> io::Result<()> {
-        create(&self.bin_dir)?;
-        for name in PROGRAMS.into_iter().filter(|name| self.program(release, name).is_file()) {
-            let (target, path) = (self.directory.join(CURRENT).join(name), self.bin_dir.join(name));
-            if std::fs::read_link(&path).ok().as_ref() != Some(&target) {
-                if path.is_symlink() || std::fs::read(&path).is_ok_and(|old| std::fs::read(&target).ok() != Some(old)) {
-                    mark::keep(&path)?;
-                }
-                link(&target, &path)?;
-            }
-        }
-        Ok(())
     }
 }
 
@@ -221,6 +176,7 @@ pub fn link(target: &Path, path: &Path) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use etcd_os::files::write_atomic;
 
     const OLD: Version = Version::new(3, 5, 16);
     const NEW: Version = Version::new(3, 6, 16);

@@ -6,14 +6,14 @@
 mod dead_peers;
 /// A unit of another installer, which stays as it is.
 mod foreign_unit;
+/// What every supervisor can do.
+mod interface;
 /// A static pod of kubeadm.
 mod static_pod;
-/// The interface.
-mod supervisor;
 /// A unit of systemd, whoever has written it.
 mod systemd;
 
-pub use supervisor::{Definition, Exit, Log, Phase, State, Supervisor};
+pub use interface::{Definition, Exit, Log, Phase, State, Supervisor};
 pub use systemd::Systemd;
 
 use etcd_errors::{Command, Playbook};
@@ -46,7 +46,7 @@ pub fn of_host() -> Box<dyn Supervisor> {
     select(USUAL_UNIT, None)
 }
 
-/// The same for a repair of the member in this directory. It leaves the unit of another installer as it is.
+/// The supervisor for a repair of the member in this directory. It leaves the unit of another installer as it is.
 #[must_use]
 pub fn of_data(data_dir: &Path) -> Box<dyn Supervisor> {
     Foreign::find(data_dir).map_or_else(of_host, |unit| Box::new(unit))

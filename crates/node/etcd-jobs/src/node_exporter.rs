@@ -2,9 +2,8 @@
 
 use etcd_errors::{Failure, Fault, refusal, refused};
 use etcd_facts::{Job, Jobs};
-use etcd_host::daemons;
 use etcd_http::Client;
-use etcd_os::systemd;
+use etcd_os::{daemons, systemd};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 

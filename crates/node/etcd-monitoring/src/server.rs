@@ -1,7 +1,7 @@
 //! The servers that run on the host, as their arguments describe them.
 
 use crate::ROOT;
-use etcd_host::daemons::{self, Daemon};
+use etcd_os::daemons::{self, Daemon};
 use itertools::Itertools;
 use std::path::{Path, PathBuf};
 

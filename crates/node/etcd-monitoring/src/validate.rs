@@ -2,7 +2,7 @@
 
 use crate::server::Server;
 use etcd_errors::{Refusal, refusal};
-use etcd_host::daemons::Daemon;
+use etcd_os::daemons::Daemon;
 use etcd_os::programs;
 use itertools::Itertools;
 use std::fs::Permissions;

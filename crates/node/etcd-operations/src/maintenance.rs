@@ -9,6 +9,8 @@ mod apply;
 mod backups;
 /// The revision to compact at.
 mod compaction;
+/// Finds the leader.
+mod leader;
 /// Metrics of the last run.
 mod metrics;
 /// Decides what is allowed, and in which order.
@@ -18,9 +20,9 @@ mod recount;
 /// Which members are defragmented, and whether their disks have room for it.
 mod room;
 
+use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_cluster::{block_on, leader};
-use etcd_errors::{Failure, Playbook};
+use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome, hex};
 use itertools::Itertools;
 use metrics::Metrics;
@@ -96,22 +98,4 @@ fn outcome(done: apply::Completed) -> Outcome<MaintenanceReport> {
     let disarmed = done.disarmed.iter().map(|&(id, alarm)| DisarmedAlarm { alarm, member_id: hex(id) }).collect();
     let report = MaintenanceReport { actions: done.actions(), members: done.sizes, revision: done.compacted, disarmed };
     Outcome { warnings: done.warnings, ..Outcome::of(!report.actions.is_empty(), report) }
-}
-
-/// The current view of the cluster, and a client for its leader.
-async fn find_leader(
-    session: &Session,
-) -> Result<(etcd_cluster::view::ClusterView, etcd_cluster::client::MemberClient), Failure> {
-    let led = leader::find(session).await?;
-    let client = led.client.ok_or_else(|| {
-        Failure::new(
-            etcd_errors::Fault::NoLeader,
-            format!(
-                "cluster {} has no leader: run {recover} to find the cause",
-                hex(led.view.id),
-                recover = Playbook::Recover
-            ),
-        )
-    })?;
-    Ok((led.view, client))
 }

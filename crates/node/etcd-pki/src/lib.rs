@@ -26,6 +26,8 @@ pub mod defaults;
 mod disk;
 /// Signing by the user's command.
 mod external;
+/// The rules that keep secrets out of git.
+pub mod git;
 /// Creates certificates and requests.
 mod issue;
 /// Private keys.

@@ -4,9 +4,10 @@
 //! hosts of its cluster.
 
 use crate::claim::share_a_host;
+use crate::git;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
-use etcd_os::{files, git};
+use etcd_os::files;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use std::io;

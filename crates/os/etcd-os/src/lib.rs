@@ -1,15 +1,17 @@
-//! Files, processes, mounts, systemd and waiting. Nothing here knows etcd.
+//! Files, processes, mounts, systemd and waiting.
+//!
+//! Nothing here knows etcd: not its files, its flags or its unit.
 
 /// Labels and ACLs.
 pub mod attributes;
-/// Orders runs that add snapshots to one directory.
+/// Programs that run as services.
+pub mod daemons;
+/// Orders runs that add files to one directory.
 pub mod directory_lock;
 /// Metrics in the format of Prometheus.
 pub mod exposition;
 /// Atomic writes, owners and modes.
 pub mod files;
-/// The rules that keep secrets out of git.
-pub mod git;
 /// The log of requests, commands and decisions.
 pub mod log;
 /// Mount points.
@@ -24,6 +26,8 @@ pub mod process;
 pub mod programs;
 /// How far long work has come.
 pub mod progress;
+/// Why a host needs a reboot.
+pub mod reboot_needs;
 /// Removes temporary files when a signal ends the process.
 pub mod signals;
 /// TCP listeners and connections.

@@ -1,4 +1,4 @@
-//! Syncs a large file while it is written. A member on the same disk cannot sync its log while the disk takes a whole snapshot at once.
+//! Syncs a large file while it is written. A server on the same disk cannot sync its log while the disk takes the whole file at once.
 
 use crate::files::{existing, open_unfollowed};
 use std::fs::File;
@@ -8,7 +8,7 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::Duration;
 
-/// The bytes between two syncs. Fewer make a snapshot slower.
+/// The bytes between two syncs. Fewer make the writing slower.
 const STEP: u64 = 8 << 20;
 /// About the time in which a program copies that many.
 const PAUSE: Duration = Duration::from_millis(5);

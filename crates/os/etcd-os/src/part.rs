@@ -1,8 +1,8 @@
-//! A snapshot file under a temporary name, which gets its final name once it is complete and synced.
+//! A large file under a temporary name, which gets its final name once it is complete and synced.
 
 use crate::files::{existing, parent, sync_dir, unwritten};
 use crate::paced::Paced;
-use crate::temporary::{self, Temporary};
+use crate::temporary::{self, PART_SUFFIX, Temporary};
 use etcd_errors::{Failure, refused};
 use std::fs::{File, Permissions};
 use std::io;
@@ -10,10 +10,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use tempfile::PersistError;
 
-/// The suffix of the temporary name.
-pub(crate) const END: &str = ".part";
-
-/// The file. It is deleted when dropped.
+/// A file that is not complete yet. It is deleted when dropped.
 #[derive(Debug)]
 pub struct Part(Temporary);
 
@@ -24,7 +21,7 @@ impl Part {
     ///
     /// Returns the error of creating the file.
     pub fn create(dir: &Path, name: &str) -> io::Result<Self> {
-        temporary::create(dir, name, END).map(Self)
+        temporary::create(dir, name, PART_SUFFIX).map(Self)
     }
 
     /// Takes over a complete file in a temporary directory, which must be on the file system of its target.
@@ -38,7 +35,7 @@ impl Part {
         self.0.as_file()
     }
 
-    /// Appends to it without holding up a member on the same disk. For a file that will be synced anyway.
+    /// Appends to it without holding up the syncs of other programs on the same disk. For a file that will be synced anyway.
     #[must_use]
     pub fn writer(&self) -> impl io::Write + '_ {
         Paced(self.file())
@@ -104,7 +101,7 @@ fn exists_already(target: &Path) -> Failure {
 
 /// Deletes the files of interrupted runs in the directory.
 pub fn sweep(dir: &Path) {
-    temporary::sweep(dir, None, END);
+    temporary::sweep(dir, None, PART_SUFFIX);
 }
 
 #[cfg(test)]

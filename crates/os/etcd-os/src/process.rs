@@ -3,7 +3,6 @@
 //! `/proc` is read without the crate `procfs`, here and elsewhere, because that drops empty arguments. A member that runs with
 //! `--initial-cluster ""` would be taken over with other settings than it has.
 
-use crate::files;
 use std::collections::BTreeSet;
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -23,7 +22,7 @@ pub fn with_open(files: &BTreeSet<(u64, u64)>) -> Vec<String> {
     labels(|process| process.open_files().filter_map(|path| file_id(&path)).any(|file| files.contains(&file)))
 }
 
-/// The same for those that execute one of the files.
+/// The processes that execute one of the files.
 #[must_use]
 pub fn executing(files: &BTreeSet<(u64, u64)>) -> Vec<String> {
     labels(|process| file_id(&process.path("exe")).is_some_and(|file| files.contains(&file)))
@@ -83,7 +82,7 @@ impl Process {
 
     /// The links to its open files.
     pub fn open_files(self) -> impl Iterator<Item = PathBuf> {
-        files::entries(self.path("fd")).map(|entry| entry.path())
+        std::fs::read_dir(self.path("fd")).into_iter().flatten().flatten().map(|entry| entry.path())
     }
 
     fn label(self) -> Option<String> {
@@ -93,4 +92,17 @@ impl Process {
         let module = self.command().into_iter().nth(1).filter(|word| is_module && !word.is_empty());
         Some(format!("{} (process {})", module.unwrap_or(name), self.pid))
     }
+}
+
+/// The values of a Go flag: with one or two hyphens, and the value after an equals sign or as the next argument.
+#[must_use]
+pub fn flag_values(arguments: &[String], name: &str) -> Vec<String> {
+    let value = |(at, argument): (usize, &String)| {
+        let flag = argument.strip_prefix("--").or_else(|| argument.strip_prefix('-'))?;
+        match flag.strip_prefix(name)? {
+            "" => arguments.get(at + 1).cloned(),
+            rest => rest.strip_prefix('=').map(ToOwned::to_owned),
+        }
+    };
+    arguments.iter().enumerate().filter_map(value).collect()
 }

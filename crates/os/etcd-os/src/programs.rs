@@ -25,7 +25,7 @@ pub fn directories() -> Vec<PathBuf> {
     std::env::split_paths(&search_path()).filter(|directory| directory.is_absolute()).collect()
 }
 
-/// The full path of a program. For etcd itself, use [`etcd`].
+/// The full path of a program.
 #[must_use]
 pub fn find(program: &str) -> Option<PathBuf> {
     if program.contains('/') {

@@ -1,4 +1,4 @@
-//! Removes the temporary files of a process that a signal ends. Many of them have all keys of a cluster.
+//! Removes the temporary files of a process that a signal ends. They may contain secrets.
 //!
 //! Such a process runs no destructors, so each temporary path is also in a list, which one thread works through.
 

@@ -14,25 +14,27 @@ use std::path::{Path, PathBuf};
 use tempfile::{Builder, NamedTempFile, TempPath};
 
 const MARK: &str = ".quorum-";
+/// The suffix of a directory or a large file that is not complete yet.
+pub(crate) const PART_SUFFIX: &str = ".part";
 
 /// A temporary file. It is removed when dropped.
-pub type Temporary = NamedTempFile<Open>;
+pub type Temporary = NamedTempFile<LockedFile>;
 
 /// The open file of a [`Temporary`].
 #[derive(Debug, derive_more::Deref)]
-pub struct Open {
+pub struct LockedFile {
     #[deref]
     file: File,
     _removal: RemovalOnSignal,
 }
 
-impl AsFd for Open {
+impl AsFd for LockedFile {
     fn as_fd(&self) -> BorrowedFd<'_> {
         self.file.as_fd()
     }
 }
 
-impl io::Write for Open {
+impl io::Write for LockedFile {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.file.write(bytes)
     }
@@ -55,13 +57,13 @@ pub fn create(dir: &Path, name: &str, end: &str) -> io::Result<Temporary> {
 
 /// Takes over a file that was written in a temporary directory.
 pub(crate) fn adopt(path: &Path) -> io::Result<Temporary> {
-    let open = Open { _removal: RemovalOnSignal::of(path), file: File::open(path)? };
+    let open = LockedFile { _removal: RemovalOnSignal::of(path), file: File::open(path)? };
     Ok(NamedTempFile::from_parts(open, TempPath::try_from_path(path)?))
 }
 
 fn create_locked(dir: &Path, name: &str, end: &str, make: fn(&Path) -> io::Result<File>) -> io::Result<Temporary> {
     let prefix = format!(".{name}{MARK}");
-    let open = |path: &Path| Ok(Open { _removal: RemovalOnSignal::of(path), file: make(path)? });
+    let open = |path: &Path| Ok(LockedFile { _removal: RemovalOnSignal::of(path), file: make(path)? });
     loop {
         let file = Builder::new().prefix(&prefix).suffix(end).make_in(dir, open)?;
         match file.as_file().try_lock() {
@@ -81,8 +83,8 @@ pub struct Directory(Temporary);
 impl Directory {
     /// Creates an empty one, after it has removed those with this name that killed runs have left.
     pub fn create(parent: &Path, name: &str) -> io::Result<Self> {
-        sweep(parent, Some(name), crate::part::END);
-        create_locked(parent, name, crate::part::END, make_directory).map(Self)
+        sweep(parent, Some(name), PART_SUFFIX);
+        create_locked(parent, name, PART_SUFFIX, make_directory).map(Self)
     }
 
     /// Its absolute path.
@@ -127,7 +129,8 @@ pub fn sweep(dir: &Path, name: Option<&str>, end: &str) {
 /// The temporary files in the directory, whether they are in use or not. None if it cannot be listed.
 fn named(dir: &Path, name: Option<&str>, end: &str) -> impl Iterator<Item = PathBuf> {
     let is_meant = move |found: &str| target(found, end).is_some_and(|target| name.is_none_or(|name| name == target));
-    let meant = crate::files::entries(dir).filter(move |entry| entry.file_name().to_str().is_some_and(is_meant));
+    let entries = std::fs::read_dir(dir).into_iter().flatten().flatten();
+    let meant = entries.filter(move |entry| entry.file_name().to_str().is_some_and(is_meant));
     meant.map(|entry| entry.path())
 }
 

@@ -18,7 +18,7 @@ impl Wait {
         Self { deadline: deadline.into(), period: Duration::from_millis(200), shares_deadline: false }
     }
 
-    /// The same with a deadline that counts from now.
+    /// A wait whose deadline counts from now.
     pub fn timeout(timeout: Duration) -> Self {
         Self::deadline(Instant::now() + timeout)
     }
@@ -59,7 +59,7 @@ impl Wait {
         let mut previous = None;
         loop {
             let asked = Instant::now();
-            // In a box, because the futures of etcd's client are large.
+            // In a box, because the futures of a gRPC client are large.
             let answer = Box::pin(ask()).await;
             if is_final(&answer) {
                 return answer;

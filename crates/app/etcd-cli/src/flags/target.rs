@@ -7,7 +7,7 @@ use etcd_backup_program::DirectSettings;
 use etcd_backup_program::exposure::refuse_exposed_flag;
 use etcd_errors::Failure;
 use etcd_local::disk;
-use etcd_os::git;
+use etcd_pki::git;
 use serde_json::{Value, json};
 use std::path::{Component, Path, PathBuf};
 

@@ -80,7 +80,7 @@ impl Installation {
         command
     }
 
-    /// The same call, as a command for a shell.
+    /// The call of a playbook, as a command for a shell.
     pub(crate) fn shown(&self, request: &Request, run: &Run) -> String {
         let mut words = Vec::new();
         // In the checkout itself, Ansible finds its configuration.

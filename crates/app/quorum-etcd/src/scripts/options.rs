@@ -1,14 +1,14 @@
 //! Options that are passed to ansible-playbook. They must not change what was announced, such as the inventory or the hosts, or contain a
 //! host's address.
 
-use crate::scripts::Action;
+use crate::scripts::action::Action;
 
 /// The arguments after `--`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Options {
     /// All of them, for ansible-playbook.
     pub(crate) words: Vec<String>,
-    /// Those that ansible-inventory needs too.
+    /// The options that ansible-inventory needs too.
     pub(crate) for_inventory: Vec<String>,
     /// Whether ansible-playbook changes nothing with them.
     pub(crate) preview: bool,
@@ -26,7 +26,7 @@ enum Kind {
     Value,
     /// Affects variables or secrets of the inventory; has a value.
     Inventory,
-    /// The same without a value.
+    /// Affects variables or secrets of the inventory; has no value.
     InventoryFlag,
     /// Is set by the scripts; has a value.
     Ours,

@@ -1,6 +1,6 @@
 //! Plans the calls of playbooks from the arguments and the inventory. Pure.
 
-use crate::scripts::Action;
+use crate::scripts::action::Action;
 use crate::scripts::inventory::{Cluster, Inventory, Member};
 use crate::scripts::request::Request;
 use crate::scripts::target::{self, Chosen};

@@ -1,9 +1,11 @@
 //! What the scripts print.
 
+use crate::scripts::action::Action;
+use crate::scripts::address;
 use crate::scripts::inventory::Member;
 use crate::scripts::plan::{Change, Gone, Plan, hosts};
-use crate::scripts::{Action, address};
 use itertools::Itertools;
+use std::io::Write;
 use std::net::SocketAddr;
 
 /// All problems in one message.
@@ -247,3 +249,13 @@ fn endpoint(member: &Member) -> String {
 #[cfg(test)]
 #[path = "report_tests.rs"]
 mod tests;
+
+/// Writes to standard output. Errors of a closed pipe are ignored.
+pub(super) fn say(text: &str) {
+    let _ = writeln!(std::io::stdout(), "{text}");
+}
+
+/// Writes to standard error.
+pub(super) fn complain(text: &str) {
+    let _ = writeln!(std::io::stderr(), "{text}");
+}

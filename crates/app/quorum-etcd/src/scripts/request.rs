@@ -1,6 +1,6 @@
 //! The command line.
 
-use crate::scripts::Action;
+use crate::scripts::action::Action;
 use crate::scripts::options::{self, Options};
 use clap::{Arg, ArgAction, Command};
 use std::ffi::OsString;

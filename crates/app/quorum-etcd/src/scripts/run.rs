@@ -1,16 +1,23 @@
 //! Runs the plan: the countdown, the playbooks, the exit code.
 
+use crate::scripts::action::Action;
 use crate::scripts::installation::{Installation, missing_inventories};
 use crate::scripts::interrupts::Interrupts;
 use crate::scripts::plan::{Plan, Run, plan};
+use crate::scripts::report::{self, complain, say};
 use crate::scripts::request::Request;
-use crate::scripts::{Action, INTERRUPTED, REFUSED, address, complain, inventory, report, say};
+use crate::scripts::{address, inventory};
 use etcd_errors::Playbook;
 use nix::errno::Errno;
 use serde_json::Value;
 use std::io::{IsTerminal, Write};
 use std::process::Stdio;
 use std::time::Duration;
+
+/// The exit code when nothing was run because of wrong arguments, the inventory, or a missing program.
+pub(super) const REFUSED: u8 = 2;
+/// The exit code after Ctrl-C.
+const INTERRUPTED: u8 = 130;
 
 /// The countdown in seconds before the removal of a whole cluster.
 const WHOLE: u32 = 5;
@@ -32,6 +39,7 @@ pub(crate) fn run(request: &Request) -> Result<u8, Vec<String>> {
     let plan = plan(request, &inventory::read(&listed))?;
     let commands: Vec<String> = plan.runs.iter().map(|run| installation.shown(request, run)).collect();
     say(&report::before(&plan, &commands));
+
     let interrupts = Interrupts::watch().map_err(trouble("watch for Ctrl-C"))?;
     if !request.yes && !request.is_preview() {
         if std::io::stdin().is_terminal() && std::io::stderr().is_terminal() {
@@ -44,29 +52,11 @@ pub(crate) fn run(request: &Request) -> Result<u8, Vec<String>> {
             return Err(vec![report::unattended(&plan)]);
         }
     }
-    for (done, run) in plan.runs.iter().enumerate() {
-        let stopped = interrupts.within(Duration::ZERO);
-        let code = stopped.and_then(|stopped| {
-            if stopped { Ok(None) } else { interrupts.call(&installation.play(request, run)).map(Some) }
-        });
-        match code {
-            Ok(Some(0)) => {}
-            Ok(Some(code)) => return Ok(code),
-            Ok(None) => {
-                complain(if done == 0 {
-                    "Stopped: nothing was run."
-                } else {
-                    "Stopped: the next command was not run."
-                });
-                return Ok(INTERRUPTED);
-            }
-            Err(error) if done == 0 => return Err(trouble("run ansible-playbook")(error)),
-            Err(error) => {
-                complain(&format!("{}: cannot run the next command: {error}", request.action.name()));
-                return Ok(REFUSED);
-            }
-        }
+
+    if let Some(code) = play_all(&installation, request, &plan, &interrupts)? {
+        return Ok(code);
     }
+
     if !request.is_preview() {
         let configure = |words: &[&str]| {
             let words = words.iter().map(ToString::to_string).collect();
@@ -75,6 +65,39 @@ pub(crate) fn run(request: &Request) -> Result<u8, Vec<String>> {
         say(&report::after(&plan, &configure));
     }
     Ok(0)
+}
+
+/// Runs the playbooks one after another. Returns the exit code if one fails or is not run.
+fn play_all(
+    installation: &Installation,
+    request: &Request,
+    plan: &Plan,
+    interrupts: &Interrupts,
+) -> Result<Option<u8>, Vec<String>> {
+    for (done, run) in plan.runs.iter().enumerate() {
+        let stopped = interrupts.within(Duration::ZERO);
+        let code = stopped.and_then(|stopped| {
+            if stopped { Ok(None) } else { interrupts.call(&installation.play(request, run)).map(Some) }
+        });
+        match code {
+            Ok(Some(0)) => {}
+            Ok(Some(code)) => return Ok(Some(code)),
+            Ok(None) => {
+                complain(if done == 0 {
+                    "Stopped: nothing was run."
+                } else {
+                    "Stopped: the next command was not run."
+                });
+                return Ok(Some(INTERRUPTED));
+            }
+            Err(error) if done == 0 => return Err(trouble("run ansible-playbook")(error)),
+            Err(error) => {
+                complain(&format!("{}: cannot run the next command: {error}", request.action.name()));
+                return Ok(Some(REFUSED));
+            }
+        }
+    }
+    Ok(None)
 }
 
 /// Runs the playbook that only looks. Ansible finds the hosts.
@@ -87,6 +110,7 @@ fn status(installation: &Installation, request: &Request) -> Result<u8, Vec<Stri
     if !request.targets.is_empty() {
         words.extend(["-l".to_owned(), request.targets.join(",")]);
     }
+
     let interrupts = Interrupts::watch().map_err(trouble("watch for Ctrl-C"))?;
     let run = Run { playbook: Playbook::Status, words };
     interrupts.call(&installation.play(request, &run)).map_err(trouble("run ansible-playbook"))

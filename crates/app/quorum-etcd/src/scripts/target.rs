@@ -1,8 +1,9 @@
 //! Finds the hosts that the arguments name.
 
+use crate::scripts::action::Action;
+use crate::scripts::address;
 use crate::scripts::inventory::{Cluster, Inventory, Member};
 use crate::scripts::request::Request;
-use crate::scripts::{Action, address};
 use etcd_errors::{Playbook, nearest};
 use itertools::Itertools;
 use std::collections::BTreeMap;

@@ -4,9 +4,9 @@ use super::{MemberClient, listeners, local, transport};
 use crate::channel::{self, TokenCell};
 use crate::connection::{Session, has_tls};
 use crate::errors::{etcd_failure, hung_up, status_of, transport_failure};
-use crate::membership::address::same_url;
 use etcd_client::{Client, ResponseHeader};
 use etcd_errors::{ErrorKind, Failure, Fault};
+use etcd_http::address::same_url;
 use std::net::SocketAddr;
 use tokio::time::timeout;
 

@@ -3,30 +3,9 @@
 
 use super::{MemberClient, transport};
 use crate::connection::{Session, has_tls};
-use crate::view;
-use etcd_errors::{Failure, refused};
-use etcd_facts::hex;
 use etcd_os::exposition::samples;
 
-/// How many connections may be needed until a balancer that chooses at random has led to a certain member.
-pub(crate) const BALANCED_CONNECTIONS: usize = 48;
-
 impl Session {
-    /// Connects to the member with this ID. Only an endpoint of the command line may be a load balancer.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the URL does not answer, or only other members answer there.
-    pub async fn connect_member(&self, url: &str, id: u64) -> Result<MemberClient, Failure> {
-        for _ in 0..if self.only_endpoints { BALANCED_CONNECTIONS } else { 1 } {
-            let client = self.connect(url).await?;
-            if view::status(&client).await?.0 == id {
-                return Ok(client);
-            }
-        }
-        Err(refused!(MemberNotReady; "{url} does not lead to member {}", hex(id)))
-    }
-
     /// When the server's certificate expires, or one that it sends with it, in seconds since 1970. `None` without TLS or an answer.
     pub async fn certificate_end(&self, endpoint: &str) -> Option<i64> {
         let config = self.tls.as_ref().filter(|_| has_tls(endpoint))?.config.clone().ok()?;

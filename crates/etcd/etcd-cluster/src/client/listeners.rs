@@ -3,15 +3,14 @@
 //! etcd does not advertise these URLs. So they come from the configuration of this host's member, and other members are
 //! expected on the same ports.
 
-use super::{MemberClient, socket, transport};
+use super::transport;
 use crate::connection::Session;
-use crate::membership::address::{join, parts, same_url};
+use crate::socket;
 use etcd_client::Channel;
 use etcd_config::file;
-use etcd_config::version::Version;
-use etcd_errors::Failure;
 use etcd_facts::Object;
 use etcd_http::Client;
+use etcd_http::address::{join, parts, same_url};
 use http::{Method, Request, Response};
 use http_body_util::{BodyExt, Full};
 use itertools::Itertools;
@@ -25,7 +24,10 @@ use tower::util::BoxCloneSyncService;
 use tower::{BoxError, ServiceExt, service_fn};
 
 /// The cause of a failure if a member has no HTTP listener that this host reaches.
-const ONLY_GRPC: &str = "it serves only gRPC there, and no URL of listen-client-http-urls answers";
+#[derive(Debug, thiserror::Error)]
+#[error("it serves only gRPC there, and no URL of listen-client-http-urls answers")]
+pub(super) struct OnlyGrpc;
+
 /// A connection may take this part of the dial timeout. Behind a firewall, the rest is needed to ask over gRPC.
 const SHARE: u32 = 4;
 /// How long a page may take. The deadline of the call usually ends it sooner.
@@ -49,35 +51,6 @@ pub(super) fn with_listeners(
         let (channel, listeners) = (channel.clone(), listeners.clone());
         async move { listeners.route(channel, request).await }
     })))
-}
-
-impl MemberClient {
-    /// Like [`Self::cluster_version`]. If the member has no HTTP listener that this host reaches, it is the version of
-    /// its data, which needs a login, and is `None` before etcd 3.6.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the member does not answer, or the cluster has not agreed on a version yet.
-    pub async fn agreed_version(&self) -> Result<Option<Version>, Failure> {
-        self.or_from_status(self.cluster_version().await.map(Some)).await
-    }
-
-    /// Like [`Self::data_version`], also for a member without an HTTP listener that this host reaches.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the member does not answer.
-    pub async fn storage_version(&self) -> Result<Option<Version>, Failure> {
-        self.or_from_status(self.data_version().await).await
-    }
-
-    async fn or_from_status(&self, over_http: Result<Option<Version>, Failure>) -> Result<Option<Version>, Failure> {
-        if !over_http.as_ref().is_err_and(|failure| failure.msg.contains(ONLY_GRPC)) {
-            return over_http;
-        }
-        let status = self.call("read the status", async |mut etcd| etcd.status().await).await?;
-        Ok(status.storage_version().parse().ok())
-    }
 }
 
 /// What is needed to find and reach the listeners of one member.
@@ -111,7 +84,7 @@ impl Listeners {
         let Some(path) = path else { return answer };
         // Old releases reset the stream instead of answering with a status.
         let cause = match answer {
-            Ok(answer) if answer.headers().contains_key("grpc-status") => ONLY_GRPC.into(),
+            Ok(answer) if answer.headers().contains_key("grpc-status") => OnlyGrpc.into(),
             Ok(answer) => return Ok(answer),
             Err(cause) => cause,
         };

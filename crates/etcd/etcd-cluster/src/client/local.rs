@@ -2,7 +2,7 @@
 //!
 //! Debian gives a host's own name the address 127.0.1.1. Other hosts reach the member by that name, and its own host does not.
 
-use crate::membership::address::parts;
+use etcd_http::address::parts;
 use etcd_os::sockets;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use tokio::net::lookup_host;

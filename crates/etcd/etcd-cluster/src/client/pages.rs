@@ -1,5 +1,6 @@
 //! The HTTP endpoints of etcd, which need no login: version, health and metrics.
 
+use super::listeners::OnlyGrpc;
 use super::{MemberClient, transport};
 use etcd_config::version::Version;
 use etcd_errors::{Failure, Fault, refused};
@@ -9,6 +10,8 @@ use http_body_util::BodyExt;
 use prost::bytes::Bytes;
 use tonic::body::Body;
 use tower::ServiceExt;
+
+const READ_CLUSTER_VERSION: &str = "read the version of the cluster";
 
 impl MemberClient {
     /// The version of the server, such as `3.6.14`. Needs no login.
@@ -22,16 +25,6 @@ impl MemberClient {
         versions["etcdserver"].as_str().map(ToOwned::to_owned).ok_or_else(|| self.strange(what, &versions))
     }
 
-    /// The version of the member's data, such as 3.6.0. `None` before etcd 3.6. Needs no login.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the member does not answer.
-    pub async fn data_version(&self) -> Result<Option<Version>, Failure> {
-        let versions = self.get("/version", "read the version of the data").await?;
-        Ok(versions["storage"].as_str().and_then(|version| version.parse().ok()))
-    }
-
     /// The version that the cluster has agreed on, such as 3.6.0. While a member with etcd 3.6 or newer has not
     /// prepared its data for that, it is the version of the data. Needs no login.
     ///
@@ -39,11 +32,38 @@ impl MemberClient {
     ///
     /// Fails if the member does not answer, or the cluster has not agreed on a version yet.
     pub async fn cluster_version(&self) -> Result<Version, Failure> {
-        let what = "read the version of the cluster";
-        let versions = self.get("/version", what).await?;
+        self.agreed_in(&self.page("/version", READ_CLUSTER_VERSION).await?)
+    }
+
+    /// Like [`Self::cluster_version`]. If the member has no HTTP listener that this host reaches, it is the version of
+    /// its data, which needs a login, and is `None` before etcd 3.6.
+    pub async fn agreed_version(&self) -> Result<Option<Version>, Failure> {
+        match self.page_if_served("/version", READ_CLUSTER_VERSION).await? {
+            Some(page) => self.agreed_in(&page).map(Some),
+            None => self.storage_version_in_status().await,
+        }
+    }
+
+    /// The version of the member's data, such as 3.6.0. `None` before etcd 3.6. It needs a login only if the member has no HTTP
+    /// listener that this host reaches.
+    pub async fn storage_version(&self) -> Result<Option<Version>, Failure> {
+        let what = "read the version of the data";
+        match self.page_if_served("/version", what).await? {
+            Some(page) => Ok(self.parse(&page, what)?["storage"].as_str().and_then(|version| version.parse().ok())),
+            None => self.storage_version_in_status().await,
+        }
+    }
+
+    fn agreed_in(&self, page: &[u8]) -> Result<Version, Failure> {
+        let versions = self.parse(page, READ_CLUSTER_VERSION)?;
         let read = |name: &str| versions[name].as_str()?.parse::<Version>().ok();
-        let agreed = read("etcdcluster").ok_or_else(|| self.strange(what, &versions))?;
+        let agreed = read("etcdcluster").ok_or_else(|| self.strange(READ_CLUSTER_VERSION, &versions))?;
         Ok(read("storage").map_or(agreed, |data| data.min(agreed)))
+    }
+
+    async fn storage_version_in_status(&self) -> Result<Option<Version>, Failure> {
+        let status = self.call("read the status", async |mut etcd| etcd.status().await).await?;
+        Ok(status.storage_version().parse().ok())
     }
 
     /// Checks `/health`: the member has a leader, answers linearizable reads, and has no alarm. Needs no login.
@@ -158,16 +178,28 @@ impl MemberClient {
     }
 
     async fn get(&self, path: &str, what: &str) -> Result<serde_json::Value, Failure> {
-        serde_json::from_slice(&self.page(path, what).await?).map_err(|error| self.strange(what, &error))
+        self.parse(&self.page(path, what).await?, what)
+    }
+
+    fn parse(&self, page: &[u8], what: &str) -> Result<serde_json::Value, Failure> {
+        serde_json::from_slice(page).map_err(|error| self.strange(what, &error))
     }
 
     async fn page(&self, path: &str, what: &str) -> Result<Bytes, Failure> {
+        self.page_if_served(path, what).await?.ok_or_else(|| self.strange(what, &OnlyGrpc))
+    }
+
+    /// `None` if the member has no HTTP listener that this host reaches.
+    async fn page_if_served(&self, path: &str, what: &str) -> Result<Option<Bytes>, Failure> {
         let request = http::Request::get(format!("{}{path}", transport::origin(&self.endpoint))).body(Body::empty());
         let request = request.map_err(|error| self.strange(what, &error))?;
         let answer = self.in_time(what, self.channel.clone().oneshot(request)).await?;
+        if answer.as_ref().is_err_and(|error| error.is::<OnlyGrpc>()) {
+            return Ok(None);
+        }
         let body = answer.map_err(|error| self.strange(what, &error))?.into_body();
         let body = self.in_time(what, body.collect()).await?.map_err(|error| self.strange(what, &error))?;
-        Ok(body.to_bytes())
+        Ok(Some(body.to_bytes()))
     }
 
     fn strange(&self, what: &str, cause: &dyn std::fmt::Display) -> Failure {

@@ -1,7 +1,7 @@
 //! The connection below a gRPC channel: TCP or a Unix socket, and TLS. tonic's own TLS accepts fewer certificates than etcdctl does.
 
-use super::socket;
 use crate::connection::has_tls;
+use crate::socket;
 use http::Uri;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioIo;

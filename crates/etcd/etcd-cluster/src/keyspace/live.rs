@@ -12,13 +12,13 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// etcd's default allows 128 operations in a transaction.
-pub(crate) const OPERATIONS: usize = 100;
+pub(crate) const MAX_TXN_OPERATIONS: usize = 100;
 /// The keys of a page. Their number grows while a page has few bytes.
 const PAGE: i64 = 500;
 const LONGEST_PAGE: i64 = 4000;
 const SMALL_PAGE: usize = 8 << 20;
 
-/// A connection to it. Its methods fail as the calls to etcd do.
+/// A connection for reading the keys of a cluster. Its methods fail as the calls to etcd do.
 pub struct Live {
     session: Session,
     client: MemberClient,
@@ -134,7 +134,7 @@ impl Live {
 
     /// The given keys that exist, at one revision; 0 stands for the current one. It needs no permission for the keys between them.
     pub async fn read_each(&self, mut names: &[&[u8]], mut revision: i64) -> Result<Keys, Failure> {
-        let (mut keys, mut most) = (Keys::new(), OPERATIONS);
+        let (mut keys, mut most) = (Keys::new(), MAX_TXN_OPERATIONS);
         while !names.is_empty() {
             let (batch, rest) = names.split_at(most.min(names.len()));
             let what = &format!("read {}", named(batch.iter().copied()).unwrap_or_default());

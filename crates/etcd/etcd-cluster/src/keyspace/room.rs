@@ -11,14 +11,14 @@ use etcd_errors::{Command, Playbook, Refusal, refusal};
 use etcd_facts::hex;
 
 /// The size of a page of the database, and how much of it etcd fills.
-const PAGE: u64 = 4096;
-const FILLED: u64 = PAGE * 9 / 10;
+const PAGE_BYTES: u64 = 4096;
+const FILLED_PAGE_BYTES: u64 = PAGE_BYTES * 9 / 10;
 /// What a row takes besides its key and its value.
-const ROW: u64 = 80;
+const ROW_OVERHEAD_BYTES: u64 = 80;
 /// The last rows are copied at each commit. Their former pages are used again only by rows that fit between others.
 const COPIED_ROWS: u64 = 10;
 /// For the pages above the rows, and for what etcd adds to each request when it checks the quota.
-const RESERVE: u64 = 64 << 10;
+const RESERVE_BYTES: u64 = 64 << 10;
 const MEBIBYTE: u64 = 1 << 20;
 
 /// Says how the members get a raised quota, with the command if a run does it. That depends on who runs them, so the caller finds it out.
@@ -26,16 +26,16 @@ pub type QuotaRemedy = fn() -> (String, Option<Command>);
 
 /// By how many bytes a database grows at most.
 pub(crate) fn growth(changes: &[&Difference<'_>]) -> u64 {
-    let rows = changes.iter().map(|change| ROW + change.size() as u64);
+    let rows = changes.iter().map(|change| ROW_OVERHEAD_BYTES + change.size() as u64);
     let pages: u64 = rows.clone().map(share_of_pages).sum();
     let copied = (COPIED_ROWS * rows.max().unwrap_or(0)).min(2 * pages);
-    pages + pages / 50 + copied + RESERVE
+    pages + pages / 50 + copied + RESERVE_BYTES
 }
 
 /// A leaf of the database has two rows or more, and takes whole pages.
 fn share_of_pages(row: u64) -> u64 {
-    let rows = (FILLED / row).max(2);
-    (rows * row).next_multiple_of(PAGE).div_ceil(rows)
+    let rows = (FILLED_PAGE_BYTES / row).max(2);
+    (rows * row).next_multiple_of(PAGE_BYTES).div_ceil(rows)
 }
 
 /// Refuses to write that many bytes. `revision` is the source of the keys, if that is the cluster's own history.

@@ -6,7 +6,7 @@
 use crate::claim::PREFIX;
 use crate::client::MemberClient;
 use crate::keyspace::keys::{Difference, named};
-use crate::keyspace::live::{Live, OPERATIONS, is_too_large};
+use crate::keyspace::live::{Live, MAX_TXN_OPERATIONS, is_too_large};
 use crate::keyspace::room::{self, QuotaRemedy};
 use crate::view::ClusterView;
 use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
@@ -15,11 +15,11 @@ use etcd_facts::key_names::shown;
 use std::collections::BTreeMap;
 
 /// etcd's default allows 1.5 MiB in a request.
-const BYTES: usize = 512 << 10;
+const MAX_TXN_BYTES: usize = 512 << 10;
 /// What etcd adds to each put when it checks the quota.
 const PUT_COST: usize = 256;
 /// No member that works rejects a smaller request.
-const SMALL: usize = 1024;
+const ALWAYS_ACCEPTED_BYTES: usize = 1024;
 const WRITE: &str = "write the keys";
 
 /// The keys that were not written, each with the reason.
@@ -103,7 +103,8 @@ impl<'a> Writer<'a> {
 
     /// Finds the keys that are too large, and writes none.
     pub async fn predict(&self) -> Result<Left<'a>, Failure> {
-        let mut large: Vec<&Difference<'a>> = self.all.iter().copied().filter(|change| change.size() > SMALL).collect();
+        let mut large: Vec<&Difference<'a>> =
+            self.all.iter().copied().filter(|change| change.size() > ALWAYS_ACCEPTED_BYTES).collect();
         large.sort_by_key(|change| request_size(change));
         let voters = if large.is_empty() { Vec::new() } else { self.live.voters(self.view.as_ref()).await };
         // The largest is tried first, because it nearly always fits.
@@ -195,11 +196,11 @@ pub fn too_large(keys: &[&Difference<'_>], others: &str) -> Option<Failure> {
 fn batches<'a, 'b>(mut rest: &'a [&'a Difference<'b>]) -> Vec<&'a [&'a Difference<'b>]> {
     let mut batches = Vec::new();
     while !rest.is_empty() {
-        let totals = rest.iter().take(OPERATIONS).scan(0, |bytes, change| {
+        let totals = rest.iter().take(MAX_TXN_OPERATIONS).scan(0, |bytes, change| {
             *bytes += change.key.len() + change.size();
             Some(*bytes)
         });
-        let (batch, later) = rest.split_at(totals.take_while(|bytes| *bytes <= BYTES).count().max(1));
+        let (batch, later) = rest.split_at(totals.take_while(|bytes| *bytes <= MAX_TXN_BYTES).count().max(1));
         batches.push(batch);
         rest = later;
     }

@@ -1,16 +1,19 @@
 //! Finds the members behind the endpoints of the command line, any of which may be a load balancer or a proxy.
 
+use super::probe::{check_with, status};
 use super::unadvertised::is_missing;
-use super::{ClusterView, Health, MemberView, check_with, status};
-use crate::client::{BALANCED_CONNECTIONS, MemberClient};
+use super::{ClusterView, Health, MemberView};
+use crate::client::MemberClient;
 use crate::connection::Session;
-use crate::membership::address::same_url;
 use etcd_client::ResponseHeader;
-use etcd_errors::{ErrorKind, Failure};
+use etcd_errors::{ErrorKind, Failure, refused};
 use etcd_facts::hex;
+use etcd_http::address::same_url;
 use futures_util::future::join_all;
 use std::collections::BTreeSet;
 
+/// How many connections may be needed until a balancer that chooses at random has led to a certain member.
+const BALANCED_CONNECTIONS: usize = 48;
 /// After this many connections for each member that has answered, an endpoint is taken to lead to no other one.
 const CONNECTIONS_PER_MEMBER: usize = 5;
 
@@ -91,5 +94,22 @@ impl ClusterView {
     #[must_use]
     pub fn is_proxied(&self) -> bool {
         self.members.iter().all(|member| member.peer_urls.is_empty())
+    }
+}
+
+impl Session {
+    /// Connects to the member with this ID. Only an endpoint of the command line may be a load balancer.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the URL does not answer, or only other members answer there.
+    pub async fn connect_member(&self, url: &str, id: u64) -> Result<MemberClient, Failure> {
+        for _ in 0..if self.only_endpoints { BALANCED_CONNECTIONS } else { 1 } {
+            let client = self.connect(url).await?;
+            if status(&client).await?.0 == id {
+                return Ok(client);
+            }
+        }
+        Err(refused!(MemberNotReady; "{url} does not lead to member {}", hex(id)))
     }
 }

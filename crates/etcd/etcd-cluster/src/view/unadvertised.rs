@@ -2,10 +2,11 @@
 //!
 //! A member may advertise `localhost`, `0.0.0.0`, or a name that only its clients resolve. etcdctl ignores these URLs.
 
-use super::{Health, MemberView, observe_member, status};
+use super::probe::{observe_member, status};
+use super::{Health, MemberView};
 use crate::connection::Session;
-use crate::membership::address::same_url;
 use etcd_errors::ErrorKind;
+use etcd_http::address::same_url;
 use tokio::task::JoinSet;
 
 /// Observes the members that were not reached again, at the endpoints that no member advertises.

@@ -1,6 +1,8 @@
 //! Compares the table with the keys that etcd reads, and tests the messages.
 
 use super::*;
+use etcd_facts::Object;
+use serde_json::Value;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::Path;

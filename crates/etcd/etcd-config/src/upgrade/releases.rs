@@ -181,3 +181,14 @@ pub fn security_floor(series: (u16, u16)) -> Option<Version> {
     let candidates = fixes.filter(|release| release.series() == series).chain([Version::new(series.0, series.1, 0)]);
     candidates.filter(|release| advisories(*release).next().is_none()).min()
 }
+
+impl Version {
+    /// The release that a value of `etcd_version` stands for. A series, such as `3.5`, means its newest known release.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the string is not a version.
+    pub fn requested(text: &str) -> Result<Self, NotAVersion> {
+        Releases::known().resolve(text)?.map_or_else(|| text.parse(), Ok)
+    }
+}

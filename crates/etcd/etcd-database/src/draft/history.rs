@@ -2,9 +2,9 @@
 
 use super::spooled::Spool;
 use super::successors::Successors;
+use crate::bolt::open;
 use crate::contents::{Record, key_value, records};
 use crate::damage::Damage;
-use crate::verify::open;
 use std::fs::File;
 use std::io;
 

@@ -7,12 +7,13 @@ use super::Checked;
 use super::history::History;
 use super::leases::Leases;
 use super::spooled::{name_of, tombstone};
+use crate::bolt::open;
 use crate::contents::{Contents, alarm_of, records};
 use crate::crc::Crc;
 use crate::damage::Damage;
 use crate::load::Loader;
 use crate::tree::{Bucket, Walk};
-use crate::verify::{Snapshot, open, verify_with};
+use crate::verify::{Snapshot, verify_with};
 use etcd_errors::{Failure, Fault};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -68,7 +69,7 @@ impl History {
         self.write_as(checked, checked.revision, file)
     }
 
-    /// The same with a revision that may be higher, as after etcdutl's `--bump-revision` and `--mark-compacted`.
+    /// Writes the snapshot with a revision that may be higher, as after etcdutl's `--bump-revision` and `--mark-compacted`.
     pub fn write_as(&mut self, checked: &Checked, revision: i64, file: &File) -> Result<Written, Damage> {
         let base = self.base.try_clone()?;
         let bolt = open(&base)?;

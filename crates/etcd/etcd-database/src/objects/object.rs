@@ -88,7 +88,7 @@ impl Object {
         Self { json, unknown }
     }
 
-    /// The same as kubectl shows it by default.
+    /// The object without `managedFields`, as kubectl shows it by default.
     #[must_use]
     pub fn without_managed_fields(mut self) -> Self {
         if let Some(metadata) = self.json.get_mut("metadata").and_then(Value::as_object_mut) {

@@ -24,7 +24,7 @@ pub enum State {
     Renamed,
 }
 
-/// The request.
+/// What should become of whose data.
 #[derive(Clone, Debug)]
 pub struct Asked {
     /// The requested state.
@@ -74,7 +74,7 @@ pub enum Step {
     RemoveEmpty(PathBuf),
 }
 
-/// A plan.
+/// The changes to a data directory, and where its data will be.
 #[derive(Debug, Default)]
 pub struct Plan {
     /// The steps, in this order.

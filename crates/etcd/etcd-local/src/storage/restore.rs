@@ -59,6 +59,7 @@ pub fn restore(former: &Former, seen: &Seen, now: &str) -> Result<Plan, Failure>
         }
         (true, false) => {}
     }
+
     let asked = Asked { state: State::Renamed, member_id: None, cluster_id: None, force: true };
     // An interrupted run may have moved the data, but not the WAL yet, which then is in the right place.
     let mut planned = if former.is_there(seen) { Plan::default() } else { plan(&asked, seen, now)? };
@@ -71,22 +72,13 @@ pub fn restore(former: &Former, seen: &Seen, now: &str) -> Result<Plan, Failure>
         _ => true,
     });
     planned.has_data = true;
+
     // The WAL is moved first: until the other data is back, it shows which member that belongs to.
     if let (Some(from), Some(log)) = (whole_log, log) {
         come_back(&mut planned, log, from)?;
     }
-    if let Some(log) = &seen.wal {
-        // There are several if moving it was interrupted.
-        let gathered = format!("wal.{suffix}");
-        let more =
-            |name: &&String| name.strip_prefix(&gathered).is_some_and(|end| end.is_empty() || end.starts_with('.'));
-        let spread = log
-            .names
-            .iter()
-            .filter(more)
-            .map(|name| Step::Spread { from: log.path.join(name), into: log.path.clone() });
-        planned.steps.extend(spread);
-    }
+    planned.steps.extend(seen.wal.iter().flat_map(|log| spread_gathered(log, &suffix)));
+
     match whole {
         Some(from) => come_back(&mut planned, data, from)?,
         None => planned.steps.push(Step::Move { from: data.path.join(inside), to: data.path.join(MEMBER) }),
@@ -114,4 +106,14 @@ fn come_back(planned: &mut Plan, place: &Place, from: PathBuf) -> Result<(), Fai
     }
     planned.steps.push(Step::Move { from, to: place.path.clone() });
     Ok(())
+}
+
+/// The steps that put back the files of a WAL that were gathered inside its directory. There are several directories of them if
+/// moving them was interrupted.
+fn spread_gathered(log: &Place, suffix: &str) -> Vec<Step> {
+    let gathered = format!("wal.{suffix}");
+    let is_gathered =
+        |name: &&String| name.strip_prefix(&gathered).is_some_and(|end| end.is_empty() || end.starts_with('.'));
+    let names = log.names.iter().filter(is_gathered);
+    names.map(|name| Step::Spread { from: log.path.join(name), into: log.path.clone() }).collect()
 }

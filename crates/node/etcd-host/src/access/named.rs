@@ -30,7 +30,7 @@ pub fn files(config: &Object) -> Vec<(&Path, bool)> {
         .collect()
 }
 
-/// Those that the user cannot use, so that etcd would not start. A missing one only counts if etcd would have to create it.
+/// The paths in the configuration that the user cannot use, so that etcd would not start. A missing one only counts if etcd would have to create it.
 #[must_use]
 pub fn denied(config: &Object, user: &User) -> Vec<Denied> {
     let is_denied = |(path, writes): &(&Path, bool)| {

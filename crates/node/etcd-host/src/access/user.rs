@@ -34,7 +34,7 @@ impl User {
         Self::of((uid, group_id(unit_file::USER).unwrap_or(NOBODY)))
     }
 
-    /// The same with the groups that a drop-in of the member's unit adds.
+    /// Adds the groups that a drop-in of the member's unit adds.
     #[must_use]
     pub fn in_unit(mut self) -> Self {
         let names = systemd::property(unit_file::NAME, "SupplementaryGroups");
@@ -48,12 +48,12 @@ impl User {
         self.passes(|test| test.arg("-r").arg(path).status())
     }
 
-    /// The same for writing.
+    /// Whether it can write the file. `None` if that cannot be tried.
     pub(super) fn can_write(&self, path: &Path) -> Option<bool> {
         self.passes(|test| test.arg("-w").arg(path).status())
     }
 
-    /// The same for entering a directory. It is passed as an open file, so that the directories above it do not count.
+    /// Whether it can enter a directory. That is passed as an open file, so that the directories above it do not count.
     pub(super) fn can_enter(&self, directory: &Path) -> Option<bool> {
         self.passes(|test| test.args(["-x", "/proc/self/fd/0"]).stdin(File::open(directory)?).status())
     }

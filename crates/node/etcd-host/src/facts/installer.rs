@@ -39,7 +39,7 @@ pub fn unit_of(data_dir: &Path) -> Option<String> {
 
 /// The units whose command may start etcd. None on a host that has the collection's unit, or whose Kubernetes runs etcd.
 #[must_use]
-pub fn units_of_etcd() -> Vec<String> {
+pub(crate) fn units_of_etcd() -> Vec<String> {
     let root = Path::new("/");
     if has_own_unit(root) || of_kubernetes(root).is_some() {
         return Vec::new();

@@ -1,10 +1,11 @@
 //! Finds all processes that run as etcd members, however they were started.
 
-use super::{Running, Wanted, holds};
-use etcd_facts::{EtcdProcess, Fact, Place, Settings};
+use etcd_facts::{EtcdProcess, Fact, Holds, Place, Settings};
+use etcd_local::datadir::{self, DataDir};
 use etcd_local::{beside, settings};
 use etcd_os::process::{Process, file_id, services};
 use etcd_os::systemd::{self, Unit};
+use std::collections::BTreeMap;
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -13,6 +14,48 @@ use std::path::{Path, PathBuf};
 const FILES: usize = 1000;
 /// The path of the database in a data directory.
 const DATABASE: &str = "member/snap/db";
+
+/// The paths of the member.
+#[derive(Clone, Debug)]
+pub struct Wanted<'a> {
+    /// The data directory.
+    pub data_dir: &'a Path,
+    /// The WAL directory, if it is outside of the data directory.
+    pub wal_dir: Option<&'a Path>,
+    /// The configuration file.
+    pub config_file: &'a Path,
+    /// The directory in which the unit keeps copies of the files that the process was started with.
+    pub runtime_dir: &'a Path,
+}
+
+/// A running etcd, with what it was started with.
+#[derive(Clone, Debug)]
+pub struct Running {
+    /// The process.
+    pub process: EtcdProcess,
+    /// Its environment, which may have secrets.
+    pub environment: BTreeMap<String, String>,
+    /// Its working directory.
+    pub directory: PathBuf,
+    /// The content of its configuration file, if it has one.
+    pub config: Option<Result<String, String>>,
+    /// The path by which the host reaches its data directory, also in a container.
+    pub data_dir: PathBuf,
+    /// The path by which the host reaches a separate WAL directory.
+    pub wal_dir: Option<PathBuf>,
+}
+
+/// The contents of a data directory.
+pub(super) fn holds(data_dir: &Path, wal_dir: Option<&Path>) -> Holds {
+    match datadir::observe(data_dir, wal_dir) {
+        DataDir::Absent => Holds::Absent,
+        DataDir::Member(identity) => Holds::Member {
+            member_id: etcd_facts::hex(identity.member_id),
+            cluster_id: etcd_facts::hex(identity.cluster_id),
+        },
+        DataDir::Unreadable { reason } => Holds::Unreadable { reason },
+    }
+}
 
 /// All etcd members, sorted by process ID.
 ///

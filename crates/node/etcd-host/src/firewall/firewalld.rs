@@ -2,7 +2,7 @@
 //!
 //! A change goes to the permanent and to the runtime configuration, because a reload would drop what others have added at runtime.
 
-use super::{ALL, Active, Call, Range, Rules, range};
+use super::interface::{ALL, Active, Call, Range, Rules, range};
 use crate::facts::addresses;
 use etcd_errors::Failure;
 use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};

@@ -1,6 +1,6 @@
 //! Reads the status of ufw, and words its rules. Each of them applies at once and permanently.
 
-use super::{ALL, Active, Call, Range, Rules, range};
+use super::interface::{ALL, Active, Call, Range, Rules, range};
 use etcd_errors::Failure;
 use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};
 use etcd_os::programs;

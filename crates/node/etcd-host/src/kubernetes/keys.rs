@@ -8,7 +8,7 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-/// Those of the server with this command line.
+/// The encryption keys of the server with this command line.
 #[must_use]
 pub fn of(server: &Arguments) -> Keys {
     let encryption = match server.files("encryption-provider-config").last() {
@@ -27,7 +27,7 @@ fn of_files(paths: &[PathBuf]) -> Option<BTreeSet<String>> {
     of_pem(&contents.join(&b'\n'))
 }
 
-/// Those in an `EncryptionConfiguration`. Each resource may have its own key of a name.
+/// The keys in an `EncryptionConfiguration`. Each resource may have its own key of a name.
 fn of_providers(text: &str) -> Option<BTreeMap<String, BTreeSet<String>>> {
     let config = file::parse(text).ok()?;
     let providers = config.get("resources")?.as_array()?.iter().filter_map(|resource| resource["providers"].as_array());

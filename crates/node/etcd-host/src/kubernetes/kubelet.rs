@@ -4,7 +4,7 @@
 //! running, and one that has not noticed the change yet may still start it. So the kubelet is restarted, after which it does not know
 //! the pod, and the process is ended with a signal. A restart of the kubelet stops no container.
 
-use super::Manifest;
+use super::{Manifest, Manifests};
 use etcd_errors::{Failure, Fault};
 use etcd_facts::kubernetes::Obstacle;
 use etcd_os::files::{parent, sync_dir};
@@ -33,7 +33,7 @@ pub fn obstacle() -> Option<Obstacle> {
 }
 
 /// The unit of a container runtime that runs now, and that nothing would start at boot. The kubelet's unit usually does not.
-pub fn disabled_runtime() -> Result<Option<String>, Failure> {
+pub(crate) fn disabled_runtime() -> Result<Option<String>, Failure> {
     for name in RUNTIMES {
         let unit = systemd::show(name)?;
         if unit.is_running() && !unit.starts_at_boot() {
@@ -119,4 +119,13 @@ pub fn start(pods: &[&Manifest]) -> Result<(), Failure> {
 fn rename(from: &Path, to: &Path) -> Result<(), Failure> {
     let renamed: io::Result<()> = etcd_local::storage::rename(from, to).and_then(|()| sync_dir(parent(to)));
     renamed.map_err(|error| Failure::io(format_args!("rename {}", from.display()), error))
+}
+
+impl Manifests {
+    /// What keeps runs from stopping or starting these pods.
+    #[must_use]
+    pub fn obstacles(&self) -> Vec<Obstacle> {
+        let kubelet = self.found.first().and_then(|_| obstacle());
+        self.duplicates().chain(self.unreadable.clone()).chain(kubelet).collect()
+    }
 }

@@ -2,9 +2,9 @@
 
 use etcd_config::{catalogue, file};
 use etcd_facts::kubernetes::Obstacle;
-use etcd_local::settings;
 use etcd_os::files;
 use etcd_os::process::Process;
+use etcd_os::process::flag_values;
 use itertools::Itertools;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -27,7 +27,7 @@ pub enum Component {
 }
 
 impl Component {
-    /// Those that use etcd, in the order in which they stop.
+    /// The components that use etcd, in the order in which they stop.
     pub const CONTROL_PLANE: [Self; 3] = [Self::KubeScheduler, Self::KubeControllerManager, Self::KubeApiserver];
 
     fn all() -> impl Iterator<Item = Self> {
@@ -49,7 +49,7 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    /// Those of a process outside of containers.
+    /// The arguments of a process outside of containers.
     #[must_use]
     pub fn of_process(pid: u32) -> Self {
         Self { words: Process { pid }.command(), volumes: Vec::new() }
@@ -58,13 +58,13 @@ impl Arguments {
     /// The value of a flag. The last one counts.
     #[must_use]
     pub fn flag(&self, name: &str) -> Option<String> {
-        settings::flags(&self.words, name).pop()
+        flag_values(&self.words, name).pop()
     }
 
     /// The files that a flag names, with the paths of the host.
     #[must_use]
     pub fn files(&self, flag: &str) -> Vec<PathBuf> {
-        settings::flags(&self.words, flag).iter().map(|path| self.on_host(Path::new(path))).collect()
+        flag_values(&self.words, flag).iter().map(|path| self.on_host(Path::new(path))).collect()
     }
 
     /// The path of the host for one in the container. It stays if it is in no volume.
@@ -162,12 +162,12 @@ fn running_path(file: &Path) -> PathBuf {
 /// The manifests of a host, also those of stopped pods.
 #[derive(Debug, Default)]
 pub struct Manifests {
-    found: Vec<Manifest>,
-    unreadable: Vec<Obstacle>,
+    pub(super) found: Vec<Manifest>,
+    pub(super) unreadable: Vec<Obstacle>,
 }
 
 impl Manifests {
-    /// Those of this host.
+    /// Reads the manifests of this host.
     #[must_use]
     pub fn read() -> Self {
         Self::below(Path::new("/"))
@@ -203,20 +203,13 @@ impl Manifests {
         self.all_of(component).find_or_first(|manifest| manifest.path.ends_with(format!("{component}.yaml")))
     }
 
-    /// Those of [`Component::CONTROL_PLANE`].
+    /// The manifests of [`Component::CONTROL_PLANE`].
     #[must_use]
     pub fn control_plane(&self) -> Vec<&Manifest> {
         Component::CONTROL_PLANE.into_iter().filter_map(|component| self.of(component)).collect()
     }
 
-    /// What keeps runs from stopping or starting these pods.
-    #[must_use]
-    pub fn obstacles(&self) -> Vec<Obstacle> {
-        let kubelet = self.found.first().and_then(|_| super::kubelet::obstacle());
-        self.duplicates().chain(self.unreadable.clone()).chain(kubelet).collect()
-    }
-
-    fn duplicates(&self) -> impl Iterator<Item = Obstacle> {
+    pub(super) fn duplicates(&self) -> impl Iterator<Item = Obstacle> {
         let files = Component::all().map(|component| self.all_of(component).map(Manifest::file).collect_vec());
         files.filter(|files| files.len() > 1).map(Obstacle::Duplicates)
     }

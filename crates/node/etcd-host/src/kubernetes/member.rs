@@ -35,7 +35,7 @@ impl MemberPod {
         settings::of_config(&self.config())
     }
 
-    /// The same as keys of a configuration file, which may lack some of them.
+    /// Its settings as keys of a configuration file, which may lack some of them.
     #[must_use]
     pub fn config(&self) -> Object {
         let mut config = flags::of_command(self.arguments.words.get(1..).unwrap_or_default(), &self.environment);

@@ -3,7 +3,7 @@
 //! Debian's package of etcd restarts `etcd.service`, whoever has written that unit. A pin stops that as `apt-mark hold` would. But a
 //! file has our mark, needs no lock of dpkg, and lets a task install a version that it names.
 
-use crate::mark;
+use crate::mark::{self, PACKAGE_HOLDS};
 use crate::unit_file::HEADER;
 use etcd_errors::Failure;
 use etcd_facts::File;
@@ -12,9 +12,7 @@ use etcd_os::programs::{command, run};
 use std::path::Path;
 use tempfile::TempDir;
 
-/// Those of a member. Of several pins, apt takes the first.
-pub const OF_MEMBER: [&str; 2] = ["/etc/apt/preferences.d/00-quorum-etcd", "/etc/needrestart/conf.d/quorum-etcd.conf"];
-/// Those for the user's tasks before a reboot. Of several settings, needrestart takes the last.
+/// The files for the user's tasks before a reboot. Of several settings, needrestart takes the last.
 const OF_TASKS: [&str; 2] =
     ["/etc/apt/preferences.d/00-quorum-etcd-reboot", "/etc/needrestart/conf.d/zz-quorum-etcd.conf"];
 const PACKAGES: &str = "etcd*";
@@ -29,13 +27,13 @@ fn pin(packages: &str) -> String {
 #[must_use]
 pub fn of_member(holds: bool) -> [File; 2] {
     if !holds {
-        return OF_MEMBER.map(File::absent);
+        return PACKAGE_HOLDS.map(File::absent);
     }
     let file = |path, settings: &str| File {
         needs_directory: true,
         ..File::text(path, format!("{HEADER}: etcd_hold_packages: false removes this file.\n{settings}"))
     };
-    let [apt, needrestart] = OF_MEMBER;
+    let [apt, needrestart] = PACKAGE_HOLDS;
     [file(apt, &pin(PACKAGES)), file(needrestart, "$nrconf{override_rc}{qr(^etcd\\.service$)} = 0;\n")]
 }
 
@@ -65,7 +63,7 @@ pub fn write_for_tasks(executable: &Path, until: i64) -> Result<(), Failure> {
 ///
 /// If the directory cannot be made.
 pub fn preferences_without_pin() -> Result<Option<TempDir>, Failure> {
-    let pin = Path::new(OF_MEMBER[0]);
+    let pin = Path::new(PACKAGE_HOLDS[0]);
     let others = mark::is_ours(pin).then(|| links_to_others(pin)).transpose();
     others.map_err(|error| Failure::io("make a temporary directory with the preferences of apt", error))
 }

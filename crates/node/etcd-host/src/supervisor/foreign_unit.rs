@@ -4,7 +4,7 @@
 //! stopped, a drop-in keeps it from starting: at boot, for a unit that requires it, or by its installer.
 
 use crate::facts::{installer, owners};
-use crate::supervisor::supervisor::{Definition, Exit, Log, Phase, State, Supervisor};
+use crate::supervisor::interface::{Definition, Exit, Log, Phase, State, Supervisor};
 use crate::supervisor::systemd::Systemd;
 use crate::supervisor::systemd::command::Launch;
 use crate::unit_file;
@@ -35,7 +35,7 @@ pub(crate) struct Foreign {
 }
 
 impl Foreign {
-    /// Those of the host, with the ones that are in use first. A package may have left a unit for the same data.
+    /// The host's units of other installers, with the ones that are in use first. A package may have left a unit for the same data.
     pub(crate) fn all() -> Vec<Self> {
         let mut all = Vec::from_iter(installer::units_of_etcd().iter().filter_map(|name| Self::read(name)));
         all.retain(Self::is_member);

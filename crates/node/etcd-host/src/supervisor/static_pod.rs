@@ -2,7 +2,7 @@
 
 use crate::kubernetes::{Component, MemberPod, image, kubelet, logs};
 use crate::supervisor::dead_peers;
-use crate::supervisor::supervisor::{Definition, Exit, Log, Phase, State, Supervisor};
+use crate::supervisor::interface::{Definition, Exit, Log, Phase, State, Supervisor};
 use async_trait::async_trait;
 use etcd_errors::{Failure, Fault};
 use etcd_facts::{Object, Supervised};

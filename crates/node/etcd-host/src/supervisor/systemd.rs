@@ -8,7 +8,7 @@ pub(crate) mod command;
 mod journal;
 
 use crate::supervisor::dead_peers;
-use crate::supervisor::supervisor::{Definition, Exit, Log, Phase, State, Supervisor};
+use crate::supervisor::interface::{Definition, Exit, Log, Phase, State, Supervisor};
 use async_trait::async_trait;
 use etcd_errors::Failure;
 use etcd_facts::Object;
@@ -44,7 +44,7 @@ impl Systemd {
         Self::replaced_by(unit, unit)
     }
 
-    /// The same in a takeover, after which another unit runs the member.
+    /// The supervisor of a unit in a takeover, after which another unit runs the member.
     #[must_use]
     pub fn replaced_by(unit: &str, successor: &str) -> Self {
         Self { unit: unit.to_owned(), successor: successor.to_owned() }

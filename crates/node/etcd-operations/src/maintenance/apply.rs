@@ -1,8 +1,9 @@
 //! Runs the operations. Before each one, it checks the current state of the cluster.
 
+use crate::maintenance::leader::find_leader;
 use crate::maintenance::plan::{self, Alarm, Operations};
 use crate::maintenance::room::Disks;
-use crate::maintenance::{backups, compaction, find_leader, recount};
+use crate::maintenance::{backups, compaction, recount};
 use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;

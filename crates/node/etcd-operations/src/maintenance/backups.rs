@@ -1,6 +1,6 @@
 //! Keeps a defragmentation from beginning during a backup.
 
-use crate::maintenance::find_leader;
+use crate::maintenance::leader::find_leader;
 use crate::maintenance::plan::{self, Operations};
 use etcd_client::Client;
 use etcd_cluster::claim::BACKUPS;

@@ -3,7 +3,7 @@
 //! It counts at each commit, and the pages that a compaction has freed are in use for two more commits. Without clients, or with
 //! `NOSPACE`, no write causes those.
 
-use crate::maintenance::find_leader;
+use crate::maintenance::leader::find_leader;
 use crate::member::calls;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, MemberView};

@@ -28,7 +28,7 @@ const ANSWER: Duration = Duration::from_secs(5);
 /// Applies steps until the desired state is reached.
 pub(crate) struct Convergence<'a> {
     session: &'a Session,
-    /// The same session with an earlier deadline, which leaves the reserve.
+    /// The session with an earlier deadline, which leaves the reserve.
     waiting: Session,
     desired: &'a Desired,
     started: Instant,

@@ -6,9 +6,9 @@ use etcd_host::release;
 
 /// The packages of Debian and Ubuntu, which are the default of `etcd_packages`.
 pub(crate) const DEBIAN: &[&str] = &["etcd-server", "etcd-client"];
-/// Those of Fedora and Enterprise Linux.
+/// The packages of Fedora and Enterprise Linux.
 pub(crate) const FEDORA: &[&str] = &["etcd"];
-/// Those of openSUSE.
+/// The packages of openSUSE.
 pub(crate) const SUSE: &[&str] = &["etcd", "etcdctl", "etcdutl"];
 
 /// The packages to install. Debian's names stand for the distribution's `own`, unless they are installed.
@@ -23,12 +23,12 @@ pub(crate) fn offered_by_apt(simulation: &str) -> Option<Version> {
     upstream(line.split_once('(')?.1)
 }
 
-/// The same in dnf's table, whose rows begin with name, architecture and version. A long column continues in the next line.
+/// The version of etcd in dnf's table, whose rows begin with name, architecture and version. A long column continues in the next line.
 pub(crate) fn offered_by_dnf(simulation: &str) -> Option<Version> {
     upstream(simulation.split_once("\n etcd ")?.1.split_whitespace().nth(1)?)
 }
 
-/// The same in the output of `zypper --xmlout install --dry-run`.
+/// The version of etcd in the output of `zypper --xmlout install --dry-run`.
 pub(crate) fn offered_by_zypper(simulation: &str) -> Option<Version> {
     upstream(simulation.split_once(r#" name="etcd" edition=""#)?.1)
 }

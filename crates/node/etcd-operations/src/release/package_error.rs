@@ -134,9 +134,9 @@ mod tests {
     #[test_case("Error: \n Problem: conflicting requests\n  - nothing provides a\n", Cause::Other, "nothing provides"; "a dependency in dnf")]
     #[test_case("", Cause::Other, "nothing"; "no output")]
     fn the_message_has_the_line_with_the_cause(output: &str, cause: Cause, part: &str) {
-        let complaint = PackageError::of(output);
-        assert_eq!(complaint.cause, cause);
-        let failure = complaint.failure("apt-get", "etcd-server");
+        let rejection = PackageError::of(output);
+        assert_eq!(rejection.cause, cause);
+        let failure = rejection.failure("apt-get", "etcd-server");
         assert!(failure.msg.starts_with("cannot install etcd-server: apt-get reports: "), "{failure}");
         assert!(failure.msg.contains(part), "{failure}");
     }

@@ -162,18 +162,18 @@ impl Manager {
             Self::Zypper => &["--non-interactive", "--xmlout", "install", "--dry-run"],
         };
         // For dnf, the answer no is a failure.
-        self.run(arguments, request).unwrap_or_else(|complaint| complaint.output)
+        self.run(arguments, request).unwrap_or_else(|rejection| rejection.output)
     }
 
     /// Fails as the installation would. That would first update apt's lists, if they are old.
     fn predict(self, request: Request, params: &ReleaseParams) -> Result<(), Failure> {
         let simulation = self.simulate(request);
-        let complaint = PackageError::of(&simulation.replace(['<', '>'], "\n").replace("&apos;", "'"));
-        if complaint.cause == Cause::Unknown
+        let rejection = PackageError::of(&simulation.replace(['<', '>'], "\n").replace("&apos;", "'"));
+        if rejection.cause == Cause::Unknown
             && !(self == Self::Apt && is_outdated(Path::new(LISTS)))
             && self.offered(&simulation).is_none()
         {
-            return Err(complaint.failure(self.program(), &request.packages.join(" ")));
+            return Err(rejection.failure(self.program(), &request.packages.join(" ")));
         }
         self.refuse_offered(&simulation, params)
     }
@@ -231,15 +231,15 @@ impl Manager {
         let outdated = self.update();
         self.refuse_offered(&self.simulate(request), params)?;
         mask::add()?;
-        let Err(complaint) = self.run(self.arguments(), request) else { return sync() };
+        let Err(rejection) = self.run(self.arguments(), request) else { return sync() };
         // Without its lists, apt knows no package.
-        let complaint = outdated.filter(|_| complaint.cause == Cause::Unknown).unwrap_or(complaint);
+        let rejection = outdated.filter(|_| rejection.cause == Cause::Unknown).unwrap_or(rejection);
         // With another cause, some packages may be there, and must not start a server later.
-        if complaint.cause != Cause::Other {
+        if rejection.cause != Cause::Other {
             // If this fails, the mask does no harm.
             let _ = mask::remove();
         }
-        Err(complaint.failure(self.program(), &request.packages.join(" ")))
+        Err(rejection.failure(self.program(), &request.packages.join(" ")))
     }
 
     /// Updates apt's package lists, if they are missing or old. Returns why some could not be updated. The other

@@ -59,7 +59,7 @@ pub async fn quorum_role(member: &LocalMember, state: &State, session: &Session)
     }
 }
 
-/// The same if no member answers.
+/// The member's role in the quorum if no member answers.
 async fn without_answers(
     member: &LocalMember,
     state: &State,

@@ -1,6 +1,6 @@
 //! Where systemd looks for the files of a unit.
 
-use super::Unit;
+use etcd_facts::Unit;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};

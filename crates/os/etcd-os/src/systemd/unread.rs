@@ -1,7 +1,7 @@
 //! Finds the new files of a unit that its property `NeedDaemonReload` does not report.
 
-use super::Unit;
-use crate::systemd::DIRECTORIES;
+use super::drop_ins::{DIRECTORIES, drop_ins, is_own_drop_in};
+use etcd_facts::Unit;
 use itertools::Itertools;
 use std::path::Path;
 
@@ -21,11 +21,11 @@ fn has_unit_file(root: &Path, unit: &Unit) -> bool {
 fn has_drop_in(root: &Path, unit: &Unit) -> bool {
     // A path with spaces is there in pieces.
     let loaded = unit.drop_in_paths.iter().map(|path| path.display()).join(" ");
-    let found = crate::systemd::drop_ins(root, &unit.name).unwrap_or_default();
+    let found = drop_ins(root, &unit.name).unwrap_or_default();
     found
         .iter()
         // Before version 244, those of all services are never loaded.
-        .filter(|path| crate::systemd::is_own_drop_in(unit, path))
+        .filter(|path| is_own_drop_in(unit, path))
         .filter(|path| path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0))
         .filter_map(|path| path.file_name())
         .any(|name| !loaded.contains(&format!("/{}", name.display())))

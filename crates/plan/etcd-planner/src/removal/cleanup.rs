@@ -2,7 +2,7 @@
 
 use crate::common::restore_record::{FENCE, RESTORE_RECORD};
 use etcd_facts::{Directory, File, Job, MEMBER_RECORD, PASSWORD_FILE, PROGRAM, State};
-use etcd_host::patching::drop_ins;
+use etcd_host::mark::PACKAGE_HOLDS;
 use etcd_host::unit_file;
 use itertools::Itertools;
 use serde::Serialize;
@@ -45,6 +45,6 @@ pub(super) fn options(check_mode: bool) -> Cleanup {
     let paths = std::iter::once(Path::new("/etc/etcd")).chain(records.filter_map(|file| Path::new(file).parent()));
     let directories =
         paths.unique().map(|path| Directory { state: State::Absent, ..Directory::new(path, "root", "0755") }).collect();
-    let files = FILES.iter().chain(&drop_ins::OF_MEMBER).map(File::absent).chain(of_jobs).collect();
+    let files = FILES.iter().chain(&PACKAGE_HOLDS).map(File::absent).chain(of_jobs).collect();
     Cleanup { config_state: State::Absent, files, directories }
 }

@@ -17,7 +17,7 @@ pub(super) struct Run {
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct Controller {
     pub(super) run: Run,
-    /// Those of Ansible.
+    /// The processes of Ansible.
     processes: Vec<String>,
 }
 

@@ -6,7 +6,8 @@ use super::record::{Record, boot_id};
 use super::{kubeadm, second};
 use etcd_errors::Failure;
 use etcd_facts::reboot::{Inspection, Obstacle, When};
-use etcd_host::patching::{holds, needs};
+use etcd_host::patching::holds;
+use etcd_os::reboot_needs;
 
 pub(super) async fn inspect(params: &RebootParams, record: Option<&Record>) -> Result<Inspection, Failure> {
     let (launcher, mut obstacles) = (Launcher::find(params)?, Vec::new());
@@ -29,5 +30,5 @@ pub(super) async fn inspect(params: &RebootParams, record: Option<&Record>) -> R
 
     obstacles.extend(record.map(|record| record.other_run(params)).transpose()?.flatten());
     let progress = record.map(|record| record.progress(&params.work)).transpose()?.flatten();
-    Ok(Inspection { work: params.work.clone(), needs: needs::all(), progress, obstacles })
+    Ok(Inspection { work: params.work.clone(), needs: reboot_needs::all(), progress, obstacles })
 }

@@ -20,7 +20,7 @@ pub(super) struct Launcher {
     /// The path by which it was started, which may be a link. Empty if it is in a container.
     pub(super) executable: PathBuf,
     pub(super) pid: u32,
-    /// That of the process, or of the image of its pod.
+    /// The release of the process, or of the image of its pod.
     release: Option<String>,
     /// Whether another installer has written the unit, and the configuration file if there is one.
     is_foreign: bool,

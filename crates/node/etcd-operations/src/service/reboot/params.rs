@@ -4,7 +4,7 @@ use super::controller::Controller;
 use crate::service::local::LocalMember;
 use etcd_cluster::lock::Purpose;
 use etcd_facts::reboot::{When, Work};
-use etcd_host::patching::needs;
+use etcd_os::reboot_needs;
 use serde::Deserialize;
 
 #[derive(Clone, Copy, Debug, Deserialize)]
@@ -47,7 +47,7 @@ impl RebootParams {
     pub(super) fn reasons(&self) -> Vec<String> {
         match self.work.reboot_when {
             When::Always => vec!["etcd_reboot_when is always".to_owned()],
-            When::Needed => needs::all(),
+            When::Needed => reboot_needs::all(),
             When::Never => Vec::new(),
         }
     }

@@ -6,7 +6,7 @@ use etcd_errors::Failure;
 use etcd_facts::Outcome;
 use etcd_facts::reboot::{Inspection, Progress};
 use etcd_host::kubernetes::Manifests;
-use etcd_host::patching::needs;
+use etcd_os::reboot_needs;
 use serde::Serialize;
 
 /// The result of one stage of a reboot.
@@ -57,7 +57,7 @@ pub(super) fn predict(params: &RebootParams, record: Option<&Record>) -> Result<
 fn outcome(host: &str, reasons: &[String], pending: Option<bool>) -> Outcome<RebootReport> {
     let check_mode = pending.is_none();
     let summary = match (reasons.join(", and ").as_str(), check_mode) {
-        ("", false) => match needs::all().first() {
+        ("", false) => match reboot_needs::all().first() {
             Some(need) => format!("{host} has not rebooted, although {need}"),
             None => format!("{host} has not rebooted, and does not need to"),
         },

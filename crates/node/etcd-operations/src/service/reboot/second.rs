@@ -28,7 +28,7 @@ pub(super) struct SecondInstance {
     running: Running,
 }
 
-/// Those that run, unless the user has waived their protection.
+/// The second instances that run, unless the user has waived their protection.
 pub(super) fn find(params: &RebootParams) -> Result<Vec<SecondInstance>, Failure> {
     if params.ignore_second_instances {
         return Ok(Vec::new());

@@ -3,7 +3,8 @@
 use crate::service::params::ServiceParams;
 use etcd_errors::Failure;
 use etcd_facts::Job;
-use etcd_host::{mark, patching, unit_file};
+use etcd_host::mark::PACKAGE_HOLDS;
+use etcd_host::{mark, unit_file};
 use etcd_os::files;
 use etcd_os::systemd::{UNITS, Unit, systemctl};
 use itertools::Itertools;
@@ -72,7 +73,7 @@ impl Saved {
             let drop_ins = unit_file::own_drop_ins(unit);
             let mut paths = vec![params.files.config_file.clone(), "/etc/profile.d/etcdctl.sh".into()];
             paths.extend(BESIDE.map(|name| params.files.config_file.with_file_name(name)));
-            paths.extend(patching::drop_ins::OF_MEMBER.map(PathBuf::from));
+            paths.extend(PACKAGE_HOLDS.map(PathBuf::from));
             let settings = Job::ALL.into_iter().filter(|job| job.is_base()).map(Job::settings_file);
             paths.extend(settings.filter(|path| mark::is_ours(path)));
             paths.extend(drop_ins.iter().cloned());

@@ -1,8 +1,7 @@
 //! Other programs that run as services of systemd, such as Prometheus, and how they were started.
 
-use etcd_local::settings;
-use etcd_os::process::{Process, services, status_field};
-use etcd_os::systemd;
+use crate::process::{Process, flag_values, services, status_field};
+use crate::systemd;
 use nix::unistd::geteuid;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -74,7 +73,7 @@ impl Daemon {
     /// The values of a flag, which may have one dash or two, and its value in the same argument or the next.
     #[must_use]
     pub fn flags(&self, name: &str) -> Vec<String> {
-        settings::flags(&self.arguments, name)
+        flag_values(&self.arguments, name)
     }
 
     /// Whether it has a flag without a value.
@@ -89,7 +88,7 @@ impl Daemon {
         let (uid, gid) = self.owner;
         let mut command = Command::new(program);
         if uid != geteuid().as_raw() {
-            command = Command::new(etcd_os::programs::find("setpriv").unwrap_or_else(|| "setpriv".into()));
+            command = Command::new(crate::programs::find("setpriv").unwrap_or_else(|| "setpriv".into()));
             command.args([format!("--reuid={uid}"), format!("--regid={gid}")]);
             command.arg(if self.groups.is_empty() {
                 "--clear-groups".to_owned()

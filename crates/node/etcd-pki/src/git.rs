@@ -1,7 +1,7 @@
 //! Keeps secrets and snapshots out of git, with rules in the `.gitignore` of their own directory. Other lines of that file stay.
 
-use crate::files;
 use etcd_errors::{Failure, quoted, refused};
+use etcd_os::files;
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io::{self, Read};

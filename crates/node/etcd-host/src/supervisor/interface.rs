@@ -119,7 +119,7 @@ pub enum Exit {
 pub struct State {
     /// Whether a process runs, and how far it has come.
     pub phase: Phase,
-    /// The same in the supervisor's own word.
+    /// The phase in the supervisor's own word.
     pub status: String,
     /// The process.
     pub pid: Option<u32>,
@@ -138,7 +138,7 @@ pub struct State {
 pub enum Phase {
     /// Nothing runs, and nothing will start it.
     Stopped,
-    /// The same after a failure.
+    /// Nothing runs after a failure, and nothing will start it.
     Failed,
     /// The supervisor may start or end a process at any time, as after a crash.
     BetweenRuns,

@@ -9,7 +9,7 @@ pub(crate) fn parts(endpoint: &str) -> Option<(&str, &str)> {
 }
 
 /// The name that the server's certificate must have: the name of the file, without a port.
-pub(super) fn server_name(path: &str) -> String {
+pub(crate) fn server_name(path: &str) -> String {
     let name = Path::new(path).file_name().unwrap_or_default().to_string_lossy();
     name.split(':').next().unwrap_or_default().to_owned()
 }

@@ -1,12 +1,12 @@
 //! Why a host needs a reboot. Only some distributions leave a file that says so.
 
-use etcd_os::files;
-use etcd_os::process::Process;
-use etcd_os::programs::{command, run};
+use crate::files;
+use crate::process::Process;
+use crate::programs::{command, run};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
-/// Those of Debian and Ubuntu, and of SUSE.
+/// The files with which Debian and Ubuntu, and SUSE, ask for a reboot.
 const FLAGS: [&str; 2] = ["/run/reboot-required", "/run/reboot-needed"];
 
 /// The reasons, with one example of each kind.
@@ -18,7 +18,7 @@ pub fn all() -> Vec<String> {
 
 /// Microcode comes with a new initrd. A package sets the modification time, but not the change time.
 fn new_kernel() -> Option<String> {
-    let booted = i64::try_from(etcd_os::systemd::booted_at()? / 1_000_000).ok()?;
+    let booted = i64::try_from(crate::systemd::booted_at()? / 1_000_000).ok()?;
     files::entries("/boot").find_map(|entry| {
         let name = entry.file_name().into_string().ok()?;
         let is_booted =

@@ -1,0 +1,105 @@
+//! Asks one member for its status and its health.
+
+use super::{Health, MemberView};
+use crate::client::MemberClient;
+use crate::connection::Session;
+use etcd_client::ResponseHeader;
+use etcd_errors::{ErrorKind, Failure, refused};
+use etcd_facts::{Status, hex};
+
+/// These kinds take precedence, because a cluster that rejects this client must not look like one that is down.
+pub(super) fn shuts_out(kind: ErrorKind) -> bool {
+    matches!(kind, ErrorKind::Auth | ErrorKind::Tls)
+}
+
+pub(super) async fn observe_member(session: &Session, mut view: MemberView) -> MemberView {
+    if view.client_urls.is_empty() {
+        return view;
+    }
+    let checked = tokio::time::timeout(session.dial_timeout() * 2, check(session, &view)).await;
+    (view.health, view.status) = checked.unwrap_or_else(|_| {
+        (Health::Unhealthy(ErrorKind::Timeout, format!("{} does not answer in time", view.client_urls.join(","))), None)
+    });
+    view
+}
+
+async fn check(session: &Session, member: &MemberView) -> (Health, Option<Status>) {
+    let mut trouble: Option<Failure> = None;
+    for url in &member.client_urls {
+        match Box::pin(check_at(session, member, url)).await {
+            Ok(found) => return found,
+            Err(failure) => {
+                let before = trouble.as_ref().map(|trouble| trouble.kind);
+                if before.is_none_or(|kind| !shuts_out(kind) || kind == failure.kind) {
+                    trouble = Some(failure);
+                }
+            }
+        }
+    }
+    (trouble.map_or(Health::Unstarted, unhealthy), None)
+}
+
+/// Fails if the member cannot be queried at this URL. Another URL may work.
+async fn check_at(session: &Session, member: &MemberView, url: &str) -> Result<(Health, Option<Status>), Failure> {
+    check_with(session, member, &session.connect(url).await?).await
+}
+
+/// Fails if the member cannot be queried on this connection.
+pub(super) async fn check_with(
+    session: &Session,
+    member: &MemberView,
+    client: &MemberClient,
+) -> Result<(Health, Option<Status>), Failure> {
+    let url = client.endpoint();
+    let read =
+        async { if member.is_learner { client.read_serializable().await } else { client.read_linearizable().await } };
+    // Without a leader, the read fails at once, but a status call that needs a login would wait for one.
+    let (read, status) = tokio::join!(read, async { status(&client.with_deadline(session.soon())).await });
+    let ((id, status), read) = match (status, read) {
+        (Ok(status), read) => (status, read),
+        (Err(_), Err(failure)) if failure.kind == ErrorKind::NoLeader => return Ok((unhealthy(failure), None)),
+        (Err(failure), _) => return Err(failure),
+    };
+    if id != member.id {
+        return Err(refused!(MemberNotReady; "{url} belongs to another member ({})", hex(id)));
+    }
+    Ok((serving(client, &status, read), Some(status)))
+}
+
+fn unhealthy(failure: Failure) -> Health {
+    Health::Unhealthy(failure.kind, failure.msg)
+}
+
+/// A member is healthy if it has a leader and answers the read. Alarms belong to the cluster, and are ignored here.
+fn serving(client: &MemberClient, status: &Status, read: Result<(), Failure>) -> Health {
+    if status.leader == 0 {
+        return Health::Unhealthy(ErrorKind::NoLeader, format!("{} has no leader", client.endpoint()));
+    }
+    read.map_or_else(unhealthy, |()| Health::Healthy)
+}
+
+/// The ID and the status of the client's member.
+///
+/// # Errors
+///
+/// Fails if the member does not answer.
+pub async fn status(client: &MemberClient) -> Result<(u64, Status), Failure> {
+    let answer = client.call("read the status", async |mut etcd| etcd.status().await).await?;
+    let id = answer.header().map_or(0, ResponseHeader::member_id);
+    let status = Status {
+        endpoint: client.endpoint().to_owned(),
+        version: answer.version().to_owned(),
+        db_size: answer.db_size(),
+        db_size_in_use: answer.raft_used_db_size(),
+        leader: answer.leader(),
+        raft_term: answer.raft_term(),
+        raft_index: answer.raft_index(),
+        raft_applied_index: answer.raft_applied_index(),
+        errors: answer.errors().to_vec(),
+        downgrade_to: answer
+            .downgrade_info()
+            .filter(|info| info.enabled())
+            .map(|info| info.target_version().to_owned()),
+    };
+    Ok((id, status))
+}
