@@ -51,7 +51,7 @@ pub enum PlanRequest {
     /// Find out whether hosts are ready for etcd.
     Preflight(preflight::PreflightCheckRequest),
     /// Install, update or remove the jobs of one role.
-    Jobs(jobs::JobsRequest),
+    Jobs(jobs::JobsPlanRequest),
     /// Check that backups can be set up.
     Backup(backups::BackupPlanRequest),
     /// Check that monitoring can be set up.
@@ -114,7 +114,7 @@ impl PlanRequest {
             | Self::UsageReaders(usage::ReadersRequest { clusters, .. })
             | Self::Usage(usage::UsageReportRequest { clusters, .. })
             | Self::Preflight(preflight::PreflightCheckRequest { clusters, .. })
-            | Self::Jobs(jobs::JobsRequest { clusters, .. })
+            | Self::Jobs(jobs::JobsPlanRequest { clusters, .. })
             | Self::Backup(backups::BackupPlanRequest { clusters, .. })
             | Self::Monitor(monitoring::MonitoringRequest { clusters, .. })
             | Self::Consumers(consumers::ConsumersRequest { clusters, .. })

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 /// The parameters of `state=jobs`.
 #[derive(Debug, Deserialize)]
-pub struct JobsRequest {
+pub struct JobsPlanRequest {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
     observed: HostResults,
@@ -31,7 +31,7 @@ pub struct JobsPlan {
 }
 
 /// Plans `state=jobs`.
-pub fn plan(request: &JobsRequest, context: &Context, findings: &mut Findings) -> Result<JobsPlan, Failure> {
+pub fn plan(request: &JobsPlanRequest, context: &Context, findings: &mut Findings) -> Result<JobsPlan, Failure> {
     let steps = jobs::plan(Action::ApplyJobs, &request.clusters, &request.observed, findings);
     findings.report()?;
     Ok(JobsPlan { steps: steps.for_role(context, Vec::new()) })
