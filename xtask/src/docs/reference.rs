@@ -7,7 +7,7 @@ use anyhow::{Context, Result};
 use etcd_errors::{Code, Force};
 use etcd_modules::MODULES;
 use etcd_variables::tags::BY_ROLE;
-use etcd_variables::{ROLES, RoleSpec, Unit};
+use etcd_variables::{ROLES, RoleSpec, VariableUnit};
 use serde_json::Value;
 use std::path::PathBuf;
 
@@ -48,8 +48,8 @@ fn sections<'a>(sections: impl Iterator<Item = (&'a str, String)>) -> String {
 fn variables(role: &RoleSpec) -> String {
     let rows = role.variables.iter().map(|variable| {
         let option = &super::variables::option(variable);
-        let unit = variable.unit.or((variable.values == etcd_variables::Values::Window).then_some(Unit::Days));
-        let kind = unit.map_or(option.kind.name(), Unit::kind);
+        let unit = variable.unit.or((variable.values == etcd_variables::Values::Window).then_some(VariableUnit::Days));
+        let kind = unit.map_or(option.kind.name(), VariableUnit::kind);
         [
             format!("`{}`", option.name),
             kind.to_owned(),

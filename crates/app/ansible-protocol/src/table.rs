@@ -273,23 +273,6 @@ pub struct ModuleSpec {
 }
 
 impl ModuleSpec {
-    /// The rest of a table of options in a library. Its module adds the documentation.
-    pub const EMPTY: Self = Self {
-        name: "",
-        version_added: "",
-        private: false,
-        summary: "",
-        description: &[],
-        options: &[],
-        fragments: &[],
-        rules: &[],
-        check_mode: Support::None,
-        diff_mode: Support::None,
-        notes: &[],
-        examples: "",
-        returns: &[],
-    };
-
     /// All options: the module's own, then those of the fragments.
     pub fn all_options(&self) -> impl Iterator<Item = &'static Opt> {
         self.options.iter().chain(self.fragments.iter().flat_map(|fragment| fragment.options))

@@ -158,12 +158,12 @@ impl Prepared {
     /// Makes them, except in check mode.
     pub fn apply(self, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
         let written = self.write(context)?;
-        Written::reload([&written])?;
+        WrittenFiles::reload([&written])?;
         written.start()
     }
 
     /// Changes the files, except in check mode. A reload of systemd takes longer than that, so several sets can share one.
-    pub fn write(self, context: &Context) -> Result<Written, Failure> {
+    pub fn write(self, context: &Context) -> Result<WrittenFiles, Failure> {
         let Self { params, comparison, timers } = self;
         let backups = if context.check_mode {
             Default::default()
@@ -181,17 +181,17 @@ impl Prepared {
         if !params.restarts_follow {
             outcome.warnings.extend(comparison.pending());
         }
-        Ok(Written { outcome, timers })
+        Ok(WrittenFiles { outcome, timers })
     }
 }
 
 /// Files that are written, and whose units have yet to be loaded and started.
-pub struct Written {
+pub struct WrittenFiles {
     outcome: Outcome<FilesReport>,
     timers: units::UnitPlan,
 }
 
-impl Written {
+impl WrittenFiles {
     /// Enables the units of all these, and has systemd read its files again if one of them needs that.
     ///
     /// # Errors

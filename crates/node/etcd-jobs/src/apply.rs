@@ -5,7 +5,7 @@ use crate::plan::{JobHost, Plan, compare};
 use crate::{node_exporter, recorder};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Job, JobMember, JobRun, Jobs, Outcome, Place, Presence};
-use etcd_files::Written;
+use etcd_files::WrittenFiles;
 use etcd_host::facts::{self, Wanted};
 use etcd_host::mark;
 use etcd_os::systemd;
@@ -51,7 +51,7 @@ pub fn apply(request: JobsRequest, context: &Context) -> Result<Outcome<JobsRepo
 
     let write = |job, plan| Unstarted::write(&jobs, job, plan, context);
     let written = Vec::from_iter(plans.into_iter().map(|(job, plan)| (job, plan.and_then(|plan| write(job, plan)))));
-    Written::reload(written.iter().filter_map(|(_, job)| Some(&job.as_ref().ok()?.files)))?;
+    WrittenFiles::reload(written.iter().filter_map(|(_, job)| Some(&job.as_ref().ok()?.files)))?;
 
     let (mut outcome, mut failures) = (Outcome::of(false, JobsReport::default()), Vec::new());
     for (job, unstarted) in written {
@@ -77,7 +77,7 @@ pub fn apply(request: JobsRequest, context: &Context) -> Result<Outcome<JobsRepo
 
 /// A job whose files are written.
 struct Unstarted {
-    files: Written,
+    files: WrittenFiles,
     has_new_settings: bool,
     /// The file with the status as metrics, if this job exports it.
     exported: Option<PathBuf>,
@@ -146,7 +146,7 @@ pub fn remove_all(context: &Context) -> Result<Outcome<()>, Failure> {
     let installed = InstalledJobs::read();
     let remove = |job: &Job| Plan::removal(*job, &installed, job.is_base())?.write(context);
     let removed = Job::ALL.iter().rev().map(remove).collect::<Result<Vec<_>, _>>()?;
-    Written::reload(&removed)?;
+    WrittenFiles::reload(&removed)?;
 
     let mut outcome = Outcome::of(false, ());
     for files in removed {

@@ -6,7 +6,7 @@ use crate::values::Values;
 use crate::{backup, files, node_exporter};
 use etcd_errors::{Code, Failure};
 use etcd_facts::{Context, DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE, Presence};
-use etcd_files::{FileSet, Prepared, Written};
+use etcd_files::{FileSet, Prepared, WrittenFiles};
 use etcd_host::mark;
 use etcd_os::systemd;
 use serde_json::json;
@@ -217,7 +217,7 @@ impl Plan {
     }
 
     /// Writes its files, or stops it and removes them.
-    pub(crate) fn write(self, context: &Context) -> Result<Written, Failure> {
+    pub(crate) fn write(self, context: &Context) -> Result<WrittenFiles, Failure> {
         let files = if self.settings.is_none() && !context.check_mode {
             // Until it ends, a service may write results that the comparison has not seen.
             self.stop()?;

@@ -1,7 +1,7 @@
 //! The variables of role `etcd`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, RoleSpec, Unit, Values, Variable};
+use crate::{Read, RoleSpec, Values, Variable, VariableUnit};
 use etcd_errors::Force;
 
 pub(crate) const ROLE: RoleSpec = RoleSpec {
@@ -30,9 +30,9 @@ pub(crate) const ROLE: RoleSpec = RoleSpec {
             "Plans and the status say when the loss of one zone would cost the quorum.",
         ]).default(DefaultValue::Str("")).read(Read::Play),
         Variable::new("etcd_clean", VariableType::Bool, &[include_str!("../docs/etcd_clean.txt")]).read(Read::Play),
-        Variable::new("etcd_election_timeout", VariableType::Int, &["Milliseconds without a heartbeat after which a follower starts an election. The same on all members."]).default(DefaultValue::Int(1000)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Milliseconds),
-        Variable::new("etcd_heartbeat_interval", VariableType::Int, &["Milliseconds between the leader's heartbeats. The same on all members."]).default(DefaultValue::Int(100)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Milliseconds),
-        Variable::new("etcd_quota_backend_bytes", VariableType::Int, &["The maximum size of the database, in bytes. V(8GB) means 8 GiB."]).default(DefaultValue::Int(8_589_934_592)).values(Values::AtLeast(0)).read(Read::Play).unit(Unit::Bytes),
+        Variable::new("etcd_election_timeout", VariableType::Int, &["Milliseconds without a heartbeat after which a follower starts an election. The same on all members."]).default(DefaultValue::Int(1000)).values(Values::AtLeast(1)).read(Read::Play).unit(VariableUnit::Milliseconds),
+        Variable::new("etcd_heartbeat_interval", VariableType::Int, &["Milliseconds between the leader's heartbeats. The same on all members."]).default(DefaultValue::Int(100)).values(Values::AtLeast(1)).read(Read::Play).unit(VariableUnit::Milliseconds),
+        Variable::new("etcd_quota_backend_bytes", VariableType::Int, &["The maximum size of the database, in bytes. V(8GB) means 8 GiB."]).default(DefaultValue::Int(8_589_934_592)).values(Values::AtLeast(0)).read(Read::Play).unit(VariableUnit::Bytes),
         Variable::new("etcd_config_extra", VariableType::Dict, &["Further keys of etcd's configuration file, or other values for keys that the role sets. They are checked like the rest."]).default(DefaultValue::EmptyDict).read(Read::Play),
         Variable::new("etcd_tls", VariableType::Bool, &["Whether clients and members connect with TLS. With V(false), every run warns. A cluster that has TLS keeps it."]).default(DefaultValue::Bool(true)).read(Read::Play),
         Variable::new("etcd_plain_clients", VariableType::Bool, &["Whether the client port serves http beside https, while clients move to TLS. With it, a run moves a cluster that uses http to TLS."]).default(DefaultValue::Bool(false)).read(Read::Play),
@@ -62,9 +62,9 @@ pub(crate) const ROLE: RoleSpec = RoleSpec {
         Variable::new("etcd_cert_command", VariableType::Str, &["With V(command), a shell command on the controller that reads a signing request on its standard input, and prints the certificate in PEM format, or in cfssl's JSON."]).read(Read::Play),
         Variable::new("etcd_pki_dir", VariableType::Path, &[include_str!("../docs/etcd_pki_dir.txt")]).read(Read::Host),
         Variable::new("etcd_cert_names", VariableType::List(&VariableType::Str), &[include_str!("../docs/etcd_cert_names.txt")]).default(DefaultValue::Strs(&[])).read(Read::Play),
-        Variable::new("etcd_cert_validity", VariableType::Int, &["How many days a member's certificate is valid."]).default(DefaultValue::Int(3650)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Days),
-        Variable::new("etcd_cert_renew_before", VariableType::Int, &["A certificate that expires in fewer days than this is renewed."]).default(DefaultValue::Int(30)).values(Values::AtLeast(0)).read(Read::Play).unit(Unit::Days),
-        Variable::new("etcd_timeout", VariableType::Int, &["Seconds to wait for a member to serve."]).default(DefaultValue::Int(60)).values(Values::AtLeast(1)).read(Read::Host).unit(Unit::Seconds),
+        Variable::new("etcd_cert_validity", VariableType::Int, &["How many days a member's certificate is valid."]).default(DefaultValue::Int(3650)).values(Values::AtLeast(1)).read(Read::Play).unit(VariableUnit::Days),
+        Variable::new("etcd_cert_renew_before", VariableType::Int, &["A certificate that expires in fewer days than this is renewed."]).default(DefaultValue::Int(30)).values(Values::AtLeast(0)).read(Read::Play).unit(VariableUnit::Days),
+        Variable::new("etcd_timeout", VariableType::Int, &["Seconds to wait for a member to serve."]).default(DefaultValue::Int(60)).values(Values::AtLeast(1)).read(Read::Host).unit(VariableUnit::Seconds),
         Variable::new("etcd_force", VariableType::Str, &["Overrides refusals. Each message names the value to use; separate several with commas. The reference page on overrides lists them."]).default(DefaultValue::Str("")).values(Values::Words(Force::WORDS)).read(Read::Play),
         Variable::new("etcd_targets_dir", VariableType::Path, &["The directory for the members' scrape targets, on the hosts of the group C(infra)."]).default(DefaultValue::Str("/infra/targets/etcd")).read(Read::Host),
     ],

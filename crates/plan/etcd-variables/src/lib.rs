@@ -30,7 +30,7 @@ pub mod window;
 use etcd_facts::Object;
 pub use kind::{DefaultValue, VariableType};
 use serde_json::Value;
-pub use unit::Unit;
+pub use unit::VariableUnit;
 pub use value::{flag, full_path, plain, text, words};
 
 /// A role, and its variables.
@@ -77,7 +77,7 @@ pub struct Variable {
     /// What the type does not say of its values.
     pub values: Values,
     /// The unit of a number that may also be written with one.
-    pub unit: Option<Unit>,
+    pub unit: Option<VariableUnit>,
     /// How module `etcd_inventory` reads it.
     pub read: Read,
 }
@@ -140,7 +140,7 @@ impl Variable {
         self
     }
 
-    const fn unit(mut self, unit: Unit) -> Self {
+    const fn unit(mut self, unit: VariableUnit) -> Self {
         self.unit = Some(unit);
         self
     }
@@ -158,7 +158,7 @@ impl Variable {
 
         let notation = if self.values == Values::Window {
             KeyNotation::Window
-        } else if self.unit == Some(Unit::Megabytes) {
+        } else if self.unit == Some(VariableUnit::Megabytes) {
             KeyNotation::Megabytes
         } else if self.kind == VariableType::Int {
             KeyNotation::Number

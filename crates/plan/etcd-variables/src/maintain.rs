@@ -1,7 +1,7 @@
 //! The variables of role `etcd_maintain`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, RoleSpec, Unit, Values, Variable};
+use crate::{Read, RoleSpec, Values, Variable, VariableUnit};
 
 pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_maintain",
@@ -13,7 +13,7 @@ pub(crate) const ROLE: RoleSpec = RoleSpec {
     ],
     variables: &[
         Variable::new("etcd_defrag_percent", VariableType::Int, &["A cluster needs defragmentation once this percentage of a database is unused, and also O(etcd_defrag_megabytes)."]).default(DefaultValue::Int(50)).values(Values::AtLeast(1)).read(Read::Play),
-        Variable::new("etcd_defrag_megabytes", VariableType::Int, &["How many megabytes of a database must be unused too."]).default(DefaultValue::Int(100)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Megabytes),
+        Variable::new("etcd_defrag_megabytes", VariableType::Int, &["How many megabytes of a database must be unused too."]).default(DefaultValue::Int(100)).values(Values::AtLeast(1)).read(Read::Play).unit(VariableUnit::Megabytes),
         Variable::new("etcd_defrag_schedule", VariableType::Str, &[include_str!("../docs/etcd_defrag_schedule.txt")]).values(Values::Schedule).read(Read::Play),
         Variable::new("etcd_leader_prefer", VariableType::Str, &[include_str!("../docs/etcd_leader_prefer.txt")]).default(DefaultValue::Str("")).read(Read::Play),
         Variable::new("etcd_maintain_tasks", VariableType::Str, &[
@@ -28,6 +28,6 @@ pub(crate) const ROLE: RoleSpec = RoleSpec {
         ]).default(DefaultValue::Str("always")).choices(&["always", "needed", "never"]),
         Variable::new("etcd_reboot_timeout", VariableType::Int, &[
             "Seconds that a host may take to return from a reboot. Its member may then take as long to serve.",
-        ]).default(DefaultValue::Int(900)).values(Values::AtLeast(1)).unit(Unit::Seconds),
+        ]).default(DefaultValue::Int(900)).values(Values::AtLeast(1)).unit(VariableUnit::Seconds),
     ],
 };

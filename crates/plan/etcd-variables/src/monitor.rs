@@ -1,7 +1,7 @@
 //! The variables of role `etcd_monitor`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, RoleSpec, Unit, Values, Variable};
+use crate::{Read, RoleSpec, Values, Variable, VariableUnit};
 
 pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_monitor",
@@ -10,8 +10,8 @@ pub(crate) const ROLE: RoleSpec = RoleSpec {
     variables: &[
         Variable::new("etcd_monitoring", VariableType::Bool, &["With V(true), role C(etcd) sets up monitoring too. V(false) removes the timer, the scrape jobs and the rules. By default, what is installed stays."]).read(Read::Play),
         Variable::new("etcd_monitor_alerts", VariableType::Dict, &["Changes to alerts, by their names. Each is a mapping with any of C(threshold), C(for), C(severity) and C(enabled)."]).default(DefaultValue::EmptyDict).read(Read::Play),
-        Variable::new("etcd_monitor_interval", VariableType::Int, &["Seconds between scrapes, and between evaluations of the rules. Keep it below two minutes."]).default(DefaultValue::Int(15)).values(Values::AtLeast(1)).unit(Unit::Seconds).read(Read::Play),
-        Variable::new("etcd_monitor_hash_interval", VariableType::Int, &["Seconds between comparisons of the members' hashes, for which each reads all its keys, and between checks for empty passwords. V(0) turns both off.", "Above 4 MiB, the leader's host compares a snapshot of each member instead, so that no write waits."]).default(DefaultValue::Int(3600)).values(Values::AtLeast(0)).unit(Unit::Seconds).read(Read::Play),
+        Variable::new("etcd_monitor_interval", VariableType::Int, &["Seconds between scrapes, and between evaluations of the rules. Keep it below two minutes."]).default(DefaultValue::Int(15)).values(Values::AtLeast(1)).unit(VariableUnit::Seconds).read(Read::Play),
+        Variable::new("etcd_monitor_hash_interval", VariableType::Int, &["Seconds between comparisons of the members' hashes, for which each reads all its keys, and between checks for empty passwords. V(0) turns both off.", "Above 4 MiB, the leader's host compares a snapshot of each member instead, so that no write waits."]).default(DefaultValue::Int(3600)).values(Values::AtLeast(0)).unit(VariableUnit::Seconds).read(Read::Play),
         Variable::new("etcd_monitor_runbook_url", VariableType::Str, &["The page that alerts link to. Each adds its name in lower case as the fragment."]).default(DefaultValue::Str("https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html")).read(Read::Play),
         Variable::new("etcd_node_exporter_port", VariableType::Int, &["The port of node_exporter on the members. V(0) if a job of your own scrapes it."]).default(DefaultValue::Int(9100)).values(Values::AtLeast(0)).read(Read::Play),
         Variable::new("etcd_monitor_dir", VariableType::Path, &[include_str!("../docs/etcd_monitor_dir.txt")]),

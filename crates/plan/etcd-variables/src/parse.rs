@@ -138,7 +138,7 @@ fn version(text: &str) -> Option<Value> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{ROLES, Unit};
+    use crate::{ROLES, VariableUnit};
     use serde_json::json;
     use test_case::test_case;
 
@@ -219,11 +219,11 @@ mod tests {
             assert_eq!((variable.parse(&json!(null)), variable.parse(&json!(""))), (Ok(json!(null)), Ok(json!(null))));
             assert!(default == "" || variable.parse(&default) == Ok(default), "{name}");
             let suffix = variable.unit.map(|unit| match unit {
-                Unit::Bytes => "B",
-                Unit::Megabytes => "MB",
-                Unit::Milliseconds => "ms",
-                Unit::Seconds => "s",
-                Unit::Days => "d",
+                VariableUnit::Bytes => "B",
+                VariableUnit::Megabytes => "MB",
+                VariableUnit::Milliseconds => "ms",
+                VariableUnit::Seconds => "s",
+                VariableUnit::Days => "d",
             });
             assert!(suffix.is_none_or(|suffix| variable.parse(&format!("7{suffix}").into()) == Ok(json!(7))), "{name}");
         }

@@ -1,7 +1,7 @@
 //! The variables of role `etcd_status`.
 
 use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, RoleSpec, Unit, Values, Variable};
+use crate::{Read, RoleSpec, Values, Variable, VariableUnit};
 
 pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_status",
@@ -47,7 +47,7 @@ pub(crate) const ROLE: RoleSpec = RoleSpec {
             .default(DefaultValue::Str("s"))
             .choices(&["s", "m", "l", "xl"])
             .read(Read::Host),
-        Variable::new("etcd_perf_seconds", VariableType::Int, &["How long it writes, at most 60 seconds."]).default(DefaultValue::Int(10)).values(Values::AtLeast(1)).read(Read::Host).unit(Unit::Seconds),
+        Variable::new("etcd_perf_seconds", VariableType::Int, &["How long it writes, at most 60 seconds."]).default(DefaultValue::Int(10)).values(Values::AtLeast(1)).read(Read::Host).unit(VariableUnit::Seconds),
         Variable::new(
             "etcd_usage_since",
             VariableType::Str,

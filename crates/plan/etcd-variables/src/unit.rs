@@ -5,7 +5,7 @@ use parse_size::{Config, UnitSystem};
 
 /// The unit of a variable that is a size or a duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unit {
+pub enum VariableUnit {
     /// Bytes. Like in etcd's manual and Ansible's `human_to_bytes`, `GB` means the same as `GiB`.
     Bytes,
     /// Millions of bytes, so `1GB` is 1000.
@@ -18,7 +18,7 @@ pub enum Unit {
     Days,
 }
 
-impl Unit {
+impl VariableUnit {
     /// The type of such a variable, for the manual.
     #[must_use]
     pub const fn kind(self) -> &'static str {

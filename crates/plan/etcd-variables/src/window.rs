@@ -1,6 +1,6 @@
 //! A window of time, for which a bare number counts days. Its plain form has a unit, because it may be a part of a day.
 
-use crate::unit::{Unit, whole};
+use crate::unit::{VariableUnit, whole};
 
 const HOUR: u64 = 3600;
 const DAY: u64 = 24 * HOUR;
@@ -13,7 +13,7 @@ pub(crate) const DESCRIBED: &str = "a number of days, or a duration such as 36h 
 pub fn seconds(text: &str) -> Option<u64> {
     let seconds = match text.parse::<f64>() {
         Ok(days) => whole((days * 86_400.0).round()),
-        Err(_) => Unit::Seconds.count(text),
+        Err(_) => VariableUnit::Seconds.count(text),
     };
     seconds.filter(|seconds| (HOUR..=5 * 365 * DAY).contains(seconds))
 }

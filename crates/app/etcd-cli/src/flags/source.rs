@@ -3,7 +3,7 @@
 use super::{BucketFlags, Moment};
 use clap::Args;
 use etcd_catalog::recording::RestorePoint;
-use etcd_variables::Unit;
+use etcd_variables::VariableUnit;
 use std::path::{Path, PathBuf};
 
 #[derive(Clone, Debug, Args)]
@@ -84,5 +84,5 @@ impl SourceFlags {
 }
 
 fn size(text: &str) -> Result<u64, &'static str> {
-    text.parse().ok().or_else(|| Unit::Bytes.count(text)).ok_or("write it as 500MB or 20GB")
+    text.parse().ok().or_else(|| VariableUnit::Bytes.count(text)).ok_or("write it as 500MB or 20GB")
 }
