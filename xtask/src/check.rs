@@ -1,6 +1,6 @@
 //! What must hold of the code, beyond its tests.
 
-use crate::{docs, files, linked, root, run, testing, unreached};
+use crate::{docs, files, layers, linked, root, run, testing, unreached};
 use anyhow::{Result, bail};
 use std::process::Command;
 use std::time::Instant;
@@ -11,6 +11,7 @@ pub(crate) fn all() -> Result<()> {
     step("generated", docs::check)?;
     step("testing", testing::check)?;
     step("unreached", unreached::check)?;
+    step("layers", layers::check)?;
     step("linked", linked::check)?;
     step("described", described)?;
     step("clippy", || cargo(&["clippy", "--quiet", "--workspace", "--all-targets", "--", "--deny", "warnings"]))?;

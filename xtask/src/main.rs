@@ -14,6 +14,8 @@ mod docsite;
 mod executable;
 /// The table of the fields of Kubernetes.
 mod kubernetes;
+/// The layers that the folders show.
+mod layers;
 /// The licences of what others wrote.
 mod licences;
 /// The crates in the executable.

@@ -235,6 +235,7 @@ impl<T> Histories<T> {
                 return Err(Undecided::Several(self.including(rivals, snapshot.id())));
             }
         }
+        tracing::debug!("choose the snapshot of {} from {}", snapshot.id(), snapshot.entry.taken);
         Ok(Choice { snapshot, lineage })
     }
 

@@ -203,6 +203,7 @@ impl<'a> Choice<'a> {
         let owner = base.database().and_then(Database::directory).and_then(|number| self.owners.get(&number));
         let (revision, flaws) = base.check(self.log, owner.copied()).map_err(unreadable)?;
 
+        tracing::debug!("check {base}: revision {revision}, {}", flaws.cause.as_deref().unwrap_or("sound"));
         self.damage.extend(flaws.cause.as_ref().map(|cause| format!("{base} cannot be used: {cause}")));
         self.checked.insert(position, (revision, flaws.cause.is_none()));
         Ok((revision, flaws.cause.is_none()))
@@ -303,6 +304,7 @@ impl<'a> Choice<'a> {
 
     fn replay_base(&self, position: usize) -> Result<(), Failure> {
         let base = &self.bases[position];
+        tracing::debug!("apply the log after entry {} to {base}", base.applied());
         self.replay.run(&base.buckets.tables, base.size(), |loader| base.copy_records(loader))
     }
 

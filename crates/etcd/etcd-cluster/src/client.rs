@@ -153,6 +153,7 @@ impl MemberClient {
 
     /// Limits a call to the deadline, because a member that hangs accepts calls and never answers.
     async fn in_time<T>(&self, what: &str, answer: impl Future<Output = T>) -> Result<T, Failure> {
+        tracing::debug!("ask {} to {what}", self.endpoint);
         tokio::time::timeout_at(self.deadline, Box::pin(answer)).await.map_err(|_| {
             let msg = format!("cannot {what} on {}: no answer in time; the process may hang", self.endpoint);
             Failure::new(Fault::Timeout, msg)

@@ -5,6 +5,7 @@
 
 use crate::log;
 use etcd_errors::Failure;
+use etcd_os::log::Logged;
 use etcd_os::wait::Wait;
 use nix::errno::Errno;
 use nix::sys::memfd::{MFdFlags, memfd_create};
@@ -52,7 +53,8 @@ impl Beside {
         let log = memfd_create(c"etcd", MFdFlags::MFD_CLOEXEC).map_err(|errno| failed(errno.into()))?;
         let log = File::from(log);
         let output = || log.try_clone().map_err(failed);
-        let child = command.stdin(Stdio::null()).stdout(output()?).stderr(output()?).spawn().map_err(failed)?;
+        let child =
+            command.stdin(Stdio::null()).stdout(output()?).stderr(output()?).logged().spawn().map_err(failed)?;
         Ok(Self { child, log })
     }
 

@@ -1,5 +1,6 @@
 //! Asks an executable of etcd for its version.
 
+use etcd_os::log::Logged;
 use etcd_config::version::Version;
 use std::path::Path;
 use std::process::Command;
@@ -7,6 +8,6 @@ use std::process::Command;
 /// The version of an etcd executable. `None` if its output has none. This takes about 15 ms.
 #[must_use]
 pub fn etcd_version(binary: &Path) -> Option<Version> {
-    let output = Command::new(binary).arg("--version").env_clear().output().ok()?;
+    let output = Command::new(binary).arg("--version").env_clear().logged().output().ok()?;
     Version::from_output(&String::from_utf8_lossy(&output.stdout))
 }

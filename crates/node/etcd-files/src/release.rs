@@ -3,6 +3,7 @@
 use etcd_config::version::{KNOWN, Version};
 use etcd_errors::{Failure, Setting, refused};
 use etcd_facts::Context;
+use etcd_os::log::Logged;
 use etcd_os::programs;
 use std::process::Stdio;
 
@@ -48,7 +49,7 @@ pub(crate) fn determine(
 
 fn ask(binary: &str) -> Result<Option<Version>, String> {
     let path = etcd_host::executable::etcd(binary).map_or_else(|| binary.to_owned(), |path| path.display().to_string());
-    let output = programs::command(&path).arg("--version").stdin(Stdio::null()).output();
+    let output = programs::command(&path).arg("--version").stdin(Stdio::null()).logged().output();
     let output = output.map_err(|error| format!("{binary} --version: {error}"))?;
     let version = Version::from_output(&String::from_utf8_lossy(&output.stdout));
     version.map(Some).ok_or_else(|| format!("{binary} --version does not report a version"))

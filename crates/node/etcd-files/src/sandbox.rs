@@ -8,6 +8,7 @@ mod needs;
 
 use crate::params::DesiredFile;
 use etcd_facts::Object;
+use etcd_os::log::Logged;
 use etcd_os::programs;
 use itertools::Itertools;
 use needs::Needs;
@@ -124,7 +125,7 @@ fn starts_with(directives: &[&str]) -> bool {
     command.args(["--quiet", "--collect", "--no-ask-password", "--service-type=oneshot", "--uid=nobody"]);
     command.args(["--description=Test of the sandbox for etcd", "--property=DefaultDependencies=no"]);
     command.args(directives.iter().map(|directive| format!("--property={directive}"))).arg("/bin/true");
-    let status = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).status();
+    let status = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).logged().status();
     status.is_ok_and(|status| status.success())
 }
 

@@ -1,5 +1,6 @@
 //! Lets a server's own programs check a file, as the server's user, so that they also find files that it cannot read.
 
+use etcd_os::log::Logged;
 use crate::server::Server;
 use etcd_errors::{Refusal, refusal};
 use etcd_os::daemons::Daemon;
@@ -73,6 +74,7 @@ fn promtool(daemon: &Daemon, what: &str, path: &Path) -> Result<Command, Refusal
 fn run(command: &mut Command) -> Result<(), String> {
     let output = command
         .stdin(Stdio::null())
+        .logged()
         .output()
         .map_err(|error| format!("{}: {error}", command.get_program().display()))?;
     let said =

@@ -4,6 +4,7 @@ use etcd_config::{catalogue, file};
 use etcd_errors::Failure;
 use etcd_facts::{Lookup, PASSWORD_FILE};
 use etcd_host::facts;
+use etcd_os::log::Logged;
 use etcd_os::{files, programs};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -46,7 +47,7 @@ pub fn root_password() -> Option<String> {
 
 /// With the host's own resolver, because that of a static executable ignores `nsswitch.conf`.
 fn resolve(name: &str) -> Vec<IpAddr> {
-    let found: BTreeSet<IpAddr> = match programs::command("getent").args(["ahosts", "--", name]).output() {
+    let found: BTreeSet<IpAddr> = match programs::command("getent").args(["ahosts", "--", name]).logged().output() {
         Ok(output) => {
             let lines = String::from_utf8_lossy(&output.stdout).into_owned();
             lines.lines().filter_map(|line| line.split_whitespace().next()?.parse().ok()).collect()

@@ -1,5 +1,6 @@
 //! Keeps secrets and snapshots out of git, with rules in the `.gitignore` of their own directory. Other lines of that file stay.
 
+use etcd_os::log::Logged;
 use etcd_errors::{Failure, quoted, refused};
 use etcd_os::files;
 use std::ffi::OsStr;
@@ -98,7 +99,7 @@ pub fn has_plain_key(path: &Path) -> bool {
 fn staged_content(path: &Path) -> Option<Vec<u8>> {
     let dir = Some(files::parent(path)).filter(|dir| is_in_checkout(dir))?;
     let object = format!(":./{}", path.file_name()?.to_str()?);
-    let output = Command::new("git").arg("-C").arg(dir).args(["cat-file", "blob", &object]).output().ok()?;
+    let output = Command::new("git").arg("-C").arg(dir).args(["cat-file", "blob", &object]).logged().output().ok()?;
     output.status.success().then_some(output.stdout)
 }
 

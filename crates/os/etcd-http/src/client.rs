@@ -52,7 +52,12 @@ impl Client {
 
     /// Requests the URL. Fails only if no response arrives.
     pub async fn get(&self, url: &str) -> Result<Response> {
-        let request = self.build()?.get(url).version(Version::HTTP_10).send();
+        let (client, request) = self.build()?.get(url).version(Version::HTTP_10).build_split();
+        let request = request.map_err(with_cause)?;
+        // The other parts of a URL may have a password or a token.
+        tracing::debug!("get a page of {}", request.url().origin().ascii_serialization());
+
+        let request = client.execute(request);
         let mut response = timeout(self.connect_timeout + self.read_timeout, request).await?.map_err(with_cause)?;
         let (status, status_line) = (response.status().as_u16(), status_line(&response));
 

@@ -6,6 +6,7 @@
 //!
 //! What these functions, [`remove`], [`create_directories`] and [`repair`] have done outlasts a power cut.
 
+use crate::log::Logged;
 use crate::temporary;
 use etcd_errors::Failure;
 use nix::fcntl::OFlag;
@@ -264,7 +265,7 @@ fn resolve(kind: &str, database: &str, name: &str) -> Result<u32, String> {
 fn look_up(database: &str, name: &str) -> Option<Vec<u32>> {
     let local = std::fs::read_to_string(format!("/etc/{database}")).ok();
     local.and_then(|text| find_ids(&text, name)).or_else(|| {
-        let found = crate::programs::command("getent").args(["--", database, name]).output().ok()?;
+        let found = crate::programs::command("getent").args(["--", database, name]).logged().output().ok()?;
         find_ids(&String::from_utf8_lossy(&found.stdout), name)
     })
 }

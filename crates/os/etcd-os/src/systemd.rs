@@ -6,6 +6,7 @@ mod unread;
 pub use drop_ins::{DIRECTORIES, drop_ins, is_own_drop_in};
 
 use crate::files::{existing, sync_dir};
+use crate::log::Logged;
 use crate::programs::{command, run};
 use etcd_errors::{Failure, Fault};
 pub use etcd_facts::Unit;
@@ -188,7 +189,7 @@ pub fn journal_of_run(unit: &str, invocation_id: &str, lines: usize) -> Vec<Stri
         return journalctl(&["--unit", unit, "--lines", &lines]);
     }
     // The last lines may not be written yet. The time limit applies if the journal's disk hangs.
-    let _ = command("timeout").args(["10", "journalctl", "--sync"]).output();
+    let _ = command("timeout").args(["10", "journalctl", "--sync"]).logged().output();
     let found = journalctl(&["--lines", &lines, &format!("_SYSTEMD_INVOCATION_ID={invocation_id}")]);
     if found.is_empty() { last_run(unit, journalctl(&["--unit", unit, "--lines", &lines])) } else { found }
 }
@@ -206,7 +207,8 @@ fn last_run(unit: &str, lines: Vec<String>) -> Vec<String> {
 }
 
 fn journalctl(arguments: &[&str]) -> Vec<String> {
-    let output = command("journalctl").args(["--output", "cat", "--no-pager", "--quiet"]).args(arguments).output();
+    let output =
+        command("journalctl").args(["--output", "cat", "--no-pager", "--quiet"]).args(arguments).logged().output();
     let stdout = output.map(|output| output.stdout).unwrap_or_default();
     String::from_utf8_lossy(&stdout).lines().map(ToOwned::to_owned).collect()
 }

@@ -16,6 +16,7 @@ use etcd_host::kubernetes::MemberPod;
 use etcd_host::supervisor::Supervisor;
 use etcd_host::unit_file;
 use etcd_local::datadir;
+use etcd_os::log::Logged;
 use etcd_os::process::file_id;
 use etcd_os::systemd;
 use itertools::Itertools;
@@ -190,7 +191,7 @@ fn remove_ignored(etcd: &Path, version: Option<Version>, environment: &mut BTree
 
 /// Asks etcd itself, because its help lists only some flags. With `--version`, it exits after it has parsed them.
 fn lacks_flag(etcd: &Path, flag: &str) -> bool {
-    let output = Command::new(etcd).args(["--version", &format!("--{flag}")]).env_clear().output();
+    let output = Command::new(etcd).args(["--version", &format!("--{flag}")]).env_clear().logged().output();
     output.is_ok_and(|output| String::from_utf8_lossy(&output.stderr).contains("flag provided but not defined"))
 }
 

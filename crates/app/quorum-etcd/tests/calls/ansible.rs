@@ -201,3 +201,15 @@ fn each_module_takes_the_defaults_of_the_group_that_it_has() {
     let result = remove("login_user", &["config_file", "login_user"]);
     assert!(result["changed"] == true && !file.exists(), "{result}");
 }
+
+#[test]
+fn a_verbose_result_has_the_log_without_secrets() {
+    let mut options = harmless();
+    options["login_password"] = json!("not-shown");
+    assert!(call("etcd_info", &options).get("trace").is_none());
+
+    let value = call("etcd_info", &crate::support::talkative(options));
+    let lines = value["trace"].as_array().unwrap();
+    assert!(lines.iter().any(|line| line.as_str().unwrap().contains("systemctl")), "{value}");
+    crate::support::shows_none_of(&value, &["not-shown"]);
+}

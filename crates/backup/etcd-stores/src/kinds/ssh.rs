@@ -5,6 +5,7 @@ use crate::pack::{BUFFER, Digest};
 use crate::place::StorePlace;
 use crate::store::{Kind, Store, StoreAccess, StorePage};
 use etcd_errors::{Failure, Setting};
+use etcd_os::log::Logged;
 use etcd_os::programs::quoted;
 use itertools::Itertools;
 use std::io::{self, BufRead, BufReader, Read};
@@ -71,7 +72,7 @@ impl Ssh {
         }
 
         command.args(["--", &self.host, &format!("d={}; {script}", quoted(&self.path))]);
-        let child = command.stdin(input).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+        let child = command.stdin(input).stdout(Stdio::piped()).stderr(Stdio::piped()).logged().spawn()?;
         Ok(Script { host: &self.host, seconds, child: Some(child) })
     }
 

@@ -5,6 +5,7 @@ use crate::consumers::patroni::{self, Discovery, Reloaded, Timing};
 use crate::consumers::{changed_at, failure, history, probe};
 use etcd_errors::{Failure, Playbook};
 use etcd_os::files::{create_directories, parent, remove, write_atomic};
+use etcd_os::log::Logged;
 use etcd_os::programs;
 use etcd_os::systemd::{self, Unit, systemctl};
 use etcd_os::wait::{Wait, nothing_pending};
@@ -251,6 +252,7 @@ fn call(command: &str) -> Option<String> {
         .args(["-c", command])
         .env("PATH", path.join(OsStr::new(":")))
         .stdin(Stdio::null())
+        .logged()
         .output();
     match run {
         Ok(output) if output.status.success() => None,

@@ -1,6 +1,7 @@
 //! Asks the kernel what a user may do with a file, because an ACL may allow more than the mode shows.
 
 use crate::unit_file;
+use etcd_os::log::Logged;
 use etcd_os::{files, programs, systemd};
 use std::fs::File;
 use std::os::unix::process::CommandExt;
@@ -21,7 +22,8 @@ impl User {
     /// The user with this group, and those that it has on the host.
     #[must_use]
     pub fn of((uid, gid): (u32, u32)) -> Self {
-        let listed = programs::command("id").args(["-G", &uid.to_string()]).output().map(|output| output.stdout);
+        let listed =
+            programs::command("id").args(["-G", &uid.to_string()]).logged().output().map(|output| output.stdout);
         let listed = String::from_utf8_lossy(&listed.unwrap_or_default()).into_owned();
         let further = listed.split_whitespace().filter_map(|id| id.parse().ok()).filter(|id| *id != gid);
         Self { uid, groups: std::iter::once(gid).chain(further).collect() }
@@ -45,17 +47,17 @@ impl User {
     /// Whether it can read the file. All directories on the way count. `None` if that cannot be tried, as without root.
     #[must_use]
     pub fn can_read(&self, path: &Path) -> Option<bool> {
-        self.passes(|test| test.arg("-r").arg(path).status())
+        self.passes(|test| test.arg("-r").arg(path).logged().status())
     }
 
     /// Whether it can write the file. `None` if that cannot be tried.
     pub(super) fn can_write(&self, path: &Path) -> Option<bool> {
-        self.passes(|test| test.arg("-w").arg(path).status())
+        self.passes(|test| test.arg("-w").arg(path).logged().status())
     }
 
     /// Whether it can enter a directory. That is passed as an open file, so that the directories above it do not count.
     pub(super) fn can_enter(&self, directory: &Path) -> Option<bool> {
-        self.passes(|test| test.args(["-x", "/proc/self/fd/0"]).stdin(File::open(directory)?).status())
+        self.passes(|test| test.args(["-x", "/proc/self/fd/0"]).stdin(File::open(directory)?).logged().status())
     }
 
     /// Runs the shell's `test` with one group after the other. That of uutils would look only at the mode.

@@ -3,6 +3,7 @@
 use crate::diagnose::DiagnoseRequest;
 use etcd_config::file::to_yaml;
 use etcd_host::supervisor::{State, Supervisor};
+use etcd_os::log::Logged;
 use etcd_os::programs;
 
 /// The file names with their contents, and with their sources. A source is a path, or a command. `{pid}` is the
@@ -98,7 +99,7 @@ fn output(command: &[String]) -> String {
             .map_or_else(|error| error.to_string(), |bytes| String::from_utf8_lossy(&bytes).into_owned());
     }
     // A disk that hangs must not stop the rest.
-    let ran = programs::command("timeout").args(["--signal=KILL", "20"]).args(command).output();
+    let ran = programs::command("timeout").args(["--signal=KILL", "20"]).args(command).logged().output();
     ran.map_or_else(
         |error| error.to_string(),
         |ran| String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned(),

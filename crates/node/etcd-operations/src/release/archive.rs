@@ -7,6 +7,7 @@ use etcd_errors::{Code, Failure, Refusal, Setting};
 use etcd_host::release::{MODE, PROGRAMS};
 use etcd_local::space::FileSystem;
 use etcd_os::files::sync_dir;
+use etcd_os::log::Logged;
 use etcd_stores::Digest;
 use flate2::read::GzDecoder;
 use std::ffi::OsStr;
@@ -77,7 +78,7 @@ pub(crate) fn unpack(path: &Path, sha256: Option<&str>, into: &Path) -> Result<R
     }
     let etcd = into.join("etcd");
     let version = etcd_local::executable::etcd_version(&etcd).ok_or_else(|| {
-        let ended = Command::new(&etcd).arg("--version").env_clear().output();
+        let ended = Command::new(&etcd).arg("--version").env_clear().logged().output();
         let cause = ended.map_or_else(|error| error.to_string(), |output| output.status.to_string());
         refusal(format!(
             "the archive's etcd does not report its version ({cause}): allow programs on the file system of {}, or \

@@ -11,6 +11,7 @@ use etcd_facts::{Context, Outcome};
 use etcd_host::mask;
 use etcd_host::patching::drop_ins;
 use etcd_host::release::PROGRAMS;
+use etcd_os::log::Logged;
 use etcd_os::wait::Wait;
 use etcd_os::{files, programs};
 use std::ffi::OsStr;
@@ -220,7 +221,7 @@ impl Manager {
         }
         let (name, version) = package.split_once('=').unwrap_or((package, "*"));
         let format = "--showformat=${db:Status-Status} ${Version}";
-        let output = programs::command("dpkg-query").args(["--show", format, name]).output();
+        let output = programs::command("dpkg-query").args(["--show", format, name]).logged().output();
         output.is_ok_and(|output| {
             let status = String::from_utf8_lossy(&output.stdout);
             status.strip_prefix("installed ").is_some_and(|found| is_version(found, version))
@@ -262,7 +263,7 @@ impl Manager {
         }
         command.args(arguments).args(request.packages).envs(ENVIRONMENT);
         let attempt = || {
-            let output = command.output().map_err(|error| PackageError::of(&error.to_string()))?;
+            let output = command.logged().output().map_err(|error| PackageError::of(&error.to_string()))?;
             let text = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text)).join("\n");
             if output.status.success() { Ok(text) } else { Err(PackageError::of(&text)) }
         };

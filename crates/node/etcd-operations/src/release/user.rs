@@ -1,5 +1,6 @@
 //! The system user that etcd runs as.
 
+use etcd_os::log::Logged;
 use etcd_os::{files, programs};
 use std::io::{self, Write};
 use std::path::Path;
@@ -39,7 +40,8 @@ fn add(user: &str) -> io::Result<()> {
 /// Lets systemd-sysusers create the user, which needs no other program.
 fn declare(user: &str) -> io::Result<()> {
     let mut command = programs::command("systemd-sysusers");
-    let mut child = command.arg("-").stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
+    let mut child =
+        command.arg("-").stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).logged().spawn()?;
     let line = format!("u {user} - \"etcd\" {HOME}\n");
     let written = child.stdin.take().map_or(Ok(()), |mut input| input.write_all(line.as_bytes()));
     child.wait()?;

@@ -4,6 +4,7 @@ use super::wanted::{Restore, Wanted};
 use etcd_config::version::Version;
 use etcd_errors::{Failure, Fault};
 use etcd_host::kubernetes::{MemberPod, image};
+use etcd_os::log::Logged;
 use etcd_os::paced::syncing;
 use etcd_os::programs;
 use std::ffi::OsString;
@@ -64,7 +65,7 @@ impl Tool {
     /// Reads its version and its features.
     fn ask(path: &Path) -> Result<Self, String> {
         let output_of = |arguments: &[&str]| {
-            let output = command(path).args(arguments).stdin(Stdio::null()).output();
+            let output = command(path).args(arguments).stdin(Stdio::null()).logged().output();
             output.map(|output| String::from_utf8_lossy(&output.stdout).into_owned()).map_err(|error| error.to_string())
         };
         let help = output_of(&["snapshot", "restore", "--help"])?;
@@ -116,7 +117,7 @@ impl Tool {
             let msg = format!("{tool} could not restore {snapshot}: {said}; nothing was changed");
             Failure::new(Fault::Io, msg)
         };
-        let output = syncing(&data_dir.join("member/snap/db"), || command.output())
+        let output = syncing(&data_dir.join("member/snap/db"), || command.logged().output())
             .map_err(|error| failed(error.to_string()))?;
         if output.status.success() { Ok(()) } else { Err(failed(said(&output))) }
     }

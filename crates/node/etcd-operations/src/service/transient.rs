@@ -7,6 +7,7 @@ use etcd_errors::{Failure, Fault, refused};
 use etcd_facts::Object;
 use etcd_host::supervisor::{State, Supervisor};
 use etcd_local::beside::{self, Beside};
+use etcd_os::log::Logged;
 use etcd_os::wait::Wait;
 use etcd_os::{files, programs};
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
@@ -140,7 +141,8 @@ fn peer_files(config: &mut Object, directory: &Path, user: (u32, u32)) -> Vec<(P
 /// Not as root, because that user may be able to change the settings that name the file.
 fn read_as((user, group): (u32, u32), path: &str) -> Option<Vec<u8>> {
     let ids = [format!("--reuid={user}"), format!("--regid={group}")];
-    let output = programs::command("setpriv").args(ids).args(["--init-groups", "cat", "--", path]).output().ok()?;
+    let output =
+        programs::command("setpriv").args(ids).args(["--init-groups", "cat", "--", path]).logged().output().ok()?;
     output.status.success().then_some(output.stdout)
 }
 

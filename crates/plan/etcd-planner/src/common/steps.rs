@@ -103,6 +103,11 @@ impl<A> Step<A> {
         self
     }
 
+    fn log(&self) {
+        self.changes.iter().for_each(|row| tracing::debug!("plan for {}: {} ({})", row.host, row.step, row.why));
+        self.refusals.iter().for_each(|refusal| tracing::debug!("refuse {}: {}", self.host, refusal.code));
+    }
+
     /// Has the run print this before the step.
     pub(crate) fn announce(&mut self, size: String) {
         self.size = Some(format!("{} is {size}", self.host));
@@ -194,6 +199,7 @@ impl<A: Copy + Ord> StepList<A> {
             tasks.extend(Task::printing(Name::Show, sizes).filter(|_| !check_mode));
             let mut task = Task::of_run(action);
             for step in steps {
+                step.log();
                 task.hosts.push(step.host.clone());
                 task.refusals.extend((!step.refusals.is_empty()).then(|| (step.host.clone(), step.refusals.clone())));
             }

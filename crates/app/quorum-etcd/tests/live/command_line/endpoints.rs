@@ -142,3 +142,15 @@ fn a_node_of_kubernetes_without_root_gives_the_true_cause(mode: u32) {
     );
     shell.ok(&as_nobody("-m", &format!("ls --endpoints {}", cluster.endpoints()[0])));
 }
+
+#[test]
+fn the_log_names_each_request_and_neither_password_nor_value() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    let shell = Shell::at(&cluster);
+    shell.ok("etcdctl put /a stored-value && etcdctl user add root:its-password && etcdctl auth enable");
+
+    let ran = shell.run("quorum-etcd get /a --user root:its-password -v");
+    assert!(ran.code == 0 && ran.out.contains("stored-value") && ran.err.contains("to log in as root"), "{ran:?}");
+    assert!(!ran.err.contains("its-password") && !ran.err.contains("stored-value"), "{ran:?}");
+    assert_eq!(shell.run("quorum-etcd get /a --user root:its-password").err, "");
+}

@@ -144,6 +144,7 @@ fn trusting(ca: &str) -> Option<rustls::ClientConfig> {
 impl HttpService for Transport {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
         loop {
+            tracing::debug!("send {} {}", request.method(), request.uri().path());
             let result = self.http.execute(request.clone()).await;
             // `object_store` does not repeat a request after an error of this kind.
             let Some(pause) = self.pause(&result) else {

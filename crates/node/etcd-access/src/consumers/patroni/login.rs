@@ -4,6 +4,7 @@ use super::{file, query};
 use crate::consumers::consumer::Consumer;
 use etcd_config::upgrade::{newer_patroni, wants_logins};
 use etcd_config::version::Version;
+use etcd_os::log::Logged;
 use etcd_os::programs;
 use serde_json::Value;
 
@@ -74,7 +75,7 @@ impl<'a> Patroni<'a> {
 
 /// The release of the host's Patroni, which prints `patroni 4.1.1`.
 fn installed() -> Option<Version> {
-    let output = programs::command("patroni").arg("--version").output().ok()?;
+    let output = programs::command("patroni").arg("--version").logged().output().ok()?;
     String::from_utf8_lossy(&output.stdout).split_whitespace().last()?.parse().ok()
 }
 

@@ -1,5 +1,6 @@
 //! Reads large parts of the journal.
 
+use etcd_os::log::Logged;
 use etcd_os::programs;
 use etcd_os::systemd::Unit;
 use std::io::Read;
@@ -25,6 +26,7 @@ fn journal(unit: &str, limit: u64, selection: &[&str]) -> String {
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::null())
+        .logged()
         .spawn();
     let mut child = match child {
         Ok(child) => child,
