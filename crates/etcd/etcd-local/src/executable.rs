@@ -1,7 +1,7 @@
 //! Asks an executable of etcd for its version.
 
-use etcd_os::log::Logged;
 use etcd_config::version::Version;
+use etcd_os::log::Logged;
 use std::path::Path;
 use std::process::Command;
 

@@ -1,9 +1,9 @@
 //! Lets a server's own programs check a file, as the server's user, so that they also find files that it cannot read.
 
-use etcd_os::log::Logged;
 use crate::server::Server;
 use etcd_errors::{Refusal, refusal};
 use etcd_os::daemons::Daemon;
+use etcd_os::log::Logged;
 use etcd_os::programs;
 use itertools::Itertools;
 use std::fs::Permissions;

@@ -1,8 +1,8 @@
 //! Keeps secrets and snapshots out of git, with rules in the `.gitignore` of their own directory. Other lines of that file stay.
 
-use etcd_os::log::Logged;
 use etcd_errors::{Failure, quoted, refused};
 use etcd_os::files;
+use etcd_os::log::Logged;
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io::{self, Read};

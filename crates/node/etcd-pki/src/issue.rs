@@ -1,7 +1,7 @@
 //! Creates certificates and signing requests.
 
 use crate::certificate::{self, Certificate};
-use crate::key::Key;
+use crate::key::{Key, der_sequence};
 use crate::names::Name;
 use etcd_facts::desired::Usage;
 use jiff::Timestamp;
@@ -125,9 +125,9 @@ pub(crate) fn signed_fields(der: &[u8]) -> Result<Vec<Vec<u8>>, String> {
 
 /// The certificate with these fields, in DER. Their [`ALGORITHM`] has to be that of the key.
 pub(crate) fn sign_fields(fields: &[Vec<u8>], key: &Key) -> Result<Vec<u8>, rcgen::Error> {
-    let signed = yasna::construct_der_seq(|signed| signed.next().write_der(&fields.concat()));
+    let signed = der_sequence(|signed| signed.next().write_der(&fields.concat()));
     let signature = key.pair().sign(&signed)?;
-    Ok(yasna::construct_der_seq(|certificate| {
+    Ok(der_sequence(|certificate| {
         certificate.next().write_der(&signed);
         certificate.next().write_der(&fields[ALGORITHM]);
         certificate.next().write_bitvec_bytes(&signature, signature.len() * 8);

@@ -83,11 +83,16 @@ impl std::fmt::Debug for Key {
 
 /// Converts a PKCS#1 or SEC 1 key to PKCS#8: `SEQUENCE { INTEGER 0, algorithm, OCTET STRING key }`.
 fn wrap(algorithm: AlgorithmIdentifier, key: &[u8]) -> Vec<u8> {
-    yasna::construct_der_seq(|info| {
+    der_sequence(|info| {
         info.next().write_u8(0);
         info.next().write_sequence(|identifier| identifier.next().write_der(&algorithm));
         info.next().write_bytes(key);
     })
+}
+
+/// A DER sequence with the elements that a function writes.
+pub(crate) fn der_sequence(write: impl FnOnce(&mut yasna::DERWriterSeq<'_>)) -> Vec<u8> {
+    yasna::construct_der(|writer| writer.write_sequence(write))
 }
 
 #[cfg(test)]

@@ -21,7 +21,7 @@ pub(crate) fn run<M: Module>(options: impl Into<Value>) -> Result<Outcome, Failu
         return Ok(Outcome { changed: values.shift_remove("changed").unwrap() == true, values, diff, warnings });
     }
     let [mut error, msg] = ["error", "msg"].map(|name| values.shift_remove(name).unwrap());
-    let code = values.get("refusals").and_then(|all| all[0]["code"].as_str()).map(str::to_owned);
+    let code = values.get("refusals").map(|all| from_value(all[0]["code"].clone()).unwrap());
     let (kind, msg) = (from_value(error["kind"].take()).unwrap(), from_value(msg).unwrap());
     Err(Failure { kind, msg, code, cause: None, details: Box::new(values), warnings })
 }
