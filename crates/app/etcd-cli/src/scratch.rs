@@ -1,13 +1,13 @@
 //! The directory for temporary files. They have all keys of a cluster, so only its owner can enter it, and a signal removes it too.
 
 use etcd_errors::{ErrorKind, Failure};
-use etcd_os::temporary::Directory;
+use etcd_os::temporary::TemporaryDirectory;
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 
 /// It is created by its first use.
 #[derive(Default)]
-pub(crate) struct Scratch(OnceCell<Directory>);
+pub(crate) struct Scratch(OnceCell<TemporaryDirectory>);
 
 impl Scratch {
     /// Where it is created. /tmp is often in memory.
@@ -24,7 +24,7 @@ impl Scratch {
         let failed = |error| {
             Failure::io(format_args!("create a directory in {}", parent.display()), format_args!("{error}; set TMPDIR"))
         };
-        let directory = Directory::create(&parent, "etcd").map_err(failed)?;
+        let directory = TemporaryDirectory::create(&parent, "etcd").map_err(failed)?;
         Ok(self.0.get_or_init(|| directory).path())
     }
 

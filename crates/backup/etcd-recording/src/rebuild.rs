@@ -17,7 +17,7 @@ use crate::Recording;
 use attempt::{Attempt, not_recorded};
 use collect::{Collected, collect};
 use etcd_catalog::recording::RestorePoint;
-use etcd_database::draft::{Checked, Draft, Verdict};
+use etcd_database::draft::{CheckedDraft, Draft, ProofVerdict};
 use etcd_errors::{Failure, Setting, refused};
 use etcd_local::disk;
 use etcd_os::files::parent;
@@ -96,16 +96,16 @@ impl Attempt<'_> {
     }
 
     /// Refuses revisions that differ from a hash. It only warns if the target is the base, which etcd itself wrote.
-    fn compare(&self, checked: &Checked) -> Result<Option<String>, Failure> {
+    fn compare(&self, checked: &CheckedDraft) -> Result<Option<String>, Failure> {
         let mut proved = self.base.last;
         for (reported, verdict) in &checked.verdicts {
             let found = match verdict {
-                Verdict::Equal => {
+                ProofVerdict::Equal => {
                     proved = reported.revision;
                     continue;
                 }
-                Verdict::Ambiguous => continue,
-                Verdict::Differs(found) => found,
+                ProofVerdict::Ambiguous => continue,
+                ProofVerdict::Differs(found) => found,
             };
             let difference = format!(
                 "{} and the segments after it have the hash {found} at revision {}, but etcd reported {}",

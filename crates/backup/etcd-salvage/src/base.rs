@@ -8,7 +8,7 @@ use crate::record::Name;
 use crate::tables::{Buckets, MEMBERS, REMOVED};
 use etcd_database::Loader;
 use etcd_database::bolt::Bolt;
-use etcd_database::remains::{Hole, Survey, Visit};
+use etcd_database::remains::{Hole, LeafVisitor, Survey};
 use std::collections::BTreeSet;
 use std::fmt::{self, Display, Formatter};
 use std::fs::File;
@@ -119,7 +119,7 @@ impl<'a> Base<'a> {
     }
 
     /// Visits the leaves with its records, and returns the holes between them.
-    pub(crate) fn leaves(&self, visit: &mut Visit<'_>) -> io::Result<Vec<Hole>> {
+    pub(crate) fn leaves(&self, visit: &mut LeafVisitor<'_>) -> io::Result<Vec<Hole>> {
         match (&self.source, &self.buckets.keys) {
             (Some((_, bolt)), Some(keys)) => Survey::new(bolt).leaves(keys, visit),
             _ => Ok(Vec::new()),

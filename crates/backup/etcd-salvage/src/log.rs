@@ -16,7 +16,7 @@ pub(crate) use member::MemberLog;
 use crate::report::counted;
 use crate::request::Request;
 use etcd_facts::hex;
-use etcd_wal::{ConfChange, Entry, HardState};
+use etcd_wal::{ConfChange, HardState, RaftEntry};
 use itertools::Itertools;
 use member::Run;
 use merged::Merged;
@@ -150,7 +150,7 @@ impl Log {
         self.merged.find(&self.members, index).map(|(_, run)| run.term(index))
     }
 
-    pub(crate) fn entry(&self, index: u64) -> io::Result<Entry> {
+    pub(crate) fn entry(&self, index: u64) -> io::Result<RaftEntry> {
         let found = self.merged.find(&self.members, index);
         let (log, run) = found.ok_or_else(|| io::Error::other(format!("the log has no entry {index}")))?;
         log.entry(run.place(index))

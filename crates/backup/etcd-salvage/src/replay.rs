@@ -11,12 +11,12 @@ use etcd_database::Loader;
 use etcd_database::bolt::Bolt;
 use etcd_database::remains::Survey;
 use etcd_errors::{Failure, Fault};
-use etcd_local::beside::Beside;
+use etcd_local::beside::ScratchServer;
 use etcd_local::disk;
 use etcd_local::space::WAL_RESERVE;
 use etcd_os::files;
 use etcd_os::wait::Wait;
-use etcd_wal::{ConfState, Entry, HardState, Metadata, Record, Snapshot, Writer};
+use etcd_wal::{ConfState, HardState, RaftEntry, SnapshotPosition, WalMetadata, WalRecord, WalWriter};
 use prost::Message;
 use serde_json::json;
 use std::fs::{self, File};
@@ -94,11 +94,13 @@ impl Replay<'_> {
     fn write_log(&self, tables: &Tables, last: u64) -> io::Result<Tables> {
         let (applied, member) = (tables.applied(), self.dir.join("data/member"));
         let mut term = self.log.term(applied + 1).unwrap_or(1);
-        let snapshot = Snapshot { index: applied, term, conf_state: Some(ConfState { voters: VOTERS.to_vec() }) };
-        let mut writer = Writer::create(&member.join("wal"), Metadata { node_id: SCRATCH_ID, cluster_id: SCRATCH_ID })?;
+        let snapshot =
+            SnapshotPosition { index: applied, term, conf_state: Some(ConfState { voters: VOTERS.to_vec() }) };
+        let mut writer =
+            WalWriter::create(&member.join("wal"), WalMetadata { node_id: SCRATCH_ID, cluster_id: SCRATCH_ID })?;
         if applied > 0 {
             etcd_wal::snap::write(&member.join("snap"), &snapshot)?;
-            writer.append(&Record::Snapshot(snapshot))?;
+            writer.append(&WalRecord::Snapshot(snapshot))?;
         }
 
         let mut cluster = tables.clone();
@@ -108,22 +110,22 @@ impl Replay<'_> {
             entry.conf_change().iter().for_each(|change| cluster.change_members(change));
             request.cluster_version().into_iter().for_each(|version| cluster.set_cluster_version(version));
 
-            if entry.kind != Entry::NORMAL || request.concerns_cluster() {
-                (entry.kind, entry.data) = (Entry::NORMAL, Vec::new());
+            if entry.kind != RaftEntry::NORMAL || request.concerns_cluster() {
+                (entry.kind, entry.data) = (RaftEntry::NORMAL, Vec::new());
             }
             term = entry.term;
-            writer.append(&Record::Entry(entry))?;
+            writer.append(&WalRecord::Entry(entry))?;
         }
 
         let alarm = Some(Alarm { action: Alarm::ACTIVATE, member_id: SCRATCH_ID, kind: Alarm::NOSPACE });
         let request = Request { header: Some(Header { id: 1, ..Header::default() }), alarm, ..Request::default() };
-        writer.append(&Record::Entry(Entry {
-            kind: Entry::NORMAL,
+        writer.append(&WalRecord::Entry(RaftEntry {
+            kind: RaftEntry::NORMAL,
             term,
             index: last + 1,
             data: request.encode_to_vec(),
         }))?;
-        writer.append(&Record::State(HardState { term, commit: last + 1 }))?;
+        writer.append(&WalRecord::State(HardState { term, commit: last + 1 }))?;
         writer.finish()?;
         Ok(cluster)
     }
@@ -163,7 +165,7 @@ impl Replay<'_> {
         let (data_dir, path) = (self.dir.join("data"), self.dir.join("data").join(CONFIG));
         fs::write(&path, config.to_string()).map_err(|error| files::unwritten(&path, error))?;
 
-        let mut server = Beside::start(self.etcd, ["--config-file", CONFIG], &data_dir, None)?;
+        let mut server = ScratchServer::start(self.etcd, ["--config-file", CONFIG], &data_dir, None)?;
         let observe = || (server.ended(), has_applied_all(database));
         let wait = Wait::timeout(patience).every(Duration::from_millis(20));
         let outcome = match wait.block_until(observe, |(status, is_done)| *is_done || status.is_some()) {

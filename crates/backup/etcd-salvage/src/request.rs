@@ -2,7 +2,7 @@
 
 use crate::tables::Permission;
 use etcd_config::version::Version;
-use etcd_wal::Entry;
+use etcd_wal::RaftEntry;
 use prost::Message;
 
 /// The path under which etcd 3.4 and 3.5 set the cluster version.
@@ -63,8 +63,8 @@ pub(crate) struct Request {
 
 impl Request {
     /// The request in an entry. Before 3.6, a request of the v2 API stands there by itself.
-    pub(crate) fn of(entry: &Entry) -> Self {
-        if entry.kind != Entry::NORMAL {
+    pub(crate) fn of(entry: &RaftEntry) -> Self {
+        if entry.kind != RaftEntry::NORMAL {
             return Self::default();
         }
         let data = entry.data.as_slice();

@@ -6,7 +6,7 @@
 mod zip;
 
 use crate::unpacking::{Unpacking, too_large};
-use etcd_database::packing::{AGE, GZIP, Packing, START, TAR, ZIP, ZSTD};
+use etcd_database::packing::{AGE, GZIP, PackedFormat, START, TAR, ZIP, ZSTD};
 use etcd_errors::{Failure, listed};
 use etcd_facts::key_names::shown;
 use etcd_stores::{damaged, layers};
@@ -63,12 +63,12 @@ impl Search<'_, '_> {
         let (start, mut input) =
             self.peek(layers(input, unpacking.identity).map_err(|cause| unpacking.unreadable(cause))?)?;
 
-        match (Packing::of(&start), name) {
+        match (PackedFormat::of(&start), name) {
             (Some(TAR), _) if depth < DEPTH => return self.search_tar(input, depth),
             (Some(ZIP), _) if depth < DEPTH => return self.search_zip(input, depth),
             (Some(GZIP | ZSTD | AGE), _) if depth < DEPTH => return self.open(input, name, depth + 1),
             (Some(packing), _) => {
-                let cause = self.unknown_form(packing, Packing::of(&outer).filter(|_| outer != start), name);
+                let cause = self.unknown_form(packing, PackedFormat::of(&outer).filter(|_| outer != start), name);
                 return Err(unpacking.unreadable(cause));
             }
             (None, Some(name)) if !begins_like_database(&start, name) => {
@@ -84,7 +84,7 @@ impl Search<'_, '_> {
     }
 
     /// The cause and the next step for a form that is not read. `outer` is the one around it.
-    fn unknown_form(&self, packing: Packing, outer: Option<Packing>, name: Option<&str>) -> String {
+    fn unknown_form(&self, packing: PackedFormat, outer: Option<PackedFormat>, name: Option<&str>) -> String {
         let (origin, form, then) = (self.unpacking.origin, packing.form, packing.command(""));
         match (name, outer) {
             (Some(name), _) => format!(
@@ -105,7 +105,8 @@ impl Search<'_, '_> {
         }
 
         let (start, content) = self.peek(content)?;
-        let is_packed = Packing::of(&start).is_some() && [".db", "snapshot"].iter().any(|part| file.contains(part));
+        let is_packed =
+            PackedFormat::of(&start).is_some() && [".db", "snapshot"].iter().any(|part| file.contains(part));
         if (is_packed || has_database_name(&name) || begins_like_database(&start, &name))
             && let Err(failure) = self.open(content, Some(&name), depth + 1)
         {

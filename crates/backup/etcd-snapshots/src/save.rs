@@ -7,8 +7,8 @@ use crate::params::{Save, Wanted};
 use etcd_catalog::Retention;
 use etcd_catalog::series::{Series, SeriesEntry};
 use etcd_cluster::connection::Session;
-use etcd_cluster::snapshot::{Patience, Sink, Streamed, stream};
-use etcd_database::{Contents, Damage, SEAL_LENGTH, read_contents};
+use etcd_cluster::snapshot::{Sink, Streamed, TransferLimits, stream};
+use etcd_database::{Damage, DatabaseContents, SEAL_LENGTH, read_contents};
 use etcd_errors::{Failure, Fault, refused};
 use etcd_facts::{Context, Diff, Outcome, clock, hex};
 use etcd_local::disk;
@@ -88,9 +88,9 @@ pub async fn save(params: &Save, context: &Context) -> Result<Outcome<SaveReport
         let name = target.series.as_ref().map(|series| series.name(taken, source.revision));
         (name.unwrap_or_else(|| target.stem.clone()), size, source.revision, None)
     } else {
-        let patience = Patience { deadline: session.deadline(), silence: SILENCE };
+        let patience = TransferLimits { deadline: session.deadline(), silence: SILENCE };
         let (part, Streamed { size, sha256, .. }, contents) = fetch(&source, &target, wanted.mode, patience).await?;
-        let Contents { revision, total_keys, cluster_version, .. } = contents;
+        let DatabaseContents { revision, total_keys, cluster_version, .. } = contents;
         let name = place(part, &target, taken, revision)?;
         let duration_seconds = (begin.elapsed().as_secs_f64() * 1000.0).round() / 1000.0;
         outcome.warnings = source.doubts();
@@ -206,8 +206,8 @@ async fn fetch(
     source: &Chosen,
     target: &Target,
     mode: u32,
-    patience: Patience,
-) -> Result<(Part, Streamed, Contents), Failure> {
+    patience: TransferLimits,
+) -> Result<(Part, Streamed, DatabaseContents), Failure> {
     let part = Part::create(&target.dir, &target.stem).map_err(|error| target.failure("create a file", &error))?;
     let mut sink = ToDisk { part: &part, target };
     let streamed = stream(&source.client, patience, &mut sink).await?;

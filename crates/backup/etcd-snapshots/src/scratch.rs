@@ -2,7 +2,7 @@
 
 use crate::save::SILENCE;
 use etcd_cluster::client::MemberClient;
-use etcd_cluster::snapshot::{Patience, Sink, stream};
+use etcd_cluster::snapshot::{Sink, TransferLimits, stream};
 use etcd_errors::Failure;
 use etcd_local::disk;
 use etcd_os::progress;
@@ -51,6 +51,6 @@ impl Sink for Scratch<'_> {
 pub async fn save(client: &MemberClient, directories: &[PathBuf], deadline: Instant) -> Result<File, Failure> {
     let mut scratch =
         Scratch { directories, file: Err(Failure::io(WHAT, "there is no directory for it")), received: 0, size: 0 };
-    stream(client, Patience { deadline, silence: SILENCE }, &mut scratch).await?;
+    stream(client, TransferLimits { deadline, silence: SILENCE }, &mut scratch).await?;
     scratch.file
 }

@@ -6,7 +6,7 @@ mod notes;
 mod order;
 
 use etcd_cluster::keyspace::{Difference, Live, range_end};
-use etcd_database::kubernetes::{Metadata, Root, Roots, claimed_volume};
+use etcd_database::kubernetes::{ObjectMetadata, Root, Roots, claimed_volume};
 use etcd_database::{Keys, Stored};
 use etcd_errors::{ErrorKind, Failure, Setting, listed, refused};
 use itertools::Itertools;
@@ -151,7 +151,7 @@ async fn directories_of(root: &Root, live: &Live, revision: i64) -> Result<Vec<S
 /// Whether a claim that may have a volume would be gone, or may get another UID or volume.
 fn releases_volume(claim: &Difference<'_>) -> bool {
     let [then, now] = [claim.then, claim.now].map(|stored| {
-        stored.and_then(|stored| Some((Metadata::read(&stored.value)?.uid, claimed_volume(&stored.value))))
+        stored.and_then(|stored| Some((ObjectMetadata::read(&stored.value)?.uid, claimed_volume(&stored.value))))
     });
     match &now {
         Some((_, volume)) => volume.is_some() && then != now,
@@ -160,5 +160,5 @@ fn releases_volume(claim: &Difference<'_>) -> bool {
 }
 
 fn is_terminating(stored: &Stored) -> bool {
-    Metadata::read(&stored.value).is_some_and(|metadata| metadata.terminating)
+    ObjectMetadata::read(&stored.value).is_some_and(|metadata| metadata.terminating)
 }

@@ -9,7 +9,7 @@ use crate::scope::KeyScope;
 use crate::source::Source;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
-use etcd_cluster::keyspace::{Difference, Left, Live, QuotaRemedy, Unwritten, Writer, differences};
+use etcd_cluster::keyspace::{Difference, KeyWriter, Live, QuotaRemedy, Unwritten, UnwrittenKeys, differences};
 use etcd_database::Keys;
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Changes;
@@ -172,7 +172,7 @@ impl PutBack<'_> {
             Box::pin(crate::namespace::of_strays(&live, &due)).await
         };
 
-        let report = |left: &Left<'_>, is_predicted: bool| {
+        let report = |left: &UnwrittenKeys<'_>, is_predicted: bool| {
             let fates = Fates::new(&differences, |one| match left.get(one.key) {
                 Some(Unwritten::Conflicting) => Fate::Conflicting,
                 Some(Unwritten::TooLarge) => Fate::TooLarge,
@@ -183,7 +183,7 @@ impl PutBack<'_> {
             let lines = intro.iter().cloned().chain(fates.lines(is_predicted, self.show_values, until)).chain(notes);
             fates.report(lines.collect(), is_predicted, &spared.doubt)
         };
-        let writer = Box::pin(Writer::check(&live, &due, self.quota, own_revision, self.quota_remedy)).await?;
+        let writer = Box::pin(KeyWriter::check(&live, &due, self.quota, own_revision, self.quota_remedy)).await?;
         match mode {
             Mode::Predict => return Ok(report(&Box::pin(writer.predict()).await?, true)),
             Mode::Ask(agrees) if !due.is_empty() => {

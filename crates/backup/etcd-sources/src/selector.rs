@@ -1,6 +1,6 @@
 //! Tells the keys of a selection from the others.
 
-use etcd_database::kubernetes::{Key, Roots, check_namespace};
+use etcd_database::kubernetes::{ObjectKey, Roots, check_namespace};
 use etcd_errors::Failure;
 use etcd_facts::KeySelection;
 use etcd_facts::key_names::readings;
@@ -54,7 +54,7 @@ impl<'a> Selector<'a> {
 
     /// The key as that of an object.
     #[must_use]
-    pub fn parse<'k>(&self, key: &'k [u8]) -> Option<Key<'k>> {
+    pub fn parse<'k>(&self, key: &'k [u8]) -> Option<ObjectKey<'k>> {
         self.roots.parse(key)
     }
 }

@@ -4,7 +4,9 @@ use crate::scope::KeyScope;
 use crate::source::{KeyVisitor, SavedSource, Scan, Source};
 use crate::{breakdown, changes};
 use etcd_database::draft::Draft;
-use etcd_database::{Contents, KeyValue, Stored, is_other_file, read_compacted, read_file, verify_as, verify_changes};
+use etcd_database::{
+    DatabaseContents, KeyValue, Stored, is_other_file, read_compacted, read_file, verify_as, verify_changes,
+};
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Query;
 use etcd_facts::usage::Breakdown;
@@ -26,7 +28,7 @@ pub struct SnapshotSource {
     /// `None` for its last one.
     revision: Option<i64>,
     /// Deletes a temporary file after its last use.
-    _temporary: Option<Rc<temporary::Directory>>,
+    _temporary: Option<Rc<temporary::TemporaryDirectory>>,
     /// What the user should know about it.
     pub warnings: Vec<String>,
 }
@@ -44,7 +46,8 @@ impl SnapshotSource {
         save: impl FnOnce(&Path) -> Result<SavedSource, Failure>,
     ) -> Result<Self, Failure> {
         disk::make_dir(scratch, 0o700)?;
-        let directory = temporary::Directory::create(scratch, "source").map_err(|error| unwritten(scratch, error))?;
+        let directory =
+            temporary::TemporaryDirectory::create(scratch, "source").map_err(|error| unwritten(scratch, error))?;
         let path = directory.path().join("snapshot.db");
         let SavedSource { warnings, .. } = save(&path)?;
 
@@ -98,7 +101,10 @@ impl SnapshotSource {
     }
 
     /// Refuses a revision that it does not have.
-    fn revision_in(&self, Contents { revision: last, compacted, .. }: &Contents) -> Result<i64, Failure> {
+    fn revision_in(
+        &self,
+        DatabaseContents { revision: last, compacted, .. }: &DatabaseContents,
+    ) -> Result<i64, Failure> {
         let (revision, first) = (self.revision.unwrap_or(*last), (*compacted).max(1));
         if (first..=*last).contains(&revision) {
             return Ok(revision);

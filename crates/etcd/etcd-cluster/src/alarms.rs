@@ -5,7 +5,7 @@ use itertools::Itertools;
 
 /// An active alarm.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Alarm {
+pub struct ActiveAlarm {
     /// Its cause.
     pub kind: AlarmKind,
     /// The ID of the member that the alarm names. `None` if etcd does not know which member is at fault.
@@ -15,11 +15,11 @@ pub struct Alarm {
 /// Parses the alarms among these status errors, without duplicates. An alarm looks like `memberID:7 alarm:CORRUPT`,
 /// with the ID in decimal. etcd omits an ID of 0, and the number of spaces depends on the version.
 #[must_use]
-pub fn among<'a>(troubles: impl IntoIterator<Item = &'a String>) -> Vec<Alarm> {
+pub fn among<'a>(troubles: impl IntoIterator<Item = &'a String>) -> Vec<ActiveAlarm> {
     troubles.into_iter().filter_map(|trouble| read(trouble)).sorted().dedup().collect()
 }
 
-fn read(trouble: &str) -> Option<Alarm> {
+fn read(trouble: &str) -> Option<ActiveAlarm> {
     let field = |name: &str| {
         let (_, rest) = trouble.split_once(name)?;
         rest.trim_start().split(|c: char| !c.is_alphanumeric()).next()
@@ -31,7 +31,7 @@ fn read(trouble: &str) -> Option<Alarm> {
         _ => AlarmKind::Unknown,
     };
     let member_id = field("memberID:").and_then(|id| id.parse().ok()).filter(|id| *id != 0);
-    Some(Alarm { kind, member_id })
+    Some(ActiveAlarm { kind, member_id })
 }
 
 #[cfg(test)]
@@ -47,7 +47,8 @@ mod tests {
     #[test_case("etcdserver: no leader", None; "another trouble")]
     #[test_case("alarm:", None; "cut short")]
     fn alarms_are_read(trouble: &str, wanted: Option<(AlarmKind, Option<u64>)>) {
-        let wanted: Vec<Alarm> = wanted.into_iter().map(|(kind, member_id)| Alarm { kind, member_id }).collect();
+        let wanted: Vec<ActiveAlarm> =
+            wanted.into_iter().map(|(kind, member_id)| ActiveAlarm { kind, member_id }).collect();
         let trouble = trouble.to_owned();
         // Every member reports the alarm.
         assert_eq!(among([&trouble, &trouble]), wanted);

@@ -14,7 +14,7 @@ pub const BACKUPS: &str = "/quorum.etcd/backup/";
 
 /// A successful claim.
 #[derive(Clone, Copy, Debug)]
-pub struct Claim {
+pub struct KeyClaim {
     /// The lease of the key. The claim ends with it.
     pub lease: i64,
     /// The revision at which its key was written.
@@ -42,14 +42,14 @@ pub async fn claim(
     lasts: Duration,
     (key, value): (&str, String),
     unchanged: &[(&str, i64)],
-) -> Result<Option<Claim>, Failure> {
+) -> Result<Option<KeyClaim>, Failure> {
     let ttl = i64::try_from(lasts.as_secs()).unwrap_or(i64::MAX);
     let lease = client.call("create a lease", async |mut etcd| etcd.lease_grant(ttl, None).await).await?.id();
     let put = put_if(key, &value, lease, unchanged);
     match decide(client, what, &put).await {
         Ok(decided) if decided.succeeded() => {
             let revision = decided.header().map_or(0, ResponseHeader::revision);
-            Ok(Some(Claim { lease, revision }))
+            Ok(Some(KeyClaim { lease, revision }))
         }
         decided => {
             let _ = give_back(client, lease).await;

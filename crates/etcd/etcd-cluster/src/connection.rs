@@ -42,12 +42,12 @@ pub struct Connection {
     pub dial_timeout: u64,
     /// What only the command line asks for.
     #[serde(skip)]
-    pub policy: Policy,
+    pub policy: ConnectionPolicy,
 }
 
 /// Which servers a session talks to.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Policy {
+pub struct ConnectionPolicy {
     /// Whether it connects to nothing but its endpoints, whatever the members advertise.
     pub only_endpoints: bool,
     /// Whether it accepts any certificate of a server.

@@ -14,4 +14,4 @@ mod write;
 pub use keys::{Difference, differences, named};
 pub use live::{Live, range_end};
 pub use room::QuotaRemedy;
-pub use write::{Left, Unwritten, Writer, too_large};
+pub use write::{KeyWriter, Unwritten, UnwrittenKeys, too_large};

@@ -13,7 +13,7 @@ use tokio::time::Instant;
 const ELECTION: Duration = Duration::from_secs(4);
 
 /// A cluster, and a client to query it.
-pub struct Led {
+pub struct ViewWithLeader {
     /// The members. The list is current if there is a client; otherwise it is the last one that a member knows.
     pub view: ClusterView,
     /// A client for the leader, or for a follower if the leader cannot be reached from here. `None` if there is no leader.
@@ -25,7 +25,7 @@ pub struct Led {
 /// # Errors
 ///
 /// Fails if no endpoint answers. The message contains the cause for each endpoint.
-pub async fn find(session: &Session) -> Result<Led, Failure> {
+pub async fn find(session: &Session) -> Result<ViewWithLeader, Failure> {
     let patience = session.deadline().min(Instant::now() + ELECTION);
     let ask = async || {
         let view = Box::pin(ClusterView::observe(session)).await?;
@@ -39,7 +39,7 @@ pub async fn find(session: &Session) -> Result<Led, Failure> {
         Err(failure) => failure.kind != ErrorKind::NoLeader,
     });
     let (view, client) = found.await?;
-    Ok(Led { view, client: client? })
+    Ok(ViewWithLeader { view, client: client? })
 }
 
 /// Connects to the leader. Returns `None` if its member list differs from the view.

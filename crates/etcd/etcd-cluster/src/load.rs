@@ -32,7 +32,7 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// How much to write, as in `etcdctl check perf`.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-pub enum Size {
+pub enum LoadSize {
     /// 150 writes per second from 50 clients.
     S,
     /// 1000 writes per second from 200 clients.
@@ -43,7 +43,7 @@ pub enum Size {
     Xl,
 }
 
-impl Size {
+impl LoadSize {
     /// The number of clients, and how much all of them write in a second.
     fn rate(self) -> (u32, u32) {
         match self {
@@ -67,14 +67,14 @@ pub fn metrics(session: &Session) -> Result<String, Failure> {
 /// Writes to the cluster. Returns `None` if the first endpoint's member does not lead it: only one host has to write, and that is the
 /// closest one. `free` is how many bytes are free for its data. Why nothing was written is part of the result.
 #[must_use]
-pub fn write(session: &Session, size: Size, seconds: u64, free: u64) -> Option<Load> {
+pub fn write(session: &Session, size: LoadSize, seconds: u64, free: u64) -> Option<Load> {
     let seconds = seconds.clamp(1, MAX_SECONDS);
     let session = session.with_deadline(Instant::now() + Duration::from_secs(seconds + 30));
     let written = block_on(write_for(&session, size, seconds, free));
     written.unwrap_or_else(|failure| Some(Load { stopped: Some(failure.msg), ..Load::default() }))
 }
 
-async fn write_for(session: &Session, size: Size, seconds: u64, free: u64) -> Result<Option<Load>, Failure> {
+async fn write_for(session: &Session, size: LoadSize, seconds: u64, free: u64) -> Result<Option<Load>, Failure> {
     let client = session.connect(session.first_endpoint()).await?;
     let (id, status) = view::status(&client).await?;
     if status.leader != id && status.leader != 0 {

@@ -29,7 +29,7 @@ pub fn refusal(old: &[String], new: &[String], newest: Version) -> Refusal {
 }
 
 /// A cluster that has members with 3.4 and with a newer release.
-pub struct Mixed {
+pub struct MixedSeries {
     /// A voter with 3.4 that answers. All releases store the password that it receives.
     pub old_voter: Option<MemberClient>,
     /// The refusal to set a password.
@@ -41,7 +41,7 @@ pub struct Mixed {
 /// # Errors
 ///
 /// Fails if the members cannot be listed.
-pub async fn mixed(session: &Session, client: &MemberClient) -> Result<Option<Mixed>, Failure> {
+pub async fn mixed(session: &Session, client: &MemberClient) -> Result<Option<MixedSeries>, Failure> {
     let agreed = client.cluster_version().await.ok();
     if agreed.is_some_and(|version| !loses_passwords(version)) {
         return Ok(None);
@@ -78,7 +78,7 @@ pub async fn mixed(session: &Session, client: &MemberClient) -> Result<Option<Mi
         old.extend(silent);
     }
     let failure = refusal(&old, &new, newest).into();
-    Ok((!old.is_empty() && !new.is_empty()).then_some(Mixed { old_voter, failure }))
+    Ok((!old.is_empty() && !new.is_empty()).then_some(MixedSeries { old_voter, failure }))
 }
 
 /// The status may need a login, and the page may be served on another port.

@@ -28,7 +28,7 @@ pub trait Sink {
 
 /// The time limits of a transfer.
 #[derive(Clone, Copy, Debug)]
-pub struct Patience {
+pub struct TransferLimits {
     /// The deadline for the whole transfer.
     pub deadline: Instant,
     /// How long the member may pause.
@@ -50,7 +50,7 @@ pub struct Streamed {
 ///
 /// Fails with the error of the sink, and with kind `auth`, `unreachable` if the member dies during the transfer,
 /// `timeout`, or `conflict` if the snapshot is incomplete or does not match its SHA-256.
-pub async fn stream(client: &MemberClient, patience: Patience, sink: &mut dyn Sink) -> Result<Streamed, Failure> {
+pub async fn stream(client: &MemberClient, patience: TransferLimits, sink: &mut dyn Sink) -> Result<Streamed, Failure> {
     let what = "take a snapshot";
     let endpoint = client.endpoint();
     let begin = client.with_deadline(patience.deadline);
@@ -130,7 +130,7 @@ impl Receipt {
              check its log, and take the snapshot from another member", self.got, self.total)
     }
 
-    fn late(&self, endpoint: &str, patience: Patience) -> Failure {
+    fn late(&self, endpoint: &str, patience: TransferLimits) -> Failure {
         let progress = format!("{} of {} bytes were received", self.got, self.total);
         let msg = if Instant::now() >= patience.deadline {
             format!("the snapshot from {endpoint} took too long: {progress}; increase the timeout")

@@ -11,7 +11,7 @@ mod unadvertised;
 
 pub use probe::status;
 
-use crate::alarms::{self, Alarm};
+use crate::alarms::{self, ActiveAlarm};
 use crate::client::AuthState;
 use crate::errors::is_refused_by_learner;
 use etcd_client::Member;
@@ -162,15 +162,16 @@ impl ClusterView {
 
     /// The active alarms.
     #[must_use]
-    pub fn alarms(&self) -> Vec<Alarm> {
+    pub fn alarms(&self) -> Vec<ActiveAlarm> {
         alarms::among(self.members.iter().filter_map(|member| member.status.as_ref()).flat_map(|status| &status.errors))
     }
 
     /// Describes the `CORRUPT` alarm for messages. `None` if it is not active.
     #[must_use]
     pub fn corruption(&self) -> Option<String> {
-        let named = |alarm: Alarm| alarm.member_id.map(|id| self.label(id));
-        let alarms: Vec<Alarm> = self.alarms().into_iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).collect();
+        let named = |alarm: ActiveAlarm| alarm.member_id.map(|id| self.label(id));
+        let alarms: Vec<ActiveAlarm> =
+            self.alarms().into_iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).collect();
         if alarms.is_empty() {
             return None;
         }
@@ -195,7 +196,7 @@ impl ClusterView {
     /// The cluster for module results. Fields that need further queries are `None`.
     #[must_use]
     pub fn facts(&self) -> Live {
-        let alarm = |alarm: Alarm| etcd_facts::Alarm { kind: alarm.kind, member_id: alarm.member_id.map(hex) };
+        let alarm = |alarm: ActiveAlarm| etcd_facts::Alarm { kind: alarm.kind, member_id: alarm.member_id.map(hex) };
         Live {
             id: hex(self.id),
             leader: self.leader.map(hex),

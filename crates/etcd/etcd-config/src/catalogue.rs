@@ -26,7 +26,7 @@ use crate::version::{KNOWN, Version};
 
 /// The type of a key's value, and how it is written in the file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum ValueKind {
     /// `true` or `false`.
     Bool,
     /// An integer.
@@ -48,12 +48,12 @@ pub enum Kind {
     /// `name=value` pairs that are joined by commas in the file.
     Pairs,
     /// A nested mapping.
-    Section(&'static [Key]),
+    Section(&'static [ConfigKey]),
 }
 
 /// The replacement of a key in later releases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Now {
+pub enum Replacement {
     /// The key is unchanged.
     Same,
     /// The key was renamed.
@@ -68,20 +68,20 @@ pub enum Now {
 
 /// A key of the configuration file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Key {
+pub struct ConfigKey {
     /// The name, within its section.
     pub name: &'static str,
     /// The type of its value.
-    pub kind: Kind,
+    pub kind: ValueKind,
     /// The first patch release that reads the key, for each of 3.4, 3.5, 3.6 and 3.7; -1 if the series does not have it.
     since: [i8; 4],
     /// The replacement in later releases.
-    pub now: Now,
+    pub now: Replacement,
     /// Whether only the first start of a member reads the key.
     pub bootstrap_only: bool,
 }
 
-impl Key {
+impl ConfigKey {
     /// Whether the release reads the key, or any release if `version` is `None`.
     #[must_use]
     pub fn known_by(&self, version: Option<Version>) -> bool {
@@ -103,7 +103,7 @@ impl Key {
     }
 }
 
-/// The index of the version in [`Key::since`]. Unknown newer releases count as the newest known one.
+/// The index of the version in [`ConfigKey::since`]. Unknown newer releases count as the newest known one.
 fn column(version: Version) -> usize {
     let first = KNOWN.oldest.1;
     usize::from(version.minor.clamp(first, KNOWN.newest.1) - first)
@@ -116,24 +116,24 @@ fn release(column: usize, patch: i8) -> Version {
 
 /// Finds a key by its name, with its section if it has one: `client-transport-security.cert-file`.
 #[must_use]
-pub fn find(path: &str) -> Option<&'static Key> {
+pub fn find(path: &str) -> Option<&'static ConfigKey> {
     let mut keys = KEYS;
     let mut found = None;
     for name in path.split('.') {
-        let key: &'static Key = keys.iter().find(|key| key.name == name)?;
-        keys = if let Kind::Section(inner) = key.kind { inner } else { &[] };
+        let key: &'static ConfigKey = keys.iter().find(|key| key.name == name)?;
+        keys = if let ValueKind::Section(inner) = key.kind { inner } else { &[] };
         found = Some(key);
     }
     found
 }
 
 /// How a replaced key is written in later releases.
-fn successor(key: &Key) -> Option<String> {
+fn successor(key: &ConfigKey) -> Option<String> {
     match key.now {
-        Now::Key(name) => Some(name.to_owned()),
-        Now::Inside(section, name) => Some(format!("{name} in {section}")),
-        Now::Gate(gate) => Some(format!("feature-gates: {gate}=true")),
-        Now::Same | Now::Gone(_) => None,
+        Replacement::Key(name) => Some(name.to_owned()),
+        Replacement::Inside(section, name) => Some(format!("{name} in {section}")),
+        Replacement::Gate(gate) => Some(format!("feature-gates: {gate}=true")),
+        Replacement::Same | Replacement::Gone(_) => None,
     }
 }
 

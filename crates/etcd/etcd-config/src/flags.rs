@@ -1,6 +1,6 @@
 //! The settings of a running etcd as keys of its configuration file, and what two configurations really differ in.
 
-use crate::catalogue::{self, Kind, SECURITY, Severity, find, normalise};
+use crate::catalogue::{self, SECURITY, Severity, ValueKind, find, normalise};
 use crate::version::{KNOWN, Version};
 use etcd_facts::Object;
 use itertools::Itertools;
@@ -28,7 +28,7 @@ fn key_of(flag: &str) -> String {
 }
 
 fn is_boolean(key: &str) -> bool {
-    find(key).is_some_and(|key| key.kind == Kind::Bool)
+    find(key).is_some_and(|key| key.kind == ValueKind::Bool)
 }
 
 /// The flag that a variable stands for, if it begins with `ETCD_`.

@@ -7,7 +7,7 @@
 /// Releases, and what is wrong with some of them.
 mod releases;
 
-pub use releases::{Advisory, Defect, Releases, advisories, defect, security_floor, without_defect};
+pub use releases::{Advisory, Defect, KnownReleases, advisories, defect, security_floor, without_defect};
 
 use crate::version::{KNOWN, Version};
 
@@ -52,14 +52,14 @@ const OLDEST_DOWNGRADE: (u16, u16) = (3, 6);
 
 /// A step of a path: a patch release of the same series, or a neighbouring series.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Step {
+pub struct UpgradeStep {
     /// The version before the step.
     pub from: Version,
     /// The version after the step.
     pub to: Version,
 }
 
-impl Step {
+impl UpgradeStep {
     /// Whether both versions belong to the same series.
     #[must_use]
     pub fn is_patch(self) -> bool {
@@ -128,7 +128,7 @@ pub enum NoPath {
 /// # Errors
 ///
 /// Fails if there is no path.
-pub fn path(from: Version, to: Version, releases: &Releases) -> Result<Vec<Step>, NoPath> {
+pub fn path(from: Version, to: Version, releases: &KnownReleases) -> Result<Vec<UpgradeStep>, NoPath> {
     if from.series() < KNOWN.oldest {
         return Err(NoPath::TooOld(from));
     }
@@ -138,7 +138,7 @@ pub fn path(from: Version, to: Version, releases: &Releases) -> Result<Vec<Step>
     let mut steps = Vec::new();
     let mut at = from;
     while at != to {
-        let step = Step { from: at, to: after(at, to, releases)? };
+        let step = UpgradeStep { from: at, to: after(at, to, releases)? };
         at = step.to;
         steps.push(step);
     }
@@ -146,7 +146,7 @@ pub fn path(from: Version, to: Version, releases: &Releases) -> Result<Vec<Step>
 }
 
 /// The version after `at` on the path to `to`.
-fn after(at: Version, to: Version, releases: &Releases) -> Result<Version, NoPath> {
+fn after(at: Version, to: Version, releases: &KnownReleases) -> Result<Version, NoPath> {
     if at.series() == to.series() {
         return Ok(to);
     }
@@ -156,7 +156,7 @@ fn after(at: Version, to: Version, releases: &Releases) -> Result<Version, NoPat
     }
     let minor = if down { at.minor - 1 } else { at.minor + 1 };
     let first = Version::new(at.major, minor, 0);
-    if let Some(least) = (Step { from: at, to: first }).floor().filter(|least| at < *least) {
+    if let Some(least) = (UpgradeStep { from: at, to: first }).floor().filter(|least| at < *least) {
         let newest = releases.newest(at.series()).filter(|release| *release >= least);
         return newest.ok_or(NoPath::NoRelease(least));
     }

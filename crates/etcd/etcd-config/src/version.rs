@@ -16,7 +16,7 @@ pub struct Version {
 
 /// The range of supported release series.
 #[derive(Clone, Copy, Debug)]
-pub struct Known {
+pub struct SeriesRange {
     /// The oldest series: major and minor version.
     pub oldest: (u16, u16),
     /// The newest series: major and minor version.
@@ -24,7 +24,7 @@ pub struct Known {
 }
 
 /// The release series that this collection supports.
-pub const KNOWN: Known = Known { oldest: (3, 4), newest: (3, 7) };
+pub const KNOWN: SeriesRange = SeriesRange { oldest: (3, 4), newest: (3, 7) };
 
 impl Version {
     /// Whether the data of members with this version may diverge after a crash under load. This affects 3.5.0 to 3.5.2

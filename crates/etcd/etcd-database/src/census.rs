@@ -51,14 +51,14 @@ impl Index {
 
 /// A `leasepb.Lease`.
 #[derive(Message)]
-pub struct Granted {
+pub struct StoredLease {
     #[prost(int64, tag = "1")]
     pub id: i64,
     #[prost(int64, tag = "2")]
     pub ttl: i64,
 }
 
-impl Granted {
+impl StoredLease {
     pub(crate) fn read(message: &[u8]) -> Result<Self, Damage> {
         Self::decode(message).map_err(|_| Damage::structure("a lease is invalid"))
     }
@@ -70,7 +70,7 @@ pub struct Census {
     /// Sorted, and with deleted keys that are not compacted yet.
     pub keys: Vec<Entry>,
     /// All leases.
-    pub leases: Vec<Granted>,
+    pub leases: Vec<StoredLease>,
     /// The current revision.
     pub revision: i64,
     /// The revision up to which it is compacted.
@@ -142,7 +142,7 @@ impl Census {
 
     fn add_other(&mut self, bucket: &[u8], name: &[u8], message: &[u8]) -> Result<(), Damage> {
         match bucket {
-            b"lease" => self.leases.push(Granted::read(message)?),
+            b"lease" => self.leases.push(StoredLease::read(message)?),
             b"alarm" => self.nospace |= alarm_of(name).as_deref() == Some("NOSPACE"),
             _ => {}
         }

@@ -1,7 +1,7 @@
 //! Reads the changes that a database has not compacted yet.
 
 use crate::bolt::open;
-use crate::census::Granted;
+use crate::census::StoredLease;
 use crate::contents::{Compaction, Record, records};
 use crate::damage::Damage;
 use crate::tree::visit_bucket;
@@ -30,6 +30,6 @@ pub fn left_of(file: &File, one: i64, mut visit: impl FnMut(bool, &[u8]) -> io::
 
 /// Visits the ID and the granted TTL of each lease.
 pub fn leases(file: &File, mut visit: impl FnMut(i64, i64) -> io::Result<()>) -> Result<(), Damage> {
-    let mut visit = |lease: Granted| Ok(visit(lease.id, lease.ttl)?);
-    visit_bucket(&open(file)?, b"lease", &mut |_, message| visit(Granted::read(message)?)).map(drop)
+    let mut visit = |lease: StoredLease| Ok(visit(lease.id, lease.ttl)?);
+    visit_bucket(&open(file)?, b"lease", &mut |_, message| visit(StoredLease::read(message)?)).map(drop)
 }

@@ -15,7 +15,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 /// The contents of a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Contents {
+pub struct DatabaseContents {
     /// The revision that a restored cluster starts with.
     pub revision: i64,
     /// The revision of its last record; 0 without any. It is below `revision` if a compaction has removed the last deletions.
@@ -84,7 +84,7 @@ impl Compaction {
     }
 }
 
-impl Contents {
+impl DatabaseContents {
     /// Reads the whole database, which also checks its structure. Keys are only counted on request, because that needs
     /// memory during a compaction, which is also the state after a restore.
     pub(crate) fn read(bolt: &Bolt<'_>, counts: bool) -> Result<Self, Damage> {
@@ -95,7 +95,7 @@ impl Contents {
     pub(crate) fn read_visiting(
         bolt: &Bolt<'_>,
         counts: bool,
-        visit: &mut crate::tree::Visit<'_>,
+        visit: &mut crate::tree::EntryVisitor<'_>,
     ) -> Result<Self, Damage> {
         let mut walk = Walk::new(bolt);
         let buckets = walk.buckets()?;

@@ -17,13 +17,13 @@ mod successors;
 /// Writes the snapshot of a revision.
 mod write;
 
-pub use crate::fingerprint::Reported;
+pub use crate::fingerprint::ReportedHash;
 pub use leases::FALLBACK_TTL;
-pub use proof::{Checked, Verdict};
-pub use write::Written;
+pub use proof::{CheckedDraft, ProofVerdict};
+pub use write::WrittenDraft;
 
 use crate::bolt::open;
-use crate::census::Granted;
+use crate::census::StoredLease;
 use crate::contents::{Compaction, key_value, records};
 use crate::damage::Damage;
 pub use history::History;
@@ -123,12 +123,12 @@ impl Draft {
         if !(1..=MAX_TTL).contains(&ttl) {
             return Ok(());
         }
-        Ok(self.history.grants.add(&name_of(self.deletion, 0), &Granted { id, ttl }.encode_to_vec())?)
+        Ok(self.history.grants.add(&name_of(self.deletion, 0), &StoredLease { id, ttl }.encode_to_vec())?)
     }
 
     /// Whether it has all records that count in this hash. A later compaction may have removed some from the base.
     #[must_use]
-    pub fn can_check(&self, hash: &Reported) -> bool {
+    pub fn can_check(&self, hash: &ReportedHash) -> bool {
         (self.base_revision..=self.revision).contains(&hash.revision)
             && (self.base_compacted..=hash.revision).contains(&hash.compacted.max(0))
     }

@@ -6,7 +6,7 @@
 //! deletions at the compacted revision never count. Earlier versions delete them, so the hash is the same.
 
 use crate::bolt::{Bolt, open};
-use crate::contents::{Compaction, Contents, Record, entries, key_hash, records};
+use crate::contents::{Compaction, DatabaseContents, Record, entries, key_hash, records};
 use crate::crc::Crc;
 use crate::damage::Damage;
 use fixedbitset::FixedBitSet;
@@ -98,14 +98,14 @@ impl Fingerprint {
     /// When the database is damaged or cannot be read.
     pub fn read_by(file: &File, at_once: u64) -> Result<Self, Damage> {
         let bolt = open(file)?;
-        let contents = Contents::read(&bolt, true)?;
+        let contents = DatabaseContents::read(&bolt, true)?;
         let hash = hash(&bolt, &contents, at_once)?.map(|reported| reported.hash);
-        let Contents { revision, total_keys, .. } = contents;
+        let DatabaseContents { revision, total_keys, .. } = contents;
         Ok(Self { revision, total_keys, hash, access: Access::read(&bolt, contents.auth)? })
     }
 }
 
-impl Reported {
+impl ReportedHash {
     /// What the member would have reported when it sent this snapshot. None like [`Fingerprint::hash`].
     ///
     /// # Errors
@@ -113,7 +113,7 @@ impl Reported {
     /// When the database is damaged or cannot be read.
     pub fn of_snapshot(file: &File) -> Result<Option<Self>, Damage> {
         let bolt = open(file)?;
-        hash(&bolt, &Contents::read(&bolt, true)?, AT_ONCE)
+        hash(&bolt, &DatabaseContents::read(&bolt, true)?, AT_ONCE)
     }
 }
 
@@ -154,7 +154,7 @@ fn messages<T: Message + Default>(bolt: &Bolt<'_>, bucket: &[u8]) -> Result<Vec<
 }
 
 /// Computes `HashKV` at the newest revision.
-fn hash(bolt: &Bolt<'_>, contents: &Contents, at_once: u64) -> Result<Option<Reported>, Damage> {
+fn hash(bolt: &Bolt<'_>, contents: &DatabaseContents, at_once: u64) -> Result<Option<ReportedHash>, Damage> {
     let Compaction { finished, scheduled } = Compaction::read(bolt)?;
     let (compacted, is_done) = (finished.max(scheduled), scheduled <= finished);
     // etcd then returns the hash from before the compaction.
@@ -178,7 +178,7 @@ fn hash(bolt: &Bolt<'_>, contents: &Contents, at_once: u64) -> Result<Option<Rep
         Ok(())
     })?;
     let hash = if contents.total_keys > 0 || marked { Some(kept.sum()) } else { is_done.then_some(all.sum()) };
-    Ok(hash.map(|hash| Reported {
+    Ok(hash.map(|hash| ReportedHash {
         revision: contents.revision,
         compacted: if compacted > 0 { compacted } else { -1 },
         hash,
@@ -226,7 +226,7 @@ fn replaced(bolt: &Bolt<'_>, compacted: i64, is_done: bool, at_once: u64) -> Res
 
 /// An answer to `HashKV`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Reported {
+pub struct ReportedHash {
     /// The hashed revision.
     pub revision: i64,
     /// The revision of the last compaction; not positive if there was none.

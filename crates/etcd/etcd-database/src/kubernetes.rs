@@ -7,7 +7,7 @@ mod key;
 /// The metadata in values.
 mod object;
 
-pub use key::{Key, Root, Roots, check_namespace};
+pub use key::{ObjectKey, Root, Roots, check_namespace};
 pub use object::ENCRYPTED;
 pub use object::claimed_volume;
-pub use object::{Metadata, is_encrypted};
+pub use object::{ObjectMetadata, is_encrypted};

@@ -17,4 +17,4 @@ mod tests;
 mod wire;
 
 pub use difference::{difference, lines};
-pub use object::{Content, Object};
+pub use object::{DecodedObject, DecodedValue};

@@ -8,32 +8,32 @@ pub const START: u64 = 512;
 
 /// A form of compression, archive, encoding or encryption.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Packing {
+pub struct PackedFormat {
     /// The words after "is".
     pub form: &'static str,
     /// The command that unpacks `FILE`.
     command: &'static str,
 }
 
-const fn packing(form: &'static str, command: &'static str) -> Packing {
-    Packing { form, command }
+const fn packing(form: &'static str, command: &'static str) -> PackedFormat {
+    PackedFormat { form, command }
 }
 
 /// An archive of tar.
-pub const TAR: Packing = packing("a tar archive", "tar -xf FILE");
+pub const TAR: PackedFormat = packing("a tar archive", "tar -xf FILE");
 /// An archive of zip.
-pub const ZIP: Packing = packing("a zip archive", "unzip FILE");
+pub const ZIP: PackedFormat = packing("a zip archive", "unzip FILE");
 /// The compression of gzip.
-pub const GZIP: Packing = packing("compressed with gzip", "gzip -dc <FILE >unpacked");
+pub const GZIP: PackedFormat = packing("compressed with gzip", "gzip -dc <FILE >unpacked");
 /// The compression of zstd.
-pub const ZSTD: Packing = packing("compressed with zstd", "zstd -dc <FILE >unpacked");
+pub const ZSTD: PackedFormat = packing("compressed with zstd", "zstd -dc <FILE >unpacked");
 /// The encryption of age, in its binary form.
-pub const AGE: Packing = packing("encrypted with age", "age --decrypt --identity KEY <FILE >unpacked");
-const LZ4: Packing = packing("compressed with lz4", "lz4 -dc <FILE >unpacked");
-const GPG: Packing = packing("encrypted with GnuPG", "gpg --decrypt <FILE >unpacked");
+pub const AGE: PackedFormat = packing("encrypted with age", "age --decrypt --identity KEY <FILE >unpacked");
+const LZ4: PackedFormat = packing("compressed with lz4", "lz4 -dc <FILE >unpacked");
+const GPG: PackedFormat = packing("encrypted with GnuPG", "gpg --decrypt <FILE >unpacked");
 
 /// The bytes with which each form begins.
-const SIGNATURES: &[(&[u8], Packing)] = &[
+const SIGNATURES: &[(&[u8], PackedFormat)] = &[
     (b"PK\x03\x04", ZIP),
     (b"\x1f\x8b", GZIP),
     (b"\x28\xb5\x2f\xfd", ZSTD),
@@ -64,7 +64,7 @@ const SIGNATURES: &[(&[u8], Packing)] = &[
     (b"$ANSIBLE_VAULT;", packing("encrypted with Ansible Vault", "ansible-vault decrypt --output unpacked FILE")),
 ];
 
-impl Packing {
+impl PackedFormat {
     /// The form of a file that begins with these bytes.
     #[must_use]
     pub fn of(start: &[u8]) -> Option<Self> {

@@ -57,7 +57,7 @@ impl Hole {
 }
 
 /// A callback for the elements of a leaf. Its error ends the reading.
-pub type Visit<'v> = dyn FnMut(&[Element<'_>]) -> io::Result<()> + 'v;
+pub type LeafVisitor<'v> = dyn FnMut(&[Element<'_>]) -> io::Result<()> + 'v;
 
 /// Reads trees, and goes on after their damaged pages. Each page may occur only once.
 pub struct Survey<'a> {
@@ -98,7 +98,7 @@ impl<'a> Survey<'a> {
     }
 
     /// Visits the leaves of a bucket in order, and returns its holes. It fails only if `visit` does.
-    pub fn leaves(&mut self, bucket: &Bucket, visit: &mut Visit<'_>) -> io::Result<Vec<Hole>> {
+    pub fn leaves(&mut self, bucket: &Bucket, visit: &mut LeafVisitor<'_>) -> io::Result<Vec<Hole>> {
         match (number64(&bucket.value, 0), bucket.value.get(BUCKET_HEADER..)) {
             (Some(0), Some(inline)) => match leaf(inline, 0) {
                 Ok(elements) => visit(&elements)?,
@@ -110,7 +110,7 @@ impl<'a> Survey<'a> {
         Ok(std::mem::take(&mut self.holes))
     }
 
-    fn tree(&mut self, id: u64, bounds: Bounds<'_>, depth: usize, visit: &mut Visit<'_>) -> io::Result<()> {
+    fn tree(&mut self, id: u64, bounds: Bounds<'_>, depth: usize, visit: &mut LeafVisitor<'_>) -> io::Result<()> {
         let page = match self.load(id, depth) {
             Ok(page) => page,
             Err(cause) => {
@@ -244,7 +244,7 @@ pub fn pages(file: &File) -> io::Result<Option<Bolt<'_>>> {
 
 /// Visits each leaf among the [`pages`] of a file: those of its trees, and older ones that were not overwritten yet. The
 /// large values of an older one may end in pages that were.
-pub fn scan(pages: &Bolt<'_>, visit: &mut Visit<'_>) -> io::Result<()> {
+pub fn scan(pages: &Bolt<'_>, visit: &mut LeafVisitor<'_>) -> io::Result<()> {
     let mut page = Vec::new();
     // Leaves can overlap, but not so often that this is reached.
     let mut budget = pages.size().saturating_mul(4);

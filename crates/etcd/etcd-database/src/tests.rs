@@ -1,6 +1,6 @@
 //! Tests the reader with damaged copies of a real snapshot.
 
-use crate::{Seal, Snapshot, Trouble, verify};
+use crate::{Seal, Snapshot, SnapshotDefect, verify};
 use etcd_errors::Failure;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -72,22 +72,22 @@ fn every_problem_is_reported() {
     let body = &sample[..sample.len() - 32];
     let next = "; do not restore from it, use another one";
     let short = format!("is truncated: 5000 of {} bytes exist{next}", sample.len());
-    assert_eq!(trouble(&sample[..5000]), (json!(Trouble::Truncated), short));
+    assert_eq!(trouble(&sample[..5000]), (json!(SnapshotDefect::Truncated), short));
     let copy = "is a copy of a member's database (member/snap/db), or a snapshot without its end: it has no SHA-256 to check \
                 its content; use a snapshot instead, or accept the file without a check";
-    assert_eq!(trouble(body), (json!(Trouble::WithoutHash), copy.to_owned()));
+    assert_eq!(trouble(body), (json!(SnapshotDefect::WithoutHash), copy.to_owned()));
     let (foreign, short) = (b"-----BEGIN CERTIFICATE-----\n".repeat(50), b"PK");
     for bytes in [&foreign[..], &short[..], &[]] {
         let (trouble, msg) = trouble(bytes);
         let wanted = "is not a snapshot of etcd: it does not start with a bbolt database; if it is packed or encrypted, unpack it \
                       first; otherwise use another one";
-        assert_eq!((trouble, msg), (json!(Trouble::NoSnapshot), wanted.to_owned()));
+        assert_eq!((trouble, msg), (json!(SnapshotDefect::NoSnapshot), wanted.to_owned()));
     }
     let (long, mut damaged) = ([sample, b"x"].concat(), sample.to_vec());
     assert_eq!(trouble(&long).1, format!("is damaged: 33 bytes follow its database, instead of a SHA-256 of 32{next}"));
     damaged[sample.len() / 2] ^= 1;
     let wanted = format!("is damaged: its content does not match the SHA-256 at its end{next}");
-    assert_eq!(trouble(&damaged), (json!(Trouble::WrongHash), wanted));
+    assert_eq!(trouble(&damaged), (json!(SnapshotDefect::WrongHash), wanted));
     for page in [0, 4096] {
         damaged[page + 40] ^= 1;
     }

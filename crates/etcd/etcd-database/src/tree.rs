@@ -18,7 +18,7 @@ pub(crate) const MAX_DEPTH: usize = 40;
 pub(crate) const MAX_PAGE: u64 = 256 << 20;
 
 /// A callback for each key and value.
-pub type Visit<'v> = dyn FnMut(&[u8], &[u8]) -> Result<(), Damage> + 'v;
+pub type EntryVisitor<'v> = dyn FnMut(&[u8], &[u8]) -> Result<(), Damage> + 'v;
 
 /// A top-level bucket.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,7 +79,7 @@ impl<'a> Walk<'a> {
     }
 
     /// Visits all keys and values of a bucket in order.
-    pub fn entries(&mut self, bucket: &Bucket, visit: &mut Visit<'_>) -> Result<(), Damage> {
+    pub fn entries(&mut self, bucket: &Bucket, visit: &mut EntryVisitor<'_>) -> Result<(), Damage> {
         let name = || String::from_utf8_lossy(&bucket.name).into_owned();
         let mut visit = |flags, key: &[u8], value: &[u8]| {
             if flags & BUCKET == 0 {
@@ -172,7 +172,7 @@ impl<'a> Walk<'a> {
 }
 
 /// Visits the entries of the bucket with this name, and reads no other one. Returns whether it exists.
-pub(crate) fn visit_bucket(bolt: &Bolt<'_>, name: &[u8], visit: &mut Visit<'_>) -> Result<bool, Damage> {
+pub(crate) fn visit_bucket(bolt: &Bolt<'_>, name: &[u8], visit: &mut EntryVisitor<'_>) -> Result<bool, Damage> {
     let mut walk = Walk::new(bolt);
     let Some(bucket) = walk.buckets()?.into_iter().find(|bucket| bucket.name == name) else { return Ok(false) };
     walk.entries(&bucket, visit).map(|()| true)

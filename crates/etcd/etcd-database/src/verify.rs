@@ -1,10 +1,10 @@
 //! Verifies that a file is a complete and undamaged snapshot.
 
 use crate::bolt::{Bolt, open};
-use crate::contents::{Contents, KeyValue, Record, SavedMember, entries};
+use crate::contents::{DatabaseContents, KeyValue, Record, SavedMember, entries};
 use crate::damage::Damage;
 use crate::keys::pass_change;
-use crate::packing::{Packing, START};
+use crate::packing::{PackedFormat, START};
 use crate::{SEAL_LENGTH, Seal};
 use etcd_errors::{Failure, Fault, refused};
 use etcd_os::progress;
@@ -20,7 +20,7 @@ const BUFFER: usize = 256 << 10;
 
 /// A verified file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Snapshot<T = Contents> {
+pub struct Snapshot<T = DatabaseContents> {
     /// The size in bytes.
     pub size: u64,
     /// The SHA-256 of the whole file in hexadecimal, as `sha256sum` prints it.
@@ -34,7 +34,7 @@ pub struct Snapshot<T = Contents> {
 /// The problem with a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Trouble {
+pub enum SnapshotDefect {
     /// The file is not a snapshot.
     NoSnapshot,
     /// The file is truncated.
@@ -53,14 +53,14 @@ pub enum Trouble {
 /// # Errors
 ///
 /// Fails with kind `io` if the file cannot be read, and with kind `conflict` if it is not a valid snapshot. The latter
-/// has the [`Trouble`] in the detail `trouble`.
+/// has the [`SnapshotDefect`] in the detail `trouble`.
 pub fn verify(path: &Path, without_hash: bool) -> Result<Snapshot, Failure> {
     verify_as(path, &path.to_string_lossy(), without_hash)
 }
 
 /// Like [`verify`] for a temporary file, which messages call `name`.
 pub fn verify_as(path: &Path, name: &str, without_hash: bool) -> Result<Snapshot, Failure> {
-    verify_with(path, name, without_hash, |bolt| Contents::read(bolt, true))
+    verify_with(path, name, without_hash, |bolt| DatabaseContents::read(bolt, true))
 }
 
 /// Like [`verify_as`], and passes on each change in the same pass, like [`crate::walk_changes`]. They count only if it succeeds.
@@ -71,7 +71,9 @@ pub fn verify_changes(
     mut visit: impl FnMut(i64, &[u8], Option<&KeyValue<'_>>) + Send,
 ) -> Result<Snapshot, Failure> {
     verify_with(path, name, without_hash, |bolt| {
-        Contents::read_visiting(bolt, true, &mut |name, message| pass_change(Record::of(name)?, message, &mut visit))
+        DatabaseContents::read_visiting(bolt, true, &mut |name, message| {
+            pass_change(Record::of(name)?, message, &mut visit)
+        })
     })
 }
 
@@ -93,7 +95,7 @@ pub fn verify_with<T: Send>(
 
     let damaged = |damage: Damage| match damage {
         Damage::Io(error) => unreadable(error),
-        Damage::Structure(what) => invalid(name, Trouble::Damaged, &format!("is damaged: {what}")),
+        Damage::Structure(what) => invalid(name, SnapshotDefect::Damaged, &format!("is damaged: {what}")),
     };
     let Some(bolt) = Bolt::open(&file).map_err(damaged)? else {
         let mut start = Vec::new();
@@ -111,7 +113,7 @@ pub fn verify_with<T: Send>(
     let hash = hash.map_err(unreadable)?;
     if sealed && !hash.fits {
         let what = "is damaged: its content does not match the SHA-256 at its end";
-        return Err(invalid(name, Trouble::WrongHash, what));
+        return Err(invalid(name, SnapshotDefect::WrongHash, what));
     }
     let contents = contents.map_err(|_| Failure::new(Fault::Internal, format!("reading {name} failed")))?;
     Ok(Snapshot { size, sha256: hash.hex, contents: contents.map_err(damaged)?, sealed })
@@ -127,30 +129,34 @@ fn is_sealed(name: &str, size: u64, database: u64, without_hash: bool) -> Result
                 "{name} is a copy of a member's database (member/snap/db), or a snapshot without its end: it has no \
                  SHA-256 to check its content"
             );
-            Err(refusal(Trouble::WithoutHash, cause, "use a snapshot instead, or accept the file without a check"))
+            Err(refusal(
+                SnapshotDefect::WithoutHash,
+                cause,
+                "use a snapshot instead, or accept the file without a check",
+            ))
         }
         Shape::Short(whole) => {
-            Err(invalid(name, Trouble::Truncated, &format!("is truncated: {size} of {whole} bytes exist")))
+            Err(invalid(name, SnapshotDefect::Truncated, &format!("is truncated: {size} of {whole} bytes exist")))
         }
         Shape::Long(more) => {
             let what = format!("is damaged: {more} bytes follow its database, instead of a SHA-256 of {SEAL_LENGTH}");
-            Err(invalid(name, Trouble::Damaged, &what))
+            Err(invalid(name, SnapshotDefect::Damaged, &what))
         }
     }
 }
 
 /// The refusal of a file that begins with these bytes, which are no database.
 fn not_a_snapshot(name: &str, start: &[u8]) -> Failure {
-    let failure = match Packing::of(start) {
+    let failure = match PackedFormat::of(start) {
         Some(packing) => refused!(InvalidSnapshot; "{name} {}", packing.advice(name)),
         None => refused!(InvalidSnapshot;
             "{name} is not a snapshot of etcd: it does not start with a bbolt database; if it is packed or encrypted, unpack it \
              first; otherwise use another one"),
     };
-    failure.with("trouble", Trouble::NoSnapshot)
+    failure.with("trouble", SnapshotDefect::NoSnapshot)
 }
 
-fn invalid(name: &str, trouble: Trouble, what: &str) -> Failure {
+fn invalid(name: &str, trouble: SnapshotDefect, what: &str) -> Failure {
     refusal(trouble, format!("{name} {what}"), "do not restore from it, use another one")
 }
 
@@ -159,11 +165,11 @@ fn invalid(name: &str, trouble: Trouble, what: &str) -> Failure {
 /// # Errors
 ///
 /// Fails if the file is not a valid etcd database, or its length does not match.
-pub fn read_contents(file: &File) -> Result<Contents, Damage> {
+pub fn read_contents(file: &File) -> Result<DatabaseContents, Damage> {
     let bolt = open(file)?;
     let size = file.metadata()?.len();
     match shape(size, bolt.size()) {
-        Shape::Sealed => Contents::read(&bolt, true),
+        Shape::Sealed => DatabaseContents::read(&bolt, true),
         _ => Err(Damage::structure(format!("it is {size} bytes long instead of {}", bolt.size() + SEAL_LENGTH as u64))),
     }
 }
@@ -174,7 +180,7 @@ pub fn read_contents(file: &File) -> Result<Contents, Damage> {
 ///
 /// Fails if the file is not a valid etcd database.
 pub fn read_revision(file: &File) -> Result<i64, Damage> {
-    Contents::read(&open(file)?, false).map(|contents| contents.revision)
+    DatabaseContents::read(&open(file)?, false).map(|contents| contents.revision)
 }
 
 /// The index of the last log entry that was applied to this database. `None` if there is none. Reads nothing else, so
@@ -300,7 +306,7 @@ fn hash(file: &File, body: u64, size: u64) -> io::Result<Hashed> {
 }
 
 /// Refuses a file. Callers that give other advice take the cause alone.
-fn refusal(trouble: Trouble, cause: String, next: &str) -> Failure {
+fn refusal(trouble: SnapshotDefect, cause: String, next: &str) -> Failure {
     let failure = refused!(InvalidSnapshot; "{cause}; {next}").with("trouble", trouble);
     Failure { cause: Some(cause), ..failure }
 }

@@ -27,12 +27,12 @@ pub const LOG_LINK: &str = "/memfd:etcd";
 const ENDING: Duration = Duration::from_secs(10);
 /// The process of a scratch server. It is killed when the value is dropped.
 #[derive(Debug)]
-pub struct Beside {
+pub struct ScratchServer {
     child: Child,
     log: File,
 }
 
-impl Beside {
+impl ScratchServer {
     /// Runs an executable in a directory as the user and group `owner`. The directory is entered before the user
     /// changes, who may have no access to its parents. The environment is empty, because etcd reads options from it,
     /// and the log is kept in memory.
@@ -93,7 +93,7 @@ impl Beside {
     }
 }
 
-impl Drop for Beside {
+impl Drop for ScratchServer {
     fn drop(&mut self) {
         // Both do nothing if it has exited already.
         let _ = self.child.kill();
@@ -154,8 +154,8 @@ mod tests {
     use etcd_testbed::wait_for;
     use std::os::unix::process::ExitStatusExt;
 
-    fn beside(script: &str) -> Beside {
-        Beside::start(Path::new("/bin/sh"), ["-c", script], &std::env::temp_dir(), None).unwrap()
+    fn beside(script: &str) -> ScratchServer {
+        ScratchServer::start(Path::new("/bin/sh"), ["-c", script], &std::env::temp_dir(), None).unwrap()
     }
 
     #[test]

@@ -8,7 +8,7 @@ mod log;
 pub use force_new_cluster::{is_marked_force_new_cluster, mark_force_new_cluster, unmark_force_new_cluster};
 pub use log::wal_end;
 
-use etcd_wal::{Entry, FIRST_SEGMENT, Found, Reader, Record, Rest, segments};
+use etcd_wal::{FIRST_SEGMENT, FrameContent, RaftEntry, SegmentTail, WalReader, WalRecord, segments};
 use itertools::Itertools;
 use sha1::{Digest, Sha1};
 use std::fs::File;
@@ -131,24 +131,24 @@ fn read_identity(wal: &Path) -> std::io::Result<Option<Identity>> {
     let mut founders = 0;
 
     let file = File::open(first)?;
-    let mut reader = Reader::new(&file, None)?;
+    let mut reader = WalReader::new(&file, None)?;
     while !((led || copied) && metadata.is_some()) {
         let Some(found) = reader.read()? else {
             // Damage may hide the entries of a leader. A torn write of the last record does not.
-            led |= matches!(reader.skip()?, Rest::Damage { .. }) && reader.read()?.is_some();
+            led |= matches!(reader.skip()?, SegmentTail::Damage { .. }) && reader.read()?.is_some();
             break;
         };
-        let Found::Record { record, .. } = found else { continue };
+        let FrameContent::Record { record, .. } = found else { continue };
         match record {
-            Record::Metadata(found) => metadata = Some(found),
-            Record::Entry(entry) => {
+            WalRecord::Metadata(found) => metadata = Some(found),
+            WalRecord::Entry(entry) => {
                 // The entries of the initial members are configuration changes in term 1. Those of the first leader follow.
-                led |= entry.term > 1 || (entry.kind == Entry::NORMAL && entry.index > founders);
+                led |= entry.term > 1 || (entry.kind == RaftEntry::NORMAL && entry.index > founders);
                 founders = founders.max(entry.index);
             }
             // Each log starts with a snapshot record of index 0.
-            Record::Snapshot(snapshot) => copied = snapshot.index > 0,
-            Record::State(_) => {}
+            WalRecord::Snapshot(snapshot) => copied = snapshot.index > 0,
+            WalRecord::State(_) => {}
         }
     }
 

@@ -1,5 +1,5 @@
-//! Removes or renames a member's data. The data is observed ([`Seen`]), a pure function plans the steps ([`plan`]),
-//! running processes are checked ([`Guard`]), and the steps are applied one by one ([`apply`]). An interrupted run can
+//! Removes or renames a member's data. The data is observed ([`ObservedData`]), a pure function plans the steps ([`plan`]),
+//! running processes are checked ([`DataLock`]), and the steps are applied one by one ([`apply`]). An interrupted run can
 //! be repeated.
 
 /// Applying a plan.
@@ -19,8 +19,8 @@ mod work;
 
 pub use apply::rename;
 pub use apply::{apply, in_order};
-pub use observe::{Place, Seen};
-pub use plan::{Asked, Plan, State, Step, plan};
-pub use restore::{Former, restore};
-pub use users::Guard;
+pub use observe::{ObservedData, ObservedDirectory};
+pub use plan::{Disposal, DisposalRequest, StoragePlan, StorageStep, plan};
+pub use restore::{RenamedData, restore};
+pub use users::DataLock;
 pub use work::{RESTORE_MARK, refuse_restore_at_work, restores_beside};

@@ -15,9 +15,9 @@ mod tests;
 /// Writes a log of one segment.
 mod writer;
 
-pub use reader::{Found, Reader, Rest};
-pub use record::{ConfChange, ConfState, Entry, HardState, Metadata, Record, Snapshot};
-pub use writer::Writer;
+pub use reader::{FrameContent, SegmentTail, WalReader};
+pub use record::{ConfChange, ConfState, HardState, RaftEntry, SnapshotPosition, WalMetadata, WalRecord};
+pub use writer::WalWriter;
 
 use crc_fast::{CrcAlgorithm, Digest};
 use std::io::{self, ErrorKind};

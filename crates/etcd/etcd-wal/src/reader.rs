@@ -1,7 +1,7 @@
 //! Reads a segment, and checks the CRC of each record. Time and memory are bounded by the size of the file, whatever it
 //! contains.
 
-use crate::record::{CRC, ENTRY, Record, SNAPSHOT};
+use crate::record::{CRC, ENTRY, SNAPSHOT, WalRecord};
 use prost::encoding::decode_varint;
 use std::fs::File;
 use std::io;
@@ -20,11 +20,11 @@ static ZEROS: [u8; 4096] = [0; 4096];
 
 /// What a frame contains.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Found {
+pub enum FrameContent {
     /// A record, with the position of its data in the file.
     Record {
         /// The record.
-        record: Record,
+        record: WalRecord,
         /// The offset of its data.
         offset: u64,
         /// The length of its data.
@@ -39,7 +39,7 @@ pub enum Found {
 
 /// What follows where no frame starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Rest {
+pub enum SegmentTail {
     /// The end of the file, as in each segment but the last one.
     Nothing,
     /// Only zeros, as in the last segment.
@@ -63,7 +63,7 @@ struct Frame {
 
 /// A position in a segment.
 #[derive(Debug)]
-pub struct Reader<'a> {
+pub struct WalReader<'a> {
     file: &'a File,
     size: u64,
     at: u64,
@@ -74,7 +74,7 @@ pub struct Reader<'a> {
     buffered: u64,
 }
 
-impl<'a> Reader<'a> {
+impl<'a> WalReader<'a> {
     /// Starts to read a segment. With the final [`Self::crc`] of the one before it, lost records between them are found.
     ///
     /// # Errors
@@ -101,23 +101,23 @@ impl<'a> Reader<'a> {
     /// # Errors
     ///
     /// Fails if the file cannot be read.
-    pub fn read(&mut self) -> io::Result<Option<Found>> {
+    pub fn read(&mut self) -> io::Result<Option<FrameContent>> {
         let Some(frame) = self.frame(self.at)? else { return Ok(None) };
         let start = std::mem::replace(&mut self.at, frame.end);
         let previous = self.crc.replace(frame.crc);
 
         if frame.kind == CRC {
             let continues = start == 0 && previous.is_none_or(|crc| crc == frame.crc);
-            return if continues { self.read() } else { Ok(Some(Found::Damaged { entries: None })) };
+            return if continues { self.read() } else { Ok(Some(FrameContent::Damaged { entries: None })) };
         }
 
         let data = self.bytes(frame.data, frame.length as usize)?;
         let is_valid = previous.is_some_and(|previous| crate::crc(previous, data) == frame.crc);
-        if let Some(record) = is_valid.then(|| Record::decode(frame.kind, data)).flatten() {
-            return Ok(Some(Found::Record { record, offset: frame.data, length: frame.length }));
+        if let Some(record) = is_valid.then(|| WalRecord::decode(frame.kind, data)).flatten() {
+            return Ok(Some(FrameContent::Record { record, offset: frame.data, length: frame.length }));
         }
         let is_whole = !self.ends_in_zeroed_sector(start, frame.end)?;
-        Ok(Some(Found::Damaged { entries: is_whole.then_some((frame.kind == ENTRY).into()) }))
+        Ok(Some(FrameContent::Damaged { entries: is_whole.then_some((frame.kind == ENTRY).into()) }))
     }
 
     /// Moves on to the next frame, after [`Self::read`] has returned `None`.
@@ -125,12 +125,12 @@ impl<'a> Reader<'a> {
     /// # Errors
     ///
     /// Fails if the file cannot be read.
-    pub fn skip(&mut self) -> io::Result<Rest> {
+    pub fn skip(&mut self) -> io::Result<SegmentTail> {
         let start = self.at;
         if start >= self.size {
-            return Ok(Rest::Nothing);
+            return Ok(SegmentTail::Nothing);
         }
-        let Some(mut at) = self.next_word(start)? else { return Ok(Rest::Zeros) };
+        let Some(mut at) = self.next_word(start)? else { return Ok(SegmentTail::Zeros) };
 
         // The end of the damaged bytes, without the zeros after them.
         let mut damaged = at;
@@ -149,7 +149,7 @@ impl<'a> Reader<'a> {
 
         let end = self.lengths(start)?.map(|(_, end)| end);
         let is_one_frame = end == Some(damaged) && !self.ends_in_zeroed_sector(start, damaged)?;
-        Ok(Rest::Damage { entries: is_one_frame.then_some(1) })
+        Ok(SegmentTail::Damage { entries: is_one_frame.then_some(1) })
     }
 
     /// The length of the record in a frame, and the end of the frame, if the file has room for it.

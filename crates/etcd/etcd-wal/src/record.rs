@@ -13,24 +13,26 @@ const MAX_INDEX: u64 = 1 << 62;
 
 /// A record with a valid CRC.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Record {
+pub enum WalRecord {
     /// Each segment repeats it.
-    Metadata(Metadata),
+    Metadata(WalMetadata),
     /// It replaces an earlier entry with its index, and all entries after that one.
-    Entry(Entry),
+    Entry(RaftEntry),
     /// It follows the entries that it was saved with.
     State(HardState),
     /// The member has taken a snapshot, or received one. Each log starts with one of index 0.
-    Snapshot(Snapshot),
+    Snapshot(SnapshotPosition),
 }
 
-impl Record {
+impl WalRecord {
     pub(crate) fn decode(kind: u64, data: &[u8]) -> Option<Self> {
         match kind {
-            METADATA => Metadata::decode(data).ok().map(Self::Metadata),
-            ENTRY => Entry::decode(data).ok().filter(|entry| (1..MAX_INDEX).contains(&entry.index)).map(Self::Entry),
+            METADATA => WalMetadata::decode(data).ok().map(Self::Metadata),
+            ENTRY => {
+                RaftEntry::decode(data).ok().filter(|entry| (1..MAX_INDEX).contains(&entry.index)).map(Self::Entry)
+            }
             STATE => HardState::decode(data).ok().map(Self::State),
-            SNAPSHOT => Snapshot::decode(data).ok().map(Self::Snapshot),
+            SNAPSHOT => SnapshotPosition::decode(data).ok().map(Self::Snapshot),
             _ => None,
         }
     }
@@ -47,7 +49,7 @@ impl Record {
 
 /// The owner of a log.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
-pub struct Metadata {
+pub struct WalMetadata {
     /// The member ID.
     #[prost(uint64, required, tag = "1")]
     pub node_id: u64,
@@ -58,7 +60,7 @@ pub struct Metadata {
 
 /// An entry of raft.
 #[derive(Clone, PartialEq, Eq, Message)]
-pub struct Entry {
+pub struct RaftEntry {
     /// [`Self::NORMAL`] or [`Self::CONF_CHANGE`].
     #[prost(int32, required, tag = "1")]
     pub kind: i32,
@@ -73,7 +75,7 @@ pub struct Entry {
     pub data: Vec<u8>,
 }
 
-impl Entry {
+impl RaftEntry {
     /// The data is a request.
     pub const NORMAL: i32 = 0;
     /// The data is a [`ConfChange`].
@@ -124,7 +126,7 @@ pub struct HardState {
 
 /// The position of a snapshot of raft.
 #[derive(Clone, PartialEq, Eq, Message)]
-pub struct Snapshot {
+pub struct SnapshotPosition {
     /// The last entry that it contains.
     #[prost(uint64, required, tag = "1")]
     pub index: u64,

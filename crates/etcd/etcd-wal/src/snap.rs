@@ -1,6 +1,6 @@
 //! The `.snap` files, `TERM-INDEX.snap`. Each has the position and the membership of a snapshot of raft, and the v2 store.
 
-use crate::record::{ConfState, Snapshot};
+use crate::record::{ConfState, SnapshotPosition};
 use prost::Message;
 use std::io;
 use std::path::Path;
@@ -39,13 +39,13 @@ struct Position {
 
 /// The snapshots in a directory whose files can be read, and have a valid CRC.
 #[must_use]
-pub fn read_all(dir: &Path) -> Vec<Snapshot> {
+pub fn read_all(dir: &Path) -> Vec<SnapshotPosition> {
     let entries = std::fs::read_dir(dir).into_iter().flatten().flatten();
     let paths = entries.map(|entry| entry.path());
     paths.filter(|path| path.extension().is_some_and(|end| end == "snap")).filter_map(|path| read(&path)).collect()
 }
 
-fn read(path: &Path) -> Option<Snapshot> {
+fn read(path: &Path) -> Option<SnapshotPosition> {
     path.metadata().ok().filter(|metadata| metadata.is_file() && metadata.len() <= MAX_SIZE)?;
     let checked = Checked::decode(std::fs::read(path).ok()?.as_slice()).ok()?;
     if checked.data.is_empty() || crate::crc(0, &checked.data) != checked.crc {
@@ -53,7 +53,7 @@ fn read(path: &Path) -> Option<Snapshot> {
     }
 
     let Position { conf_state, index, term } = Content::decode(checked.data.as_slice()).ok()?.position;
-    Some(Snapshot { index, term, conf_state })
+    Some(SnapshotPosition { index, term, conf_state })
 }
 
 /// Writes the file of a snapshot with an empty v2 store. It is not synced.
@@ -61,8 +61,8 @@ fn read(path: &Path) -> Option<Snapshot> {
 /// # Errors
 ///
 /// Fails if it cannot be written.
-pub fn write(dir: &Path, snapshot: &Snapshot) -> io::Result<()> {
-    let Snapshot { index, term, conf_state } = snapshot.clone();
+pub fn write(dir: &Path, snapshot: &SnapshotPosition) -> io::Result<()> {
+    let SnapshotPosition { index, term, conf_state } = snapshot.clone();
     let data = Content { v2_store: b"{}".to_vec(), position: Position { conf_state, index, term } }.encode_to_vec();
     let checked = Checked { crc: crate::crc(0, &data), data };
     std::fs::write(dir.join(format!("{term:016x}-{index:016x}.snap")), checked.encode_to_vec())

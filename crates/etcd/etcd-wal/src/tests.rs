@@ -6,20 +6,20 @@ use std::fs::File;
 use std::io::Write;
 use test_case::test_case;
 
-fn entry(index: u64) -> Record {
-    Record::Entry(Entry { kind: Entry::NORMAL, term: 2, index, data: vec![index as u8; 700] })
+fn entry(index: u64) -> WalRecord {
+    WalRecord::Entry(RaftEntry { kind: RaftEntry::NORMAL, term: 2, index, data: vec![index as u8; 700] })
 }
 
 /// A log with five entries, and the offset of the frame of each.
 fn log() -> (Vec<u8>, Vec<usize>) {
     let dir = tempfile::tempdir().unwrap();
-    let mut writer = Writer::create(dir.path(), Metadata { node_id: 1, cluster_id: 2 }).unwrap();
+    let mut writer = WalWriter::create(dir.path(), WalMetadata { node_id: 1, cluster_id: 2 }).unwrap();
     (1..=5).for_each(|index| writer.append(&entry(index)).unwrap());
     writer.finish().unwrap();
 
     let path = dir.path().join(FIRST_SEGMENT);
     let file = File::open(&path).unwrap();
-    let (mut reader, mut frames) = (Reader::new(&file, None).unwrap(), Vec::new());
+    let (mut reader, mut frames) = (WalReader::new(&file, None).unwrap(), Vec::new());
     while reader.read().unwrap().is_some() {
         frames.push(reader.offset() as usize);
     }
@@ -27,22 +27,22 @@ fn log() -> (Vec<u8>, Vec<usize>) {
 }
 
 /// All valid records, and a word for each entry and for each damage.
-fn read(bytes: &[u8]) -> (Vec<Record>, String) {
+fn read(bytes: &[u8]) -> (Vec<WalRecord>, String) {
     let mut file = tempfile::tempfile().unwrap();
     file.write_all(bytes).unwrap();
-    let (mut reader, mut records, mut words) = (Reader::new(&file, None).unwrap(), Vec::new(), Vec::new());
+    let (mut reader, mut records, mut words) = (WalReader::new(&file, None).unwrap(), Vec::new(), Vec::new());
     let lost = |entries: Option<u64>| entries.map_or("lost?".to_owned(), |entries| format!("lost{entries}"));
     loop {
         match reader.read().unwrap() {
-            Some(Found::Record { record, .. }) => {
-                if let Record::Entry(entry) = &record {
+            Some(FrameContent::Record { record, .. }) => {
+                if let WalRecord::Entry(entry) = &record {
                     words.push(entry.index.to_string());
                 }
                 records.push(record);
             }
-            Some(Found::Damaged { entries }) => words.push(lost(entries)),
+            Some(FrameContent::Damaged { entries }) => words.push(lost(entries)),
             None => match reader.skip().unwrap() {
-                Rest::Damage { entries } => words.push(lost(entries)),
+                SegmentTail::Damage { entries } => words.push(lost(entries)),
                 rest => return (records, format!("{} {rest:?}", words.join(" "))),
             },
         }
@@ -73,14 +73,14 @@ fn a_truncated_log_does_not_end_with_zeros() {
 fn a_segment_has_to_continue_the_previous_one() {
     let mut file = tempfile::tempfile().unwrap();
     file.write_all(&log().0).unwrap();
-    assert_eq!(Reader::new(&file, Some(7)).unwrap().read().unwrap(), Some(Found::Damaged { entries: None }));
-    assert!(matches!(Reader::new(&file, Some(0)).unwrap().read().unwrap(), Some(Found::Record { .. })));
+    assert_eq!(WalReader::new(&file, Some(7)).unwrap().read().unwrap(), Some(FrameContent::Damaged { entries: None }));
+    assert!(matches!(WalReader::new(&file, Some(0)).unwrap().read().unwrap(), Some(FrameContent::Record { .. })));
 }
 
 #[test]
 fn a_snap_file_is_read_unless_it_is_damaged() {
     let dir = tempfile::tempdir().unwrap();
-    let snapshot = Snapshot { index: 70, term: 3, conf_state: Some(ConfState { voters: vec![4, 5] }) };
+    let snapshot = SnapshotPosition { index: 70, term: 3, conf_state: Some(ConfState { voters: vec![4, 5] }) };
     snap::write(dir.path(), &snapshot).unwrap();
     assert_eq!(snap::read_all(dir.path()), [snapshot]);
 
@@ -102,7 +102,7 @@ proptest! {
             bytes[at..][..edit.len()].copy_from_slice(&edit);
         }
         for record in read(&bytes[..length]).0 {
-            if let Record::Entry(found) = &record {
+            if let WalRecord::Entry(found) = &record {
                 prop_assert_eq!(&record, &entry(found.index));
             }
         }

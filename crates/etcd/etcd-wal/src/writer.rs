@@ -1,7 +1,7 @@
 //! Writes a log of one segment, which may have any size.
 
 use crate::reader::WORD;
-use crate::record::{CRC, Metadata, Record, Snapshot};
+use crate::record::{CRC, SnapshotPosition, WalMetadata, WalRecord};
 use prost::Message;
 use std::fs::File;
 use std::io::{self, BufWriter, Write};
@@ -20,23 +20,23 @@ struct Framed {
 
 /// A log that is being written.
 #[derive(Debug)]
-pub struct Writer {
+pub struct WalWriter {
     output: BufWriter<File>,
     crc: u32,
 }
 
-impl Writer {
+impl WalWriter {
     /// Starts the log of a member in an empty directory, as etcd does.
     ///
     /// # Errors
     ///
     /// Fails if the segment exists, or cannot be written.
-    pub fn create(wal: &Path, metadata: Metadata) -> io::Result<Self> {
+    pub fn create(wal: &Path, metadata: WalMetadata) -> io::Result<Self> {
         let file = File::create_new(wal.join(crate::FIRST_SEGMENT))?;
         let mut writer = Self { output: BufWriter::with_capacity(256 << 10, file), crc: 0 };
         writer.frame(CRC, Vec::new())?;
-        writer.append(&Record::Metadata(metadata))?;
-        writer.append(&Record::Snapshot(Snapshot::default()))?;
+        writer.append(&WalRecord::Metadata(metadata))?;
+        writer.append(&WalRecord::Snapshot(SnapshotPosition::default()))?;
         Ok(writer)
     }
 
@@ -45,7 +45,7 @@ impl Writer {
     /// # Errors
     ///
     /// Fails if it cannot be written.
-    pub fn append(&mut self, record: &Record) -> io::Result<()> {
+    pub fn append(&mut self, record: &WalRecord) -> io::Result<()> {
         let (kind, data) = record.encode();
         self.frame(kind, data)
     }

@@ -27,7 +27,7 @@ pub(crate) struct Keys {
 /// A claim of this member.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Claim {
-    held: claim::Claim,
+    held: claim::KeyClaim,
     /// The revision of the previous backup's record; 0 without one.
     last: i64,
 }

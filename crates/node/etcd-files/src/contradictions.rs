@@ -4,7 +4,7 @@
 
 use crate::url::Url;
 use crate::values::{text, urls};
-use etcd_config::catalogue::{Kind, Problem, coerce};
+use etcd_config::catalogue::{Problem, ValueKind, coerce};
 use etcd_errors::{Playbook, Setting};
 use etcd_facts::Object;
 use serde_json::Value;
@@ -245,7 +245,7 @@ impl Found<'_> {
                 "auto-compaction-retention",
                 format_args!("is {retention}, but auto-compaction-mode revision requires a number of revisions"),
             );
-        } else if mode == "periodic" && !number && coerce(Kind::Duration, &retention.into()).is_err() {
+        } else if mode == "periodic" && !number && coerce(ValueKind::Duration, &retention.into()).is_err() {
             self.refuse(
                 "auto-compaction-retention",
                 format_args!("is {retention}, but auto-compaction-mode periodic requires a duration such as 24h"),

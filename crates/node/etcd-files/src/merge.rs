@@ -2,7 +2,7 @@
 
 use crate::desired::Desired;
 use crate::params::Findings;
-use etcd_config::catalogue::{Kind, find, normalise};
+use etcd_config::catalogue::{ValueKind, find, normalise};
 use etcd_config::file::parse;
 use etcd_config::version::Version;
 use etcd_errors::{Failure, Playbook};
@@ -68,7 +68,7 @@ pub(crate) fn merged(present: &Object, given: &Object) -> Object {
 fn merge_section(path: &str, below: &mut Object, above: &Object) {
     for (name, value) in above {
         let full = format!("{path}{name}");
-        let is_section = matches!(find(&full).map(|key| key.kind), Some(Kind::Section(_)));
+        let is_section = matches!(find(&full).map(|key| key.kind), Some(ValueKind::Section(_)));
         match (below.get_mut(name), value) {
             (_, Value::Null) => {
                 below.shift_remove(name);

@@ -10,8 +10,8 @@ use crate::values::{text, urls};
 use etcd_config::file;
 use etcd_errors::{Failure, Fault, Playbook, Setting};
 use etcd_facts::Object;
-use etcd_host::access::{User, closed_configuration, named};
-use etcd_local::beside::{self, Beside};
+use etcd_host::access::{SystemUser, closed_configuration, named};
+use etcd_local::beside::{self, ScratchServer};
 use etcd_os::wait::Wait;
 use nix::unistd::Uid;
 use serde_json::{Value, json};
@@ -96,7 +96,7 @@ fn check_named_files(config: &Object, owner: Option<(u32, u32)>) -> Result<(), F
     if named::files(config).is_empty() {
         return Ok(());
     }
-    let user = owner.map_or_else(User::etcd, User::of).in_unit();
+    let user = owner.map_or_else(SystemUser::etcd, SystemUser::of).in_unit();
     let problems: Vec<String> = named::denied(config, &user).iter().map(ToString::to_string).collect();
     if problems.is_empty() {
         return Ok(());
@@ -163,7 +163,7 @@ pub fn complaint(
         let scratch = scratch(&text, owner).map_err(failed)?;
         // Switching to the current user may not be permitted.
         let owner = (owner.0 != Uid::effective().as_raw()).then_some(owner);
-        let mut etcd = Beside::start(etcd, ["--config-file", &format!("{HERE}/{FILE}")], scratch.path(), owner)?;
+        let mut etcd = ScratchServer::start(etcd, ["--config-file", &format!("{HERE}/{FILE}")], scratch.path(), owner)?;
         if serves(&mut etcd, ports[2]) {
             return Ok(None);
         }
@@ -178,7 +178,7 @@ pub fn complaint(
 }
 
 /// Waits until etcd serves or exits.
-fn serves(etcd: &mut Beside, port: u16) -> bool {
+fn serves(etcd: &mut ScratchServer, port: u16) -> bool {
     Wait::timeout(PATIENCE)
         .every(POLL)
         .block_until(|| is_healthy(port), |is_healthy| *is_healthy || etcd.ended().is_some());

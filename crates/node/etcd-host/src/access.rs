@@ -23,7 +23,7 @@ mod settings;
 mod user;
 
 pub use settings::read_settings;
-pub use user::{NOBODY, User};
+pub use user::{NOBODY, SystemUser};
 
 /// Observes the paths of a member, and those of the collection's own files.
 #[must_use]
@@ -35,7 +35,7 @@ pub fn observe(data_dir: &Path, wal_dir: Option<&Path>, etcd: Option<&Path>) -> 
     let check = releases.bin_dir.join("quorum-etcd");
     let needed = [data_dir, &check].into_iter().chain(apart).chain(etcd);
     // It takes two programs to find its groups, and most hosts have no directory to try.
-    let user = LazyCell::new(|| User::etcd().in_unit());
+    let user = LazyCell::new(|| SystemUser::etcd().in_unit());
     let needed = needed.flat_map(|path| closed(path, &own, || &user));
     let unpacked = closed(&releases.directory.join(CURRENT), &[], || &user);
     Paths {
@@ -52,7 +52,7 @@ pub fn observe(data_dir: &Path, wal_dir: Option<&Path>, etcd: Option<&Path>) -> 
 /// The directories that keep our member from its configuration. An rpm that owns `/etc/etcd` resets its mode with each upgrade.
 #[must_use]
 pub fn closed_configuration() -> Vec<Obstruction> {
-    let user = LazyCell::new(|| User::etcd().in_unit());
+    let user = LazyCell::new(|| SystemUser::etcd().in_unit());
     if crate::unit_file::is_ours() {
         closed(Path::new(etcd_local::space::CONFIG_FILE), &[], || &user)
     } else {
@@ -81,7 +81,7 @@ fn obstruction((path, metadata): (PathBuf, Metadata), to: &Path) -> Obstruction 
 }
 
 /// The directories on the way that the user cannot enter. If that cannot be tried, a directory counts as open.
-fn closed<'a>(to: &Path, except: &[PathBuf], user: impl Fn() -> &'a User) -> Vec<Obstruction> {
+fn closed<'a>(to: &Path, except: &[PathBuf], user: impl Fn() -> &'a SystemUser) -> Vec<Obstruction> {
     let doubtful = way(to).filter(|(_, metadata)| metadata.is_dir() && metadata.mode() & 0o111 != 0o111);
     let closed = doubtful.filter(|(path, _)| !except.contains(path) && user().can_enter(path) == Some(false));
     closed.map(|found| obstruction(found, to)).collect()

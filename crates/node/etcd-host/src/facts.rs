@@ -14,7 +14,7 @@ pub mod owners;
 /// Running etcd processes.
 mod processes;
 
-pub use processes::{Running, Wanted, running};
+pub use processes::{MemberPaths, RunningEtcd, running};
 
 use crate::kubernetes::MemberPod;
 use crate::patching::unattended;
@@ -41,7 +41,7 @@ fn machine() -> Machine {
 /// Observes the host, except for databases, versions, paths, firewall, fapolicyd and automatic reboots. Runs other programs
 /// only if it finds an etcd process that does not belong to `unit`.
 #[must_use]
-pub fn observe(wanted: &Wanted<'_>, unit: &Unit, supervised: Option<Supervised>) -> Host {
+pub fn observe(wanted: &MemberPaths<'_>, unit: &Unit, supervised: Option<Supervised>) -> Host {
     let inside = wanted.data_dir.join("member");
     let apart = wanted.wal_dir.filter(|wal| !wal.starts_with(&inside));
     let foreign_unit = supervised.as_ref().and_then(|member| member.unit.as_ref());

@@ -17,14 +17,14 @@ mod interface;
 /// Its status, and rules with comments.
 mod ufw;
 
-pub use interface::{Active, Call};
+pub use interface::{ActiveFirewall, FirewallCall};
 
 /// `None` if no firewall is active. Asking one takes up to a second.
 ///
 /// # Errors
 ///
 /// Fails with the message of its program.
-pub fn active() -> Result<Option<Box<dyn Active>>, Failure> {
+pub fn active() -> Result<Option<Box<dyn ActiveFirewall>>, Failure> {
     if let Some(firewalld) = Firewalld::read()? {
         return Ok(Some(Box::new(firewalld)));
     }

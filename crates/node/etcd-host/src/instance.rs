@@ -1,6 +1,6 @@
 //! What a running etcd of any installer was started with, and how its host connects to it.
 
-use crate::facts::Running;
+use crate::facts::RunningEtcd;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_config::file;
@@ -17,8 +17,8 @@ const STREAMS: [&str; 4] = ["default", "stderr", "stdout", "systemd/journal"];
 /// # Errors
 ///
 /// Fails if that file cannot be read.
-pub fn given(running: &Running) -> Result<Object, Failure> {
-    let Running { process, environment, config, .. } = running;
+pub fn given(running: &RunningEtcd) -> Result<Object, Failure> {
+    let RunningEtcd { process, environment, config, .. } = running;
     let Some(text) = config.clone() else {
         return Ok(flags::of_command(process.command.get(1..).unwrap_or_default(), environment));
     };

@@ -13,5 +13,5 @@ mod manifest;
 /// The pod of etcd.
 mod member;
 
-pub use manifest::{Arguments, Component, Manifest, Manifests};
+pub use manifest::{Component, Manifest, Manifests, ServerArguments};
 pub use member::MemberPod;

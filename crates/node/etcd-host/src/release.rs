@@ -131,7 +131,7 @@ pub fn url(architecture: &str) -> String {
 /// The options of a playbook that install the newest known release from its official archive.
 #[must_use]
 pub fn options(architecture: &str) -> Command {
-    let newest = upgrade::Releases::known().newest(KNOWN.newest);
+    let newest = upgrade::KnownReleases::known().newest(KNOWN.newest);
     let version = newest.map_or_else(|| "VERSION".to_owned(), |version| version.to_string());
     let command = Command::again().set("etcd_install_method", "archive");
     command.set("etcd_archive", url(architecture)).set("etcd_version", version)

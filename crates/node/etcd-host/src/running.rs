@@ -22,7 +22,7 @@ pub const RUNTIME_DIR: &str = "/run/etcd";
 
 /// The files that a member is started with.
 #[derive(Clone, Debug, serde::Deserialize)]
-pub struct Files {
+pub struct StartupFiles {
     /// The configuration file.
     pub config_file: PathBuf,
     /// The CA certificate.
@@ -31,13 +31,13 @@ pub struct Files {
     pub runtime_dir: PathBuf,
 }
 
-impl Default for Files {
+impl Default for StartupFiles {
     fn default() -> Self {
         Self { config_file: CONFIG_FILE.into(), ca_file: CA_FILE.into(), runtime_dir: RUNTIME_DIR.into() }
     }
 }
 
-impl Files {
+impl StartupFiles {
     /// The path of the unit's copy of this file.
     #[must_use]
     pub fn copy_of(&self, path: &Path) -> Option<PathBuf> {
@@ -47,17 +47,17 @@ impl Files {
 
 /// The settings of the running process, which may differ from its configuration file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Started {
+pub struct StartedSettings {
     /// The advertised client URLs.
     pub client_urls: Vec<String>,
     /// The election timeout.
     pub election_timeout: Duration,
 }
 
-impl Started {
+impl StartedSettings {
     /// Reads the unit's copy of the configuration. Returns the default if etcd does not run, or the unit keeps no copies.
     #[must_use]
-    pub fn read(files: &Files) -> Self {
+    pub fn read(files: &StartupFiles) -> Self {
         let text = started_with(files, &files.config_file);
         let Some(config) = text.and_then(|text| file::parse(&text).ok()) else { return Self::default() };
         let milliseconds = config.get("election-timeout").and_then(serde_json::Value::as_u64).unwrap_or(1000);
@@ -86,7 +86,7 @@ fn prefer_started(copy: &Path, member: &str, endpoints: &mut Vec<String>) {
 /// What a restart would apply: configuration keys, `unit`, `certificate authority`, `drop-ins` and `user`. Empty if
 /// nothing differs, or etcd does not run.
 #[must_use]
-pub fn pending(files: &Files, unit: &Unit) -> Vec<String> {
+pub fn pending(files: &StartupFiles, unit: &Unit) -> Vec<String> {
     // Without systemd, the copies show that etcd runs, because they are deleted when it stops.
     if unit.is_known() && !unit.is_running() {
         return Vec::new();
@@ -135,7 +135,7 @@ fn runs_as_another(unit: &Unit) -> bool {
     std::fs::metadata(format!("/proc/{}", unit.main_pid)).is_ok_and(|process| process.uid() != user)
 }
 
-fn started_with(files: &Files, path: &Path) -> Option<String> {
+fn started_with(files: &StartupFiles, path: &Path) -> Option<String> {
     std::fs::read_to_string(files.copy_of(path)?).ok()
 }
 
@@ -165,9 +165,9 @@ mod tests {
     use super::*;
     use nix::unistd::User;
 
-    fn files(directory: &Path) -> (Files, Unit) {
+    fn files(directory: &Path) -> (StartupFiles, Unit) {
         let file = |name: &str| directory.join(name);
-        let files = Files { config_file: file("etcd.conf"), ca_file: file("ca.crt"), runtime_dir: file("run") };
+        let files = StartupFiles { config_file: file("etcd.conf"), ca_file: file("ca.crt"), runtime_dir: file("run") };
         let unit = Unit {
             active_state: "active".into(),
             main_pid: 1,
@@ -219,11 +219,11 @@ mod tests {
         let copy = files.runtime_dir.join("etcd.conf");
         std::fs::write(&copy, "advertise-client-urls: https://10.0.0.1:2379\nelection-timeout: 5000\n").unwrap();
         std::fs::write(&files.config_file, "advertise-client-urls: https://10.0.0.1:3379\n").unwrap();
-        let started = Started::read(&files);
+        let started = StartedSettings::read(&files);
         assert_eq!(started.client_urls, ["https://10.0.0.1:2379"]);
         assert_eq!(started.election_timeout, Duration::from_secs(5));
         std::fs::remove_file(copy).unwrap();
-        assert_eq!(Started::read(&files), Started::default());
+        assert_eq!(StartedSettings::read(&files), StartedSettings::default());
     }
 
     #[test]

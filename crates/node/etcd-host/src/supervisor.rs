@@ -13,7 +13,7 @@ mod static_pod;
 /// A unit of systemd, whoever has written it.
 mod systemd;
 
-pub use interface::{Definition, Exit, Log, Phase, State, Supervisor};
+pub use interface::{Definition, Exit, LogTail, ProcessPhase, SupervisedState, Supervisor};
 pub use systemd::Systemd;
 
 use etcd_errors::{Command, Playbook};

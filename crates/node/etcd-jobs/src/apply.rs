@@ -6,7 +6,7 @@ use crate::{node_exporter, recorder};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Job, JobMember, JobRun, Jobs, Outcome, Place, Presence};
 use etcd_files::WrittenFiles;
-use etcd_host::facts::{self, Wanted};
+use etcd_host::facts::{self, MemberPaths};
 use etcd_host::mark;
 use etcd_os::systemd;
 use secrecy::{ExposeSecret, SecretString};
@@ -156,7 +156,7 @@ pub fn remove_all(context: &Context) -> Result<Outcome<()>, Failure> {
 }
 
 fn observe(member: &JobMember) -> Result<etcd_facts::Host, Failure> {
-    let paths = Wanted {
+    let paths = MemberPaths {
         data_dir: &member.data_dir,
         wal_dir: member.wal_dir.as_deref(),
         config_file: Path::new("/etc/etcd/etcd.conf"),

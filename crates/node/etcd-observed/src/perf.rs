@@ -10,7 +10,7 @@ mod histogram;
 
 use counters::Counters;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_cluster::load::{self, Size};
+use etcd_cluster::load::{self, LoadSize};
 use etcd_errors::Failure;
 use etcd_facts::perf::{Load, Perf};
 use etcd_facts::{Context, Fact, Outcome, clock};
@@ -26,7 +26,7 @@ pub struct MemberPerfRequest {
     connection: Connection,
     mode: Mode,
     heartbeat_interval: u64,
-    load: Size,
+    load: LoadSize,
     seconds: u64,
     state_file: PathBuf,
     data_dir: PathBuf,

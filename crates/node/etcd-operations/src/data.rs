@@ -6,7 +6,7 @@
 use etcd_errors::{Failure, refused};
 use etcd_facts::{Context, Diff, Outcome, clock, hex, parse_id};
 use etcd_local::datadir::DataDir;
-use etcd_local::storage::{self, Asked, Former, Guard, Plan, Seen, State};
+use etcd_local::storage::{self, DataLock, Disposal, DisposalRequest, ObservedData, RenamedData, StoragePlan};
 use etcd_os::systemd;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -56,16 +56,16 @@ struct DataFate {
 pub fn run(params: DataParams, context: &Context) -> Result<Outcome<DataReport>, Failure> {
     let member_id = id("member_id", params.member_id.as_deref())?;
     let cluster_id = id("cluster_id", params.cluster_id.as_deref())?;
-    let seen = Seen::observe(&params.data_dir, params.wal_dir.as_deref())?;
+    let seen = ObservedData::observe(&params.data_dir, params.wal_dir.as_deref())?;
     let now = clock::compact(clock::now());
-    let planned = |seen: &Seen| {
-        let asked = |state| Asked { state, member_id, cluster_id, force: params.force };
+    let planned = |seen: &ObservedData| {
+        let asked = |state| DisposalRequest { state, member_id, cluster_id, force: params.force };
         match params.state {
-            DataState::Absent => storage::plan(&asked(State::Absent), seen, &now),
-            DataState::Renamed => storage::plan(&asked(State::Renamed), seen, &now),
+            DataState::Absent => storage::plan(&asked(Disposal::Absent), seen, &now),
+            DataState::Renamed => storage::plan(&asked(Disposal::Renamed), seen, &now),
             DataState::Restored => {
                 let time = params.rename_time.clone().unwrap_or_default();
-                storage::restore(&Former { member_id, time }, seen, &now)
+                storage::restore(&RenamedData { member_id, time }, seen, &now)
             }
         }
     };
@@ -82,7 +82,7 @@ pub fn run(params: DataParams, context: &Context) -> Result<Outcome<DataReport>,
     match checked {
         // The lock is held until the end, because etcd waits for it before it opens its database.
         Ok(Some(_guard)) if !context.check_mode => {
-            if planned(&Seen::observe(&params.data_dir, params.wal_dir.as_deref())?)?.steps != plan.steps {
+            if planned(&ObservedData::observe(&params.data_dir, params.wal_dir.as_deref())?)?.steps != plan.steps {
                 let data_dir = seen.data.path.display();
                 return Err(refused!(OtherRun; "{data_dir} has just been changed by another run: run it again"));
             }
@@ -105,7 +105,7 @@ fn id(option: &str, text: Option<&str>) -> Result<Option<u64>, Failure> {
 }
 
 /// Verifies that no process uses the data, and locks it.
-fn unused(params: &DataParams, seen: &Seen) -> Result<Guard, Failure> {
+fn unused(params: &DataParams, seen: &ObservedData) -> Result<DataLock, Failure> {
     let data_dir = seen.data.path.display();
     // Beside the unit of another installer, the usual one may run another member.
     let foreign = etcd_host::supervisor::of_data(&params.data_dir).supervised().and_then(|member| member.unit);
@@ -119,10 +119,10 @@ fn unused(params: &DataParams, seen: &Seen) -> Result<Guard, Failure> {
         return Err(refused!(StillRunning;
             "cannot change {data_dir}: {name} is {}; stop it first: systemctl stop {name}", unit.active_state));
     }
-    Guard::take(seen)
+    DataLock::take(seen)
 }
 
-fn outcome(state: DataState, seen: &Seen, plan: &Plan) -> Outcome<DataReport> {
+fn outcome(state: DataState, seen: &ObservedData, plan: &StoragePlan) -> Outcome<DataReport> {
     let identity = seen.identity.identity();
     let (state, after) = match (plan.has_data, state) {
         (_, DataState::Restored) => ("back", "the data that was renamed before\n"),

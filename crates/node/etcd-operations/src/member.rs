@@ -27,7 +27,7 @@ use crate::member::apply::{Convergence, leaderless};
 use crate::member::params::{Desired, State};
 use crate::member::plan::Step;
 use etcd_cluster::connection::Session;
-use etcd_cluster::leader::Led;
+use etcd_cluster::leader::ViewWithLeader;
 use etcd_cluster::lock::{self, Acquired, Lock, Purpose};
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, leader};
@@ -74,7 +74,7 @@ async fn converge(
     session: &Session,
     desired: &Desired,
     before: &ClusterView,
-    led: Led,
+    led: ViewWithLeader,
 ) -> Result<Outcome<MembershipReport>, Failure> {
     let mut work = Convergence::new(session, desired);
     match Box::pin(work.converge(led)).await {

@@ -21,11 +21,11 @@ mod v2_store;
 mod wanted;
 
 use etcd_config::version::Version;
-use etcd_database::{Contents, SavedMember, Snapshot, member};
+use etcd_database::{DatabaseContents, SavedMember, Snapshot, member};
 use etcd_errors::{Failure, Setting, refused};
 use etcd_facts::{Context, Diff, Outcome, Restored, clock, hex, parse_id};
 use etcd_local::datadir::{self, DataDir};
-use etcd_local::storage::{self, Asked, Guard, Plan, Seen, State, Step};
+use etcd_local::storage::{self, DataLock, Disposal, DisposalRequest, ObservedData, StoragePlan, StorageStep};
 use place::Target;
 use serde::{Deserialize, Serialize};
 use std::io;
@@ -55,7 +55,7 @@ pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreRep
         Some(snapshot) if !path.exists() => (snapshot, true),
         _ => (etcd_database::verify(path, params.without_hash)?, false),
     };
-    let seen = Seen::observe(&wanted.data_dir, wanted.wal_dir.as_deref())?;
+    let seen = ObservedData::observe(&wanted.data_dir, wanted.wal_dir.as_deref())?;
     let target = Target::of(&seen);
     let mut outcome = etcd_snapshots::verified::describe(path, &snapshot, &etcd_database::Keys::new());
     let mut restored = Restored {
@@ -101,7 +101,7 @@ pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreRep
         tool_version: tool.version.map(|version| version.to_string()),
         ..restored
     };
-    match Guard::take(&seen) {
+    match DataLock::take(&seen) {
         Err(_) if context.check_mode && params.predicted.iter().any(etcd_facts::stops_member) => {}
         Err(failure) if context.check_mode => outcome.warn(format!("{}; a real run would fail here", failure.msg)),
         Err(failure) => return Err(failure),
@@ -137,18 +137,18 @@ pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreRep
 fn predicted_snapshot(params: &Restore) -> Option<Snapshot> {
     let told = params.predicted.iter().find_map(|told| etcd_facts::Snapshot::deserialize(&told["snapshot"]).ok())?;
     let member = |told: &etcd_facts::Listed| Some(SavedMember { id: parse_id(&told.id)?, ..SavedMember::default() });
-    let contents = Contents {
+    let contents = DatabaseContents {
         revision: told.revision,
         total_keys: told.total_keys,
         cluster_version: told.cluster_version,
         members: told.members.iter().filter_map(member).collect(),
-        ..Contents::default()
+        ..DatabaseContents::default()
     };
     Some(Snapshot { size: told.size, sha256: told.sha256, contents, sealed: told.sealed })
 }
 
 /// Whether a restore like this one has been here already.
-fn is_there(wanted: &Wanted, seen: &Seen) -> Result<bool, Failure> {
+fn is_there(wanted: &Wanted, seen: &ObservedData) -> Result<bool, Failure> {
     match &seen.identity {
         DataDir::Member(identity) if wanted.is(identity) && seen.data.names.contains("member") => {
             if identity.by_etcd {
@@ -165,7 +165,7 @@ fn is_there(wanted: &Wanted, seen: &Seen) -> Result<bool, Failure> {
 /// Refuses if the existing data is from another snapshot or has other revisions, because all members of a cluster must
 /// be restored from the same one. The term of a restored member is 1 until it is started, and its revision may be
 /// higher after that.
-fn check_origin(params: &Restore, wanted: &Wanted, seen: &Seen, snapshot: &Snapshot) -> Result<(), Failure> {
+fn check_origin(params: &Restore, wanted: &Wanted, seen: &ObservedData, snapshot: &Snapshot) -> Result<(), Failure> {
     let wal = seen.wal.as_ref().map(|wal| wal.path.as_path());
     let started = datadir::wal_end(&wanted.data_dir, wal).is_none_or(|end| end.term > 1);
     let revision = member::revision(&wanted.data_dir);
@@ -216,16 +216,16 @@ fn check_version(tool: &Tool, snapshot: &Snapshot, path: &Path) -> Result<(), Fa
 }
 
 /// Plans how to rename the existing data. Empty directories are kept, because the new data will use them.
-fn plan_rename(seen: &Seen, time: &str) -> Result<Plan, Failure> {
+fn plan_rename(seen: &ObservedData, time: &str) -> Result<StoragePlan, Failure> {
     // Renaming loses nothing, so it does not matter to which member the data belongs.
-    let asked = Asked { state: State::Renamed, member_id: None, cluster_id: None, force: true };
+    let asked = DisposalRequest { state: Disposal::Renamed, member_id: None, cluster_id: None, force: true };
     let mut plan = storage::plan(&asked, seen, time)?;
-    plan.steps.retain(|step| !matches!(step, Step::RemoveEmpty(_)));
+    plan.steps.retain(|step| !matches!(step, StorageStep::RemoveEmpty(_)));
     Ok(plan)
 }
 
 /// The failure after the old data was renamed, which only the disk can cause.
-fn failed(wanted: &Wanted, plan: &Plan, error: &io::Error) -> Failure {
+fn failed(wanted: &Wanted, plan: &StoragePlan, error: &io::Error) -> Failure {
     let data_dir = wanted.data_dir.display();
     let before = plan.moved_to.as_ref().map(|path| format!("; the previous data is in {}", path.display()));
     let before = before.unwrap_or_default();
@@ -234,7 +234,7 @@ fn failed(wanted: &Wanted, plan: &Plan, error: &io::Error) -> Failure {
 }
 
 /// The identity of the current data.
-fn now(seen: &Seen) -> DataDir {
+fn now(seen: &ObservedData) -> DataDir {
     let wal = seen.wal.as_ref().map(|wal| wal.path.as_path());
     match datadir::observe(&seen.data.path, wal) {
         // A log without a database.
@@ -244,7 +244,7 @@ fn now(seen: &Seen) -> DataDir {
 }
 
 /// Checks that the data directory now has the restored member.
-fn check(wanted: &Wanted, seen: &Seen) -> io::Result<()> {
+fn check(wanted: &Wanted, seen: &ObservedData) -> io::Result<()> {
     match now(seen) {
         DataDir::Member(identity) if wanted.is(&identity) => Ok(()),
         found => Err(io::Error::other(format!("found {found} instead"))),

@@ -51,7 +51,7 @@ pub use report::ServiceReport;
 use etcd_cluster::block_on;
 use etcd_errors::{Failure, Fault, Playbook};
 use etcd_facts::{Context, Outcome};
-use etcd_host::supervisor::{Phase, State, Supervisor};
+use etcd_host::supervisor::{ProcessPhase, SupervisedState, Supervisor};
 use etcd_host::{mask, unit_file};
 use etcd_local::datadir::DataDir;
 use etcd_os::systemd::Unit;
@@ -105,11 +105,15 @@ pub fn converge(
 }
 
 /// The member's state. In check mode, it is the one that the earlier tasks would have left.
-fn observe(params: &ServiceParams, supervisor: &dyn Supervisor, context: &Context) -> Result<State, Failure> {
+fn observe(params: &ServiceParams, supervisor: &dyn Supervisor, context: &Context) -> Result<SupervisedState, Failure> {
     let state = supervisor.state()?;
     if context.check_mode {
         let is_stopped = params.predicted.iter().any(predicted::EarlierResult::stops);
-        return Ok(if is_stopped { State { phase: Phase::Stopped, pid: None, ..state } } else { state });
+        return Ok(if is_stopped {
+            SupervisedState { phase: ProcessPhase::Stopped, pid: None, ..state }
+        } else {
+            state
+        });
     }
 
     // systemd may not have read the newest unit file yet, or the unit may have been unmasked.
@@ -124,7 +128,7 @@ fn observe(params: &ServiceParams, supervisor: &dyn Supervisor, context: &Contex
 fn start(
     params: &ServiceParams,
     supervisor: &dyn Supervisor,
-    state: State,
+    state: SupervisedState,
     context: &Context,
 ) -> Result<Outcome<ServiceReport>, Failure> {
     if context.check_mode || state.configurable().is_err() {
@@ -153,7 +157,7 @@ fn start(
 async fn launch(
     params: &ServiceParams,
     supervisor: &dyn Supervisor,
-    state: State,
+    state: SupervisedState,
     context: &Context,
 ) -> Result<Outcome<ServiceReport>, Failure> {
     let plan = Box::pin(plan(params, state, context)).await?;
@@ -193,7 +197,7 @@ fn change_release(
     }
 
     // After a failure, the member may serve too, with its former release.
-    if result.is_ok() && params.wait || supervisor.state().is_ok_and(|state| state.phase == Phase::Ready) {
+    if result.is_ok() && params.wait || supervisor.state().is_ok_and(|state| state.phase == ProcessPhase::Ready) {
         let (Ok(Outcome { warnings, .. }) | Err(Failure { warnings, .. })) = &mut result;
         warnings.extend(supervisor.resume_dependents(&params.host));
     }

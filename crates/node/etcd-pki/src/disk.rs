@@ -6,7 +6,7 @@ use crate::key::Key;
 use crate::pem;
 use etcd_errors::{Failure, Playbook};
 use etcd_facts::Diff;
-use etcd_host::access::User;
+use etcd_host::access::SystemUser;
 use etcd_os::files;
 use jiff::Timestamp;
 use nix::unistd::Group;
@@ -141,5 +141,5 @@ impl Files {
 
 /// Whether this user is known to be able to read a file.
 pub(crate) fn can_read(reader: (u32, u32), path: &Path) -> bool {
-    User::of(reader).can_read(path) == Some(true)
+    SystemUser::of(reader).can_read(path) == Some(true)
 }

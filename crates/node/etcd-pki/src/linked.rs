@@ -5,7 +5,7 @@ use crate::certificate::Certificate;
 use crate::disk::{self, Files};
 use etcd_errors::Failure;
 use etcd_facts::Diff;
-use etcd_host::access::User;
+use etcd_host::access::SystemUser;
 use etcd_host::{release, unit_file};
 use std::path::{Path, PathBuf};
 
@@ -85,7 +85,7 @@ pub(crate) fn is_short_lived(certificate: &Certificate) -> bool {
 #[must_use]
 pub fn misses_renewals(certificate: &Path, key: &Path) -> bool {
     let chain = disk::certificates(certificate);
-    let user = User::etcd();
+    let user = SystemUser::etcd();
     // The member's own files get the right owner.
     let is_read = |path: &Path| {
         ["server.crt", "server.key", "peer.crt", "peer.key"]

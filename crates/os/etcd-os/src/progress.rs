@@ -2,11 +2,11 @@
 
 use std::sync::{Mutex, PoisonError};
 
-static LAST: Mutex<Option<Progress>> = Mutex::new(None);
+static LAST: Mutex<Option<FileProgress>> = Mutex::new(None);
 
 /// The state of one pass over a file.
 #[derive(Clone, Copy, Debug)]
-pub struct Progress {
+pub struct FileProgress {
     /// What is done, such as `verified`.
     pub verb: &'static str,
     /// In bytes.
@@ -17,10 +17,10 @@ pub struct Progress {
 
 /// Notes it.
 pub fn report(verb: &'static str, done: u64, total: Option<u64>) {
-    *LAST.lock().unwrap_or_else(PoisonError::into_inner) = Some(Progress { verb, done, total });
+    *LAST.lock().unwrap_or_else(PoisonError::into_inner) = Some(FileProgress { verb, done, total });
 }
 
 /// The last report since the previous call.
-pub fn take() -> Option<Progress> {
+pub fn take() -> Option<FileProgress> {
     LAST.lock().unwrap_or_else(PoisonError::into_inner).take()
 }

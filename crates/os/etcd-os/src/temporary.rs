@@ -78,9 +78,9 @@ fn create_locked(dir: &Path, name: &str, end: &str, make: fn(&Path) -> io::Resul
 
 /// A temporary directory that only its owner can enter. It is removed with its content when dropped.
 #[derive(Debug)]
-pub struct Directory(Temporary);
+pub struct TemporaryDirectory(Temporary);
 
-impl Directory {
+impl TemporaryDirectory {
     /// Creates an empty one, after it has removed those with this name that killed runs have left.
     pub fn create(parent: &Path, name: &str) -> io::Result<Self> {
         sweep(parent, Some(name), PART_SUFFIX);
@@ -94,7 +94,7 @@ impl Directory {
     }
 }
 
-impl Drop for Directory {
+impl Drop for TemporaryDirectory {
     fn drop(&mut self) {
         // The next run removes what is left over.
         let _ = std::fs::remove_dir_all(self.path());
@@ -187,9 +187,9 @@ mod tests {
         let killed = parent.path().join(".export.quorum-k3Fx9a.part");
         std::fs::create_dir_all(killed.join("data")).unwrap();
 
-        let first = Directory::create(parent.path(), "export").unwrap();
+        let first = TemporaryDirectory::create(parent.path(), "export").unwrap();
         std::fs::write(first.path().join("keys"), "secret").unwrap();
-        let second = Directory::create(parent.path(), "export").unwrap();
+        let second = TemporaryDirectory::create(parent.path(), "export").unwrap();
         assert!(!killed.exists() && first.path().join("keys").exists());
         assert_eq!(second.path().metadata().unwrap().mode() & 0o777, 0o700);
 

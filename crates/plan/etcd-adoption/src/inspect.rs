@@ -9,8 +9,8 @@ use etcd_config::version::Version;
 use etcd_database::{Damage, member, read_authentication};
 use etcd_errors::{Failure, refused};
 use etcd_facts::{Fact, Holds, Installer, Instance, Listed, Object, Settings, Supervised, hex};
-use etcd_host::access::{User, named};
-use etcd_host::facts::{self, Running, installer};
+use etcd_host::access::{SystemUser, named};
+use etcd_host::facts::{self, RunningEtcd, installer};
 use etcd_host::instance::{connect, given, make_absolute};
 use etcd_host::kubernetes::MemberPod;
 use etcd_host::supervisor::Supervisor;
@@ -128,7 +128,7 @@ fn of_definition(supervisor: &dyn Supervisor, member: Supervised, pid: Option<u3
 }
 
 /// `None` for a process that has no data of a member yet.
-fn instance(mut running: Running) -> Result<Option<Instance>, Failure> {
+fn instance(mut running: RunningEtcd) -> Result<Option<Instance>, Failure> {
     let Holds::Member { member_id, cluster_id } = running.process.holds.clone() else { return Ok(None) };
     let executable = PathBuf::from(format!("/proc/{}/exe", running.process.pid));
     let version = etcd_local::executable::etcd_version(&executable);
@@ -140,7 +140,7 @@ fn instance(mut running: Running) -> Result<Option<Instance>, Failure> {
         let ignored = version.map(|version| flags::remove_ignored(version, &mut given));
         (given, ignored.unwrap_or_default())
     };
-    let Running { process, directory, data_dir, wal_dir, .. } = running;
+    let RunningEtcd { process, directory, data_dir, wal_dir, .. } = running;
     let (mut config, untranslated) = flags::split(version, &given);
     make_absolute(&mut config, &directory);
     let unit = process.unit.as_deref().map(systemd::show).transpose()?;
@@ -169,7 +169,7 @@ fn instance(mut running: Running) -> Result<Option<Instance>, Failure> {
     if instance.managed {
         name_originals(&mut instance.config);
     } else if instance.unit.is_some() {
-        instance.denied = named::denied(&instance.config, &User::etcd());
+        instance.denied = named::denied(&instance.config, &SystemUser::etcd());
         if instance.obstacles().is_empty() {
             instance.unusable = etcd_desired::try_certificates(&variables::of(&instance).0);
         }

@@ -9,7 +9,7 @@ mod lock;
 mod snapshot;
 mod view;
 
-use etcd_cluster::connection::{Connection, Login, Policy, Session};
+use etcd_cluster::connection::{Connection, ConnectionPolicy, Login, Session};
 use etcd_errors::Failure;
 use etcd_testbed::Cluster;
 
@@ -26,7 +26,7 @@ fn connection(cluster: &Cluster) -> Connection {
         timeout: 60,
         dial_timeout: 5,
         fallback_files: None,
-        policy: Policy::default(),
+        policy: ConnectionPolicy::default(),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use etcd_client::{Client, Compare, CompareOp, Txn, TxnOp};
 use etcd_cluster::block_on;
-use etcd_cluster::connection::{Connection, Policy, Session};
+use etcd_cluster::connection::{Connection, ConnectionPolicy, Session};
 use etcd_observed::diagnose::patterns::count;
 use etcd_testbed::{Cluster, Options, Pki, Version, wait_for};
 use std::io::{Read, Write};
@@ -23,7 +23,7 @@ fn connect_as_stranger(cluster: &Cluster) {
         timeout: 10,
         dial_timeout: 3,
         fallback_files: None,
-        policy: Policy::default(),
+        policy: ConnectionPolicy::default(),
     };
     let connected = block_on(async { Session::new(&connection)?.connect_any().await.map(|_| ()) });
     assert!(connected.is_err());

@@ -7,7 +7,7 @@ mod refusals;
 use ansible_protocol::{Module, read_arguments};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_cluster::leader::{self, Led};
+use etcd_cluster::leader::{self, ViewWithLeader};
 use etcd_cluster::view::ClusterView;
 use etcd_errors::{ErrorKind, Failure};
 use etcd_modules::EtcdMember;
@@ -136,6 +136,6 @@ fn start(version: Version, members: usize) -> Cluster {
 }
 
 /// Calls etcd directly, without the checks of the module.
-fn led<T>(cluster: &Cluster, talk: impl AsyncFnOnce(Led) -> Result<T, Failure>) -> T {
+fn led<T>(cluster: &Cluster, talk: impl AsyncFnOnce(ViewWithLeader) -> Result<T, Failure>) -> T {
     block_on(async { talk(leader::find(&session(cluster)).await?).await }).unwrap()
 }

@@ -11,7 +11,7 @@ use ansible_protocol::{Module, read_arguments};
 use etcd_cluster::block_on;
 use etcd_errors::{ErrorKind, Failure};
 use etcd_facts::{Context, Outcome};
-use etcd_host::supervisor::{Exit, Log, State, Supervisor, Systemd};
+use etcd_host::supervisor::{Exit, LogTail, SupervisedState, Supervisor, Systemd};
 use etcd_modules::EtcdService;
 use etcd_operations::service::guard;
 use etcd_operations::service::{ServiceParams, converge};
@@ -78,11 +78,11 @@ impl<F: Fn() -> Unit> Supervisor for Watched<F> {
         self.name()
     }
 
-    fn state(&self) -> Result<State, Failure> {
+    fn state(&self) -> Result<SupervisedState, Failure> {
         Ok(self.0().into())
     }
 
-    async fn start(&self, state: &State) -> Result<(), Failure> {
+    async fn start(&self, state: &SupervisedState) -> Result<(), Failure> {
         assert!(!state.is_down(), "the module starts the member");
         Ok(())
     }
@@ -95,7 +95,7 @@ impl<F: Fn() -> Unit> Supervisor for Watched<F> {
         Default::default()
     }
 
-    fn log(&self, state: &State) -> Log {
+    fn log(&self, state: &SupervisedState) -> LogTail {
         Systemd::new(self.name()).log(state)
     }
 }

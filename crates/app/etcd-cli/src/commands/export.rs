@@ -8,7 +8,7 @@ use crate::restoring::{self, BUMP};
 use crate::run::Run;
 use clap::{Args, ValueEnum, value_parser};
 use etcd_database::Stored;
-use etcd_database::objects::Content;
+use etcd_database::objects::DecodedValue;
 use etcd_errors::Failure;
 use etcd_os::files::{parent, unwritten};
 use etcd_os::part::{Part, check_unused, sweep};
@@ -105,7 +105,7 @@ impl Export {
     fn write_snapshot(&self, run: &Run, mut opened: Opened<'_>) -> Result<(), Stop> {
         // A source replaces a snapshot at its destination, and keeps temporary files beside it.
         let failed = |error: io::Error| unwritten(&self.file, error);
-        let staging = temporary::Directory::create(parent(&self.file), "export").map_err(failed)?;
+        let staging = temporary::TemporaryDirectory::create(parent(&self.file), "export").map_err(failed)?;
         let staged = staging.path().join("snapshot.db");
         let saved = match self.bump_revision {
             Some(bump) => opened.source.snapshot(run.scratch.path()?)?.rewrite(&staged, bump)?,
@@ -166,11 +166,11 @@ pub(super) fn with_value(key: &[u8], stored: &Stored) -> Value {
 
 fn line(key: &[u8], stored: &Stored) -> Value {
     let mut line = with_value(key, stored);
-    match Content::of(&stored.value) {
-        Content::Object(object) if object.unknown.is_empty() => line["object"] = object.json,
-        Content::Object(object) => (line["object"], line["unknown_fields"]) = (object.json, object.unknown.into()),
-        Content::Opaque(what) => line["not_decoded"] = what.into(),
-        Content::Other => {}
+    match DecodedValue::of(&stored.value) {
+        DecodedValue::Object(object) if object.unknown.is_empty() => line["object"] = object.json,
+        DecodedValue::Object(object) => (line["object"], line["unknown_fields"]) = (object.json, object.unknown.into()),
+        DecodedValue::Opaque(what) => line["not_decoded"] = what.into(),
+        DecodedValue::Other => {}
     }
     line
 }

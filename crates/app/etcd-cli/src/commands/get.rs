@@ -6,7 +6,7 @@ use crate::origin;
 use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
-use etcd_database::objects::{Content, Object};
+use etcd_database::objects::{DecodedObject, DecodedValue};
 use etcd_errors::{Failure, refused};
 use etcd_facts::key_names::shown;
 use etcd_sources::KeyScope;
@@ -66,9 +66,9 @@ impl Get {
                 that it has, and history those that were deleted", opened.name),
             names => refused!(KeysNotFound; "several keys fit, so name one of them: {names}"),
         })?;
-        match Content::of(&stored.value) {
-            Content::Object(object) if !self.raw => self.print(run, object),
-            Content::Opaque(what) if !self.raw => {
+        match DecodedValue::of(&stored.value) {
+            DecodedValue::Object(object) if !self.raw => self.print(run, object),
+            DecodedValue::Opaque(what) if !self.raw => {
                 Err(refused!(KeysNotFound; "the value of {} is {what}: --raw prints its bytes, and \
                 the command put-back returns it to the cluster as it is", shown(key))
                 .into())
@@ -78,7 +78,7 @@ impl Get {
         }
     }
 
-    fn print(&self, run: &Run, object: Object) -> Result<(), Stop> {
+    fn print(&self, run: &Run, object: DecodedObject) -> Result<(), Stop> {
         let object = if self.show_managed_fields { object } else { object.without_managed_fields() };
         object.unknown.iter().for_each(|sentence| run.output.warn(format_args!("not shown: {sentence}")));
         if run.output.is_json() { run.output.json(&object.json) } else { run.output.value(object.yaml().as_bytes()) }

@@ -7,7 +7,7 @@ use crate::origin::Origin;
 use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
-use etcd_database::{Contents, Snapshot};
+use etcd_database::{DatabaseContents, Snapshot};
 use etcd_errors::{Failure, refused};
 use etcd_facts::size;
 use etcd_salvage::MemberFiles;
@@ -117,7 +117,7 @@ fn check_log(run: &Run) -> Result<(), Failure> {
 }
 
 fn sound(name: &str, Snapshot { size: bytes, sha256, contents, sealed }: &Snapshot) -> (Value, String) {
-    let Contents { revision, compacted, total_keys, cluster_version, auth, alarms, .. } = contents;
+    let DatabaseContents { revision, compacted, total_keys, cluster_version, auth, alarms, .. } = contents;
     let json = json!({
         "source": name, "sound": true, "revision": revision, "compacted": compacted, "total_keys": total_keys, "size": bytes, "sha256": sha256,
         "has_hash": sealed, "cluster_version": cluster_version, "authentication": auth, "alarms": alarms,

@@ -7,7 +7,7 @@ use super::duration;
 use crate::host::is_denied;
 use clap::Args;
 use clap::builder::BoolishValueParser;
-use etcd_cluster::connection::{Connection, Policy};
+use etcd_cluster::connection::{Connection, ConnectionPolicy};
 use etcd_errors::Failure;
 use secrecy::{ExposeSecret, SecretString};
 use std::path::PathBuf;
@@ -126,7 +126,7 @@ impl ClusterFlags {
             endpoints,
             timeout: self.timeout(),
             dial_timeout: self.dial_timeout.as_secs().max(1),
-            policy: Policy { only_endpoints: true, skips_verification },
+            policy: ConnectionPolicy { only_endpoints: true, skips_verification },
             ..Connection::default()
         };
 

@@ -2,7 +2,7 @@
 //!
 //! `indicatif` has no such delay, so its line would flash before the output of every short command.
 
-use etcd_os::progress::{self, Progress};
+use etcd_os::progress::{self, FileProgress};
 use std::io::{self, IsTerminal, Write};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::thread;
@@ -67,7 +67,7 @@ fn draw(shared: &Weak<Mutex<State>>) {
     }
 }
 
-fn described(Progress { verb, done, total }: Progress) -> String {
+fn described(FileProgress { verb, done, total }: FileProgress) -> String {
     let total = total.map(|total| format!(" of {}", total / 1_000_000)).unwrap_or_default();
     format!(", {}{total} MB {verb}", done / 1_000_000)
 }

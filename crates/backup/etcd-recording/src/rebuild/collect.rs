@@ -7,7 +7,7 @@ use crate::recording::unusable;
 use crate::segment::SegmentRecord;
 use etcd_catalog::recording::{Point, RestorePoint};
 use etcd_database::Damage;
-use etcd_database::draft::{Draft, Reported};
+use etcd_database::draft::{Draft, ReportedHash};
 use etcd_errors::Failure;
 use etcd_local::disk;
 use etcd_os::files::parent;
@@ -23,14 +23,14 @@ pub(super) struct Collected {
     pub(super) reached: Point,
     /// The last two hashes, up to the first one at or after it. The former still covers keys that were
     /// overwritten and compacted by the time of the latter.
-    pub(super) hashes: Vec<Reported>,
+    pub(super) hashes: Vec<ReportedHash>,
     pub(super) warnings: Vec<String>,
 }
 
 struct Collector {
     draft: Draft,
     search: Search,
-    hashes: Vec<Reported>,
+    hashes: Vec<ReportedHash>,
     /// Whether a revision has begun after the last hash. A time and its revision give the same file, because both take
     /// the leases up to there.
     is_complete: bool,
@@ -107,13 +107,15 @@ impl Collector {
                 self.search.commit();
             }
             SegmentRecord::Lease { id, ttl } => self.draft.lease(id, ttl)?,
-            SegmentRecord::Hash { revision, compacted, hash } => self.add_hash(Reported { revision, compacted, hash }),
+            SegmentRecord::Hash { revision, compacted, hash } => {
+                self.add_hash(ReportedHash { revision, compacted, hash })
+            }
             SegmentRecord::Quiet(time) => self.search.quiet(time),
         }
         Ok(())
     }
 
-    fn add_hash(&mut self, hash: Reported) {
+    fn add_hash(&mut self, hash: ReportedHash) {
         let is_later = self.hashes.last().is_none_or(|last| last.revision < hash.revision);
         if is_later && self.draft.can_check(&hash) && !self.has_last_hash() {
             self.hashes = self.hashes.pop().into_iter().chain([hash]).collect();

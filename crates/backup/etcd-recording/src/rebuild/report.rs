@@ -2,7 +2,7 @@
 
 use etcd_catalog::recording::{Point, TimelineFile};
 use etcd_database::Snapshot;
-use etcd_database::draft::{Checked, FALLBACK_TTL, Written};
+use etcd_database::draft::{CheckedDraft, FALLBACK_TTL, WrittenDraft};
 use itertools::Itertools;
 use jiff::Timestamp;
 use serde::{Serialize, Serializer};
@@ -52,8 +52,8 @@ impl Rebuilt {
         base: &TimelineFile,
         Point { revision, time }: Point,
         snapshot: Snapshot,
-        checked: &Checked,
-        written: &Written,
+        checked: &CheckedDraft,
+        written: &WrittenDraft,
         mut warnings: Vec<String>,
     ) -> Self {
         let (total_keys, keys) = (snapshot.contents.total_keys, written.proved_keys);

@@ -9,7 +9,7 @@ use crate::recorder::state::{Current, Shared, TICK, Task, new_timeline, patientl
 use crate::recorder::tail::Tail;
 use crate::segment::{Link, SegmentRecord};
 use etcd_catalog::Lineage;
-use etcd_cluster::client::watch::{Arrived, Watch};
+use etcd_cluster::client::watch::{Watch, WatchMessage};
 use etcd_cluster::{block_on, polling};
 use etcd_errors::{ErrorKind, Failure, Fault};
 use etcd_snapshots::origin;
@@ -194,19 +194,19 @@ impl Follower<'_> {
         Ok(())
     }
 
-    fn take(&mut self, arrived: Arrived, received: Timestamp) -> Result<(), Stop> {
+    fn take(&mut self, arrived: WatchMessage, received: Timestamp) -> Result<(), Stop> {
         match arrived {
-            Arrived::Event(event) => {
+            WatchMessage::Event(event) => {
                 let change =
                     Change::read(event.deletes, &event.message).map_err(|error| Failure::io("read an event", error))?;
                 self.leases.note(event.deletes, change.fields.lease);
                 self.spool.add(change.fields.mod_revision, &change, received)
             }
-            Arrived::End(response) if response.compact_revision > 0 => {
+            WatchMessage::End(response) if response.compact_revision > 0 => {
                 Err(Stop::Break("etcd has compacted what follows"))
             }
-            Arrived::End(response) if response.canceled => Err(ended(&response.cancel_reason)),
-            Arrived::End(_) => self.spool.commit(),
+            WatchMessage::End(response) if response.canceled => Err(ended(&response.cancel_reason)),
+            WatchMessage::End(_) => self.spool.commit(),
         }
     }
 

@@ -5,7 +5,7 @@ use crate::recorder::saved::{Saved, is_confirmed, save};
 use crate::recorder::state::{Current, Shared, Task};
 use crate::segment::SegmentRecord;
 use etcd_cluster::client::MemberClient;
-use etcd_database::draft::Reported;
+use etcd_database::draft::ReportedHash;
 use etcd_errors::Failure;
 use etcd_snapshots::digest::SMALL;
 use std::time::{Duration, Instant};
@@ -59,9 +59,9 @@ impl Hashes {
     }
 
     fn compute(&mut self, shared: &Shared, current: &Current, saved: &Saved<'_>) -> Result<(), Failure> {
-        let found = Reported::of_snapshot(saved.part.file())
+        let found = ReportedHash::of_snapshot(saved.part.file())
             .map_err(|damage| Failure::io("hash the snapshot of the member", damage))?;
-        if let Some(Reported { revision, compacted, hash }) = found {
+        if let Some(ReportedHash { revision, compacted, hash }) = found {
             self.revision = revision;
             shared.state().hash = Some((current.timeline.clone(), SegmentRecord::Hash { revision, compacted, hash }));
         }

@@ -4,7 +4,7 @@ use crate::DIRECTORY;
 use crate::recorder::room::Room;
 use crate::recorder::state::{Current, Shared, TICK};
 use etcd_cluster::client::MemberClient;
-use etcd_cluster::snapshot::{self, Patience, Sink};
+use etcd_cluster::snapshot::{self, Sink, TransferLimits};
 use etcd_errors::Failure;
 use etcd_os::part::Part;
 use jiff::Timestamp;
@@ -35,8 +35,10 @@ impl Sink for Saved<'_> {
 pub(crate) async fn save<'a>(shared: &'a Shared, client: &MemberClient) -> Result<Saved<'a>, Failure> {
     let part = Part::create(&shared.dir, DIRECTORY).map_err(|error| shared.unwritable(error))?;
     let mut saved = Saved { shared, part, time: Timestamp::now(), size: 0 };
-    let patience =
-        Patience { deadline: (Instant::now() + shared.settings.timeout).into(), silence: Duration::from_secs(60) };
+    let patience = TransferLimits {
+        deadline: (Instant::now() + shared.settings.timeout).into(),
+        silence: Duration::from_secs(60),
+    };
     snapshot::stream(client, patience, &mut saved).await?;
     Ok(saved)
 }

@@ -3,7 +3,7 @@
 use super::segments::{Repair, Segments};
 use crate::MemberFiles;
 use etcd_facts::hex;
-use etcd_wal::{ConfChange, Entry, Found, Metadata, Reader, Record, Rest, Snapshot};
+use etcd_wal::{ConfChange, FrameContent, RaftEntry, SegmentTail, SnapshotPosition, WalMetadata, WalReader, WalRecord};
 use prost::Message;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -56,7 +56,7 @@ impl Run {
         self.terms.iter().zip(lasts).map(|((first, term), last)| (*term, *first, last))
     }
 
-    fn append(&mut self, entry: &Entry, place: Place) {
+    fn append(&mut self, entry: &RaftEntry, place: Place) {
         if entry.index < self.first + self.places.len() as u64 {
             self.places.truncate((entry.index - self.first) as usize);
             self.terms.split_off(&entry.index);
@@ -79,10 +79,10 @@ pub(crate) struct MemberLog {
     pub(crate) number: usize,
     /// For messages.
     pub(crate) name: String,
-    pub(crate) owner: Option<Metadata>,
+    pub(crate) owner: Option<WalMetadata>,
     pub(super) runs: Vec<Run>,
     /// The snapshots in the log, and those in `.snap` files.
-    pub(super) snapshots: Vec<Snapshot>,
+    pub(super) snapshots: Vec<SnapshotPosition>,
     pub(super) commit: u64,
     /// How many entries the damage after the last readable one can hide. `None` for any number.
     pub(super) hidden: Option<u64>,
@@ -110,7 +110,7 @@ impl MemberLog {
         let Segments { own: segments, foreign, is_owner_known } = Segments::list(&path, members)?;
         let mut log =
             Self { number, name: directory.name_of(&path), is_broken: !foreign.is_empty(), ..Self::default() };
-        for (segment, Metadata { node_id, cluster_id }) in foreign {
+        for (segment, WalMetadata { node_id, cluster_id }) in foreign {
             let (name, member, cluster) = (directory.name_of(&segment), hex(node_id), hex(cluster_id));
             let sentence = format!("{name} belongs to another member, {member} of cluster {cluster}, and is not used");
             log.contradictions.extend((!is_owner_known).then(|| sentence.clone()));
@@ -166,7 +166,7 @@ impl MemberLog {
     fn add_snap_files(&mut self, directory: &MemberFiles) {
         let (snap, members) = (directory.snap(), self.member_ids());
         for found in etcd_wal::snap::read_all(&snap) {
-            let Snapshot { index, term, .. } = found;
+            let SnapshotPosition { index, term, .. } = found;
             let is_recorded = self
                 .snapshots
                 .iter()
@@ -228,10 +228,10 @@ impl MemberLog {
         !is_restored && self.runs.first().is_some_and(|run| run.first == 1 && run.end().0 > 1)
     }
 
-    pub(super) fn entry(&self, place: Place) -> io::Result<Entry> {
+    pub(super) fn entry(&self, place: Place) -> io::Result<RaftEntry> {
         let mut data = vec![0; place.length as usize];
         self.files[place.file as usize].read_exact_at(&mut data, place.offset)?;
-        Entry::decode(data.as_slice()).map_err(io::Error::other)
+        RaftEntry::decode(data.as_slice()).map_err(io::Error::other)
     }
 
     /// Returns the CRC at the end of the segment. From `may_end_at` on, the file may end without zeros.
@@ -244,20 +244,20 @@ impl MemberLog {
     ) -> io::Result<Option<u32>> {
         let file = crate::open(segment)?;
         self.files.push(file.try_clone()?);
-        let mut reader = Reader::new(&file, crc)?;
+        let mut reader = WalReader::new(&file, crc)?;
         loop {
             let at = reader.offset();
             let entries = match reader.read()? {
-                Some(Found::Record { record, offset, length }) => {
+                Some(FrameContent::Record { record, offset, length }) => {
                     self.add(record, Place { offset, length, file: self.files.len() as u32 - 1 });
                     continue;
                 }
-                Some(Found::Damaged { entries }) => entries,
+                Some(FrameContent::Damaged { entries }) => entries,
                 None => match reader.skip()? {
-                    Rest::Damage { entries } => entries,
+                    SegmentTail::Damage { entries } => entries,
                     rest => {
                         // The CRC of the next segment shows whether an earlier one has lost its end.
-                        let is_cut = at == 0 || (at < may_end_at && rest == Rest::Nothing);
+                        let is_cut = at == 0 || (at < may_end_at && rest == SegmentTail::Nothing);
                         if is_cut {
                             self.lose(None);
                             first_damage.get_or_insert_with(|| format!("ends at byte {at}, and may have been longer"));
@@ -279,8 +279,8 @@ impl MemberLog {
         (self.continues, self.has_lost) = (false, true);
     }
 
-    fn add(&mut self, record: Record, place: Place) {
-        let replaces_committed = matches!(&record, Record::Entry(entry) if entry.index <= self.commit);
+    fn add(&mut self, record: WalRecord, place: Place) {
+        let replaces_committed = matches!(&record, WalRecord::Entry(entry) if entry.index <= self.commit);
         self.is_mixed |= replaces_committed && self.has_lost && !self.continues;
         if self.is_mixed {
             (self.hidden, self.is_broken) = (None, true);
@@ -289,8 +289,8 @@ impl MemberLog {
 
         let run = self.runs.last_mut().filter(|_| self.continues);
         match record {
-            Record::Metadata(owner) => self.owner = Some(owner),
-            Record::Entry(entry) => {
+            WalRecord::Metadata(owner) => self.owner = Some(owner),
+            WalRecord::Entry(entry) => {
                 match run.filter(|run| (run.first..=run.last() + 1).contains(&entry.index)) {
                     Some(run) => run.append(&entry, place),
                     None => {
@@ -302,15 +302,15 @@ impl MemberLog {
                 self.is_broken |= !self.continues && self.has_lost;
                 (self.hidden, self.continues) = (Some(0), true);
             }
-            Record::State(state) => {
+            WalRecord::State(state) => {
                 if let Some(run) = run {
                     run.commit = run.commit.max(state.commit.min(run.last()));
                 }
                 self.commit = self.commit.max(state.commit);
             }
-            Record::Snapshot(snapshot) => {
+            WalRecord::Snapshot(snapshot) => {
                 // The leader sends a snapshot to replace entries that are missing, or that differ from its own.
-                let Snapshot { index, term, .. } = snapshot;
+                let SnapshotPosition { index, term, .. } = snapshot;
                 self.continues =
                     run.is_some_and(|run| index < run.first || (index <= run.last() && run.term(index) == term));
                 if self.runs.is_empty() && index == 0 {

@@ -1,6 +1,6 @@
 //! Which segments in a directory belong to one member, and what etcd has cut from them when it repaired them.
 
-use etcd_wal::{Found, HardState, Metadata, Reader, Record, Rest};
+use etcd_wal::{FrameContent, HardState, SegmentTail, WalMetadata, WalReader, WalRecord};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -16,7 +16,7 @@ pub(super) struct Segments {
     /// The member's segments, and those too damaged to name an owner. The oldest is first.
     pub(super) own: Vec<PathBuf>,
     /// The segments that name another member or cluster.
-    pub(super) foreign: Vec<(PathBuf, Metadata)>,
+    pub(super) foreign: Vec<(PathBuf, WalMetadata)>,
     /// Whether the database shows which of several owners is the member.
     pub(super) is_owner_known: bool,
 }
@@ -41,9 +41,9 @@ impl Segments {
     }
 }
 
-fn owner_of(segment: &Path) -> Option<Metadata> {
-    match Reader::new(&crate::open(segment).ok()?, None).ok()?.read().ok()?? {
-        Found::Record { record: Record::Metadata(owner), .. } => Some(owner),
+fn owner_of(segment: &Path) -> Option<WalMetadata> {
+    match WalReader::new(&crate::open(segment).ok()?, None).ok()?.read().ok()?? {
+        FrameContent::Record { record: WalRecord::Metadata(owner), .. } => Some(owner),
         _ => None,
     }
 }
@@ -74,16 +74,16 @@ impl Repair {
     }
 
     fn read(file: &File, name: String) -> io::Result<Self> {
-        let (mut reader, mut damaged_at, mut later_state) = (Reader::new(file, None)?, None, None);
+        let (mut reader, mut damaged_at, mut later_state) = (WalReader::new(file, None)?, None, None);
         loop {
             let at = reader.offset();
             match reader.read()? {
-                Some(Found::Record { record: Record::State(state), .. }) if damaged_at.is_some() => {
+                Some(FrameContent::Record { record: WalRecord::State(state), .. }) if damaged_at.is_some() => {
                     later_state = Some(state);
                 }
-                Some(Found::Record { .. }) => {}
-                None if !matches!(reader.skip()?, Rest::Damage { .. }) => break,
-                Some(Found::Damaged { .. }) | None => damaged_at = damaged_at.or(Some(at)),
+                Some(FrameContent::Record { .. }) => {}
+                None if !matches!(reader.skip()?, SegmentTail::Damage { .. }) => break,
+                Some(FrameContent::Damaged { .. }) | None => damaged_at = damaged_at.or(Some(at)),
             }
         }
 

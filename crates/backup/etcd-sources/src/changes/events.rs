@@ -5,7 +5,7 @@ use super::text::Excerpt;
 use crate::control_state::is_control_state;
 use crate::selector::Selector;
 use etcd_database::KeyValue;
-use etcd_database::objects::Content;
+use etcd_database::objects::DecodedValue;
 use etcd_errors::Failure;
 use etcd_facts::changes::{Basis, Changes, Event, Query};
 use std::collections::{HashMap, VecDeque};
@@ -92,7 +92,7 @@ impl Collector for Events<'_> {
         for Row { revision, key, size, value, can_be_undone } in self.rows {
             let (name, previous) = (key.shown(), objects.remove(&key.shown()));
             let (value, object) = match value {
-                Some(value) if Content::of(&value) != Content::Other => {
+                Some(value) if DecodedValue::of(&value) != DecodedValue::Other => {
                     let lines = object_lines(previous.as_deref(), &value);
                     objects.insert(name.clone(), value);
                     (None, lines)

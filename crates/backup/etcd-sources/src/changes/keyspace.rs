@@ -4,7 +4,7 @@
 
 use super::collector::{OWN, Revision};
 use etcd_database::KeyValue;
-use etcd_database::kubernetes::{Key, Metadata, Root};
+use etcd_database::kubernetes::{ObjectKey, ObjectMetadata, Root};
 use etcd_facts::key_names::exact;
 use std::collections::{HashMap, HashSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -66,7 +66,7 @@ pub(super) struct Former {
 
 impl Keyspace {
     /// The object of Kubernetes that has this key.
-    pub(super) fn object<'a>(&self, key: &'a [u8]) -> Option<(&Root, Key<'a>)> {
+    pub(super) fn object<'a>(&self, key: &'a [u8]) -> Option<(&Root, ObjectKey<'a>)> {
         self.roots.iter().find_map(|root| Some((root, root.parse(key)?)))
     }
 
@@ -92,7 +92,7 @@ impl Keyspace {
     pub(super) fn put(&mut self, revision: Revision, put: &KeyValue<'_>) {
         let id = hash(put.key);
         self.find_root(put.key);
-        let metadata = self.object(put.key).and_then(|_| Metadata::read(put.value)).unwrap_or_default();
+        let metadata = self.object(put.key).and_then(|_| ObjectMetadata::read(put.value)).unwrap_or_default();
         set(&mut self.leased, id, put.lease != 0);
         set(&mut self.owned, id, !metadata.owners.is_empty());
         if metadata.terminating {

@@ -2,7 +2,7 @@
 
 use super::{Namespace, is_terminating};
 use etcd_cluster::keyspace::{Difference, Live};
-use etcd_database::kubernetes::{Key, Metadata, Root, Roots, claimed_volume, is_encrypted};
+use etcd_database::kubernetes::{ObjectKey, ObjectMetadata, Root, Roots, claimed_volume, is_encrypted};
 use etcd_database::{Keys, Stored};
 use etcd_errors::{Failure, Setting, listed};
 use std::collections::BTreeSet;
@@ -29,9 +29,9 @@ const OUTSIDE: &str = "objects outside of the namespace are not put back, such a
 
 /// An object that is put back.
 struct Object<'a> {
-    key: Key<'a>,
+    key: ObjectKey<'a>,
     value: &'a [u8],
-    metadata: Metadata,
+    metadata: ObjectMetadata,
 }
 
 impl Namespace<'_> {
@@ -62,7 +62,11 @@ impl Namespace<'_> {
 
     fn object<'a>(&self, one: &Difference<'a>) -> Option<Object<'a>> {
         let value = &one.then?.value;
-        Some(Object { key: self.roots.parse(one.key)?, value, metadata: Metadata::read(value).unwrap_or_default() })
+        Some(Object {
+            key: self.roots.parse(one.key)?,
+            value,
+            metadata: ObjectMetadata::read(value).unwrap_or_default(),
+        })
     }
 }
 
@@ -92,7 +96,7 @@ impl Object<'_> {
 fn uids_afterwards(objects: &[Object<'_>], due: &[&Difference<'_>], now: &Keys) -> BTreeSet<String> {
     let written: BTreeSet<&[u8]> = due.iter().map(|one| one.key).collect();
     let staying = now.iter().filter(|(key, _)| !written.contains(key.as_slice()));
-    let staying = staying.filter_map(|(_, stored)| Some(Metadata::read(&stored.value)?.uid));
+    let staying = staying.filter_map(|(_, stored)| Some(ObjectMetadata::read(&stored.value)?.uid));
     staying.chain(objects.iter().map(|object| object.metadata.uid.clone())).collect()
 }
 
@@ -105,7 +109,7 @@ fn names(objects: &[Object<'_>], matches: impl Fn(&Object<'_>) -> bool) -> Vec<S
 /// For keys that were selected without their namespace: those that Kubernetes will not keep or serve as they are.
 pub(crate) async fn of_strays(live: &Live, due: &[&Difference<'_>]) -> Vec<String> {
     let roots = Roots::new("");
-    let is_object = |stored: &Stored| is_encrypted(&stored.value) || Metadata::read(&stored.value).is_some();
+    let is_object = |stored: &Stored| is_encrypted(&stored.value) || ObjectMetadata::read(&stored.value).is_some();
     let keys = due
         .iter()
         .filter(|one| one.then.is_some_and(is_object))

@@ -3,7 +3,7 @@
 
 use super::Namespace;
 use etcd_cluster::keyspace::Difference;
-use etcd_database::kubernetes::Metadata;
+use etcd_database::kubernetes::ObjectMetadata;
 use std::collections::BTreeMap;
 
 /// The resources that workloads need, or that restrict them. Kubernetes deletes the token of a missing service account.
@@ -25,7 +25,7 @@ impl Namespace<'_> {
     /// The owners of an encrypted object are unknown, and were most likely created before it. Deletions come last.
     pub(crate) fn order(&self, due: &mut [&Difference<'_>]) {
         due.sort_by_cached_key(|one| (self.rank(one), one.then.map_or(i64::MAX, |then| then.create_revision)));
-        let objects: Vec<Metadata> = due.iter().map(|one| metadata(one).unwrap_or_default()).collect();
+        let objects: Vec<ObjectMetadata> = due.iter().map(|one| metadata(one).unwrap_or_default()).collect();
         let ordered: Vec<_> = owners_first(&objects).into_iter().map(|index| due[index]).collect();
         due.copy_from_slice(&ordered);
     }
@@ -39,12 +39,12 @@ impl Namespace<'_> {
 }
 
 /// The metadata that is put back.
-fn metadata(one: &Difference<'_>) -> Option<Metadata> {
-    Metadata::read(&one.then?.value)
+fn metadata(one: &Difference<'_>) -> Option<ObjectMetadata> {
+    ObjectMetadata::read(&one.then?.value)
 }
 
 /// All indexes in their order, except that owners move up. A cycle is cut where it was entered.
-fn owners_first(objects: &[Metadata]) -> Vec<usize> {
+fn owners_first(objects: &[ObjectMetadata]) -> Vec<usize> {
     let by_uid: BTreeMap<&String, usize> = objects.iter().map(|object| &object.uid).zip(0..).collect();
     let (mut ordered, mut entered) = (Vec::new(), vec![false; objects.len()]);
     for start in 0..objects.len() {
@@ -69,7 +69,7 @@ mod tests {
     #[test_case(&[("a", "c b"), ("b", "gone"), ("c", "b")], &[1, 2, 0]; "two owners")]
     #[test_case(&[("a", "b"), ("b", "a"), ("c", "c")], &[1, 0, 2]; "cycles")]
     fn owners_precede_their_dependents(objects: &[(&str, &str)], wanted: &[usize]) {
-        let objects = objects.iter().map(|(uid, owners)| Metadata {
+        let objects = objects.iter().map(|(uid, owners)| ObjectMetadata {
             uid: (*uid).to_owned(),
             owners: owners.split_whitespace().map(str::to_owned).collect(),
             terminating: false,

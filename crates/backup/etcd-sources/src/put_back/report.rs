@@ -2,7 +2,7 @@
 
 use etcd_cluster::keyspace::{Difference, too_large};
 use etcd_database::Stored;
-use etcd_database::objects::Content;
+use etcd_database::objects::DecodedValue;
 use etcd_errors::{Failure, Setting, grouped, refused};
 use etcd_facts::key_names::shown;
 use serde::{Deserialize, Serialize};
@@ -149,7 +149,7 @@ fn listing(heading: &str, lines: impl ExactSizeIterator<Item = String>) -> Vec<S
 
 fn line(one: &Difference<'_>, values: bool) -> String {
     let [then, now] = [one.then, one.now].map(|stored| stored.map(|stored| stored.value.as_slice()));
-    if values && then.or(now).is_some_and(|value| Content::of(value) != Content::Other) {
+    if values && then.or(now).is_some_and(|value| DecodedValue::of(value) != DecodedValue::Other) {
         let lines = etcd_database::objects::difference(now, then);
         return lines
             .iter()

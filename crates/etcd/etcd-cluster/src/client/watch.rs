@@ -36,7 +36,7 @@ struct Create {
 
 /// An `mvccpb.Event`.
 #[derive(Clone, PartialEq, Message)]
-pub struct Event {
+pub struct WatchEvent {
     /// Whether it is no put.
     #[prost(bool, tag = "1")]
     pub deletes: bool,
@@ -47,7 +47,7 @@ pub struct Event {
 
 /// A `WatchResponse` without its events.
 #[derive(Clone, PartialEq, Message)]
-pub struct Response {
+pub struct WatchSummary {
     /// Whether the watch has ended.
     #[prost(bool, tag = "4")]
     pub canceled: bool,
@@ -61,11 +61,11 @@ pub struct Response {
 
 /// What has arrived.
 #[derive(Debug, PartialEq)]
-pub enum Arrived {
+pub enum WatchMessage {
     /// A change.
-    Event(Event),
+    Event(WatchEvent),
     /// The end of a response. No revision continues in the next one.
-    End(Response),
+    End(WatchSummary),
 }
 
 /// The stream. Dropping it ends the watch.
@@ -123,7 +123,7 @@ impl Watch {
     /// # Errors
     ///
     /// Fails for what is no response of etcd.
-    pub fn arrived(&mut self) -> Result<Option<Arrived>, Failure> {
+    pub fn arrived(&mut self) -> Result<Option<WatchMessage>, Failure> {
         self.parser
             .arrived()
             .map_err(|Malformed| self.client.refused(WHAT, &Status::internal("the response is malformed")))
@@ -143,11 +143,11 @@ struct Parser {
     buffer: BytesMut,
     /// The bytes that the present message still has; none between messages.
     left: Option<usize>,
-    response: Response,
+    response: WatchSummary,
 }
 
 impl Parser {
-    fn arrived(&mut self) -> Result<Option<Arrived>, Malformed> {
+    fn arrived(&mut self) -> Result<Option<WatchMessage>, Malformed> {
         loop {
             match self.left {
                 None if self.buffer.len() < 5 => return Ok(None),
@@ -156,7 +156,7 @@ impl Parser {
                 None => self.left = Some(self.buffer.get_u32() as usize),
                 Some(0) => {
                     self.left = None;
-                    return Ok(Some(Arrived::End(std::mem::take(&mut self.response))));
+                    return Ok(Some(WatchMessage::End(std::mem::take(&mut self.response))));
                 }
                 Some(left) => {
                     let Some((tag, start, end)) = field(&self.buffer[..left.min(self.buffer.len())]) else {
@@ -165,8 +165,8 @@ impl Parser {
                     let bytes = self.buffer.split_to(end).freeze();
                     self.left = Some(left - end);
                     if tag == EVENT {
-                        return Event::decode(bytes.slice(start..))
-                            .map(Arrived::Event)
+                        return WatchEvent::decode(bytes.slice(start..))
+                            .map(WatchMessage::Event)
                             .map(Some)
                             .map_err(|_| Malformed);
                     }
@@ -191,11 +191,12 @@ mod tests {
 
     #[test]
     fn responses_may_be_split_anywhere() {
-        let event = Event { deletes: true, message: vec![7; 200].into() };
-        let compacted = Response { canceled: true, compact_revision: 300, ..Response::default() };
+        let event = WatchEvent { deletes: true, message: vec![7; 200].into() };
+        let compacted = WatchSummary { canceled: true, compact_revision: 300, ..WatchSummary::default() };
         let events = [vec![EVENT as u8], event.encode_length_delimited_to_vec()].concat();
         let stream = [framed(&events), framed(&compacted.encode_to_vec())].concat();
-        let expected = [Arrived::Event(event), Arrived::End(Response::default()), Arrived::End(compacted)];
+        let expected =
+            [WatchMessage::Event(event), WatchMessage::End(WatchSummary::default()), WatchMessage::End(compacted)];
         for size in 1..=stream.len() {
             let (mut parser, mut arrived) = (Parser::default(), Vec::new());
             for chunk in stream.chunks(size) {

@@ -5,7 +5,7 @@ mod plan;
 
 pub use plan::{DesiredKeys, KeyPlan};
 
-use super::{Difference, Live, QuotaRemedy, Unwritten, Writer, keys, too_large};
+use super::{Difference, KeyWriter, Live, QuotaRemedy, Unwritten, keys, too_large};
 use etcd_database::Keys;
 use etcd_errors::{Failure, refused};
 
@@ -18,7 +18,7 @@ pub async fn write<'a>(
     remedy: QuotaRemedy,
 ) -> Result<Vec<&'a Difference<'a>>, Failure> {
     let all = Vec::from_iter(changes);
-    let writer = Box::pin(Writer::check(live, &all, 0, None, remedy)).await?;
+    let writer = Box::pin(KeyWriter::check(live, &all, 0, None, remedy)).await?;
     let (mut left, mut others) = (Box::pin(writer.predict()).await?, "no key was written");
     let writes = left.is_empty() && !check_mode;
     if writes {

@@ -23,7 +23,7 @@ const ALWAYS_ACCEPTED_BYTES: usize = 1024;
 const WRITE: &str = "write the keys";
 
 /// The keys that were not written, each with the reason.
-pub type Left<'a> = BTreeMap<&'a [u8], Unwritten>;
+pub type UnwrittenKeys<'a> = BTreeMap<&'a [u8], Unwritten>;
 
 /// What has become of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,7 +43,7 @@ pub enum Unwritten {
 }
 
 /// Changes for which a cluster has room.
-pub struct Writer<'a> {
+pub struct KeyWriter<'a> {
     live: &'a Live,
     all: &'a [&'a Difference<'a>],
     /// None if nothing is put, or the user may not list the members.
@@ -52,7 +52,7 @@ pub struct Writer<'a> {
     quota: u64,
 }
 
-impl<'a> Writer<'a> {
+impl<'a> KeyWriter<'a> {
     /// Refuses changes that may take a database to its quota. Deletions alone always pass, because they are how room is made.
     /// `configured` is the quota of members that report none, and `revision` the source of the keys in the cluster's own history.
     pub async fn check(
@@ -82,9 +82,9 @@ impl<'a> Writer<'a> {
     }
 
     /// Writes them. A key that cannot be written does not stop the others.
-    pub async fn write(&self) -> Result<Left<'a>, Failure> {
+    pub async fn write(&self) -> Result<UnwrittenKeys<'a>, Failure> {
         let all = self.all;
-        let (mut left, mut written) = (Left::default(), 0);
+        let (mut left, mut written) = (UnwrittenKeys::default(), 0);
         let mut pending = batches(all);
         pending.reverse();
         while let Some(batch) = pending.pop() {
@@ -102,7 +102,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Finds the keys that are too large, and writes none.
-    pub async fn predict(&self) -> Result<Left<'a>, Failure> {
+    pub async fn predict(&self) -> Result<UnwrittenKeys<'a>, Failure> {
         let mut large: Vec<&Difference<'a>> =
             self.all.iter().copied().filter(|change| change.size() > ALWAYS_ACCEPTED_BYTES).collect();
         large.sort_by_key(|change| request_size(change));

@@ -1,6 +1,6 @@
 //! Finds the keys and values that a release would ignore or reject.
 
-use super::{GATES, KEYS, Key, Kind, Now, SECURITY, coerce, find, pairs, successor};
+use super::{ConfigKey, GATES, KEYS, Replacement, SECURITY, ValueKind, coerce, find, pairs, successor};
 use crate::peers;
 use crate::version::{KNOWN, Version};
 use etcd_errors::nearest;
@@ -53,7 +53,13 @@ pub fn check(version: Option<Version>, config: &Object) -> Vec<Problem> {
     problems
 }
 
-fn check_section(version: Option<Version>, path: &str, keys: &[Key], config: &Object, problems: &mut Vec<Problem>) {
+fn check_section(
+    version: Option<Version>,
+    path: &str,
+    keys: &[ConfigKey],
+    config: &Object,
+    problems: &mut Vec<Problem>,
+) {
     for (name, value) in config.iter().filter(|(_, value)| !value.is_null()) {
         let full = format!("{path}{name}");
         match keys.iter().find(|key| key.name == name) {
@@ -67,7 +73,7 @@ fn check_section(version: Option<Version>, path: &str, keys: &[Key], config: &Ob
             Some(key) => {
                 problems.extend(deprecated(version, &full, key, config));
                 match (key.kind, value) {
-                    (Kind::Section(inner), Value::Object(value)) => {
+                    (ValueKind::Section(inner), Value::Object(value)) => {
                         check_section(version, &format!("{full}."), inner, value, problems);
                     }
                     (kind, value) => {
@@ -80,7 +86,7 @@ fn check_section(version: Option<Version>, path: &str, keys: &[Key], config: &Ob
 }
 
 /// The problem for a key that no known release reads. For releases newer than the known ones it is only a warning.
-fn unknown(version: Option<Version>, path: &str, full: &str, name: &str, keys: &[Key]) -> Problem {
+fn unknown(version: Option<Version>, path: &str, full: &str, name: &str, keys: &[ConfigKey]) -> Problem {
     let newer = version.is_some_and(|version| version.series() > KNOWN.newest);
     let etcd = version.map_or_else(|| "etcd".into(), |version| format!("etcd {version}"));
     let hint = suggestion(version, path, name, keys).map(|near| format!(", did you mean {near}?"));
@@ -89,12 +95,12 @@ fn unknown(version: Option<Version>, path: &str, full: &str, name: &str, keys: &
 }
 
 /// What etcd does with an unknown name in this table.
-fn effect(keys: &[Key]) -> &'static str {
+fn effect(keys: &[ConfigKey]) -> &'static str {
     if keys == GATES { "which would not start" } else { "which would ignore it" }
 }
 
 /// The key that was probably meant: the most similar one, or the one that has this name as a command-line flag.
-fn suggestion(version: Option<Version>, path: &str, name: &str, keys: &[Key]) -> Option<String> {
+fn suggestion(version: Option<Version>, path: &str, name: &str, keys: &[ConfigKey]) -> Option<String> {
     let plain = name.trim_start_matches('-').to_ascii_lowercase().replace('_', "-");
     let plain = plain.strip_prefix("etcd-").unwrap_or(&plain);
     if path.is_empty() {
@@ -115,9 +121,9 @@ fn suggestion(version: Option<Version>, path: &str, name: &str, keys: &[Key]) ->
 }
 
 /// The problem for a key that only other releases read.
-fn elsewhere(key: &Key, version: Version, effect: &str) -> String {
+fn elsewhere(key: &ConfigKey, version: Version, effect: &str) -> String {
     if let Some(since) = key.known_from(version) {
-        let old = KEYS.iter().find(|old| old.now == Now::Key(key.name) && old.known_by(Some(version)));
+        let old = KEYS.iter().find(|old| old.now == Replacement::Key(key.name) && old.known_by(Some(version)));
         let old = old.map(|old| format!("; use {} instead", old.name)).unwrap_or_default();
         return format!("exists since etcd {since}, not in etcd {version}, {effect}{old}");
     }
@@ -125,17 +131,17 @@ fn elsewhere(key: &Key, version: Version, effect: &str) -> String {
     let removed = format!("was removed in etcd {}", removed.unwrap_or_default());
     match (successor(key), key.now) {
         (Some(new), _) => format!("{removed}: use {new}"),
-        (None, Now::Gone(advice)) => format!("{removed}: {advice}"),
+        (None, Replacement::Gone(advice)) => format!("{removed}: {advice}"),
         (None, _) => removed,
     }
 }
 
 /// The problem for a deprecated key that this release still reads.
-fn deprecated(version: Option<Version>, full: &str, key: &Key, config: &Object) -> Option<Problem> {
+fn deprecated(version: Option<Version>, full: &str, key: &ConfigKey, config: &Object) -> Option<Problem> {
     let version = version?;
     let new = match key.now {
-        Now::Key(name) => find(name).filter(|new| new.known_by(Some(version)))?.name,
-        Now::Gate(_) | Now::Inside(..) if version.series() >= (3, 6) => "",
+        Replacement::Key(name) => find(name).filter(|new| new.known_by(Some(version)))?.name,
+        Replacement::Gate(_) | Replacement::Inside(..) if version.series() >= (3, 6) => "",
         _ => return None,
     };
     if config.contains_key(new) {
@@ -146,7 +152,7 @@ fn deprecated(version: Option<Version>, full: &str, key: &Key, config: &Object) 
 }
 
 fn check_gates(version: Option<Version>, value: &Value, problems: &mut Vec<Problem>) {
-    let Ok(Value::String(text)) = coerce(Kind::Pairs, value) else { return };
+    let Ok(Value::String(text)) = coerce(ValueKind::Pairs, value) else { return };
     for (name, setting) in pairs(&text) {
         let full = format!("feature-gates.{name}");
         match GATES.iter().find(|gate| gate.name == name) {
@@ -156,7 +162,7 @@ fn check_gates(version: Option<Version>, value: &Value, problems: &mut Vec<Probl
                     .extend(version.map(|version| Problem::refusal(&full, elsewhere(gate, version, effect(GATES)))));
             }
             Some(_) => {
-                let setting = coerce(Kind::Bool, &setting.into());
+                let setting = coerce(ValueKind::Bool, &setting.into());
                 problems.extend(setting.err().map(|error| Problem::refusal(&full, error)));
             }
         }

@@ -3,8 +3,8 @@
 //! The keys come from the JSON tags in etcd's source. A test compares them with the keys that the releases themselves
 //! report, which are stored in `testdata/config-keys`.
 
-use super::{Key, Kind, Now};
-use Kind::{Bool, Commas, Duration, Int, OneOf, Pairs, Section, Text, Texts, Uint, Urls};
+use super::{ConfigKey, Replacement, ValueKind};
+use ValueKind::{Bool, Commas, Duration, Int, OneOf, Pairs, Section, Text, Texts, Uint, Urls};
 
 /// The first patch release that reads a key, for each of 3.4, 3.5, 3.6 and 3.7; -1 if the series does not have it.
 type Since = [i8; 4];
@@ -19,27 +19,27 @@ const FROM_35: Since = [-1, 0, 0, 0];
 const FROM_36: Since = [-1, -1, 0, 0];
 const FROM_37: Since = [-1, -1, -1, 0];
 
-const fn key(name: &'static str, kind: Kind, since: Since) -> Key {
-    Key { name, kind, since, now: Now::Same, bootstrap_only: false }
+const fn key(name: &'static str, kind: ValueKind, since: Since) -> ConfigKey {
+    ConfigKey { name, kind, since, now: Replacement::Same, bootstrap_only: false }
 }
 
 /// A key that only the first start of a member reads.
-const fn bootstrap(name: &'static str, kind: Kind, since: Since) -> Key {
-    Key { bootstrap_only: true, ..key(name, kind, since) }
+const fn bootstrap(name: &'static str, kind: ValueKind, since: Since) -> ConfigKey {
+    ConfigKey { bootstrap_only: true, ..key(name, kind, since) }
 }
 
 /// A key that later releases have renamed or removed.
-const fn old(name: &'static str, kind: Kind, since: Since, now: Now) -> Key {
-    Key { now, ..key(name, kind, since) }
+const fn old(name: &'static str, kind: ValueKind, since: Since, now: Replacement) -> ConfigKey {
+    ConfigKey { now, ..key(name, kind, since) }
 }
 
 const TLS_VERSIONS: &[&str] = &["", "TLS1.2", "TLS1.3"];
 const LEVELS: &[&str] = &["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
-const NO_PROXY: Now = Now::Gone("the v2 proxy was removed, use etcd grpc-proxy");
-const NO_DISCOVERY: Now = Now::Gone("v2 discovery was removed, use discovery-config");
+const NO_PROXY: Replacement = Replacement::Gone("the v2 proxy was removed, use etcd grpc-proxy");
+const NO_DISCOVERY: Replacement = Replacement::Gone("v2 discovery was removed, use discovery-config");
 
 /// The keys of `client-transport-security` and `peer-transport-security`.
-pub const SECURITY: &[Key] = &[
+pub const SECURITY: &[ConfigKey] = &[
     // etcd reads these four files at each TLS handshake. So new content needs no restart, but another path does.
     key("cert-file", Text, ALL),
     key("key-file", Text, ALL),
@@ -54,11 +54,11 @@ pub const SECURITY: &[Key] = &[
     key("skip-client-san-verification", Bool, FROM_36),
 ];
 
-const SOCKET: &[Key] = &[key("reuse-port", Bool, ALL), key("reuse-address", Bool, ALL)];
+const SOCKET: &[ConfigKey] = &[key("reuse-port", Bool, ALL), key("reuse-address", Bool, ALL)];
 
-const DISCOVERY: &[Key] = &[key("token", Text, FROM_36), key("client", Section(DISCOVERY_CLIENT), FROM_36)];
+const DISCOVERY: &[ConfigKey] = &[key("token", Text, FROM_36), key("client", Section(DISCOVERY_CLIENT), FROM_36)];
 
-const DISCOVERY_CLIENT: &[Key] = &[
+const DISCOVERY_CLIENT: &[ConfigKey] = &[
     key("endpoints", Texts, FROM_36),
     key("request-timeout", Duration, FROM_36),
     key("dial-timeout", Duration, FROM_36),
@@ -70,7 +70,7 @@ const DISCOVERY_CLIENT: &[Key] = &[
     key("auth", Section(DISCOVERY_AUTH), FROM_36),
 ];
 
-const DISCOVERY_SECURE: &[Key] = &[
+const DISCOVERY_SECURE: &[ConfigKey] = &[
     key("cert", Text, FROM_36),
     key("key", Text, FROM_36),
     key("cacert", Text, FROM_36),
@@ -79,11 +79,11 @@ const DISCOVERY_SECURE: &[Key] = &[
     key("insecure-skip-tls-verify", Bool, FROM_36),
 ];
 
-const DISCOVERY_AUTH: &[Key] =
+const DISCOVERY_AUTH: &[ConfigKey] =
     &[key("username", Text, FROM_36), key("password", Text, FROM_36), key("token", Text, FROM_37)];
 
 /// All keys, in the order in which they are written to the file.
-pub const KEYS: &[Key] = &[
+pub const KEYS: &[ConfigKey] = &[
     // The member.
     key("name", Text, ALL),
     key("data-dir", Text, ALL),
@@ -100,9 +100,9 @@ pub const KEYS: &[Key] = &[
     bootstrap("discovery-srv", Text, ALL),
     bootstrap("discovery-srv-name", Text, ALL),
     bootstrap("discovery-config", Section(DISCOVERY), FROM_36),
-    Key { bootstrap_only: true, ..old("discovery", Text, TO_36, NO_DISCOVERY) },
-    Key { bootstrap_only: true, ..old("discovery-proxy", Text, TO_36, NO_DISCOVERY) },
-    Key { bootstrap_only: true, ..old("discovery-fallback", Text, TO_35, NO_DISCOVERY) },
+    ConfigKey { bootstrap_only: true, ..old("discovery", Text, TO_36, NO_DISCOVERY) },
+    ConfigKey { bootstrap_only: true, ..old("discovery-proxy", Text, TO_36, NO_DISCOVERY) },
+    ConfigKey { bootstrap_only: true, ..old("discovery-fallback", Text, TO_35, NO_DISCOVERY) },
     key("strict-reconfig-check", Bool, ALL),
     key("max-learners", Int, FROM_36),
     key("force-new-cluster", Bool, ALL),
@@ -158,7 +158,7 @@ pub const KEYS: &[Key] = &[
         OneOf(&["not-yet", "write-only", "write-only-skip-check", "write-only-drop-data", "gone"]),
         FROM_35,
     ),
-    old("enable-v2", Bool, TO_35, Now::Gone("the v2 API was removed")),
+    old("enable-v2", Bool, TO_35, Replacement::Gone("the v2 API was removed")),
     // Logs, metrics, tracing.
     key("logger", OneOf(&["zap", "capnslog"]), ALL),
     key("log-level", OneOf(LEVELS), ALL),
@@ -176,9 +176,9 @@ pub const KEYS: &[Key] = &[
     key("distributed-tracing-service-name", Text, FROM_36),
     key("distributed-tracing-instance-id", Text, FROM_36),
     key("distributed-tracing-sampling-rate", Int, FROM_36),
-    old("debug", Bool, TO_34, Now::Gone("use log-level: debug")),
-    old("log-output", Texts, TO_34, Now::Key("log-outputs")),
-    old("log-package-levels", Text, TO_34, Now::Gone("use log-level")),
+    old("debug", Bool, TO_34, Replacement::Gone("use log-level: debug")),
+    old("log-output", Texts, TO_34, Replacement::Key("log-outputs")),
+    old("log-package-levels", Text, TO_34, Replacement::Gone("use log-level")),
     // The v2 proxy.
     old("proxy", Text, TO_35, NO_PROXY),
     old("proxy-failure-wait", Uint, TO_35, NO_PROXY),
@@ -187,55 +187,90 @@ pub const KEYS: &[Key] = &[
     old("proxy-write-timeout", Uint, TO_35, NO_PROXY),
     old("proxy-read-timeout", Uint, TO_35, NO_PROXY),
     // Experimental keys that became regular keys or feature gates.
-    old("experimental-backend-bbolt-freelist-type", Text, TO_34, Now::Key("backend-bbolt-freelist-type")),
-    old("experimental-snapshot-catch-up-entries", Uint, [-1, 14, 0, -1], Now::Key("snapshot-catchup-entries")),
-    old("experimental-initial-corrupt-check", Bool, TO_36, Now::Gate("InitialCorruptCheck")),
-    old("experimental-corrupt-check-time", Duration, TO_36, Now::Key("corrupt-check-time")),
-    old("experimental-compact-hash-check-enabled", Bool, [-1, 5, 0, -1], Now::Gate("CompactHashCheck")),
-    old("experimental-compact-hash-check-time", Duration, [-1, 5, 0, -1], Now::Key("compact-hash-check-time")),
-    old("experimental-enable-v2v3", Text, TO_35, Now::Gone("the v2 API was removed")),
-    old("experimental-enable-lease-checkpoint", Bool, TO_36, Now::Gate("LeaseCheckpoint")),
-    old("experimental-enable-lease-checkpoint-persist", Bool, [20, 2, 0, -1], Now::Gate("LeaseCheckpointPersist")),
-    old("experimental-compaction-batch-limit", Int, TO_36, Now::Key("compaction-batch-limit")),
-    old("experimental-compaction-sleep-interval", Duration, [-1, 16, 0, -1], Now::Key("compaction-sleep-interval")),
+    old("experimental-backend-bbolt-freelist-type", Text, TO_34, Replacement::Key("backend-bbolt-freelist-type")),
+    old("experimental-snapshot-catch-up-entries", Uint, [-1, 14, 0, -1], Replacement::Key("snapshot-catchup-entries")),
+    old("experimental-initial-corrupt-check", Bool, TO_36, Replacement::Gate("InitialCorruptCheck")),
+    old("experimental-corrupt-check-time", Duration, TO_36, Replacement::Key("corrupt-check-time")),
+    old("experimental-compact-hash-check-enabled", Bool, [-1, 5, 0, -1], Replacement::Gate("CompactHashCheck")),
+    old("experimental-compact-hash-check-time", Duration, [-1, 5, 0, -1], Replacement::Key("compact-hash-check-time")),
+    old("experimental-enable-v2v3", Text, TO_35, Replacement::Gone("the v2 API was removed")),
+    old("experimental-enable-lease-checkpoint", Bool, TO_36, Replacement::Gate("LeaseCheckpoint")),
+    old(
+        "experimental-enable-lease-checkpoint-persist",
+        Bool,
+        [20, 2, 0, -1],
+        Replacement::Gate("LeaseCheckpointPersist"),
+    ),
+    old("experimental-compaction-batch-limit", Int, TO_36, Replacement::Key("compaction-batch-limit")),
+    old(
+        "experimental-compaction-sleep-interval",
+        Duration,
+        [-1, 16, 0, -1],
+        Replacement::Key("compaction-sleep-interval"),
+    ),
     old(
         "experimental-watch-progress-notify-interval",
         Duration,
         [11, 0, 0, -1],
-        Now::Key("watch-progress-notify-interval"),
+        Replacement::Key("watch-progress-notify-interval"),
     ),
-    old("experimental-warning-apply-duration", Duration, [16, 0, 0, -1], Now::Key("warning-apply-duration")),
-    old("experimental-warning-unary-request-duration", Duration, IN_36, Now::Key("warning-unary-request-duration")),
+    old("experimental-warning-apply-duration", Duration, [16, 0, 0, -1], Replacement::Key("warning-apply-duration")),
+    old(
+        "experimental-warning-unary-request-duration",
+        Duration,
+        IN_36,
+        Replacement::Key("warning-unary-request-duration"),
+    ),
     old(
         "experimental-bootstrap-defrag-threshold-megabytes",
         Uint,
         IN_35_36,
-        Now::Key("bootstrap-defrag-threshold-megabytes"),
+        Replacement::Key("bootstrap-defrag-threshold-megabytes"),
     ),
-    old("experimental-enable-distributed-tracing", Bool, IN_35_36, Now::Key("enable-distributed-tracing")),
-    old("experimental-distributed-tracing-address", Text, IN_35_36, Now::Key("distributed-tracing-address")),
-    old("experimental-distributed-tracing-service-name", Text, IN_35_36, Now::Key("distributed-tracing-service-name")),
-    old("experimental-distributed-tracing-instance-id", Text, IN_35_36, Now::Key("distributed-tracing-instance-id")),
+    old("experimental-enable-distributed-tracing", Bool, IN_35_36, Replacement::Key("enable-distributed-tracing")),
+    old("experimental-distributed-tracing-address", Text, IN_35_36, Replacement::Key("distributed-tracing-address")),
+    old(
+        "experimental-distributed-tracing-service-name",
+        Text,
+        IN_35_36,
+        Replacement::Key("distributed-tracing-service-name"),
+    ),
+    old(
+        "experimental-distributed-tracing-instance-id",
+        Text,
+        IN_35_36,
+        Replacement::Key("distributed-tracing-instance-id"),
+    ),
     old(
         "experimental-distributed-tracing-sampling-rate",
         Int,
         [-1, 11, 0, -1],
-        Now::Key("distributed-tracing-sampling-rate"),
+        Replacement::Key("distributed-tracing-sampling-rate"),
     ),
     old(
         "experimental-peer-skip-client-san-verification",
         Bool,
         IN_36,
-        Now::Inside("peer-transport-security", "skip-client-san-verification"),
+        Replacement::Inside("peer-transport-security", "skip-client-san-verification"),
     ),
-    old("experimental-downgrade-check-time", Duration, IN_35_36, Now::Key("downgrade-check-time")),
-    old("experimental-memory-mlock", Bool, IN_35_36, Now::Key("memory-mlock")),
-    old("experimental-txn-mode-write-with-shared-buffer", Bool, IN_35_36, Now::Gate("TxnModeWriteWithSharedBuffer")),
-    old("experimental-stop-grpc-service-on-defrag", Bool, [-1, 14, 0, -1], Now::Gate("StopGRPCServiceOnDefrag")),
+    old("experimental-downgrade-check-time", Duration, IN_35_36, Replacement::Key("downgrade-check-time")),
+    old("experimental-memory-mlock", Bool, IN_35_36, Replacement::Key("memory-mlock")),
+    old(
+        "experimental-txn-mode-write-with-shared-buffer",
+        Bool,
+        IN_35_36,
+        Replacement::Gate("TxnModeWriteWithSharedBuffer"),
+    ),
+    old(
+        "experimental-stop-grpc-service-on-defrag",
+        Bool,
+        [-1, 14, 0, -1],
+        Replacement::Gate("StopGRPCServiceOnDefrag"),
+    ),
 ];
 
 /// The valid names in `feature-gates`.
-pub const GATES: &[Key] = &[
+pub const GATES: &[ConfigKey] = &[
     key("AllAlpha", Bool, FROM_36),
     key("AllBeta", Bool, FROM_36),
     key("CompactHashCheck", Bool, FROM_36),

@@ -21,24 +21,24 @@ fn messages(at: Option<Version>, config: Value) -> Vec<String> {
 }
 
 /// Whether a key of this kind has this Go type.
-fn fits(kind: Kind, go: &str) -> bool {
+fn fits(kind: ValueKind, go: &str) -> bool {
     match kind {
-        Kind::Bool => go == "bool" || go == "gate",
-        Kind::Int => ["int", "int64"].contains(&go),
-        Kind::Uint => ["uint", "uint32", "uint64"].contains(&go),
-        Kind::Duration => go == "time.Duration",
-        Kind::Text | Kind::Commas | Kind::Urls | Kind::Pairs => go == "string",
-        Kind::OneOf(_) => go == "string" || go == "config.V2DeprecationEnum",
-        Kind::Texts => go == "[]string",
-        Kind::Section(_) => true,
+        ValueKind::Bool => go == "bool" || go == "gate",
+        ValueKind::Int => ["int", "int64"].contains(&go),
+        ValueKind::Uint => ["uint", "uint32", "uint64"].contains(&go),
+        ValueKind::Duration => go == "time.Duration",
+        ValueKind::Text | ValueKind::Commas | ValueKind::Urls | ValueKind::Pairs => go == "string",
+        ValueKind::OneOf(_) => go == "string" || go == "config.V2DeprecationEnum",
+        ValueKind::Texts => go == "[]string",
+        ValueKind::Section(_) => true,
     }
 }
 
-fn list(at: Version, path: &str, keys: &[Key], into: &mut BTreeMap<String, Kind>) {
+fn list(at: Version, path: &str, keys: &[ConfigKey], into: &mut BTreeMap<String, ValueKind>) {
     for key in keys.iter().filter(|key| key.known_by(Some(at))) {
         let full = format!("{path}{}", key.name);
         // Both TLS sections have the same keys, which the lists contain only once.
-        if let Kind::Section(inner) = key.kind
+        if let ValueKind::Section(inner) = key.kind
             && full != "peer-transport-security"
         {
             list(at, &format!("{full}."), inner, into);
@@ -85,15 +85,16 @@ fn names_are_unique_and_renamed_keys_lead_to_keys_of_the_same_kind() {
     for (index, key) in KEYS.iter().enumerate() {
         assert!(KEYS[..index].iter().all(|other| other.name != key.name), "{} is there twice", key.name);
         match key.now {
-            Now::Key(new) => {
+            Replacement::Key(new) => {
                 let new = find(new).unwrap();
                 // A string may have become an enumeration.
-                let same = new.kind == key.kind || matches!((key.kind, new.kind), (Kind::Text, Kind::OneOf(_)));
-                assert!(same && new.now == Now::Same, "{} and {}", key.name, new.name);
+                let same =
+                    new.kind == key.kind || matches!((key.kind, new.kind), (ValueKind::Text, ValueKind::OneOf(_)));
+                assert!(same && new.now == Replacement::Same, "{} and {}", key.name, new.name);
             }
-            Now::Inside(section, new) => assert!(find(&format!("{section}.{new}")).is_some()),
-            Now::Gate(gate) => assert!(GATES.iter().any(|known| known.name == gate), "{gate}"),
-            Now::Same | Now::Gone(_) => {}
+            Replacement::Inside(section, new) => assert!(find(&format!("{section}.{new}")).is_some()),
+            Replacement::Gate(gate) => assert!(GATES.iter().any(|known| known.name == gate), "{gate}"),
+            Replacement::Same | Replacement::Gone(_) => {}
         }
     }
 }

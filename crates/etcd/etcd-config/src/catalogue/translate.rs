@@ -1,6 +1,6 @@
 //! Translation of renamed keys between releases.
 
-use super::{KEYS, Key, Kind, Now, coerce, find, pairs};
+use super::{ConfigKey, KEYS, Replacement, ValueKind, coerce, find, pairs};
 use crate::version::Version;
 use etcd_facts::Object;
 use serde_json::{Value, json};
@@ -32,26 +32,28 @@ struct Translation {
 }
 
 impl Translation {
-    fn knows(&self, key: &Key) -> bool {
+    fn knows(&self, key: &ConfigKey) -> bool {
         key.known_by(Some(self.version))
     }
 
     /// Replaces a key by its newer equivalent, if this version has that.
-    fn forward(&mut self, key: &Key) {
+    fn forward(&mut self, key: &ConfigKey) {
         let Some(value) = self.config.get(key.name).cloned() else { return };
         let done = match key.now {
-            Now::Same => return,
-            Now::Key(new) => find(new).is_some_and(|new| self.knows(new)) && self.put(new, value),
-            Now::Inside(section, new) => {
+            Replacement::Same => return,
+            Replacement::Key(new) => find(new).is_some_and(|new| self.knows(new)) && self.put(new, value),
+            Replacement::Inside(section, new) => {
                 find(&format!("{section}.{new}")).is_some_and(|new| self.knows(new)) && self.put_in(section, new, value)
             }
-            Now::Gate(gate) => find(GATES_KEY).is_some_and(|gates| self.knows(gates)) && self.put_gate(gate, &value),
-            Now::Gone(_) => !self.knows(key) && asks_for_nothing(&value),
+            Replacement::Gate(gate) => {
+                find(GATES_KEY).is_some_and(|gates| self.knows(gates)) && self.put_gate(gate, &value)
+            }
+            Replacement::Gone(_) => !self.knows(key) && asks_for_nothing(&value),
         };
         if done {
             self.config.shift_remove(key.name);
             self.notes.push(match (key.now, super::successor(key)) {
-                (Now::Gate(gate), _) => format!("{} is written as {GATES_KEY}: {gate}", key.name),
+                (Replacement::Gate(gate), _) => format!("{} is written as {GATES_KEY}: {gate}", key.name),
                 (_, Some(new)) => format!("{} is written as {new}", key.name),
                 (_, None) => format!("{} is left out: etcd {} has no such key", key.name, self.version),
             });
@@ -59,14 +61,14 @@ impl Translation {
     }
 
     /// Replaces a key by its older equivalent, if this version does not read it yet.
-    fn backward(&mut self, key: &Key) {
+    fn backward(&mut self, key: &ConfigKey) {
         if self.knows(key) {
             return;
         }
         if key.name == GATES_KEY {
             return self.gates_backward();
         }
-        let old = KEYS.iter().find(|old| old.now == Now::Key(key.name) && self.knows(old));
+        let old = KEYS.iter().find(|old| old.now == Replacement::Key(key.name) && self.knows(old));
         let Some((old, value)) = old.and_then(|old| Some((old, self.config.get(key.name)?.clone()))) else { return };
         if self.put(old.name, value) {
             self.config.shift_remove(key.name);
@@ -75,14 +77,16 @@ impl Translation {
     }
 
     fn gates_backward(&mut self) {
-        let Some(Value::String(text)) = self.config.get(GATES_KEY).and_then(|value| coerce(Kind::Pairs, value).ok())
+        let Some(Value::String(text)) =
+            self.config.get(GATES_KEY).and_then(|value| coerce(ValueKind::Pairs, value).ok())
         else {
             return;
         };
         let mut left = Vec::new();
         for (gate, setting) in pairs(&text) {
-            let old = KEYS.iter().find(|old| matches!(old.now, Now::Gate(name) if name == gate) && self.knows(old));
-            match (old, coerce(Kind::Bool, &Value::from(setting.clone()))) {
+            let old =
+                KEYS.iter().find(|old| matches!(old.now, Replacement::Gate(name) if name == gate) && self.knows(old));
+            match (old, coerce(ValueKind::Bool, &Value::from(setting.clone()))) {
                 (Some(old), Ok(value)) if self.put(old.name, value.clone()) => {
                     self.notes.push(format!("{GATES_KEY}: {gate} is written as {}", old.name));
                 }
@@ -107,9 +111,9 @@ impl Translation {
     }
 
     fn put_gate(&mut self, gate: &str, value: &Value) -> bool {
-        let Ok(Value::Bool(wanted)) = coerce(Kind::Bool, value) else { return false };
+        let Ok(Value::Bool(wanted)) = coerce(ValueKind::Bool, value) else { return false };
         let present = self.config.get(GATES_KEY).cloned().unwrap_or_else(|| "".into());
-        let Ok(Value::String(mut text)) = coerce(Kind::Pairs, &present) else { return false };
+        let Ok(Value::String(mut text)) = coerce(ValueKind::Pairs, &present) else { return false };
         let wanted = wanted.to_string();
         if let Some((_, setting)) = pairs(&text).into_iter().find(|(name, _)| name == gate) {
             return setting == wanted;

@@ -1,7 +1,7 @@
 //! Conversion of values to the types that etcd expects. Templated values may arrive as strings: ansible-core up to 2.18
 //! does not keep their types.
 
-use super::{KEYS, Key, Kind};
+use super::{ConfigKey, KEYS, ValueKind};
 use etcd_errors::nearest;
 use etcd_facts::Object;
 use itertools::Itertools;
@@ -16,19 +16,19 @@ const SHORTEST: i64 = 1_000_000;
 /// # Errors
 ///
 /// Returns the problem, as the rest of a sentence that starts with the key: `must be a whole number, got "many"`.
-pub fn coerce(kind: Kind, value: &Value) -> Result<Value, String> {
+pub fn coerce(kind: ValueKind, value: &Value) -> Result<Value, String> {
     let wrong = |wanted: &str| format!("must be {wanted}, got {}", shown(value));
     match kind {
-        Kind::Bool => boolean(value).map(Value::Bool).ok_or_else(|| wrong("true or false")),
-        Kind::Int => whole(value).map(Value::from).ok_or_else(|| wrong("a whole number")),
-        Kind::Uint => match whole(value) {
+        ValueKind::Bool => boolean(value).map(Value::Bool).ok_or_else(|| wrong("true or false")),
+        ValueKind::Int => whole(value).map(Value::from).ok_or_else(|| wrong("a whole number")),
+        ValueKind::Uint => match whole(value) {
             Some(number) if number >= 0 => Ok(number.into()),
             Some(number) => Err(format!("must not be negative, got {number}")),
             None => Err(wrong("a whole number")),
         },
-        Kind::Duration => duration(value),
-        Kind::Text => text(value).map(Value::from).ok_or_else(|| wrong("a string (in quotes)")),
-        Kind::OneOf(choices) => {
+        ValueKind::Duration => duration(value),
+        ValueKind::Text => text(value).map(Value::from).ok_or_else(|| wrong("a string (in quotes)")),
+        ValueKind::OneOf(choices) => {
             let text = text(value).ok_or_else(|| wrong("a string (in quotes)"))?;
             if choices.contains(&text.as_str()) {
                 return Ok(text.into());
@@ -38,10 +38,12 @@ pub fn coerce(kind: Kind, value: &Value) -> Result<Value, String> {
             let choices = choices.iter().copied().filter(|choice| !choice.is_empty()).join(", ");
             Err(format!("must be one of {choices}, got \"{text}\"{hint}"))
         }
-        Kind::Texts => list(value).map(Value::from).ok_or_else(|| wrong("a list of strings")),
-        Kind::Commas | Kind::Urls => list(value).map(|parts| parts.join(",").into()).ok_or_else(|| wrong("a string")),
-        Kind::Pairs => paired(value).map(Value::from).ok_or_else(|| wrong("a string name=value,...")),
-        Kind::Section(keys) => match value {
+        ValueKind::Texts => list(value).map(Value::from).ok_or_else(|| wrong("a list of strings")),
+        ValueKind::Commas | ValueKind::Urls => {
+            list(value).map(|parts| parts.join(",").into()).ok_or_else(|| wrong("a string"))
+        }
+        ValueKind::Pairs => paired(value).map(Value::from).ok_or_else(|| wrong("a string name=value,...")),
+        ValueKind::Section(keys) => match value {
             Value::Object(entries) => Ok(Value::Object(normalise_section(keys, entries))),
             _ => Err(wrong("a mapping")),
         },
@@ -55,7 +57,7 @@ pub fn normalise(config: &Object) -> Object {
     normalise_section(KEYS, config)
 }
 
-fn normalise_section(keys: &[Key], config: &Object) -> Object {
+fn normalise_section(keys: &[ConfigKey], config: &Object) -> Object {
     let given = |name: &str| config.get(name).filter(|value| !value.is_null());
     let mut normal: Object = keys
         .iter()
@@ -165,34 +167,34 @@ mod tests {
     use serde_json::json;
     use test_case::test_case;
 
-    #[test_case(Kind::Uint, json!("1000"), json!(1000); "templated number")]
-    #[test_case(Kind::Bool, json!("True"), json!(true); "templated bool")]
-    #[test_case(Kind::Text, json!(24), json!("24"); "text that looks like a number")]
-    #[test_case(Kind::Duration, json!("1h30m"), json!(5_400_000_000_000_i64); "duration")]
-    #[test_case(Kind::Duration, json!("500ms"), json!(500_000_000); "milliseconds")]
-    #[test_case(Kind::Duration, json!("1.5s"), json!(1_500_000_000); "fraction")]
-    #[test_case(Kind::Duration, json!("10m0s"), json!(600_000_000_000_i64); "as Go prints it")]
-    #[test_case(Kind::Duration, json!("-5s"), json!(-5_000_000_000_i64); "negative duration")]
-    #[test_case(Kind::Duration, json!("0s"), json!(0); "zero with a unit")]
-    #[test_case(Kind::Duration, json!(0), json!(0); "no duration")]
-    #[test_case(Kind::Duration, json!("5000000000"), json!(5_000_000_000_i64); "nanoseconds as text")]
-    #[test_case(Kind::Texts, json!("stderr"), json!(["stderr"]); "list of one")]
-    #[test_case(Kind::Urls, json!(["http://a:1", "http://b:1"]), json!("http://a:1,http://b:1"); "joined urls")]
-    #[test_case(Kind::Urls, json!("http://a:1, http://b:1"), json!("http://a:1,http://b:1"); "spaces between urls")]
-    #[test_case(Kind::Pairs, json!({ "a": "http://a:1", "b": ["u", "v"] }), json!("a=http://a:1,b=u,b=v"); "members")]
-    #[test_case(Kind::Pairs, json!({ "InitialCorruptCheck": true }), json!("InitialCorruptCheck=true"); "gates")]
-    fn converts(kind: Kind, given: Value, wanted: Value) {
+    #[test_case(ValueKind::Uint, json!("1000"), json!(1000); "templated number")]
+    #[test_case(ValueKind::Bool, json!("True"), json!(true); "templated bool")]
+    #[test_case(ValueKind::Text, json!(24), json!("24"); "text that looks like a number")]
+    #[test_case(ValueKind::Duration, json!("1h30m"), json!(5_400_000_000_000_i64); "duration")]
+    #[test_case(ValueKind::Duration, json!("500ms"), json!(500_000_000); "milliseconds")]
+    #[test_case(ValueKind::Duration, json!("1.5s"), json!(1_500_000_000); "fraction")]
+    #[test_case(ValueKind::Duration, json!("10m0s"), json!(600_000_000_000_i64); "as Go prints it")]
+    #[test_case(ValueKind::Duration, json!("-5s"), json!(-5_000_000_000_i64); "negative duration")]
+    #[test_case(ValueKind::Duration, json!("0s"), json!(0); "zero with a unit")]
+    #[test_case(ValueKind::Duration, json!(0), json!(0); "no duration")]
+    #[test_case(ValueKind::Duration, json!("5000000000"), json!(5_000_000_000_i64); "nanoseconds as text")]
+    #[test_case(ValueKind::Texts, json!("stderr"), json!(["stderr"]); "list of one")]
+    #[test_case(ValueKind::Urls, json!(["http://a:1", "http://b:1"]), json!("http://a:1,http://b:1"); "joined urls")]
+    #[test_case(ValueKind::Urls, json!("http://a:1, http://b:1"), json!("http://a:1,http://b:1"); "spaces between urls")]
+    #[test_case(ValueKind::Pairs, json!({ "a": "http://a:1", "b": ["u", "v"] }), json!("a=http://a:1,b=u,b=v"); "members")]
+    #[test_case(ValueKind::Pairs, json!({ "InitialCorruptCheck": true }), json!("InitialCorruptCheck=true"); "gates")]
+    fn converts(kind: ValueKind, given: Value, wanted: Value) {
         assert_eq!(coerce(kind, &given), Ok(wanted));
     }
 
-    #[test_case(Kind::Uint, json!(-1), "must not be negative, got -1"; "negative")]
-    #[test_case(Kind::Int, json!("many"), "must be a whole number, got \"many\""; "no number")]
-    #[test_case(Kind::Int, json!(1.5), "must be a whole number, got 1.5"; "fraction")]
-    #[test_case(Kind::Text, json!(true), "must be a string (in quotes), got true"; "bool for text")]
-    #[test_case(Kind::Duration, json!(5), "means 5 nanoseconds: add a unit, as in 5s"; "no unit")]
-    #[test_case(Kind::Duration, json!("5 apples"), "must be a time such as 30s, 5m or 1h30m, got \"5 apples\""; "no time")]
-    #[test_case(Kind::OneOf(&["new", "existing"]), json!("exsting"), "must be one of new, existing, got \"exsting\", did you mean existing?"; "choice")]
-    fn refuses(kind: Kind, given: Value, error: &str) {
+    #[test_case(ValueKind::Uint, json!(-1), "must not be negative, got -1"; "negative")]
+    #[test_case(ValueKind::Int, json!("many"), "must be a whole number, got \"many\""; "no number")]
+    #[test_case(ValueKind::Int, json!(1.5), "must be a whole number, got 1.5"; "fraction")]
+    #[test_case(ValueKind::Text, json!(true), "must be a string (in quotes), got true"; "bool for text")]
+    #[test_case(ValueKind::Duration, json!(5), "means 5 nanoseconds: add a unit, as in 5s"; "no unit")]
+    #[test_case(ValueKind::Duration, json!("5 apples"), "must be a time such as 30s, 5m or 1h30m, got \"5 apples\""; "no time")]
+    #[test_case(ValueKind::OneOf(&["new", "existing"]), json!("exsting"), "must be one of new, existing, got \"exsting\", did you mean existing?"; "choice")]
+    fn refuses(kind: ValueKind, given: Value, error: &str) {
         assert_eq!(coerce(kind, &given), Err(error.to_owned()));
     }
 

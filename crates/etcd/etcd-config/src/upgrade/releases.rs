@@ -8,9 +8,9 @@ const NEWEST: [Version; 4] =
 
 /// The releases that can be installed.
 #[derive(Clone, Debug)]
-pub struct Releases(Vec<Version>);
+pub struct KnownReleases(Vec<Version>);
 
-impl Releases {
+impl KnownReleases {
     /// The newest release of each series that this table knows.
     #[must_use]
     pub fn known() -> Self {
@@ -35,13 +35,13 @@ impl Releases {
     }
 }
 
-impl FromIterator<Version> for Releases {
+impl FromIterator<Version> for KnownReleases {
     fn from_iter<I: IntoIterator<Item = Version>>(releases: I) -> Self {
         Self(releases.into_iter().collect())
     }
 }
 
-impl Extend<Version> for Releases {
+impl Extend<Version> for KnownReleases {
     fn extend<I: IntoIterator<Item = Version>>(&mut self, releases: I) {
         self.0.extend(releases);
     }
@@ -189,6 +189,6 @@ impl Version {
     ///
     /// Fails if the string is not a version.
     pub fn requested(text: &str) -> Result<Self, NotAVersion> {
-        Releases::known().resolve(text)?.map_or_else(|| text.parse(), Ok)
+        KnownReleases::known().resolve(text)?.map_or_else(|| text.parse(), Ok)
     }
 }

@@ -9,7 +9,7 @@ fn version(text: &str) -> Version {
 }
 
 fn way(from: &str, to: &str) -> Result<Vec<String>, NoPath> {
-    let steps = path(version(from), version(to), &Releases::known())?;
+    let steps = path(version(from), version(to), &KnownReleases::known())?;
     Ok(steps.iter().map(|step| step.to.to_string()).collect())
 }
 
@@ -38,7 +38,7 @@ fn impossible_paths(from: &str, to: &str, wanted: NoPath) {
 
 #[test]
 fn a_path_leads_through_the_releases_that_can_be_installed() {
-    let releases = |all: &[&str]| all.iter().map(|release| version(release)).collect::<Releases>();
+    let releases = |all: &[&str]| all.iter().map(|release| version(release)).collect::<KnownReleases>();
     let through = |all: &[&str]| path(version("3.5.16"), version("3.7.4"), &releases(all));
     let steps = through(&["3.5.32", "3.5.35", "3.6.16"]).unwrap();
     assert_eq!(steps.iter().map(|step| step.to).collect::<Vec<_>>(), ["3.5.35", "3.6.16", "3.7.4"].map(version));
@@ -48,7 +48,7 @@ fn a_path_leads_through_the_releases_that_can_be_installed() {
 
 #[test]
 fn steps_have_their_conditions() {
-    let gates = |from: &str, to: &str| Step { from: version(from), to: version(to) }.gates();
+    let gates = |from: &str, to: &str| UpgradeStep { from: version(from), to: version(to) }.gates();
     assert_eq!(gates("3.4.23", "3.5.36"), [Gate::AuthenticationOff]);
     assert!(gates("3.5.35", "3.6.17").contains(&Gate::NoV2Content));
     assert_eq!(gates("3.5.16", "3.5.36"), []);
@@ -61,8 +61,8 @@ fn steps_have_their_conditions() {
 #[test_case("3.9", None; "an unknown series")]
 #[test_case("3.9.1", Some("3.9.1"); "an unknown version")]
 fn a_series_means_its_newest_release(text: &str, wanted: Option<&str>) {
-    assert_eq!(Releases::known().resolve(text).unwrap(), wanted.map(version));
-    assert!(Releases::known().resolve("newest").is_err());
+    assert_eq!(KnownReleases::known().resolve(text).unwrap(), wanted.map(version));
+    assert!(KnownReleases::known().resolve("newest").is_err());
 }
 
 #[test_case("3.4.23", false; "3.4")]
@@ -105,11 +105,11 @@ fn advisories_end_with_their_fix() {
 #[test]
 fn paths_lead_through_good_releases() {
     for minor in KNOWN.oldest.1..=KNOWN.newest.1 {
-        let newest = Releases::known().newest((3, minor)).unwrap();
+        let newest = KnownReleases::known().newest((3, minor)).unwrap();
         assert_eq!(defect(newest), None, "{newest}");
         assert!(security_floor((3, minor)).is_none_or(|floor| floor <= newest), "{newest}");
         for next in [minor + 1, minor - 1] {
-            let step = Step { from: newest, to: Version::new(3, next, 0) };
+            let step = UpgradeStep { from: newest, to: Version::new(3, next, 0) };
             assert!(step.floor().is_none_or(|least| least <= newest), "{step:?}");
         }
     }
@@ -131,7 +131,7 @@ fn any_version(minors: std::ops::Range<u16>) -> impl Strategy<Value = Version> {
 proptest! {
     #[test]
     fn a_path_skips_no_minor_version_and_ends_at_the_target(from in any_version(3..10), to in any_version(3..10)) {
-        let Ok(steps) = path(from, to, &Releases::known()) else { return Ok(()) };
+        let Ok(steps) = path(from, to, &KnownReleases::known()) else { return Ok(()) };
         let mut at = from;
         for step in steps {
             prop_assert_eq!(step.from, at);
@@ -144,7 +144,7 @@ proptest! {
 
     #[test]
     fn every_supported_version_has_a_path_to_newer_ones(one in any_version(4..8), other in any_version(4..8)) {
-        let steps = path(one.min(other), one.max(other), &Releases::known());
+        let steps = path(one.min(other), one.max(other), &KnownReleases::known());
         prop_assert!(steps.is_ok_and(|steps| steps.iter().all(|step| step.to.series() >= step.from.series())));
     }
 }
@@ -154,7 +154,7 @@ proptest! {
 #[test_case("3.5.16", "3.6.16", &["v2 API", "before 4.1.1"]; "both")]
 #[test_case("3.6.16", "3.7.3", &[]; "neither")]
 fn clients_that_stop_working_are_known(from: &str, to: &str, wanted: &[&str]) {
-    let step = Step { from: from.parse().unwrap(), to: to.parse().unwrap() };
+    let step = UpgradeStep { from: from.parse().unwrap(), to: to.parse().unwrap() };
     let found: Vec<&str> = step.breaks().collect();
     assert!(
         found.len() == wanted.len() && found.iter().zip(wanted).all(|(found, part)| found.contains(part)),

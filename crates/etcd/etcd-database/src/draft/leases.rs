@@ -3,7 +3,7 @@
 //! A watch shows neither grants nor revocations, so a lease without keys is left out: it may have ended long ago.
 
 use super::spooled::Spool;
-use crate::census::Granted;
+use crate::census::StoredLease;
 use crate::contents::Record;
 use crate::damage::Damage;
 use crate::load::Loader;
@@ -29,7 +29,7 @@ impl Leases {
 
     /// Takes the TTL from a `leasepb.Lease`.
     pub(super) fn learn(&mut self, message: &[u8], replaces: bool) -> Result<(), Damage> {
-        let granted = Granted::read(message)?;
+        let granted = StoredLease::read(message)?;
         if let Some(ttl) = self.0.get_mut(&granted.id.to_be_bytes()).filter(|ttl| replaces || ttl.is_none()) {
             *ttl = Some(granted.ttl);
         }
@@ -49,7 +49,7 @@ impl Leases {
         for (name, ttl) in self.0 {
             let id = i64::from_be_bytes(name);
             unknown.extend(ttl.is_none().then_some(id));
-            loader.put(&name, &Granted { id, ttl: ttl.unwrap_or(FALLBACK_TTL) }.encode_to_vec())?;
+            loader.put(&name, &StoredLease { id, ttl: ttl.unwrap_or(FALLBACK_TTL) }.encode_to_vec())?;
         }
         Ok(unknown)
     }

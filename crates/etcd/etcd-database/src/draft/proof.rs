@@ -10,10 +10,10 @@
 use super::history::{History, Row};
 use crate::crc::Crc;
 use crate::damage::Damage;
-use crate::fingerprint::Reported;
+use crate::fingerprint::ReportedHash;
 use crate::load::size_of_tree;
 
-impl Reported {
+impl ReportedHash {
     /// Whether the record counts in it.
     pub(super) fn covers(&self, row: &Row<'_>) -> bool {
         row.revision <= self.revision && (row.revision > self.compacted || row.is_live_at(self.revision))
@@ -22,7 +22,7 @@ impl Reported {
 
 /// The result of a comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum ProofVerdict {
     /// The history has that hash.
     Equal,
     /// The history has this hash instead.
@@ -33,19 +33,19 @@ pub enum Verdict {
 
 /// What is known before a snapshot is written.
 #[derive(Debug)]
-pub struct Checked {
+pub struct CheckedDraft {
     /// The revision of the snapshot.
     pub revision: i64,
     /// The hashes, in the given order.
-    pub verdicts: Vec<(Reported, Verdict)>,
+    pub verdicts: Vec<(ReportedHash, ProofVerdict)>,
     /// An upper estimate of the bytes that its keys and leases take.
     pub size: u64,
 }
 
-impl Checked {
+impl CheckedDraft {
     /// The hashes that the history has.
-    pub fn confirmed(&self) -> impl Iterator<Item = &Reported> {
-        self.verdicts.iter().filter(|(_, verdict)| *verdict == Verdict::Equal).map(|(reported, _)| reported)
+    pub fn confirmed(&self) -> impl Iterator<Item = &ReportedHash> {
+        self.verdicts.iter().filter(|(_, verdict)| *verdict == ProofVerdict::Equal).map(|(reported, _)| reported)
     }
 }
 
@@ -55,7 +55,7 @@ impl History {
     /// # Errors
     ///
     /// Fails if the base or a temporary file cannot be read.
-    pub fn check(&mut self, revision: i64, hashes: &[Reported]) -> Result<Checked, Damage> {
+    pub fn check(&mut self, revision: i64, hashes: &[ReportedHash]) -> Result<CheckedDraft, Damage> {
         /// The most bytes in the name and the value of a lease.
         const LEASE: u64 = 25;
         let mut sums: Vec<_> = hashes.iter().map(|reported| (*reported, Sum::default())).collect();
@@ -70,7 +70,7 @@ impl History {
             Ok(())
         })?;
         let verdicts = sums.into_iter().map(|(reported, sum)| (reported, sum.verdict(&reported))).collect();
-        Ok(Checked { revision, verdicts, size: size_of_tree(entries, bytes) })
+        Ok(CheckedDraft { revision, verdicts, size: size_of_tree(entries, bytes) })
     }
 }
 
@@ -86,7 +86,7 @@ struct Sum {
 }
 
 impl Sum {
-    fn add(&mut self, reported: &Reported, row: &Row<'_>) {
+    fn add(&mut self, reported: &ReportedHash, row: &Row<'_>) {
         if row.deletes && row.superseded == Some(row.revision) {
             self.recreates_at_hashed |= row.revision == reported.revision;
             self.recreates_at_compacted |= row.revision == reported.compacted;
@@ -101,14 +101,14 @@ impl Sum {
         }
     }
 
-    fn verdict(self, reported: &Reported) -> Verdict {
+    fn verdict(self, reported: &ReportedHash) -> ProofVerdict {
         let (usual, may_sum_all) = (self.usual.sum(), !self.has_keys && reported.compacted > 0);
         if usual == reported.hash || (may_sum_all && self.without_keys.sum() == reported.hash) {
-            Verdict::Equal
+            ProofVerdict::Equal
         } else if may_sum_all || self.recreates_at_compacted {
-            Verdict::Ambiguous
+            ProofVerdict::Ambiguous
         } else {
-            Verdict::Differs(usual)
+            ProofVerdict::Differs(usual)
         }
     }
 }

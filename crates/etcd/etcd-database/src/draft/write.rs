@@ -3,12 +3,12 @@
 //! It has a single record for each key. So no compaction, including that of `--mark-compacted`, can meet a revision that
 //! deletes and puts the same key, at which etcd would lose that key.
 
-use super::Checked;
+use super::CheckedDraft;
 use super::history::History;
 use super::leases::Leases;
 use super::spooled::{name_of, tombstone};
 use crate::bolt::open;
-use crate::contents::{Contents, alarm_of, records};
+use crate::contents::{DatabaseContents, alarm_of, records};
 use crate::crc::Crc;
 use crate::damage::Damage;
 use crate::load::Loader;
@@ -22,7 +22,7 @@ use std::path::Path;
 
 /// What was written.
 #[derive(Debug, Default)]
-pub struct Written {
+pub struct WrittenDraft {
     /// The number of keys whose records count in a confirmed hash.
     pub proved_keys: u64,
     /// The leases that got [`super::FALLBACK_TTL`].
@@ -35,7 +35,7 @@ pub struct Written {
     sum: u32,
 }
 
-impl Written {
+impl WrittenDraft {
     /// Reads the file back, and compares it with the records that were checked.
     ///
     /// # Errors
@@ -48,9 +48,9 @@ impl Written {
                 sum.add(name, value);
                 Ok(())
             })?;
-            Contents::read(bolt, true)
+            DatabaseContents::read(bolt, true)
         })?;
-        let Contents { revision, total_keys, .. } = found.contents;
+        let DatabaseContents { revision, total_keys, .. } = found.contents;
         if (revision, total_keys, sum.sum()) != (self.revision, self.total_keys, self.sum) {
             let msg = format!("{} does not contain what was written to it: check the disk", path.display());
             return Err(Failure::new(Fault::Io, msg));
@@ -65,16 +65,16 @@ impl History {
     /// # Errors
     ///
     /// Fails if a file cannot be read or written.
-    pub fn write(&mut self, checked: &Checked, file: &File) -> Result<Written, Damage> {
+    pub fn write(&mut self, checked: &CheckedDraft, file: &File) -> Result<WrittenDraft, Damage> {
         self.write_as(checked, checked.revision, file)
     }
 
     /// Writes the snapshot with a revision that may be higher, as after etcdutl's `--bump-revision` and `--mark-compacted`.
-    pub fn write_as(&mut self, checked: &Checked, revision: i64, file: &File) -> Result<Written, Damage> {
+    pub fn write_as(&mut self, checked: &CheckedDraft, revision: i64, file: &File) -> Result<WrittenDraft, Damage> {
         let base = self.base.try_clone()?;
         let bolt = open(&base)?;
         let (mut walk, mut loader, mut leases) = (Walk::new(&bolt), Loader::new(file)?, Leases::default());
-        let mut written = Written { revision, ..Written::default() };
+        let mut written = WrittenDraft { revision, ..WrittenDraft::default() };
         let buckets = walk.buckets()?;
         if !buckets.iter().any(|bucket| bucket.name == b"lease") {
             return Err(Damage::structure("it has no bucket of leases"));
@@ -103,9 +103,9 @@ impl History {
 
     fn write_keys(
         &mut self,
-        checked: &Checked,
+        checked: &CheckedDraft,
         loader: &mut Loader<'_>,
-        written: &mut Written,
+        written: &mut WrittenDraft,
     ) -> Result<Leases, Damage> {
         let (revision, mut leases, mut sum) = (checked.revision, Leases::default(), Crc::default());
         let (mut last, mut deletion) = (1, None);

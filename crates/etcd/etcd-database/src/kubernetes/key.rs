@@ -49,7 +49,7 @@ pub struct Roots(Vec<Root>);
 
 /// The key of an object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Key<'a> {
+pub struct ObjectKey<'a> {
     /// The resource as it is stored, such as `services/specs`.
     pub directory: &'a str,
     /// `None` for a cluster-scoped object.
@@ -73,7 +73,7 @@ impl Roots {
     }
 
     /// `None` if it is not the key of an object below one of them.
-    pub fn parse<'a>(&self, key: &'a [u8]) -> Option<Key<'a>> {
+    pub fn parse<'a>(&self, key: &'a [u8]) -> Option<ObjectKey<'a>> {
         self.iter().find_map(|root| root.parse(key))
     }
 }
@@ -123,10 +123,10 @@ impl Root {
     }
 
     /// `None` if it is not the key of an object below this root.
-    pub fn parse<'a>(&self, key: &'a [u8]) -> Option<Key<'a>> {
+    pub fn parse<'a>(&self, key: &'a [u8]) -> Option<ObjectKey<'a>> {
         let (directory, rest) = self.split(key)?;
         let (namespace, name) = rest.split_once('/').map_or((None, rest), |(namespace, name)| (Some(namespace), name));
-        (!name.is_empty() && !name.contains('/')).then_some(Key { directory, namespace, name })
+        (!name.is_empty() && !name.contains('/')).then_some(ObjectKey { directory, namespace, name })
     }
 
     /// The directory of the resource, and what follows it.
@@ -140,7 +140,7 @@ impl Root {
     }
 }
 
-impl Key<'_> {
+impl ObjectKey<'_> {
     /// The resource as kubectl takes it, such as `nodes` or `widgets.example.com`.
     pub fn resource(&self) -> String {
         let renamed = RENAMED.iter().find(|(stored, _)| *stored == self.directory);

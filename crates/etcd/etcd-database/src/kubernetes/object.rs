@@ -5,7 +5,7 @@ use serde_json::Value;
 
 /// What the garbage collector goes by.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Metadata {
+pub struct ObjectMetadata {
     /// Its UID.
     pub uid: String,
     /// The UIDs of its owners.
@@ -55,7 +55,7 @@ struct ClaimSpec {
     volume_name: String,
 }
 
-impl Metadata {
+impl ObjectMetadata {
     /// `None` if the value is encrypted, or has another format.
     pub fn read(value: &[u8]) -> Option<Self> {
         if let Some(Object { metadata: Some(metadata) }) = protobuf(value) {
@@ -114,10 +114,13 @@ mod tests {
     #[test]
     fn protobuf_has_what_kubectl_has_shown() {
         let uid = "994a570a-2100-4fb6-a045-9956f653b316";
-        assert_eq!(Metadata::read(recorded!("deployment")), Some(Metadata { uid: uid.into(), ..Metadata::default() }));
-        assert_eq!(Metadata::read(recorded!("replicaset")).unwrap().owners, [uid]);
-        assert!(Metadata::read(recorded!("terminating-namespace")).unwrap().terminating);
+        assert_eq!(
+            ObjectMetadata::read(recorded!("deployment")),
+            Some(ObjectMetadata { uid: uid.into(), ..ObjectMetadata::default() })
+        );
+        assert_eq!(ObjectMetadata::read(recorded!("replicaset")).unwrap().owners, [uid]);
+        assert!(ObjectMetadata::read(recorded!("terminating-namespace")).unwrap().terminating);
         assert_eq!(claimed_volume(recorded!("claim")).unwrap(), "shop");
-        assert_eq!(Metadata::read(&recorded!("deployment")[..100]), None);
+        assert_eq!(ObjectMetadata::read(&recorded!("deployment")[..100]), None);
     }
 }

@@ -1,6 +1,6 @@
 //! Compares two values line by line.
 
-use crate::objects::object::Content;
+use crate::objects::object::DecodedValue;
 use similar::{Algorithm, ChangeTag, capture_diff_slices_deadline, group_diff_ops};
 use std::time::{Duration, Instant};
 
@@ -12,11 +12,11 @@ const PATIENCE: Duration = Duration::from_secs(1);
 /// A value as lines of text. An object is YAML, without `managedFields`.
 #[must_use]
 pub fn lines(value: &[u8]) -> Vec<String> {
-    let text = match (Content::of(value), str::from_utf8(value)) {
-        (Content::Object(object), _) => object.without_managed_fields().yaml(),
-        (Content::Opaque(what), _) => format!("# the value is {what}"),
-        (Content::Other, Ok(text)) => return text.split('\n').map(str::to_owned).collect(),
-        (Content::Other, Err(_)) => value.escape_ascii().to_string(),
+    let text = match (DecodedValue::of(value), str::from_utf8(value)) {
+        (DecodedValue::Object(object), _) => object.without_managed_fields().yaml(),
+        (DecodedValue::Opaque(what), _) => format!("# the value is {what}"),
+        (DecodedValue::Other, Ok(text)) => return text.split('\n').map(str::to_owned).collect(),
+        (DecodedValue::Other, Err(_)) => value.escape_ascii().to_string(),
     };
     text.lines().map(str::to_owned).collect()
 }
@@ -26,10 +26,10 @@ pub fn lines(value: &[u8]) -> Vec<String> {
 pub fn difference(before: Option<&[u8]>, after: Option<&[u8]>) -> Vec<String> {
     let [old, new] = [before, after].map(|value| value.map(lines).unwrap_or_default());
     if old == new {
-        let remark = match Content::of(after.unwrap_or_default()) {
+        let remark = match DecodedValue::of(after.unwrap_or_default()) {
             _ if before == after => "the value is the same".to_owned(),
-            Content::Opaque(what) => format!("both values are {what}"),
-            Content::Object(_) | Content::Other => "only managedFields or the encoding differ".to_owned(),
+            DecodedValue::Opaque(what) => format!("both values are {what}"),
+            DecodedValue::Object(_) | DecodedValue::Other => "only managedFields or the encoding differ".to_owned(),
         };
         return vec![format!("# {remark}")];
     }

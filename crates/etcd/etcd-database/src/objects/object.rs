@@ -16,9 +16,9 @@ const CBOR: &[u8] = b"\xd9\xd9\xf7";
 
 /// What a value is.
 #[derive(Debug, PartialEq)]
-pub enum Content {
+pub enum DecodedValue {
     /// An object of Kubernetes.
-    Object(Object),
+    Object(DecodedObject),
     /// One that cannot be shown. The words follow "the value is".
     Opaque(String),
     /// Anything else.
@@ -27,14 +27,14 @@ pub enum Content {
 
 /// An object as it is stored. It lacks what an API server adds on reading: `resourceVersion`, and defaults of later releases.
 #[derive(Debug, PartialEq)]
-pub struct Object {
+pub struct DecodedObject {
     /// With sorted keys.
     pub json: Value,
     /// A sentence for each field that `json` lacks, such as one of a later release of Kubernetes.
     pub unknown: Vec<String>,
 }
 
-impl Content {
+impl DecodedValue {
     /// Decodes a value.
     #[must_use]
     pub fn of(value: &[u8]) -> Self {
@@ -54,7 +54,7 @@ impl Content {
 
         match serde_json::from_slice::<Value>(value) {
             Ok(json) if json["apiVersion"].is_string() && json["kind"].is_string() && json["metadata"].is_object() => {
-                Self::Object(Object::new(json, Vec::new()))
+                Self::Object(DecodedObject::new(json, Vec::new()))
             }
             _ => Self::Other,
         }
@@ -62,7 +62,7 @@ impl Content {
 }
 
 /// Decodes a `runtime.Unknown`, whose type selects the message.
-fn built_in(envelope: &[u8]) -> Option<Content> {
+fn built_in(envelope: &[u8]) -> Option<DecodedValue> {
     // etcdctl prints one after a value, and so it gets into files, and from there into etcd.
     let has_newline = Fields::of(envelope).is_none();
     let envelope = Fields::of(if has_newline { envelope.strip_suffix(b"\n")? } else { envelope })?;
@@ -70,7 +70,7 @@ fn built_in(envelope: &[u8]) -> Option<Content> {
     let (version, kind) = (typed.text(1)?, typed.text(2)?);
     let Some(known) = schema::fields(&format!("{version}.{kind}")) else {
         let (name, size) = (format!("{kind} of {version}"), raw.len());
-        return Some(Content::Opaque(format!("of the unknown kind {} ({size} bytes)", name.escape_default())));
+        return Some(DecodedValue::Opaque(format!("of the unknown kind {} ({size} bytes)", name.escape_default())));
     };
 
     let mut decoder = Decoder::default();
@@ -79,10 +79,10 @@ fn built_in(envelope: &[u8]) -> Option<Content> {
         .extend(has_newline.then(|| "a newline follows the object, which an API server does not accept".to_owned()));
     let mut json = Value::from(decoder.message(known, &Fields::of(raw)?));
     (json["apiVersion"], json["kind"]) = (version.into(), kind.into());
-    Some(Content::Object(Object::new(json, decoder.unknown)))
+    Some(DecodedValue::Object(DecodedObject::new(json, decoder.unknown)))
 }
 
-impl Object {
+impl DecodedObject {
     fn new(mut json: Value, unknown: Vec<String>) -> Self {
         json.sort_all_objects();
         Self { json, unknown }

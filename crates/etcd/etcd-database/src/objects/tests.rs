@@ -1,6 +1,6 @@
 //! Values that a real API server has written, and others. `kubernetes.rs` in the live tests of the executable compares all kinds with kubectl.
 
-use crate::objects::{Content, Object, difference, lines};
+use crate::objects::{DecodedObject, DecodedValue, difference, lines};
 use proptest::prelude::*;
 use serde_json::json;
 use test_case::test_case;
@@ -25,16 +25,16 @@ fn config_map(manager: &str, colour: &str) -> Vec<u8> {
 }
 
 #[track_caller]
-fn object(value: &[u8]) -> Object {
-    match Content::of(value) {
-        Content::Object(object) => object,
+fn object(value: &[u8]) -> DecodedObject {
+    match DecodedValue::of(value) {
+        DecodedValue::Object(object) => object,
         other => panic!("{other:?}"),
     }
 }
 
 #[test]
 fn a_recorded_deployment_has_no_unknown_field() {
-    let Object { json, unknown } = object(DEPLOYMENT);
+    let DecodedObject { json, unknown } = object(DEPLOYMENT);
     assert_eq!((&json["apiVersion"], &json["kind"], unknown), (&json!("apps/v1"), &json!("Deployment"), vec![]));
     assert_eq!(json["metadata"]["uid"], "994a570a-2100-4fb6-a045-9956f653b316");
     assert_eq!(json["spec"]["strategy"]["rollingUpdate"]["maxSurge"], "25%");
@@ -65,7 +65,7 @@ fn fields_that_cannot_be_decoded_are_named_with_their_content() {
 #[test_case(&DEPLOYMENT[..100], "a damaged object of Kubernetes (100 bytes)")]
 #[test_case(b"\xd9\xd9\xf7\xa0", "CBOR, which is not decoded (4 bytes)")]
 fn what_cannot_be_shown_is_named(value: &[u8], what: &str) {
-    assert_eq!(Content::of(value), Content::Opaque(what.into()));
+    assert_eq!(DecodedValue::of(value), DecodedValue::Opaque(what.into()));
 }
 
 #[test_case(br#"{"kind":"Widget","apiVersion":"a.io/v1","metadata":{"managedFields":[]}}"#, &["apiVersion: a.io/v1", "kind: Widget", "metadata: {}"]; "a custom object")]
@@ -98,7 +98,7 @@ proptest! {
     fn a_damaged_object_is_never_taken_for_another_kind_of_value(at in 4..DEPLOYMENT.len(), bytes in any::<[u8; 3]>()) {
         let mut value = DEPLOYMENT.to_vec();
         value.splice(at..(at + 3).min(value.len()), bytes);
-        prop_assert_ne!(Content::of(&value), Content::Other);
+        prop_assert_ne!(DecodedValue::of(&value), DecodedValue::Other);
         prop_assert!(!lines(&value).is_empty());
     }
 }

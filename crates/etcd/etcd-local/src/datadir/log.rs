@@ -1,7 +1,7 @@
 //! The position of the last entry in the write-ahead log.
 
 use etcd_facts::Log;
-use etcd_wal::{Found, Reader, Record, segments};
+use etcd_wal::{FrameContent, WalReader, WalRecord, segments};
 use std::fs::File;
 use std::path::Path;
 
@@ -28,18 +28,18 @@ type Place = (u64, u64);
 /// The term and index of the segment's last entry, and the last commit index.
 fn read_segment(segment: &Path) -> std::io::Result<(Option<Place>, Option<u64>)> {
     let file = File::open(segment)?;
-    let mut reader = Reader::new(&file, None)?;
+    let mut reader = WalReader::new(&file, None)?;
     let (mut end, mut commit) = (None, None);
     while let Some(found) = reader.read()? {
-        let Found::Record { record, .. } = found else { continue };
+        let FrameContent::Record { record, .. } = found else { continue };
         match record {
-            Record::Entry(entry) => end = Some((entry.term, entry.index)),
-            Record::State(state) => commit = Some(state.commit),
+            WalRecord::Entry(entry) => end = Some((entry.term, entry.index)),
+            WalRecord::State(state) => commit = Some(state.commit),
             // etcd also writes these records for its own snapshots, whose entries are still in the log.
-            Record::Snapshot(copied) => {
+            WalRecord::Snapshot(copied) => {
                 end = end.filter(|(_, index)| *index >= copied.index).or(Some((copied.term, copied.index)));
             }
-            Record::Metadata(_) => {}
+            WalRecord::Metadata(_) => {}
         }
     }
     Ok((end, commit))

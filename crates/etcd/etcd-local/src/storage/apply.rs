@@ -1,6 +1,6 @@
 //! Applies a plan.
 
-use super::plan::Step;
+use super::plan::StorageStep;
 use etcd_errors::Failure;
 use etcd_os::files::{parent, sync_dir};
 use itertools::Itertools;
@@ -15,7 +15,7 @@ use std::path::Path;
 /// # Errors
 ///
 /// Fails if a step fails. The message also contains the completed steps.
-pub fn apply(steps: &[Step]) -> Result<(), Failure> {
+pub fn apply(steps: &[StorageStep]) -> Result<(), Failure> {
     in_order(steps, carry_out, "the next run continues from there")
 }
 
@@ -34,13 +34,13 @@ pub fn in_order<S: Display>(steps: &[S], carry_out: impl Fn(&S) -> io::Result<()
     Ok(())
 }
 
-fn carry_out(step: &Step) -> io::Result<()> {
+fn carry_out(step: &StorageStep) -> io::Result<()> {
     match step {
-        Step::Move { from, to } => {
+        StorageStep::Move { from, to } => {
             rename(from, to)?;
             sync_dir(parent(from))
         }
-        Step::Gather { directory, names, into } => {
+        StorageStep::Gather { directory, names, into } => {
             DirBuilder::new().mode(0o700).create(into)?;
             for name in names {
                 rename(&directory.join(name), &into.join(name))?;
@@ -48,7 +48,7 @@ fn carry_out(step: &Step) -> io::Result<()> {
             sync_dir(into)?;
             sync_dir(directory)
         }
-        Step::Spread { from, into } => {
+        StorageStep::Spread { from, into } => {
             for entry in std::fs::read_dir(from)? {
                 let entry = entry?;
                 rename(&entry.path(), &into.join(entry.file_name()))?;
@@ -58,11 +58,11 @@ fn carry_out(step: &Step) -> io::Result<()> {
             sync_dir(into)
         }
         // `remove_dir_all` does not follow symbolic links, not even one that replaces a directory meanwhile.
-        Step::Delete(path) => {
+        StorageStep::Delete(path) => {
             std::fs::remove_dir_all(path)?;
             sync_dir(parent(path))
         }
-        Step::RemoveEmpty(path) => {
+        StorageStep::RemoveEmpty(path) => {
             std::fs::remove_dir(path)?;
             sync_dir(parent(path))
         }

@@ -11,7 +11,7 @@ use std::path::{Component, Path, PathBuf};
 
 /// A data or WAL directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Place {
+pub struct ObservedDirectory {
     /// The path without symbolic links.
     pub path: PathBuf,
     /// Whether it exists.
@@ -27,25 +27,25 @@ pub struct Place {
 
 /// The observed directories.
 #[derive(Clone, Debug)]
-pub struct Seen {
+pub struct ObservedData {
     /// The data directory.
-    pub data: Place,
+    pub data: ObservedDirectory,
     /// The WAL directory, if it is outside of the `member` directory.
-    pub wal: Option<Place>,
+    pub wal: Option<ObservedDirectory>,
     /// The member that the data belongs to.
     pub identity: DataDir,
 }
 
-impl Seen {
+impl ObservedData {
     /// Observes the directories.
     ///
     /// # Errors
     ///
     /// Fails for paths that cannot contain a member's data, and if the data includes symbolic links or mount points.
     pub fn observe(data_dir: &Path, wal_dir: Option<&Path>) -> Result<Self, Failure> {
-        let data = Place::observe("data_dir", data_dir)?;
+        let data = ObservedDirectory::observe("data_dir", data_dir)?;
         let member = data.path.join("member");
-        let wal = wal_dir.map(|path| Place::observe("wal_dir", path)).transpose()?;
+        let wal = wal_dir.map(|path| ObservedDirectory::observe("wal_dir", path)).transpose()?;
         let mut wal = wal.filter(|wal| !wal.path.starts_with(&member));
         // A WAL directory in the data directory, but on another file system, does not move with it. The same applies to
         // a WAL directory that does not exist yet, for example on a new disk.
@@ -69,7 +69,7 @@ impl Seen {
     }
 }
 
-impl Place {
+impl ObservedDirectory {
     fn observe(option: &str, given: &Path) -> Result<Self, Failure> {
         let given: PathBuf = given.components().collect();
         let parts = given.components().any(|part| part == Component::ParentDir);

@@ -1,6 +1,6 @@
 //! Plans how to remove or rename data. The functions are pure.
 
-use super::observe::{Place, Seen};
+use super::observe::{ObservedData, ObservedDirectory};
 use crate::datadir::{DataDir, Identity};
 use etcd_errors::{Failure, Playbook, refused};
 use etcd_facts::hex;
@@ -17,7 +17,7 @@ const NAMED: usize = 5;
 
 /// The requested state of the data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum State {
+pub enum Disposal {
     /// The data is deleted.
     Absent,
     /// The data is kept under another name.
@@ -26,9 +26,9 @@ pub enum State {
 
 /// What should become of whose data.
 #[derive(Clone, Debug)]
-pub struct Asked {
+pub struct DisposalRequest {
     /// The requested state.
-    pub state: State,
+    pub state: Disposal,
     /// The expected member ID.
     pub member_id: Option<u64>,
     /// The expected cluster ID.
@@ -39,7 +39,7 @@ pub struct Asked {
 
 /// A step of a plan.
 #[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
-pub enum Step {
+pub enum StorageStep {
     /// Renames a directory.
     #[display("rename {} to {}", from.display(), to.display())]
     Move {
@@ -76,9 +76,9 @@ pub enum Step {
 
 /// The changes to a data directory, and where its data will be.
 #[derive(Debug, Default)]
-pub struct Plan {
+pub struct StoragePlan {
     /// The steps, in this order.
-    pub steps: Vec<Step>,
+    pub steps: Vec<StorageStep>,
     /// Whether there is any data, not only an empty directory.
     pub has_data: bool,
     /// The new path of renamed data.
@@ -95,14 +95,14 @@ pub struct Plan {
 /// # Errors
 ///
 /// Fails with kind `conflict` if the data belongs to another member or cluster, or its owner is unknown.
-pub fn plan(asked: &Asked, seen: &Seen, now: &str) -> Result<Plan, Failure> {
+pub fn plan(asked: &DisposalRequest, seen: &ObservedData, now: &str) -> Result<StoragePlan, Failure> {
     let identity = proved(asked, seen)?;
     let name = match (asked.state, identity) {
-        (State::Absent, _) => "removed".to_owned(),
-        (State::Renamed, Some(identity)) => hex(identity.member_id),
-        (State::Renamed, None) => "unknown".to_owned(),
+        (Disposal::Absent, _) => "removed".to_owned(),
+        (Disposal::Renamed, Some(identity)) => hex(identity.member_id),
+        (Disposal::Renamed, None) => "unknown".to_owned(),
     };
-    let mut plan = Plan::default();
+    let mut plan = StoragePlan::default();
     let suffix = format!("{name}.{now}");
     let with_data = plan.data(asked.state, seen, &suffix);
     if let Some(wal) = seen.wal.as_ref().filter(|wal| wal.exists && !with_data) {
@@ -113,7 +113,7 @@ pub fn plan(asked: &Asked, seen: &Seen, now: &str) -> Result<Plan, Failure> {
 }
 
 /// Checks the owner of the data.
-fn proved(asked: &Asked, seen: &Seen) -> Result<Option<Identity>, Failure> {
+fn proved(asked: &DisposalRequest, seen: &ObservedData) -> Result<Option<Identity>, Failure> {
     let data_dir = seen.data.path.display();
     let identity = match &seen.identity {
         DataDir::Member(identity) => *identity,
@@ -137,9 +137,9 @@ fn proved(asked: &Asked, seen: &Seen) -> Result<Option<Identity>, Failure> {
     Ok(Some(identity))
 }
 
-impl Plan {
+impl StoragePlan {
     /// Plans to rename the data. Returns whether a separate WAL moves with it.
-    fn data(&mut self, state: State, seen: &Seen, suffix: &str) -> bool {
+    fn data(&mut self, state: Disposal, seen: &ObservedData, suffix: &str) -> bool {
         let data = &seen.data;
         if !data.names.contains(MEMBER) {
             return false;
@@ -149,72 +149,74 @@ impl Plan {
         let log = seen.wal.as_ref().and_then(|wal| wal.path.strip_prefix(&data.path).ok()?.iter().next()?.to_str());
         let fixed_log = log.is_some() && seen.wal.as_ref().is_some_and(|wal| wal.fixed);
         let foreign = data.names.iter().any(|name| !is_etcds(name, MEMBER) && Some(name.as_str()) != log);
-        if state == State::Renamed && !data.fixed && !foreign && !fixed_log {
+        if state == Disposal::Renamed && !data.fixed && !foreign && !fixed_log {
             let to = free(data.path.parent(), &data.beside, &with_suffix(&data.path, suffix));
-            self.steps.extend(leftovers(data, MEMBER).map(Step::Delete));
-            self.steps.push(Step::Move { from: data.path.clone(), to: to.clone() });
+            self.steps.extend(leftovers(data, MEMBER).map(StorageStep::Delete));
+            self.steps.push(StorageStep::Move { from: data.path.clone(), to: to.clone() });
             self.moved_to = Some(to);
             return log.is_some();
         }
         let to = free(Some(&data.path), &data.names, &format!("{MEMBER}.{suffix}"));
-        self.steps.push(Step::Move { from: data.path.join(MEMBER), to: to.clone() });
-        if state == State::Renamed {
+        self.steps.push(StorageStep::Move { from: data.path.join(MEMBER), to: to.clone() });
+        if state == Disposal::Renamed {
             self.moved_to = Some(to);
         }
         false
     }
 
     /// Plans to rename a separate WAL.
-    fn log(&mut self, state: State, wal: &Place, suffix: &str) {
+    fn log(&mut self, state: Disposal, wal: &ObservedDirectory, suffix: &str) {
         let names: Vec<String> = wal.names.iter().filter(|name| is_log(name)).cloned().collect();
         if names.is_empty() {
             return;
         }
         self.has_data = true;
         let foreign = wal.names.iter().any(|name| !is_log(name) && !is_etcds(name, "wal"));
-        let to = if state == State::Renamed && !wal.fixed && !foreign {
+        let to = if state == Disposal::Renamed && !wal.fixed && !foreign {
             let to = free(wal.path.parent(), &wal.beside, &with_suffix(&wal.path, suffix));
-            self.steps.extend(leftovers(wal, "wal").map(Step::Delete));
-            self.steps.push(Step::Move { from: wal.path.clone(), to: to.clone() });
+            self.steps.extend(leftovers(wal, "wal").map(StorageStep::Delete));
+            self.steps.push(StorageStep::Move { from: wal.path.clone(), to: to.clone() });
             to
         } else {
             let into = free(Some(&wal.path), &wal.names, &format!("wal.{suffix}"));
-            self.steps.push(Step::Gather { directory: wal.path.clone(), names, into: into.clone() });
+            self.steps.push(StorageStep::Gather { directory: wal.path.clone(), names, into: into.clone() });
             into
         };
-        if state == State::Renamed {
+        if state == Disposal::Renamed {
             self.wal_moved_to = Some(to);
         }
     }
 
     /// Plans to delete data and leftovers, and to remove directories that are empty after that.
-    fn tidy(&mut self, state: State, seen: &Seen, log_is_gone: bool) {
+    fn tidy(&mut self, state: Disposal, seen: &ObservedData, log_is_gone: bool) {
         let log = seen.wal.as_ref().filter(|wal| wal.exists && !log_is_gone);
         let places = log.into_iter().map(|wal| (wal, "wal")).chain([(&seen.data, MEMBER)]);
         for (place, kind) in places.filter(|(place, _)| place.exists) {
             // A renamed directory takes its contents along.
-            if self.steps.iter().any(|step| matches!(step, Step::Move { from, .. } if *from == place.path)) {
+            if self.steps.iter().any(|step| matches!(step, StorageStep::Move { from, .. } if *from == place.path)) {
                 continue;
             }
-            self.steps.extend(leftovers(place, kind).map(Step::Delete));
+            self.steps.extend(leftovers(place, kind).map(StorageStep::Delete));
             let renamed = self.steps.iter().find_map(|step| match step {
-                Step::Move { to, .. } | Step::Gather { into: to, .. } if to.parent() == Some(&place.path) => {
+                StorageStep::Move { to, .. } | StorageStep::Gather { into: to, .. }
+                    if to.parent() == Some(&place.path) =>
+                {
                     Some(to.clone())
                 }
                 _ => None,
             });
-            if state == State::Absent {
-                self.steps.extend(renamed.clone().map(Step::Delete));
+            if state == Disposal::Absent {
+                self.steps.extend(renamed.clone().map(StorageStep::Delete));
                 let fixtures = place.names.contains(FIXTURES) && kind == MEMBER;
-                self.steps.extend(fixtures.then(|| Step::Delete(place.path.join(FIXTURES))));
+                self.steps.extend(fixtures.then(|| StorageStep::Delete(place.path.join(FIXTURES))));
             }
             let staying = self.staying(place);
-            let keeps_renamed = state == State::Renamed && renamed.is_some();
+            let keeps_renamed = state == Disposal::Renamed && renamed.is_some();
             if staying.is_empty() && !place.fixed && !keeps_renamed {
-                self.steps.push(Step::RemoveEmpty(place.path.clone()));
+                self.steps.push(StorageStep::RemoveEmpty(place.path.clone()));
             }
             let known = |name: &str| {
-                let is_kept = state == State::Renamed && (name == FIXTURES || is_renamed(name, kind));
+                let is_kept = state == Disposal::Renamed && (name == FIXTURES || is_renamed(name, kind));
                 is_kept || (place.fixed && name == LOST_AND_FOUND)
             };
             let foreign: Vec<&str> = staying.into_iter().filter(|name| !known(name)).collect();
@@ -225,20 +227,22 @@ impl Plan {
     }
 
     /// The entries that remain in the directory after the planned steps.
-    fn staying<'a>(&self, place: &'a Place) -> Vec<&'a str> {
+    fn staying<'a>(&self, place: &'a ObservedDirectory) -> Vec<&'a str> {
         let goes = |name: &str| {
             let path = place.path.join(name);
             self.steps.iter().any(|step| match step {
-                Step::Move { from, .. } => *from == path,
-                Step::Delete(deleted) | Step::RemoveEmpty(deleted) => *deleted == path,
-                Step::Gather { directory, names, .. } => *directory == place.path && names.iter().any(|it| it == name),
-                Step::Spread { .. } => false,
+                StorageStep::Move { from, .. } => *from == path,
+                StorageStep::Delete(deleted) | StorageStep::RemoveEmpty(deleted) => *deleted == path,
+                StorageStep::Gather { directory, names, .. } => {
+                    *directory == place.path && names.iter().any(|it| it == name)
+                }
+                StorageStep::Spread { .. } => false,
             })
         };
         place.names.iter().map(String::as_str).filter(|name| !goes(name)).collect()
     }
 
-    fn warn(&mut self, place: &Place, kept: &[&str]) {
+    fn warn(&mut self, place: &ObservedDirectory, kept: &[&str]) {
         let mut names: Vec<String> = kept.iter().take(NAMED).map(|name| (*name).to_owned()).collect();
         if kept.len() > NAMED {
             names.push(format!("{} more", kept.len() - NAMED));
@@ -273,7 +277,7 @@ fn is_renamed(name: &str, kind: &str) -> bool {
     !time.is_empty() && time.chars().all(|sign| sign.is_ascii_digit() || "TZ.".contains(sign))
 }
 
-fn leftovers<'a>(place: &'a Place, kind: &'a str) -> impl Iterator<Item = PathBuf> + 'a {
+fn leftovers<'a>(place: &'a ObservedDirectory, kind: &'a str) -> impl Iterator<Item = PathBuf> + 'a {
     place.names.iter().filter(move |name| is_leftover(name, kind)).map(|name| place.path.join(name))
 }
 

@@ -1,10 +1,10 @@
 //! Tests planning and applying on real directories.
 
 use super::apply::apply;
-use super::observe::Seen;
-use super::plan::{Asked, State, Step, plan};
-use super::restore::{Former, restore};
-use super::users::Guard;
+use super::observe::ObservedData;
+use super::plan::{Disposal, DisposalRequest, StorageStep, plan};
+use super::restore::{RenamedData, restore};
+use super::users::DataLock;
 use crate::datadir::{DataDir, observe, observe_log};
 use etcd_errors::ErrorKind;
 use etcd_testbed::wait_for;
@@ -19,7 +19,10 @@ const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 fn write_log(wal: &Path) {
     fs::create_dir_all(wal).unwrap();
     let _ = fs::remove_file(wal.join(SEGMENT));
-    etcd_wal::Writer::create(wal, etcd_wal::Metadata { node_id: 0xa, cluster_id: 0xc }).unwrap().finish().unwrap();
+    etcd_wal::WalWriter::create(wal, etcd_wal::WalMetadata { node_id: 0xa, cluster_id: 0xc })
+        .unwrap()
+        .finish()
+        .unwrap();
     fs::write(wal.join("0.tmp"), "").unwrap();
 }
 
@@ -93,8 +96,8 @@ fn make(root: &Path, scene: &Scene) -> (PathBuf, Option<PathBuf>) {
     (data, wal)
 }
 
-fn asked(state: State) -> Asked {
-    Asked { state, member_id: None, cluster_id: None, force: false }
+fn asked(state: Disposal) -> DisposalRequest {
+    DisposalRequest { state, member_id: None, cluster_id: None, force: false }
 }
 
 /// The number of files with this content below the directory.
@@ -111,8 +114,8 @@ fn with_content(root: &Path, content: &str) -> usize {
     found
 }
 
-fn steps(data: &Path, wal: Option<&Path>, state: State, now: &str) -> Vec<Step> {
-    plan(&asked(state), &Seen::observe(data, wal).unwrap(), now).unwrap().steps
+fn steps(data: &Path, wal: Option<&Path>, state: Disposal, now: &str) -> Vec<StorageStep> {
+    plan(&asked(state), &ObservedData::observe(data, wal).unwrap(), now).unwrap().steps
 }
 
 proptest! {
@@ -125,7 +128,7 @@ proptest! {
         let root = tempfile::tempdir().unwrap();
         let (data, wal) = make(root.path(), &scene);
         let wal = wal.as_deref();
-        let state = if renaming { State::Renamed } else { State::Absent };
+        let state = if renaming { Disposal::Renamed } else { Disposal::Absent };
         let mine = with_content(root.path(), "mine");
         let before = observe(&data, wal);
         prop_assert_eq!(matches!(before, DataDir::Member(_)), scene.member, "{:?}", before);
@@ -158,13 +161,13 @@ proptest! {
         let wal = wal.as_deref();
         let mine = with_content(root.path(), "mine");
         let before = observe(&data, wal);
-        let former = Former { member_id: Some(0xa), time: "20260102T000000Z".into() };
-        let steps_back = |now: &str| restore(&former, &Seen::observe(&data, wal).unwrap(), now).unwrap().steps;
+        let former = RenamedData { member_id: Some(0xa), time: "20260102T000000Z".into() };
+        let steps_back = |now: &str| restore(&former, &ObservedData::observe(&data, wal).unwrap(), now).unwrap().steps;
         prop_assert_eq!(steps_back("20260102T000000Z"), vec![]);
 
         // A restore does not remove the directories.
-        let mut renaming = steps(&data, wal, State::Renamed, "20260102T000000Z");
-        renaming.retain(|step| !matches!(step, Step::RemoveEmpty(_)));
+        let mut renaming = steps(&data, wal, Disposal::Renamed, "20260102T000000Z");
+        renaming.retain(|step| !matches!(step, StorageStep::RemoveEmpty(_)));
         let whole = first >= renaming.len();
         apply(&renaming[..first.min(renaming.len())]).unwrap();
         let real = if scene.linked { root.path().join("disk/data") } else { data.clone() };
@@ -193,9 +196,9 @@ proptest! {
     fn data_of_another_member_is_never_changed(scene in scenes(), member in 1..20_u64, cluster in 1..20_u64, renaming: bool) {
         let root = tempfile::tempdir().unwrap();
         let (data, wal) = make(root.path(), &scene);
-        let seen = Seen::observe(&data, wal.as_deref()).unwrap();
-        let state = if renaming { State::Renamed } else { State::Absent };
-        let asked = Asked { member_id: Some(member), cluster_id: Some(cluster), force: true, ..asked(state) };
+        let seen = ObservedData::observe(&data, wal.as_deref()).unwrap();
+        let state = if renaming { Disposal::Renamed } else { Disposal::Absent };
+        let asked = DisposalRequest { member_id: Some(member), cluster_id: Some(cluster), force: true, ..asked(state) };
         let planned = plan(&asked, &seen, "20260102T000000Z");
         prop_assert_eq!(planned.is_ok(), !scene.member || (member, cluster) == (0xa, 0xc));
         if let Err(failure) = planned {
@@ -207,8 +210,8 @@ proptest! {
 }
 
 fn refusal(data: &Path, wal: Option<&Path>) -> String {
-    let seen = Seen::observe(data, wal);
-    seen.and_then(|seen| plan(&asked(State::Absent), &seen, "20260102T000000Z")).unwrap_err().msg
+    let seen = ObservedData::observe(data, wal);
+    seen.and_then(|seen| plan(&asked(Disposal::Absent), &seen, "20260102T000000Z")).unwrap_err().msg
 }
 
 #[test]
@@ -226,12 +229,12 @@ fn data_without_a_known_owner_needs_force() {
     ] {
         assert!(refused.contains(part), "{part}: {refused}");
     }
-    let forced = Asked { force: true, ..asked(State::Renamed) };
-    let planned = plan(&forced, &Seen::observe(root.path(), None).unwrap(), "20260102T000000Z").unwrap();
+    let forced = DisposalRequest { force: true, ..asked(Disposal::Renamed) };
+    let planned = plan(&forced, &ObservedData::observe(root.path(), None).unwrap(), "20260102T000000Z").unwrap();
     assert!(planned.moved_to.unwrap().to_string_lossy().ends_with(".unknown.20260102T000000Z"));
     // The empty directories of a failed start can be deleted.
     fs::remove_file(member.join("notes")).unwrap();
-    assert!(!steps(root.path(), None, State::Absent, "20260102T000000Z").is_empty());
+    assert!(!steps(root.path(), None, Disposal::Absent, "20260102T000000Z").is_empty());
 }
 
 #[test]
@@ -266,7 +269,7 @@ fn links_inside_of_the_data_are_removed_and_not_followed() {
     fs::create_dir_all(path("elsewhere")).unwrap();
     fs::write(path("elsewhere/precious"), "mine").unwrap();
     symlink(path("elsewhere"), path("data/member/more")).unwrap();
-    apply(&steps(&path("data"), None, State::Absent, "20260102T000000Z")).unwrap();
+    apply(&steps(&path("data"), None, Disposal::Absent, "20260102T000000Z")).unwrap();
     assert!(!path("data").exists());
     assert_eq!(fs::read_to_string(path("elsewhere/precious")).unwrap(), "mine");
 }
@@ -278,11 +281,11 @@ fn an_existing_name_is_not_overwritten() {
     write_log(&path("data/member/wal"));
     fs::create_dir(path("data.a.20260102T000000Z")).unwrap();
     fs::write(path("data.a.20260102T000000Z/older"), "mine").unwrap();
-    apply(&steps(&path("data"), None, State::Renamed, "20260102T000000Z")).unwrap();
+    apply(&steps(&path("data"), None, Disposal::Renamed, "20260102T000000Z")).unwrap();
     assert!(path("data.a.20260102T000000Z.1/member/wal").join(SEGMENT).exists());
     assert!(path("data.a.20260102T000000Z/older").exists());
     // This also applies if the name is taken after planning.
-    let late = Step::Move { from: path("data.a.20260102T000000Z.1"), to: path("data.a.20260102T000000Z") };
+    let late = StorageStep::Move { from: path("data.a.20260102T000000Z.1"), to: path("data.a.20260102T000000Z") };
     let failure = apply(&[late]).unwrap_err();
     assert!(failure.msg.contains("already exists; before that: nothing was changed"), "{failure}");
 }
@@ -291,12 +294,12 @@ fn an_existing_name_is_not_overwritten() {
 fn processes_with_open_files_are_named() {
     let root = tempfile::tempdir().unwrap();
     write_log(&root.path().join("member/wal"));
-    let seen = Seen::observe(root.path(), None).unwrap();
+    let seen = ObservedData::observe(root.path(), None).unwrap();
     // A child process that another test is starting briefly has all files of this process open.
-    let is_free = || Guard::take(&seen).is_ok();
+    let is_free = || DataLock::take(&seen).is_ok();
     wait_for("nobody has it open", is_free);
     let open = File::open(root.path().join("member/wal").join(SEGMENT)).unwrap();
-    let failure = Guard::take(&seen).err().unwrap();
+    let failure = DataLock::take(&seen).err().unwrap();
     assert_eq!(failure.kind, ErrorKind::Conflict);
     assert!(failure.msg.contains(&format!("(process {})", std::process::id())), "{failure}");
     drop(open);
@@ -308,7 +311,7 @@ fn processes_with_open_files_are_named() {
 fn a_module_is_named_and_not_its_digest() {
     let root = tempfile::tempdir().unwrap();
     write_log(&root.path().join("data/member/wal"));
-    let seen = Seen::observe(&root.path().join("data"), None).unwrap();
+    let seen = ObservedData::observe(&root.path().join("data"), None).unwrap();
     let digest = root.path().join("0123456789abcdef0123456789abcdef");
     symlink("/bin/sh", &digest).unwrap();
     let script = root.path().join("etcd_snapshot");
@@ -321,7 +324,7 @@ fn a_module_is_named_and_not_its_digest() {
     // Until the exec, the child has the name of this process.
     let words = || fs::read(format!("/proc/{}/cmdline", child.id())).unwrap();
     wait_for("its own name", || words().ends_with(b"etcd_snapshot\0"));
-    let failure = Guard::take(&seen).err().unwrap();
+    let failure = DataLock::take(&seen).err().unwrap();
     child.kill().unwrap();
     child.wait().unwrap();
     assert!(failure.msg.contains(&format!("etcd_snapshot (process {})", child.id())), "{failure}");

@@ -1,6 +1,6 @@
 //! Finds processes that use the data.
 
-use super::observe::Seen;
+use super::observe::ObservedData;
 use super::work::refuse_restore_at_work;
 use etcd_errors::{Failure, refused};
 use etcd_os::files::{entries, is_missing, open_unfollowed};
@@ -15,17 +15,17 @@ use std::path::{Path, PathBuf};
 
 /// Ensures that no process uses the data or is about to replace it, and that no etcd starts while this value exists. It
 /// holds the lock on the database, which etcd takes too.
-pub struct Guard {
+pub struct DataLock {
     _database: Option<Flock<File>>,
 }
 
-impl Guard {
+impl DataLock {
     /// Checks for running processes, and takes the lock.
     ///
     /// # Errors
     ///
     /// Fails with kind `conflict` if the data is in use. The message names the processes if they are known.
-    pub fn take(seen: &Seen) -> Result<Self, Failure> {
+    pub fn take(seen: &ObservedData) -> Result<Self, Failure> {
         refuse_restore_at_work(seen)?;
         let data_dir = seen.data.path.display();
         let member = seen.data.path.join("member");

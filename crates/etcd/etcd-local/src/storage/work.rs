@@ -1,7 +1,7 @@
 //! Working directories of restores, which are next to their targets: `.NAME.quorum-restore-PID-COUNT`. The process that
 //! creates data there holds a lock on the directory until it has moved the data to its target.
 
-use super::observe::{Place, Seen};
+use super::observe::{ObservedData, ObservedDirectory};
 use etcd_errors::{Failure, refused};
 use etcd_os::files::{entries, parent};
 use etcd_os::process;
@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 /// The marker after the name of the target.
 pub const RESTORE_MARK: &str = ".quorum-restore-";
 
-impl Place {
+impl ObservedDirectory {
     /// The directory for the working directories, which is on the same file system as the target, and the name to use
     /// there: that of the target, or `inside` if the target itself cannot be moved.
     #[must_use]
@@ -38,7 +38,7 @@ pub fn restores_beside(home: &Path, name: &str) -> Vec<PathBuf> {
 /// # Errors
 ///
 /// Fails with kind `conflict` if one is running. The message names the processes if they are known.
-pub fn refuse_restore_at_work(seen: &Seen) -> Result<(), Failure> {
+pub fn refuse_restore_at_work(seen: &ObservedData) -> Result<(), Failure> {
     let homes = [Some(seen.data.home("member")), seen.wal.as_ref().map(|wal| wal.home("wal"))];
     let places = homes.into_iter().flatten().flat_map(|(home, name)| restores_beside(&home, &name));
     // Without support for file locks, no restore is detected.

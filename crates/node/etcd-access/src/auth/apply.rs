@@ -6,7 +6,7 @@ use crate::auth::range::{Access, Range};
 use etcd_client::{Client, Permission, PermissionType, RoleRevokePermissionOptions, UserAddOptions};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Login, Session};
-use etcd_cluster::series::{self, Mixed};
+use etcd_cluster::series::{self, MixedSeries};
 use etcd_errors::{Failure, Fault, refused};
 use etcd_os::wait::Wait;
 use secrecy::{ExposeSecret, SecretString};
@@ -93,7 +93,7 @@ pub(crate) async fn guard(
         _ => false,
     };
     if steps.iter().any(sets_password)
-        && let Some(Mixed { failure, .. }) = series::mixed(session, client).await?
+        && let Some(MixedSeries { failure, .. }) = series::mixed(session, client).await?
     {
         return Err(Failure { msg: format!("{failure}; no user or role was changed"), ..failure });
     }

@@ -5,7 +5,7 @@ use crate::auth::params::AuthRequest;
 use crate::auth::{apply, consumers, observe};
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::Session;
-use etcd_cluster::series::{self, Mixed};
+use etcd_cluster::series::{self, MixedSeries};
 use etcd_errors::{Failure, refused};
 use secrecy::SecretString;
 
@@ -31,11 +31,11 @@ pub(crate) async fn repair(
     }
     let mut client = match series::mixed(session, client).await? {
         None => client.clone(),
-        Some(Mixed { old_voter: Some(mut voter), .. }) => {
+        Some(MixedSeries { old_voter: Some(mut voter), .. }) => {
             observe::authenticate(&mut voter, params).await?;
             voter
         }
-        Some(Mixed { old_voter: None, failure }) => return Err(failure),
+        Some(MixedSeries { old_voter: None, failure }) => return Err(failure),
     };
     let steps: Vec<Step> = damaged.iter().map(|(name, _)| Step::SetPassword((*name).to_owned())).collect();
     if !check_mode {

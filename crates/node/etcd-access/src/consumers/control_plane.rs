@@ -13,7 +13,7 @@ pub use ready::unready_at;
 use etcd_errors::Failure;
 use etcd_facts::kubernetes::ControlPlane;
 use etcd_facts::{Context, Diff, Outcome};
-use etcd_host::kubernetes::{Arguments, Component, Manifest, Manifests, keys, kubelet};
+use etcd_host::kubernetes::{Component, Manifest, Manifests, ServerArguments, keys, kubelet};
 use etcd_os::systemd;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -88,7 +88,7 @@ impl Node {
     }
 
     /// The command line of the API server. That of a unit is only known while it runs.
-    fn arguments(&self) -> Result<Option<Arguments>, Failure> {
+    fn arguments(&self) -> Result<Option<ServerArguments>, Failure> {
         self.pod().map_or_else(|| self.units.arguments(), |pod| Ok(Some(pod.arguments.clone())))
     }
 

@@ -9,7 +9,7 @@ use etcd_cluster::client::{AuthState, MemberClient};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_database::{Access, Fingerprint};
 use etcd_errors::{ErrorKind, Failure, Fault};
-use etcd_local::beside::{self, Beside};
+use etcd_local::beside::{self, ScratchServer};
 use etcd_local::scratch::Scratch;
 use etcd_os::wait::Wait;
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
@@ -58,7 +58,7 @@ pub(super) fn serve(config: &Config, scratch: &Scratch, revision: i64) -> Result
 
 /// The process. Its files are not kept.
 struct Server {
-    etcd: Beside,
+    etcd: ScratchServer,
     url: String,
     program: PathBuf,
 }
@@ -89,7 +89,7 @@ impl Server {
             // With a trusted CA, it requires certificates of clients and peers.
             arguments.extend(["", "peer-"].map(|port| format!("--{port}{name}=/proc/self/cwd/{file}")));
         }
-        let etcd = Beside::start(&program, arguments, scratch.path(), scratch.owner)?;
+        let etcd = ScratchServer::start(&program, arguments, scratch.path(), scratch.owner)?;
         Ok(Self { etcd, url: url(clients), program })
     }
 

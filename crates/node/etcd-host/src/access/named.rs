@@ -1,6 +1,6 @@
 //! The files of the user that a configuration names, such as a log or the keys for tokens. No run changes their owner.
 
-use super::user::{User, group_id};
+use super::user::{SystemUser, group_id};
 use super::{closed, words};
 use crate::unit_file::USER;
 use etcd_facts::{Denied, Object};
@@ -32,7 +32,7 @@ pub fn files(config: &Object) -> Vec<(&Path, bool)> {
 
 /// The paths in the configuration that the user cannot use, so that etcd would not start. A missing one only counts if etcd would have to create it.
 #[must_use]
-pub fn denied(config: &Object, user: &User) -> Vec<Denied> {
+pub fn denied(config: &Object, user: &SystemUser) -> Vec<Denied> {
     let is_denied = |(path, writes): &(&Path, bool)| {
         let allowed = match (path.exists(), writes) {
             (true, true) => user.can_write(path),
@@ -47,7 +47,7 @@ pub fn denied(config: &Object, user: &User) -> Vec<Denied> {
 }
 
 /// The file keeps its owner, because the unit of another installer may still run as that one.
-fn remedy(path: &Path, writes: bool, user: &User) -> String {
+fn remedy(path: &Path, writes: bool, user: &SystemUser) -> String {
     let file = quoted(&path.to_string_lossy());
     let directories = words(&Vec::from_iter(&closed(path, &[], || user))).join(" ");
     let commands = [

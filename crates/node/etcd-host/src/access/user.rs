@@ -13,12 +13,12 @@ pub const NOBODY: u32 = 65_534;
 
 /// A user with its groups.
 #[derive(Clone, Debug)]
-pub struct User {
+pub struct SystemUser {
     uid: u32,
     groups: Vec<u32>,
 }
 
-impl User {
+impl SystemUser {
     /// The user with this group, and those that it has on the host.
     #[must_use]
     pub fn of((uid, gid): (u32, u32)) -> Self {

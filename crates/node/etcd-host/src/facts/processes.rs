@@ -17,7 +17,7 @@ const DATABASE: &str = "member/snap/db";
 
 /// The paths of the member.
 #[derive(Clone, Debug)]
-pub struct Wanted<'a> {
+pub struct MemberPaths<'a> {
     /// The data directory.
     pub data_dir: &'a Path,
     /// The WAL directory, if it is outside of the data directory.
@@ -30,7 +30,7 @@ pub struct Wanted<'a> {
 
 /// A running etcd, with what it was started with.
 #[derive(Clone, Debug)]
-pub struct Running {
+pub struct RunningEtcd {
     /// The process.
     pub process: EtcdProcess,
     /// Its environment, which may have secrets.
@@ -62,7 +62,7 @@ pub(super) fn holds(data_dir: &Path, wal_dir: Option<&Path>) -> Holds {
 /// # Errors
 ///
 /// Fails if `/proc` cannot be read.
-pub(super) fn observe(wanted: &Wanted<'_>, unit: &Unit) -> io::Result<Vec<EtcdProcess>> {
+pub(super) fn observe(wanted: &MemberPaths<'_>, unit: &Unit) -> io::Result<Vec<EtcdProcess>> {
     // Skips processes that have exited meanwhile.
     let mut found: Vec<EtcdProcess> =
         Process::all()?.map(Candidate).filter_map(|process| process.read(wanted, unit)).collect();
@@ -75,9 +75,9 @@ pub(super) fn observe(wanted: &Wanted<'_>, unit: &Unit) -> io::Result<Vec<EtcdPr
 /// # Errors
 ///
 /// Fails if `/proc` cannot be read.
-pub fn running() -> io::Result<Vec<Running>> {
+pub fn running() -> io::Result<Vec<RunningEtcd>> {
     let nowhere = Path::new("");
-    let none = Wanted { data_dir: nowhere, wal_dir: None, config_file: nowhere, runtime_dir: nowhere };
+    let none = MemberPaths { data_dir: nowhere, wal_dir: None, config_file: nowhere, runtime_dir: nowhere };
     let describe = |found: EtcdProcess| {
         let process = Candidate(Process { pid: found.pid });
         let read = |file: &PathBuf| {
@@ -85,7 +85,7 @@ pub fn running() -> io::Result<Vec<Running>> {
         };
         let wal_dir =
             found.settings.known().and_then(|settings| settings.wal_dir.as_deref()).map(|wal| process.inside(wal));
-        Running {
+        RunningEtcd {
             environment: process.environment().unwrap_or_default(),
             directory: std::fs::read_link(process.path("cwd")).unwrap_or_default(),
             config: found.config_file.as_ref().map(read),
@@ -102,7 +102,7 @@ pub fn running() -> io::Result<Vec<Running>> {
 struct Candidate(Process);
 
 impl Candidate {
-    fn read(self, wanted: &Wanted<'_>, unit: &Unit) -> Option<EtcdProcess> {
+    fn read(self, wanted: &MemberPaths<'_>, unit: &Unit) -> Option<EtcdProcess> {
         let main = unit.main_pid == self.pid;
         if !main && !self.may_be_etcd() {
             return None;
@@ -165,7 +165,7 @@ impl Candidate {
         self.path("root").join(full.strip_prefix("/").unwrap_or(&full))
     }
 
-    fn of_file(self, file: &Path, own: Option<&Wanted<'_>>) -> Fact<Settings> {
+    fn of_file(self, file: &Path, own: Option<&MemberPaths<'_>>) -> Fact<Settings> {
         let copy = own.filter(|wanted| wanted.config_file == file);
         let copy = copy.and_then(|wanted| Some(wanted.runtime_dir.join(wanted.config_file.file_name()?)));
         let text = copy.map(std::fs::read_to_string).and_then(Result::ok);

@@ -2,7 +2,7 @@
 //!
 //! A change goes to the permanent and to the runtime configuration, because a reload would drop what others have added at runtime.
 
-use super::interface::{ALL, Active, Call, Range, Rules, range};
+use super::interface::{ALL, ActiveFirewall, FirewallCall, Range, Rules, range};
 use crate::facts::addresses;
 use etcd_errors::Failure;
 use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};
@@ -37,8 +37,8 @@ impl Firewalld {
         let default = config.lines().find_map(|line| line.strip_prefix("DefaultZone=")).unwrap_or("public");
         Ok(Some(Self {
             default: default.trim().to_owned(),
-            runtime: Call::new(PROGRAM, ["--list-all-zones"]).run()?,
-            permanent: Call::new(PROGRAM, ["--permanent", "--list-all-zones"]).run()?,
+            runtime: FirewallCall::new(PROGRAM, ["--list-all-zones"]).run()?,
+            permanent: FirewallCall::new(PROGRAM, ["--permanent", "--list-all-zones"]).run()?,
             interfaces: addresses::with_interfaces(),
             has_rules_outside_of_zones: has_rules_outside_of_zones(),
             of_service,
@@ -69,7 +69,7 @@ impl Firewalld {
     }
 }
 
-impl Active for Firewalld {
+impl ActiveFirewall for Firewalld {
     fn facts(&self) -> Firewall {
         let bound = zones(&self.runtime).filter(|zone| !self.addresses(*zone).is_empty());
         Firewall {
@@ -81,7 +81,7 @@ impl Active for Firewalld {
         }
     }
 
-    fn adding(&self, address: Option<IpAddr>, rules: &Rules) -> Vec<Call> {
+    fn adding(&self, address: Option<IpAddr>, rules: &Rules) -> Vec<FirewallCall> {
         let bound = zones(&self.runtime).find(|zone| address.is_some_and(|own| self.addresses(*zone).contains(&own)));
         let zone = bound.map_or(self.default.as_str(), Listed::name);
         let calls = self.configurations().into_iter().filter_map(|(is_permanent, listing)| {
@@ -91,7 +91,7 @@ impl Active for Firewalld {
         calls.collect()
     }
 
-    fn removing(&self, kept: &Rules) -> Vec<Call> {
+    fn removing(&self, kept: &Rules) -> Vec<FirewallCall> {
         let mut calls = Vec::new();
         for (is_permanent, listing) in self.configurations() {
             for zone in zones(listing) {
@@ -104,7 +104,7 @@ impl Active for Firewalld {
     }
 }
 
-pub(super) fn for_user(zone: Option<&str>, rules: &Rules) -> Vec<Call> {
+pub(super) fn for_user(zone: Option<&str>, rules: &Rules) -> Vec<FirewallCall> {
     let options = rules.iter().map(|rule| match rule.source {
         Some(_) => format!("--add-rich-rule={}", rich(*rule, "")),
         None => format!("--add-port={}/tcp", rule.port),
@@ -113,11 +113,11 @@ pub(super) fn for_user(zone: Option<&str>, rules: &Rules) -> Vec<Call> {
 }
 
 /// `None` without options.
-fn call(is_permanent: bool, zone: Option<&str>, options: impl Iterator<Item = String>) -> Option<Call> {
+fn call(is_permanent: bool, zone: Option<&str>, options: impl Iterator<Item = String>) -> Option<FirewallCall> {
     let mut options = options.peekable();
     options.peek()?;
     let place = [is_permanent.then(|| "--permanent".to_owned()), zone.map(|zone| format!("--zone={zone}"))];
-    Some(Call::new(PROGRAM, place.into_iter().flatten().chain(options)))
+    Some(FirewallCall::new(PROGRAM, place.into_iter().flatten().chain(options)))
 }
 
 /// Without the optional double quotes, which Ansible may print with backslashes.
@@ -261,7 +261,7 @@ mod tests {
         let calls = firewalld.adding(Some(OWN.into()), &FirewallRule::of_member(2379, 2380, &[]));
         let added = "'--add-rich-rule=rule priority=23790 port port=2379 protocol=tcp accept'";
         assert_eq!(
-            Vec::from_iter(calls.iter().map(Call::to_string)),
+            Vec::from_iter(calls.iter().map(FirewallCall::to_string)),
             [format!("firewall-cmd --permanent --zone=public {added}")]
         );
     }

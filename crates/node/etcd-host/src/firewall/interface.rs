@@ -16,12 +16,12 @@ pub(super) const ALL: Range = (1, u16::MAX);
 /// A call of the program that manages a firewall.
 #[derive(Debug, derive_more::Display)]
 #[display("{program} {}", arguments.iter().map(|word| quoted(word)).join(" "))]
-pub struct Call {
+pub struct FirewallCall {
     program: &'static str,
     arguments: Vec<String>,
 }
 
-impl Call {
+impl FirewallCall {
     pub(super) fn new(program: &'static str, arguments: impl IntoIterator<Item = impl Into<String>>) -> Self {
         Self { program, arguments: arguments.into_iter().map(Into::into).collect() }
     }
@@ -40,15 +40,15 @@ impl Call {
 }
 
 /// An active firewall, with the rules that it had when it was read.
-pub trait Active {
+pub trait ActiveFirewall {
     /// What plans need to know.
     fn facts(&self) -> Firewall;
 
     /// The calls that add those of the rules that are missing for an address, or else in the default zone.
-    fn adding(&self, address: Option<IpAddr>, rules: &Rules) -> Vec<Call>;
+    fn adding(&self, address: Option<IpAddr>, rules: &Rules) -> Vec<FirewallCall>;
 
     /// The calls that remove the rules with the mark, except for these.
-    fn removing(&self, kept: &Rules) -> Vec<Call>;
+    fn removing(&self, kept: &Rules) -> Vec<FirewallCall>;
 }
 
 /// A port, or a range with `-` or `:`.

@@ -1,6 +1,6 @@
 //! Reads the status of ufw, and words its rules. Each of them applies at once and permanently.
 
-use super::interface::{ALL, Active, Call, Range, Rules, range};
+use super::interface::{ALL, ActiveFirewall, FirewallCall, Range, Rules, range};
 use etcd_errors::Failure;
 use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};
 use etcd_os::programs;
@@ -20,7 +20,7 @@ impl Ufw {
         if !config.lines().any(|line| line == "ENABLED=yes") || programs::find(PROGRAM).is_none() {
             return Ok(None);
         }
-        let status = Call::new(PROGRAM, ["status", "verbose"]).run()?;
+        let status = FirewallCall::new(PROGRAM, ["status", "verbose"]).run()?;
         Ok(status.contains("Status: active").then_some(Self(status)))
     }
 
@@ -44,27 +44,27 @@ impl Ufw {
     }
 }
 
-impl Active for Ufw {
+impl ActiveFirewall for Ufw {
     fn facts(&self) -> Firewall {
         let default = Zone { open: open(&self.0), rules: self.present(), ..Zone::default() };
         Firewall { kind: FirewallKind::Ufw, default, bound: Vec::new(), marked: self.marked() }
     }
 
-    fn adding(&self, _: Option<IpAddr>, rules: &Rules) -> Vec<Call> {
+    fn adding(&self, _: Option<IpAddr>, rules: &Rules) -> Vec<FirewallCall> {
         rules.difference(&self.present()).map(|rule| call(&format!("{} comment {MARK}", allow(*rule)))).collect()
     }
 
-    fn removing(&self, kept: &Rules) -> Vec<Call> {
+    fn removing(&self, kept: &Rules) -> Vec<FirewallCall> {
         self.marked().difference(kept).map(|rule| call(&format!("delete {}", allow(*rule)))).collect()
     }
 }
 
-pub(super) fn for_user(rules: &Rules) -> Vec<Call> {
+pub(super) fn for_user(rules: &Rules) -> Vec<FirewallCall> {
     rules.iter().map(|rule| call(&allow(*rule))).collect()
 }
 
-fn call(words: &str) -> Call {
-    Call::new(PROGRAM, words.split(' '))
+fn call(words: &str) -> FirewallCall {
+    FirewallCall::new(PROGRAM, words.split(' '))
 }
 
 fn allow(rule: FirewallRule) -> String {

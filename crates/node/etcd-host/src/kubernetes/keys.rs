@@ -1,6 +1,6 @@
 //! The fingerprints of the keys that an API server needs besides etcd.
 
-use super::Arguments;
+use super::ServerArguments;
 use etcd_config::file;
 use etcd_database::kubernetes::fingerprints::{self, fingerprint, of_pem};
 use etcd_facts::kubernetes::Keys;
@@ -10,7 +10,7 @@ use std::path::PathBuf;
 
 /// The encryption keys of the server with this command line.
 #[must_use]
-pub fn of(server: &Arguments) -> Keys {
+pub fn of(server: &ServerArguments) -> Keys {
     let encryption = match server.files("encryption-provider-config").last() {
         Some(path) => std::fs::read_to_string(path).ok().and_then(|text| of_providers(&text)),
         None => Some(BTreeMap::new()),

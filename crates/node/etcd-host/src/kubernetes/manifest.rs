@@ -41,14 +41,14 @@ impl Component {
 
 /// A command line, and where the host has the files that it names.
 #[derive(Clone, Debug, Default)]
-pub struct Arguments {
+pub struct ServerArguments {
     /// The program comes first.
     pub(super) words: Vec<String>,
     /// Each path in the container, and that on the host.
     volumes: Vec<(PathBuf, PathBuf)>,
 }
 
-impl Arguments {
+impl ServerArguments {
     /// The arguments of a process outside of containers.
     #[must_use]
     pub fn of_process(pid: u32) -> Self {
@@ -86,7 +86,7 @@ pub struct Manifest {
     /// Whether a run has stopped the pod.
     pub is_stopped: bool,
     /// The command of its container.
-    pub arguments: Arguments,
+    pub arguments: ServerArguments,
     pub(super) environment: BTreeMap<String, String>,
     pub(super) image: String,
 }
@@ -108,7 +108,7 @@ impl Manifest {
             component,
             is_stopped: path != file,
             path,
-            arguments: Arguments { words, volumes },
+            arguments: ServerArguments { words, volumes },
             environment: environment.collect(),
             image: container["image"].as_str().unwrap_or_default().to_owned(),
         }))
@@ -131,7 +131,7 @@ impl Manifest {
         let port = if self.component == Component::Etcd { "listen-peer-urls" } else { "secure-port" };
         let (program, network) = (self.component.to_string(), std::fs::read_link("/proc/self/ns/net").ok());
         let found = Process::all().ok()?.find(|process| {
-            let running = Arguments::of_process(process.pid);
+            let running = ServerArguments::of_process(process.pid);
             running.words.first().is_some_and(|first| Path::new(first).ends_with(&program))
                 && running.flag(port) == self.arguments.flag(port)
                 && std::fs::read_link(process.path("ns/net")).ok() == network

@@ -4,7 +4,7 @@
 //! stopped, a drop-in keeps it from starting: at boot, for a unit that requires it, or by its installer.
 
 use crate::facts::{installer, owners};
-use crate::supervisor::interface::{Definition, Exit, Log, Phase, State, Supervisor};
+use crate::supervisor::interface::{Definition, Exit, LogTail, ProcessPhase, SupervisedState, Supervisor};
 use crate::supervisor::systemd::Systemd;
 use crate::supervisor::systemd::command::Launch;
 use crate::unit_file;
@@ -215,14 +215,14 @@ impl Supervisor for Foreign {
         }
     }
 
-    fn state(&self) -> Result<State, Failure> {
+    fn state(&self) -> Result<SupervisedState, Failure> {
         let definition = Definition::Fixed(Box::new(self.description()));
         let state = self.systemd.state()?;
-        let phase = if state.may_run() || self.is_fenced() { state.phase } else { Phase::BetweenRuns };
-        Ok(State { phase, is_enabled: None, definition, ..state })
+        let phase = if state.may_run() || self.is_fenced() { state.phase } else { ProcessPhase::BetweenRuns };
+        Ok(SupervisedState { phase, is_enabled: None, definition, ..state })
     }
 
-    async fn start(&self, _state: &State) -> Result<(), Failure> {
+    async fn start(&self, _state: &SupervisedState) -> Result<(), Failure> {
         self.correct_owners()?;
         if self.is_fenced() || self.unit.need_daemon_reload {
             self.remove_fence()?;
@@ -240,7 +240,7 @@ impl Supervisor for Foreign {
         self.systemd.stop(exit).await
     }
 
-    async fn restart(&self, state: &State, exit: Exit) -> Result<(), Failure> {
+    async fn restart(&self, state: &SupervisedState, exit: Exit) -> Result<(), Failure> {
         self.systemd.restart(state, exit).await
     }
 
@@ -256,7 +256,7 @@ impl Supervisor for Foreign {
         self.systemd.resume_dependents(host)
     }
 
-    fn log(&self, state: &State) -> Log {
+    fn log(&self, state: &SupervisedState) -> LogTail {
         self.systemd.log(state)
     }
 

@@ -28,16 +28,16 @@ pub trait Supervisor {
     }
 
     /// The member as it is now.
-    fn state(&self) -> Result<State, Failure>;
+    fn state(&self) -> Result<SupervisedState, Failure>;
 
     /// Sees to it that a process runs, without waiting until it serves: the first members of a cluster serve only after others have started.
-    async fn start(&self, state: &State) -> Result<(), Failure>;
+    async fn start(&self, state: &SupervisedState) -> Result<(), Failure>;
 
     /// Returns when the process has ended. The member stays stopped. Stopping it again finishes a stop that was interrupted.
     async fn stop(&self, exit: Exit) -> Result<(), Failure>;
 
     /// Replaces the process, without waiting until it serves.
-    async fn restart(&self, _state: &State, exit: Exit) -> Result<(), Failure> {
+    async fn restart(&self, _state: &SupervisedState, exit: Exit) -> Result<(), Failure> {
         self.stop(exit).await?;
         self.start(&self.state()?).await
     }
@@ -52,12 +52,12 @@ pub trait Supervisor {
         Ok(())
     }
 
-    /// Changes [`State::is_enabled`].
+    /// Changes [`SupervisedState::is_enabled`].
     fn set_enabled(&self, _enabled: bool) -> Result<(), Failure> {
         Ok(())
     }
 
-    /// Ends [`Phase::Failed`], if the member is in it.
+    /// Ends [`ProcessPhase::Failed`], if the member is in it.
     fn reset_failure(&self) -> Result<(), Failure> {
         Ok(())
     }
@@ -79,7 +79,7 @@ pub trait Supervisor {
     }
 
     /// The end of the log of the run in `state`.
-    fn log(&self, state: &State) -> Log;
+    fn log(&self, state: &SupervisedState) -> LogTail;
 
     /// Why the last run has ended, from its log. `None` unless it has ended by itself.
     fn failure(&self) -> Option<String> {
@@ -116,9 +116,9 @@ pub enum Exit {
 
 /// A member, as its supervisor reports it.
 #[derive(Clone, Debug)]
-pub struct State {
+pub struct SupervisedState {
     /// Whether a process runs, and how far it has come.
-    pub phase: Phase,
+    pub phase: ProcessPhase,
     /// The phase in the supervisor's own word.
     pub status: String,
     /// The process.
@@ -135,7 +135,7 @@ pub struct State {
 
 /// Whether a process runs, and how far it has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Phase {
+pub enum ProcessPhase {
     /// Nothing runs, and nothing will start it.
     Stopped,
     /// Nothing runs after a failure, and nothing will start it.
@@ -165,7 +165,7 @@ pub enum Definition {
 
 /// The end of a run's log.
 #[derive(Debug, Default)]
-pub struct Log {
+pub struct LogTail {
     /// Its lines.
     pub lines: Vec<String>,
     /// The file or the command with which a person reads it.
@@ -174,17 +174,17 @@ pub struct Log {
     pub supervisor: &'static str,
 }
 
-impl State {
+impl SupervisedState {
     /// Whether a process runs, or may start at any time.
     #[must_use]
     pub fn may_run(&self) -> bool {
-        !matches!(self.phase, Phase::Stopped | Phase::Failed)
+        !matches!(self.phase, ProcessPhase::Stopped | ProcessPhase::Failed)
     }
 
     /// Whether it has to be started in order to run now.
     #[must_use]
     pub fn is_down(&self) -> bool {
-        matches!(self.phase, Phase::Stopped | Phase::Failed | Phase::BetweenRuns)
+        matches!(self.phase, ProcessPhase::Stopped | ProcessPhase::Failed | ProcessPhase::BetweenRuns)
     }
 
     /// The name of its definition, as the header of a diff.

@@ -2,7 +2,7 @@
 
 use crate::kubernetes::{Component, MemberPod, image, kubelet, logs};
 use crate::supervisor::dead_peers;
-use crate::supervisor::interface::{Definition, Exit, Log, Phase, State, Supervisor};
+use crate::supervisor::interface::{Definition, Exit, LogTail, ProcessPhase, SupervisedState, Supervisor};
 use async_trait::async_trait;
 use etcd_errors::{Failure, Fault};
 use etcd_facts::{Object, Supervised};
@@ -19,11 +19,11 @@ const STOP: &str = "cd /etc/kubernetes/manifests; mv etcd.yaml .stopped-by-quoru
 #[derive(Debug, Default)]
 pub(crate) struct StaticPod {
     /// The log of a container that had ended before the start. It stays the newest one until the kubelet acts.
-    outdated_log: RefCell<Option<logs::Log>>,
+    outdated_log: RefCell<Option<logs::ContainerLog>>,
 }
 
 impl StaticPod {
-    fn current_log(&self) -> Option<logs::Log> {
+    fn current_log(&self) -> Option<logs::ContainerLog> {
         logs::of(Component::Etcd).into_iter().next().filter(|log| Some(log) != self.outdated_log.borrow().as_ref())
     }
 }
@@ -62,22 +62,22 @@ impl Supervisor for StaticPod {
         MemberPod::find().map(|pod| describe(&pod, pod.pid()))
     }
 
-    fn state(&self) -> Result<State, Failure> {
+    fn state(&self) -> Result<SupervisedState, Failure> {
         // In this order, because the log exists before the process does.
         let log = self.current_log().filter(|log| log.0.metadata().is_ok_and(|file| file.len() > 0));
         let pod = manifest()?;
         let pid = pod.pid();
 
         let (phase, status) = match (pod.is_stopped, pid) {
-            (true, None) => (Phase::Stopped, "stopped"),
-            (true, Some(_)) => (Phase::BetweenRuns, "terminating"),
-            (false, None) => (Phase::BetweenRuns, "waiting"),
-            (false, Some(_)) => (Phase::Running, "running"),
+            (true, None) => (ProcessPhase::Stopped, "stopped"),
+            (true, Some(_)) => (ProcessPhase::BetweenRuns, "terminating"),
+            (false, None) => (ProcessPhase::BetweenRuns, "waiting"),
+            (false, Some(_)) => (ProcessPhase::Running, "running"),
         };
         // The kubelet may keep its logs elsewhere, so the process names a run while there is one.
-        let of_process = pid.filter(|_| phase == Phase::Running).map(|pid| pid.to_string());
+        let of_process = pid.filter(|_| phase == ProcessPhase::Running).map(|pid| pid.to_string());
 
-        Ok(State {
+        Ok(SupervisedState {
             phase,
             status: status.into(),
             pid,
@@ -89,7 +89,7 @@ impl Supervisor for StaticPod {
     }
 
     /// A pod outlives its kubelet, so that is started in any case.
-    async fn start(&self, state: &State) -> Result<(), Failure> {
+    async fn start(&self, state: &SupervisedState) -> Result<(), Failure> {
         if state.is_down() {
             self.outdated_log.replace(logs::of(Component::Etcd).into_iter().next());
         }
@@ -112,15 +112,15 @@ impl Supervisor for StaticPod {
         Ok(of_kubelet.into_iter().chain(kubelet::disabled_runtime()?).collect())
     }
 
-    fn log(&self, state: &State) -> Log {
+    fn log(&self, state: &SupervisedState) -> LogTail {
         let Some(log) = self.current_log() else {
-            return Log { lines: Vec::new(), source: "journalctl -u kubelet".into(), supervisor: "kubelet" };
+            return LogTail { lines: Vec::new(), source: "journalctl -u kubelet".into(), supervisor: "kubelet" };
         };
         if state.has_failed {
             // The last lines arrive after the exit.
             std::thread::sleep(Duration::from_millis(200));
         }
-        Log { lines: log.end(), source: log.0.display().to_string(), supervisor: "kubelet" }
+        LogTail { lines: log.end(), source: log.0.display().to_string(), supervisor: "kubelet" }
     }
 
     fn full_log(&self, limit: u64) -> [String; 2] {
@@ -141,6 +141,6 @@ impl Supervisor for StaticPod {
     }
 }
 
-fn as_journal(log: &logs::Log, limit: u64) -> String {
+fn as_journal(log: &logs::ContainerLog, limit: u64) -> String {
     log.lines(limit).iter().flat_map(|line| [&line.time, " pod etcd: ", &line.text, "\n"]).collect()
 }

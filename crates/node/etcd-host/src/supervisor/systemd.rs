@@ -8,7 +8,7 @@ pub(crate) mod command;
 mod journal;
 
 use crate::supervisor::dead_peers;
-use crate::supervisor::interface::{Definition, Exit, Log, Phase, State, Supervisor};
+use crate::supervisor::interface::{Definition, Exit, LogTail, ProcessPhase, SupervisedState, Supervisor};
 use async_trait::async_trait;
 use etcd_errors::Failure;
 use etcd_facts::Object;
@@ -73,7 +73,7 @@ impl Systemd {
     fn kill(&self) -> Result<(), Failure> {
         match systemctl(&["kill", "--signal=SIGKILL", &self.unit]) {
             // Otherwise it has exited by itself, as a removed member does.
-            Err(failure) if self.state()?.phase == Phase::Ready => Err(failure),
+            Err(failure) if self.state()?.phase == ProcessPhase::Ready => Err(failure),
             _ => Ok(()),
         }
     }
@@ -103,11 +103,11 @@ impl Supervisor for Systemd {
         &self.unit
     }
 
-    fn state(&self) -> Result<State, Failure> {
-        systemd::show(&self.unit).map(State::from)
+    fn state(&self) -> Result<SupervisedState, Failure> {
+        systemd::show(&self.unit).map(SupervisedState::from)
     }
 
-    async fn start(&self, state: &State) -> Result<(), Failure> {
+    async fn start(&self, state: &SupervisedState) -> Result<(), Failure> {
         if state.is_down() { self.restart(state, Exit::Urgent).await } else { Ok(()) }
     }
 
@@ -115,7 +115,7 @@ impl Supervisor for Systemd {
         let unit = systemd::show(&self.unit)?;
         if unit.is_running() {
             bound::remember(&self.successor, &unit)?;
-            self.end_process(&["stop", ALONE], State::from(unit).pid, exit).await?;
+            self.end_process(&["stop", ALONE], SupervisedState::from(unit).pid, exit).await?;
         }
 
         // In another thread, because this one closes the connections to the member. For an open one, etcd waits a second.
@@ -128,8 +128,8 @@ impl Supervisor for Systemd {
         }
     }
 
-    async fn restart(&self, state: &State, exit: Exit) -> Result<(), Failure> {
-        if state.phase != Phase::Ready {
+    async fn restart(&self, state: &SupervisedState, exit: Exit) -> Result<(), Failure> {
+        if state.phase != ProcessPhase::Ready {
             bound::mark_due(&self.successor);
         }
         // The failure of an earlier process could be mistaken for one of the new process.
@@ -159,7 +159,7 @@ impl Supervisor for Systemd {
     }
 
     fn reset_failure(&self) -> Result<(), Failure> {
-        if self.state()?.phase == Phase::Failed {
+        if self.state()?.phase == ProcessPhase::Failed {
             systemctl(&["reset-failed", &self.unit])?;
         }
         Ok(())
@@ -173,9 +173,9 @@ impl Supervisor for Systemd {
         bound::resume(host, &self.successor)
     }
 
-    fn log(&self, state: &State) -> Log {
+    fn log(&self, state: &SupervisedState) -> LogTail {
         let lines = systemd::journal_of_run(&self.unit, &state.run, LINES);
-        Log { lines, source: format!("journalctl -u {}", self.unit), supervisor: "systemd" }
+        LogTail { lines, source: format!("journalctl -u {}", self.unit), supervisor: "systemd" }
     }
 
     fn full_log(&self, limit: u64) -> [String; 2] {
@@ -187,17 +187,17 @@ impl Supervisor for Systemd {
     }
 }
 
-impl From<Unit> for State {
+impl From<Unit> for SupervisedState {
     fn from(unit: Unit) -> Self {
         let phase = match (unit.active_state.as_str(), unit.sub_state.as_str()) {
-            _ if unit.is_between_runs() => Phase::BetweenRuns,
-            ("active", _) => Phase::Ready,
-            ("activating", "condition" | "start-pre") => Phase::Preparing,
-            ("activating", "start") => Phase::Starting,
-            ("deactivating", _) if unit.is_running() => Phase::Stopping,
-            _ if unit.is_running() => Phase::Running,
-            ("failed", _) => Phase::Failed,
-            _ => Phase::Stopped,
+            _ if unit.is_between_runs() => ProcessPhase::BetweenRuns,
+            ("active", _) => ProcessPhase::Ready,
+            ("activating", "condition" | "start-pre") => ProcessPhase::Preparing,
+            ("activating", "start") => ProcessPhase::Starting,
+            ("deactivating", _) if unit.is_running() => ProcessPhase::Stopping,
+            _ if unit.is_running() => ProcessPhase::Running,
+            ("failed", _) => ProcessPhase::Failed,
+            _ => ProcessPhase::Stopped,
         };
 
         Self {
@@ -206,7 +206,7 @@ impl From<Unit> for State {
             pid: (unit.main_pid != 0).then_some(unit.main_pid),
             run: unit.invocation_id.clone(),
             // An inactive unit has failed too if its process was killed before it was stopped.
-            has_failed: matches!(phase, Phase::Failed | Phase::BetweenRuns) || unit.result_failed(),
+            has_failed: matches!(phase, ProcessPhase::Failed | ProcessPhase::BetweenRuns) || unit.result_failed(),
             is_enabled: Some(unit.is_enabled()),
             definition: Definition::Unit(Box::new(unit)),
         }
@@ -226,7 +226,8 @@ mod tests {
     #[test]
     fn earlier_failures_are_detected() {
         let ended = |active_state: &str, result: &str| {
-            State::from(Unit { active_state: active_state.into(), result: result.into(), ..Unit::default() }).has_failed
+            SupervisedState::from(Unit { active_state: active_state.into(), result: result.into(), ..Unit::default() })
+                .has_failed
         };
         assert!(ended("failed", "exit-code") && ended("inactive", "signal") && ended("activating", "exit-code"));
         assert!(!ended("inactive", "success") && !ended("inactive", "") && !ended("active", "success"));

@@ -2,7 +2,7 @@
 
 use crate::diagnose::DiagnoseRequest;
 use etcd_config::file::to_yaml;
-use etcd_host::supervisor::{State, Supervisor};
+use etcd_host::supervisor::{SupervisedState, Supervisor};
 use etcd_os::log::Logged;
 use etcd_os::programs;
 
@@ -56,7 +56,7 @@ pub(crate) const PARTS: [(&str, &str, &[&str]); 10] = [
 pub(crate) fn read(
     params: &DiagnoseRequest,
     supervisor: &dyn Supervisor,
-    state: Option<&State>,
+    state: Option<&SupervisedState>,
 ) -> impl Iterator<Item = (&'static str, String)> {
     let pid = state.and_then(|state| state.pid).unwrap_or_default();
     let config = supervisor.settings(params.data_dir.as_ref()).ok().flatten();

@@ -8,10 +8,10 @@ use etcd_config::version::Version;
 use etcd_database::member;
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
 use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log, StoppedMember, clock, hex};
-use etcd_host::facts::{Wanted, installer};
+use etcd_host::facts::{MemberPaths, installer};
 use etcd_host::patching::unattended;
 use etcd_host::release::{self, Releases};
-use etcd_host::running::{self, Started};
+use etcd_host::running::{self, StartedSettings};
 use etcd_host::supervisor::Supervisor;
 use etcd_host::{access, fapolicyd, firewall, instance, mark};
 use etcd_local::datadir::{self, DataDir};
@@ -54,7 +54,7 @@ pub(crate) fn observe(params: &InfoRequest) -> Host {
     let force_new_cluster = datadir::is_marked_force_new_cluster(&params.data_dir);
     let unmounted = [Some(&params.data_dir), params.wal_dir.as_ref()].into_iter().flatten();
     let unmounted = unmounted.filter_map(|directory| mounts::unmounted(directory)).next();
-    let wanted = Wanted {
+    let wanted = MemberPaths {
         data_dir: &params.data_dir,
         wal_dir: params.wal_dir.as_deref(),
         config_file: &params.files.config_file,
@@ -95,7 +95,7 @@ pub(crate) fn observe(params: &InfoRequest) -> Host {
         facts.displaced = super::displaced::observe(&params.data_dir);
     }
     let unmounted = unmounted.or_else(|| own.unmounted(params, &data));
-    let client_urls = Started::read(&params.files).client_urls;
+    let client_urls = StartedSettings::read(&params.files).client_urls;
     Host {
         binary,
         unit,

@@ -2,7 +2,7 @@
 
 use etcd_cluster::connection::Connection;
 use etcd_facts::Jobs;
-use etcd_host::running::{DATA_DIR, Files};
+use etcd_host::running::{DATA_DIR, StartupFiles};
 use etcd_local::datadir::{self, DataDir};
 use etcd_pki::defaults::CERT_FILE;
 use etcd_snapshots::origin::RESTORE_RECORD;
@@ -33,7 +33,7 @@ pub struct InfoRequest {
     pub wal_dir: Option<PathBuf>,
     /// The files that the member is started with.
     #[serde(flatten)]
-    pub files: Files,
+    pub files: StartupFiles,
     /// The member's certificate.
     pub cert_file: PathBuf,
     /// URLs to probe if the host has no data.

@@ -8,7 +8,7 @@ use crate::member::rejection::Rejection;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::downgrade;
-use etcd_cluster::leader::{self, Led};
+use etcd_cluster::leader::{self, ViewWithLeader};
 use etcd_cluster::view::{self, ClusterView, Health, MemberView};
 use etcd_errors::{Failure, Fault, Setting};
 use itertools::Itertools;
@@ -59,7 +59,7 @@ impl<'a> Convergence<'a> {
     /// # Errors
     ///
     /// Returns why a step failed or was refused, or what was missing at the deadline.
-    pub(crate) async fn converge(&mut self, mut led: Led) -> Result<ClusterView, Failure> {
+    pub(crate) async fn converge(&mut self, mut led: ViewWithLeader) -> Result<ClusterView, Failure> {
         let mut last: Option<(Step, Delay)> = None;
         loop {
             let step = plan::next(&led.view, self.desired)?;
@@ -107,7 +107,12 @@ impl<'a> Convergence<'a> {
         }
     }
 
-    async fn apply_step(&self, led: &Led, client: &MemberClient, step: Step) -> Result<Result<(), Delay>, Failure> {
+    async fn apply_step(
+        &self,
+        led: &ViewWithLeader,
+        client: &MemberClient,
+        step: Step,
+    ) -> Result<Result<(), Delay>, Failure> {
         let what = what(&led.view, step, self.desired);
         let urls = &self.desired.peer_urls;
         let client = &client.with_deadline(self.waiting.deadline().min(Instant::now() + ANSWER));

@@ -8,7 +8,7 @@ use etcd_errors::Failure;
 use etcd_local::datadir::{self, DataDir};
 use etcd_local::disk;
 use etcd_local::space::{self, FileSystem};
-use etcd_local::storage::{Place, Seen};
+use etcd_local::storage::{ObservedData, ObservedDirectory};
 use etcd_os::files::{parent, repair, sync_dir};
 use std::fs::File;
 use std::io;
@@ -22,7 +22,7 @@ const MORE: u64 = 32 << 20;
 
 /// The target directories.
 pub(crate) struct Target<'a> {
-    data: &'a Place,
+    data: &'a ObservedDirectory,
     log: Log<'a>,
 }
 
@@ -33,7 +33,7 @@ enum Log<'a> {
     /// In the data directory, at this relative path.
     Below(&'a Path),
     /// In another directory.
-    Apart(&'a Place),
+    Apart(&'a ObservedDirectory),
 }
 
 /// The new data, still in its temporary directories.
@@ -45,12 +45,12 @@ pub(crate) struct Made {
 }
 
 /// The permissions of the existing directory, or those that etcd requires.
-fn mode(place: &Place) -> u32 {
+fn mode(place: &ObservedDirectory) -> u32 {
     place.path.metadata().map_or(0o700, |metadata| metadata.mode() & 0o7777)
 }
 
 impl<'a> Target<'a> {
-    pub(crate) fn of(seen: &'a Seen) -> Self {
+    pub(crate) fn of(seen: &'a ObservedData) -> Self {
         let log = seen.wal.as_ref().map_or(Log::Inside, |wal| match wal.path.strip_prefix(&seen.data.path) {
             Ok(below) if !wal.fixed => Log::Below(below),
             _ => Log::Apart(wal),

@@ -5,7 +5,7 @@ use super::wanted::Wanted;
 use etcd_errors::Failure;
 use etcd_local::datadir;
 use etcd_os::files::{entries, unwritten, write_atomic};
-use etcd_wal::{Entry, Found, Reader, Record, segments};
+use etcd_wal::{FrameContent, RaftEntry, WalReader, WalRecord, segments};
 use itertools::Itertools;
 use prost::Message;
 use serde_json::json;
@@ -80,22 +80,22 @@ struct Replay {
     store: Store,
     /// The index of the last entry that the store has.
     applied: u64,
-    uncommitted: BTreeMap<u64, Entry>,
+    uncommitted: BTreeMap<u64, RaftEntry>,
     commit: u64,
 }
 
 impl Replay {
     fn read(&mut self, segment: &Path) -> io::Result<()> {
         let file = File::open(segment)?;
-        let mut reader = Reader::new(&file, None)?;
+        let mut reader = WalReader::new(&file, None)?;
         while let Some(found) = reader.read()? {
             match found {
-                Found::Record { record: Record::Entry(entry), .. } if entry.index > self.applied => {
+                FrameContent::Record { record: WalRecord::Entry(entry), .. } if entry.index > self.applied => {
                     // A new leader overwrites the entries from here on.
                     self.uncommitted.split_off(&entry.index);
                     self.uncommitted.insert(entry.index, entry);
                 }
-                Found::Record { record: Record::State(state), .. } => self.apply_until(state.commit),
+                FrameContent::Record { record: WalRecord::State(state), .. } => self.apply_until(state.commit),
                 _ => {}
             }
         }

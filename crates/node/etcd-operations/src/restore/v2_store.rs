@@ -3,7 +3,7 @@
 //! A raft snapshot has the store at one entry of the log. Later entries are requests, which may fail, and whose conditions and new
 //! keys depend on that index. So the changes of members, which etcd keeps under `/0`, count too.
 
-use etcd_wal::{ConfChange, Entry};
+use etcd_wal::{ConfChange, RaftEntry};
 use jiff::Timestamp;
 use prost::Message;
 use serde::{Deserialize, Serialize};
@@ -125,7 +125,7 @@ impl Store {
     }
 
     /// Applies a committed entry. A request that etcd has refused changes nothing.
-    pub(super) fn apply(&mut self, entry: &Entry) {
+    pub(super) fn apply(&mut self, entry: &RaftEntry) {
         if let Some(change) = entry.conf_change() {
             return self.change_member(&change);
         }

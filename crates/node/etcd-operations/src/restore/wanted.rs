@@ -1,6 +1,6 @@
 //! The checked options of a restore, and the IDs that result from them.
 
-use etcd_database::Contents;
+use etcd_database::DatabaseContents;
 use etcd_errors::Failure;
 use etcd_facts::{MAX_BUMP, hex};
 use etcd_local::datadir::{Identity, founding_cluster_id, founding_member_id};
@@ -55,7 +55,7 @@ pub(crate) struct Wanted {
 impl Wanted {
     /// The options with the bump that a tool needs. It counts from the last record, which a snapshot without keys lacks, and which
     /// may be older than a compaction.
-    pub(crate) fn for_tool(&self, contents: &Contents) -> Self {
+    pub(crate) fn for_tool(&self, contents: &DatabaseContents) -> Self {
         let unrecorded = if self.bump == 0 { 0 } else { contents.revision.abs_diff(contents.last_record) };
         Self { bump: self.bump + unrecorded, ..self.clone() }
     }

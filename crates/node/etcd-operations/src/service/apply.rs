@@ -11,7 +11,7 @@ use etcd_cluster::lock::{Acquired, Lock, reserved};
 use etcd_cluster::view::ClusterView;
 use etcd_errors::{Command, ErrorKind, Failure, Force};
 use etcd_facts::{Context, Outcome};
-use etcd_host::supervisor::{Exit, Phase, Supervisor};
+use etcd_host::supervisor::{Exit, ProcessPhase, Supervisor};
 use etcd_local::datadir;
 
 /// With `force`, the cluster is not asked, because it may not exist any more, or need a certificate that is gone.
@@ -150,7 +150,7 @@ async fn await_start(
 ) -> Result<(ClusterView, u64), Failure> {
     let run = match plan.state.phase {
         _ if plan.starts() => AwaitedRun::Replaced(&plan.state.run),
-        Phase::Ready => AwaitedRun::Any,
+        ProcessPhase::Ready => AwaitedRun::Any,
         _ => AwaitedRun::Earlier(&plan.state.run),
     };
 

@@ -17,7 +17,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::{block_on, view};
 use etcd_errors::{ErrorKind, Failure, Fault, Playbook, refused};
 use etcd_facts::{Context, Diff, Object, Outcome, hex};
-use etcd_host::supervisor::{State, Supervisor};
+use etcd_host::supervisor::{SupervisedState, Supervisor};
 use etcd_local::datadir::{self, DataDir, Identity};
 use serde_json::json;
 
@@ -30,7 +30,7 @@ use serde_json::json;
 pub(crate) fn run(
     params: &ServiceParams,
     supervisor: &dyn Supervisor,
-    state: &State,
+    state: &SupervisedState,
     context: &Context,
 ) -> Result<Outcome<ServiceReport>, Failure> {
     let DataDir::Member(identity) = params.data() else {

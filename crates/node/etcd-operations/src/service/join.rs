@@ -6,13 +6,17 @@ use super::transient::TemporaryEtcd;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view;
 use etcd_errors::{Command, Failure, Playbook, refused};
-use etcd_host::supervisor::{State, Supervisor};
+use etcd_host::supervisor::{SupervisedState, Supervisor};
 use etcd_local::disk;
 use etcd_os::files;
 use std::os::unix::fs::chown;
 
 /// Gives the member its data, in one run with the present members.
-pub(super) async fn run(params: &ServiceParams, supervisor: &dyn Supervisor, state: &State) -> Result<(), Failure> {
+pub(super) async fn run(
+    params: &ServiceParams,
+    supervisor: &dyn Supervisor,
+    state: &SupervisedState,
+) -> Result<(), Failure> {
     let Some(members) = params.initial_cluster.as_deref().filter(|_| !state.may_run()) else {
         return Err(refused!(DataLost, recover = Playbook::Recover;
             "{} has no data, and {} could create an empty cluster: {recover}",

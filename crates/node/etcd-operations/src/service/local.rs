@@ -4,8 +4,8 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view;
 use etcd_errors::{Failure, Fault};
 use etcd_facts::Host;
-use etcd_host::facts::{self, Wanted};
-use etcd_host::running::{Files, Started};
+use etcd_host::facts::{self, MemberPaths};
+use etcd_host::running::{StartedSettings, StartupFiles};
 use etcd_host::supervisor::Supervisor;
 use etcd_local::datadir::{self, DataDir};
 use etcd_os::systemd::Unit;
@@ -18,7 +18,7 @@ pub struct LocalMember {
     #[serde(flatten)]
     pub(super) connection: Connection,
     #[serde(flatten)]
-    pub(super) files: Files,
+    pub(super) files: StartupFiles,
     pub(super) binary: String,
     /// The host's name in messages.
     pub(super) host: String,
@@ -30,8 +30,8 @@ pub struct LocalMember {
 
 impl LocalMember {
     /// The configuration of the running process.
-    pub(super) fn started(&self) -> Started {
-        Started::read(&self.files)
+    pub(super) fn started(&self) -> StartedSettings {
+        StartedSettings::read(&self.files)
     }
 
     /// The client URLs of the host's own member: the configured one, and those that it was started with.
@@ -65,8 +65,8 @@ impl LocalMember {
 
     /// The facts of its host, which has this unit.
     pub(super) fn observe_host(&self, unit: &Unit) -> Host {
-        let Self { data_dir, wal_dir, files: Files { config_file, runtime_dir, .. }, .. } = self;
-        let wanted = Wanted { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir };
+        let Self { data_dir, wal_dir, files: StartupFiles { config_file, runtime_dir, .. }, .. } = self;
+        let wanted = MemberPaths { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir };
         facts::observe(&wanted, unit, etcd_host::supervisor::of_host().supervised())
     }
 

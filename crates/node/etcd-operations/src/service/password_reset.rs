@@ -13,7 +13,7 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, password, series};
 use etcd_errors::{Failure, refused};
 use etcd_facts::{Context, Outcome};
-use etcd_host::supervisor::{State, Supervisor};
+use etcd_host::supervisor::{SupervisedState, Supervisor};
 use etcd_local::datadir::DataDir;
 use secrecy::{ExposeSecret, SecretString};
 
@@ -27,7 +27,7 @@ const ROOT: &str = "root";
 pub(crate) fn run(
     params: &ServiceParams,
     supervisor: &dyn Supervisor,
-    state: &State,
+    state: &SupervisedState,
     context: &Context,
 ) -> Result<Outcome<ServiceReport>, Failure> {
     let password = params.connection.login_password.as_ref().filter(|password| !password.expose_secret().is_empty());

@@ -8,13 +8,13 @@ use super::step::{self, Request, Step};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Diff, Outcome, Restart};
 use etcd_host::running;
-use etcd_host::supervisor::State;
+use etcd_host::supervisor::SupervisedState;
 use etcd_local::datadir;
 use itertools::Itertools;
 
 /// The current state of the member, and the steps to apply.
 pub(super) struct Plan {
-    pub(super) state: State,
+    pub(super) state: SupervisedState,
     pub(super) pending: Vec<String>,
     pub(super) steps: Vec<Step>,
     pub(super) quorum_role: QuorumRole,
@@ -52,7 +52,7 @@ impl Plan {
 
 /// Plans the steps. It compares the configuration files with those that the process was started with, and if they
 /// differ, checks whether the member has a leader.
-pub(super) async fn plan(params: &ServiceParams, state: State, context: &Context) -> Result<Plan, Failure> {
+pub(super) async fn plan(params: &ServiceParams, state: SupervisedState, context: &Context) -> Result<Plan, Failure> {
     let pending = pending(params, &state, context);
     if params.state == Desired::Stopped {
         let steps = step::to_stop(params.enabled, params.force, &state);
@@ -78,7 +78,7 @@ pub(super) async fn plan(params: &ServiceParams, state: State, context: &Context
 }
 
 /// The changes that a restart would apply.
-fn pending(params: &ServiceParams, state: &State, context: &Context) -> Vec<String> {
+fn pending(params: &ServiceParams, state: &SupervisedState, context: &Context) -> Vec<String> {
     let Some(unit) = state.configurable().ok().filter(|_| state.may_run()) else { return Vec::new() };
     let predicted = params.predicted.iter().filter(|_| context.check_mode).flat_map(|written| written.pending(unit));
     running::pending(&params.files, unit).into_iter().chain(predicted).unique().collect()

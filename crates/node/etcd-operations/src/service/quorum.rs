@@ -10,7 +10,7 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::view::ClusterView;
 use etcd_errors::{Failure, Fault, Playbook};
-use etcd_host::supervisor::{Phase, State};
+use etcd_host::supervisor::{ProcessPhase, SupervisedState};
 use etcd_os::wait::Wait;
 use std::path::Path;
 use std::time::Duration;
@@ -37,8 +37,12 @@ pub enum QuorumRole {
 ///
 /// Kind `tls` if members answer only with the CA that this one was started with. After a restart it would trust only
 /// the new one, and members would reject each other.
-pub async fn quorum_role(member: &LocalMember, state: &State, session: &Session) -> Result<QuorumRole, Failure> {
-    let answered = if state.phase == Phase::Ready { follows(member, session).await } else { None };
+pub async fn quorum_role(
+    member: &LocalMember,
+    state: &SupervisedState,
+    session: &Session,
+) -> Result<QuorumRole, Failure> {
+    let answered = if state.phase == ProcessPhase::Ready { follows(member, session).await } else { None };
     if answered == Some(true) {
         return Ok(QuorumRole::Needed);
     }
@@ -62,12 +66,12 @@ pub async fn quorum_role(member: &LocalMember, state: &State, session: &Session)
 /// The member's role in the quorum if no member answers.
 async fn without_answers(
     member: &LocalMember,
-    state: &State,
+    state: &SupervisedState,
     at_most: QuorumRole,
     failure: &Failure,
 ) -> Result<QuorumRole, Failure> {
     let Some(endpoint) = endpoint_with_previous_ca(member).await? else {
-        return Ok(if state.phase == Phase::Ready { at_most } else { QuorumRole::NoLeader });
+        return Ok(if state.phase == ProcessPhase::Ready { at_most } else { QuorumRole::NoLeader });
     };
     Err(Failure::new(
         Fault::Tls,

@@ -3,13 +3,13 @@
 use crate::service::params::ServiceParams;
 use etcd_errors::Playbook;
 use etcd_host::own;
-use etcd_host::supervisor::{Phase, State};
+use etcd_host::supervisor::{ProcessPhase, SupervisedState};
 
 /// Whether the record of a running member is missing or outdated. Other members get their record once they serve.
-pub(crate) fn is_due(params: &ServiceParams, state: &State) -> bool {
+pub(crate) fn is_due(params: &ServiceParams, state: &SupervisedState) -> bool {
     let recorded = || own::read(&own::path(&params.files.config_file)).ok().flatten();
     let due = || own::of(&params.data(), &params.data_dir, params.wal_dir.as_deref());
-    state.phase == Phase::Ready
+    state.phase == ProcessPhase::Ready
         && params.files.config_file.is_file()
         && due().is_some_and(|due| recorded().as_ref() != Some(&due))
 }

@@ -1,7 +1,7 @@
 //! The steps that bring a member to the desired state. Pure.
 
 use super::quorum::QuorumRole;
-use etcd_host::supervisor::{Phase, State};
+use etcd_host::supervisor::{ProcessPhase, SupervisedState};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
@@ -30,7 +30,7 @@ pub(crate) struct Request {
 }
 
 /// `pending` is whether its configuration has changed since its start.
-pub(super) fn to_start(request: Request, state: &State, pending: bool, quorum_role: QuorumRole) -> Vec<Step> {
+pub(super) fn to_start(request: Request, state: &SupervisedState, pending: bool, quorum_role: QuorumRole) -> Vec<Step> {
     let mut steps = Vec::from_iter((request.enabled && state.is_enabled == Some(false)).then_some(Step::Enable));
 
     if state.is_down() {
@@ -45,9 +45,9 @@ pub(super) fn to_start(request: Request, state: &State, pending: bool, quorum_ro
 }
 
 /// With `force`, a failure is reset: a member that was removed from its cluster exits by itself, which is not a problem.
-pub(super) fn to_stop(enabled: bool, force: bool, state: &State) -> Vec<Step> {
+pub(super) fn to_stop(enabled: bool, force: bool, state: &SupervisedState) -> Vec<Step> {
     let mut steps = Vec::from_iter(state.may_run().then_some(Step::Stop));
-    steps.extend((force && state.phase == Phase::Failed).then_some(Step::Reset));
+    steps.extend((force && state.phase == ProcessPhase::Failed).then_some(Step::Reset));
     steps.extend((!enabled && state.is_enabled == Some(true)).then_some(Step::Disable));
     steps
 }
@@ -59,7 +59,7 @@ mod tests {
     use proptest::prelude::*;
     use test_case::test_case;
 
-    fn unit(active_state: &str, sub_state: &str) -> State {
+    fn unit(active_state: &str, sub_state: &str) -> SupervisedState {
         Unit {
             active_state: active_state.into(),
             sub_state: sub_state.into(),

@@ -5,8 +5,8 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_config::{file, flags};
 use etcd_errors::{Failure, Fault, refused};
 use etcd_facts::Object;
-use etcd_host::supervisor::{State, Supervisor};
-use etcd_local::beside::{self, Beside};
+use etcd_host::supervisor::{SupervisedState, Supervisor};
+use etcd_local::beside::{self, ScratchServer};
 use etcd_os::log::Logged;
 use etcd_os::wait::Wait;
 use etcd_os::{files, programs};
@@ -22,7 +22,7 @@ use std::time::Duration;
 /// When this is dropped, etcd is stopped, and that certificate and the copy are deleted.
 pub(crate) struct TemporaryEtcd {
     directory: PathBuf,
-    etcd: Beside,
+    etcd: ScratchServer,
     /// Its client URL.
     url: String,
 }
@@ -63,7 +63,7 @@ impl TemporaryEtcd {
             write_config(&directory, &text, &copies, owner).map_err(io(format!("write to {}", directory.display())))?;
         throwaway::write(&directory, "root", Some(owner)).map_err(io("create a temporary certificate".into()))?;
         let arguments = [OsStr::new("--config-file"), file.as_os_str()];
-        let etcd = Beside::start(etcd, arguments, Path::new("/"), Some(owner))?;
+        let etcd = ScratchServer::start(etcd, arguments, Path::new("/"), Some(owner))?;
         Ok(Self { directory, etcd, url })
     }
 
@@ -96,7 +96,7 @@ impl Drop for TemporaryEtcd {
 }
 
 /// Refuses a run beside the member's own process.
-pub(super) fn refuse_running(state: &State) -> Result<(), Failure> {
+pub(super) fn refuse_running(state: &SupervisedState) -> Result<(), Failure> {
     if state.may_run() {
         return Err(
             refused!(StillRunning; "{} is {}: stop it first, with state=stopped", state.header(), state.status),

@@ -27,7 +27,7 @@ use etcd_errors::{Command, Failure, Playbook, Setting, refused};
 use etcd_facts::{Context, Diff, Outcome};
 use etcd_host::etcdutl;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
-use etcd_host::supervisor::{Exit, State, Supervisor};
+use etcd_host::supervisor::{Exit, SupervisedState, Supervisor};
 use etcd_os::wait::Wait;
 use files::{Configuration, UnitFile};
 use nix::fcntl::Flock;
@@ -36,7 +36,7 @@ use std::path::PathBuf;
 
 /// The member before the upgrade.
 struct BeforeUpgrade {
-    state: State,
+    state: SupervisedState,
     file: UnitFile,
     /// The version that the unit would start.
     installed: Option<Version>,

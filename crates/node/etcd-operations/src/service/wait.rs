@@ -8,7 +8,7 @@ use etcd_cluster::view::{self, ClusterView, Health};
 use etcd_errors::{Command, ErrorKind, Failure, Fault, refused};
 use etcd_facts::Tried;
 use etcd_host::startup;
-use etcd_host::supervisor::{Exit, Log, Phase, State, Supervisor};
+use etcd_host::supervisor::{Exit, LogTail, ProcessPhase, SupervisedState, Supervisor};
 use etcd_local::space;
 use etcd_os::wait::Wait;
 use std::time::Duration;
@@ -20,7 +20,7 @@ const POLL: Duration = Duration::from_millis(50);
 /// How often to look whether a member has to be restarted, which would otherwise serve after 7 s.
 const ANNOUNCEMENT_POLL: Duration = Duration::from_millis(300);
 
-/// Which process to wait for, by [`State::run`].
+/// Which process to wait for, by [`SupervisedState::run`].
 #[derive(Clone, Copy, Debug)]
 pub enum AwaitedRun<'a> {
     /// Any process.
@@ -151,12 +151,12 @@ impl Start<'_> {
         serving(self.params, session).await
     }
 
-    fn too_late(&self, state: &State, cause: Failure) -> StartFailure {
+    fn too_late(&self, state: &SupervisedState, cause: Failure) -> StartFailure {
         if state.has_failed {
             return self.failed(state).into();
         }
         let (name, status) = (self.supervisor.name(), &state.status);
-        let Log { lines, source, .. } = self.supervisor.log(state);
+        let LogTail { lines, source, .. } = self.supervisor.log(state);
 
         if let Some(stage) = slow_stage(state.phase, &lines) {
             let msg = format!(
@@ -175,9 +175,9 @@ impl Start<'_> {
         tried(Failure { kind, msg, ..cause }, startup::is_damaged(&lines), false).into()
     }
 
-    fn failed(&self, state: &State) -> Failure {
+    fn failed(&self, state: &SupervisedState) -> Failure {
         let (name, status) = (self.supervisor.name(), &state.status);
-        let Log { lines, source, supervisor } = self.supervisor.log(state);
+        let LogTail { lines, source, supervisor } = self.supervisor.log(state);
 
         let logged = self.cause(state, &lines);
         let msg = format!("{name} does not stay up ({supervisor}: {status}){logged}; see {source}");
@@ -185,7 +185,7 @@ impl Start<'_> {
     }
 
     /// What the log gives as the cause, and for a full disk, whether the WAL has filled it.
-    fn cause(&self, state: &State, lines: &[String]) -> String {
+    fn cause(&self, state: &SupervisedState, lines: &[String]) -> String {
         let logged = cause_in_log(lines, self.advised_host(state));
         let wal = space::large_wal(&self.params.data_dir, self.params.wal_dir.as_deref());
         match wal.filter(|_| startup::lacks_space(lines)) {
@@ -195,7 +195,7 @@ impl Start<'_> {
     }
 
     /// The host, if runs that change its configuration can be advised. A failed takeover puts the old unit back.
-    fn advised_host(&self, state: &State) -> Option<&str> {
+    fn advised_host(&self, state: &SupervisedState) -> Option<&str> {
         let is_takeover = matches!(self.params.state, Desired::TakenOver | Desired::TakeoverSettled);
         (state.configurable().is_ok() && !is_takeover).then_some(&self.params.host)
     }
@@ -212,12 +212,12 @@ struct Announcement {
 
 impl Announcement {
     /// Returns once the message is lost. A restarted member sends it again at once, and no client misses it, because it does not answer yet.
-    async fn lost(&mut self, supervisor: &dyn Supervisor) -> State {
+    async fn lost(&mut self, supervisor: &dyn Supervisor) -> SupervisedState {
         while !self.repeated {
             tokio::time::sleep_until(self.next).await;
             self.next = Instant::now() + ANNOUNCEMENT_POLL;
 
-            let starting = supervisor.state().ok().filter(|state| state.phase == Phase::Starting);
+            let starting = supervisor.state().ok().filter(|state| state.phase == ProcessPhase::Starting);
             let unannounced = starting.filter(|state| startup::is_unannounced(&supervisor.log(state).lines));
             // Twice, because the message may be on its way.
             if std::mem::replace(&mut self.missing, unannounced.is_some())
@@ -231,10 +231,12 @@ impl Announcement {
 }
 
 /// What a member without errors is waiting for before it contacts the other members.
-fn slow_stage(phase: Phase, lines: &[String]) -> Option<&'static str> {
+fn slow_stage(phase: ProcessPhase, lines: &[String]) -> Option<&'static str> {
     match phase {
-        Phase::Preparing => Some("the commands before etcd's start (ExecStartPre) still run"),
-        Phase::Starting | Phase::Running if startup::is_loading(lines) => Some("etcd is still loading its data"),
+        ProcessPhase::Preparing => Some("the commands before etcd's start (ExecStartPre) still run"),
+        ProcessPhase::Starting | ProcessPhase::Running if startup::is_loading(lines) => {
+            Some("etcd is still loading its data")
+        }
         _ => None,
     }
 }
@@ -277,11 +279,11 @@ mod tests {
         assert_eq!(cause_in_log(&lines, None), "; its log says: no start: open /k: permission denied");
     }
 
-    #[test_case(Phase::Preparing, true)]
-    #[test_case(Phase::Starting, true)]
-    #[test_case(Phase::Ready, false)]
-    #[test_case(Phase::BetweenRuns, false)]
-    fn only_a_start_can_be_slow(phase: Phase, wanted: bool) {
+    #[test_case(ProcessPhase::Preparing, true)]
+    #[test_case(ProcessPhase::Starting, true)]
+    #[test_case(ProcessPhase::Ready, false)]
+    #[test_case(ProcessPhase::BetweenRuns, false)]
+    fn only_a_start_can_be_slow(phase: ProcessPhase, wanted: bool) {
         assert_eq!(slow_stage(phase, &[r#"{"level":"info","msg":"opened backend db"}"#.to_owned()]).is_some(), wanted);
     }
 }

@@ -7,7 +7,7 @@ use crate::common::disk_space;
 use crate::common::observed::Live;
 use crate::common::steps::Row;
 use crate::common::waves::awaits_consumers;
-use etcd_config::upgrade::{Gate, Step};
+use etcd_config::upgrade::{Gate, UpgradeStep};
 use etcd_config::version::Version;
 use etcd_errors::{Findings, grouped};
 use std::collections::BTreeMap;
@@ -78,7 +78,7 @@ impl ClusterUpgrade<'_> {
                 to: Some(to.to_string()),
                 checks_v2_store: candidate.version.map_or_else(
                     || route.has(Gate::NoV2Content),
-                    |from| Step { from, to }.gates().contains(&Gate::NoV2Content),
+                    |from| UpgradeStep { from, to }.gates().contains(&Gate::NoV2Content),
                 ),
                 tools: None,
                 translated: keys.translated,

@@ -5,7 +5,8 @@ use crate::common::applications::Program;
 use crate::common::observed::Live;
 use crate::common::releases::archive;
 use etcd_config::upgrade::{
-    Defect, Gate, NoPath, Releases, Step, advisories, defect, is_newer, path, security_floor, without_defect,
+    Defect, Gate, KnownReleases, NoPath, UpgradeStep, advisories, defect, is_newer, path, security_floor,
+    without_defect,
 };
 use etcd_config::version::{KNOWN, Version};
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
@@ -16,7 +17,7 @@ use std::collections::BTreeSet;
 /// The way of a cluster to the requested version.
 pub(super) struct Route {
     /// The steps that are left. Empty if all members have the version.
-    pub(super) steps: Vec<Step>,
+    pub(super) steps: Vec<UpgradeStep>,
     /// The requested version.
     target: Version,
     /// Whether it leads to an older version.
@@ -69,7 +70,7 @@ impl ClusterUpgrade<'_> {
                 "the versions of the members of cluster {name} are unknown: check etcd_address and etcd_binary of its hosts, then run the same command again"));
         };
         let mut releases = if self.request.releases.is_empty() {
-            Releases::known()
+            KnownReleases::known()
         } else {
             self.request.releases.iter().filter_map(|release| release.parse::<Version>().ok()).collect()
         };
@@ -87,7 +88,7 @@ impl ClusterUpgrade<'_> {
         let serving = serving.filter(|serving| serving.series() > oldest.series());
         let from = serving.unwrap_or(oldest);
         let steps = path(from, target, &releases).map_err(|error| self.no_path(from, target, &error))?;
-        let first = serving.map(|to| Step { from: oldest, to });
+        let first = serving.map(|to| UpgradeStep { from: oldest, to });
         self.one_run(Route { steps: first.into_iter().chain(steps).collect(), target, back: false }, newest)
     }
 
@@ -100,7 +101,7 @@ impl ClusterUpgrade<'_> {
     }
 
     /// The version that `etcd_version` asks for. A series means its newest release.
-    fn target(&self, releases: &Releases) -> Result<Version, Refusal> {
+    fn target(&self, releases: &KnownReleases) -> Result<Version, Refusal> {
         let name = &self.cluster.name;
         let wanted = self.cluster.members.iter().map(|member| member.version.as_deref().unwrap_or_default());
         let wanted: Vec<&str> = wanted.sorted().dedup().collect();
@@ -146,12 +147,12 @@ impl ClusterUpgrade<'_> {
         oldest: Version,
         newest: Version,
         target: Version,
-        releases: &Releases,
+        releases: &KnownReleases,
     ) -> Result<Route, Refusal> {
         let name = &self.cluster.name;
         let steps = if oldest.series() == target.series() {
             // While one member has the old series, the cluster uses that, and the others can return to it.
-            vec![Step { from: newest, to: target }]
+            vec![UpgradeStep { from: newest, to: target }]
         } else {
             path(newest, target, releases).map_err(|error| self.no_path(newest, target, &error))?
         };
@@ -184,7 +185,7 @@ impl ClusterUpgrade<'_> {
     }
 
     /// The message about a way with several steps, which names the first one.
-    fn several(&self, first: Step, second: Step, route: &Route, newest: Version) -> Refusal {
+    fn several(&self, first: UpgradeStep, second: UpgradeStep, route: &Route, newest: Version) -> Refusal {
         let floor = second.gates().iter().find_map(|gate| match gate {
             Gate::Floor { least, because } => Some((least, because)),
             Gate::AuthenticationOff | Gate::NoV2Content => None,

@@ -1,7 +1,7 @@
 //! Enabling authentication while the cluster has no leader.
 
 use etcd_access::auth::apply::enable;
-use etcd_cluster::connection::{Connection, Policy, Session};
+use etcd_cluster::connection::{Connection, ConnectionPolicy, Session};
 use etcd_errors::{ErrorKind, Failure};
 use etcd_testbed::{Cluster, Options, Version};
 
@@ -16,7 +16,7 @@ fn session(cluster: &Cluster, endpoint: usize, timeout: u64) -> Session {
         timeout,
         dial_timeout: 3,
         fallback_files: None,
-        policy: Policy::default(),
+        policy: ConnectionPolicy::default(),
     };
     Session::new(&connection).unwrap()
 }

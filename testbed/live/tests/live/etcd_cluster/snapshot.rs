@@ -3,7 +3,7 @@
 use etcd_client::{Certificate, Client, ConnectOptions, Identity, TlsOptions};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_cluster::snapshot::{Patience, Sink, Streamed, stream};
+use etcd_cluster::snapshot::{Sink, Streamed, TransferLimits, stream};
 use etcd_database::{SEAL_LENGTH, Seal};
 use etcd_errors::{ErrorKind, Failure};
 use etcd_testbed::{Cluster, Options, Version};
@@ -70,7 +70,7 @@ fn large(tls: bool) -> (Cluster, Session) {
 
 fn take(session: &Session, silence: u64, then: &dyn Fn()) -> (Result<Streamed, Failure>, Vec<u8>, u64) {
     let mut sink = memory(then);
-    let patience = Patience { deadline: session.deadline(), silence: Duration::from_secs(silence) };
+    let patience = TransferLimits { deadline: session.deadline(), silence: Duration::from_secs(silence) };
     let result = block_on(async { stream(&session.connect_any().await?, patience, &mut sink).await });
     (result, sink.bytes, sink.expected)
 }

@@ -5,7 +5,7 @@ use etcd_config::version::Version as Release;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
 use etcd_host::release::{MODE, PROGRAMS, Releases};
-use etcd_host::supervisor::{Exit, Log, State, Supervisor};
+use etcd_host::supervisor::{Exit, LogTail, SupervisedState, Supervisor};
 use etcd_operations::service::converge;
 use etcd_os::files::write_atomic;
 use etcd_os::programs;
@@ -86,7 +86,7 @@ impl Supervisor for Host<'_> {
         self.name()
     }
 
-    fn state(&self) -> Result<State, Failure> {
+    fn state(&self) -> Result<SupervisedState, Failure> {
         let fragment_path = self.unit_file().display().to_string();
         Ok(Unit { fragment_path, invocation_id: self.starts.get().to_string(), ..unit(self.member()) }.into())
     }
@@ -95,8 +95,8 @@ impl Supervisor for Host<'_> {
         Default::default()
     }
 
-    fn log(&self, _: &State) -> Log {
-        Log::default()
+    fn log(&self, _: &SupervisedState) -> LogTail {
+        LogTail::default()
     }
 
     async fn stop(&self, _: Exit) -> Result<(), Failure> {
@@ -105,7 +105,7 @@ impl Supervisor for Host<'_> {
     }
 
     /// Starts the release that the unit would start.
-    async fn start(&self, _: &State) -> Result<(), Failure> {
+    async fn start(&self, _: &SupervisedState) -> Result<(), Failure> {
         let text = std::fs::read_to_string(self.unit_file()).unwrap();
         assert!(text.contains(&format!("ExecStart={}/etcd --config-file", self.releases.bin_dir.display())), "{text}");
         self.starts.set(self.starts.get() + 1);

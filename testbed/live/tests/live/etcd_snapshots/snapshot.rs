@@ -5,7 +5,7 @@ use etcd_cluster::block_on;
 use etcd_database::bolt::Bolt;
 use etcd_database::contents::compaction;
 use etcd_database::tree::Walk;
-use etcd_database::{Snapshot, Trouble, verify};
+use etcd_database::{Snapshot, SnapshotDefect, verify};
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
 use std::fs::File;
@@ -161,7 +161,7 @@ fn a_copy_of_a_members_database_needs_without_hash_by_version() {
         cluster.member(0).stop();
         let path = cluster.member(0).data_dir().join("member/snap/db");
         let failure = verify(&path, false).unwrap_err();
-        assert_eq!(failure.details["trouble"], json!(Trouble::WithoutHash), "{version:?} {failure}");
+        assert_eq!(failure.details["trouble"], json!(SnapshotDefect::WithoutHash), "{version:?} {failure}");
         let found = verify(&path, true).unwrap();
         assert!(!found.sealed);
         assert_eq!(found.contents, saved.contents, "{version:?}");

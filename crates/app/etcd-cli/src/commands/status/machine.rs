@@ -3,7 +3,7 @@
 use etcd_cluster::connection::{Connection, DEFAULT_DIAL_SECONDS, has_tls};
 use etcd_cluster::membership::address::share_url;
 use etcd_facts::{Facts, Holds, Live, clock};
-use etcd_host::facts::{Running, running};
+use etcd_host::facts::{RunningEtcd, running};
 use etcd_local::space;
 use etcd_observed::info;
 use etcd_planner::health::{CertificateExpiry, Evidence, HostFacts, MemberDisks};
@@ -38,7 +38,7 @@ fn client_certificate(connection: &Connection) -> Option<CertificateExpiry> {
 }
 
 /// The disk of a process, if that is a member of the cluster. With etcd's default peer URL, other clusters have the same IDs.
-fn disk_of(running: &Running, live: &Live) -> Option<MemberDisks> {
+fn disk_of(running: &RunningEtcd, live: &Live) -> Option<MemberDisks> {
     let Holds::Member { member_id, cluster_id } = &running.process.holds else { return None };
     let listed = live.members.iter().find(|listed| listed.id == *member_id && live.id == *cluster_id)?;
     let settings = running.process.settings.known();

@@ -2,7 +2,7 @@
 
 use crate::consumers::probe;
 use etcd_config::{catalogue, file};
-use etcd_host::kubernetes::{Arguments, kubelet};
+use etcd_host::kubernetes::{ServerArguments, kubelet};
 use etcd_http::address;
 use etcd_os::systemd;
 use etcd_os::wait::{Wait, nothing_pending};
@@ -20,7 +20,7 @@ pub fn kubelet_trouble() -> Option<String> {
 }
 
 fn ask(pid: u32) -> Option<String> {
-    let arguments = Arguments::of_process(pid);
+    let arguments = ServerArguments::of_process(pid);
     probe::get(&url(|name| arguments.flag(name))?, None).err()
 }
 

@@ -3,7 +3,7 @@
 use super::Node;
 use crate::consumers::probe;
 use etcd_errors::{Failure, Fault};
-use etcd_host::kubernetes::{Arguments, Component, Manifests, logs};
+use etcd_host::kubernetes::{Component, Manifests, ServerArguments, logs};
 use etcd_http::address;
 use etcd_os::wait::{Wait, nothing_pending};
 use itertools::Itertools;
@@ -32,13 +32,13 @@ pub fn unready_at(hosts: &[String]) -> Vec<String> {
         .block_until(|| hosts.iter().filter_map(|host| ask_at(host, &pod.arguments).err()).collect(), Vec::is_empty)
 }
 
-fn ask(server: &Arguments) -> Result<(), String> {
+fn ask(server: &ServerArguments) -> Result<(), String> {
     let bound = server.flag("bind-address").and_then(|address| address.parse::<IpAddr>().ok());
     let host = bound.filter(|address| !address.is_unspecified()).unwrap_or(Ipv4Addr::LOCALHOST.into());
     ask_at(&host.to_string(), server)
 }
 
-fn ask_at(host: &str, server: &Arguments) -> Result<(), String> {
+fn ask_at(host: &str, server: &ServerArguments) -> Result<(), String> {
     let port = server.flag("secure-port").and_then(|port| port.parse().ok()).unwrap_or(6443);
     let url = format!("{}/readyz", address::join("https", host, port));
     let answer = match probe::request(&url, None) {
@@ -55,7 +55,7 @@ fn ask_at(host: &str, server: &Arguments) -> Result<(), String> {
 }
 
 /// For a server without anonymous requests. Any user may ask, also the one as which it connects to kubelets.
-fn certificate(server: &Arguments) -> Option<[PathBuf; 3]> {
+fn certificate(server: &ServerArguments) -> Option<[PathBuf; 3]> {
     let flags = ["client-ca-file", "kubelet-client-certificate", "kubelet-client-key"];
     flags.iter().filter_map(|flag| server.files(flag).pop()).collect_array()
 }

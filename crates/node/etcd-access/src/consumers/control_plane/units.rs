@@ -1,7 +1,7 @@
 //! A control plane of systemd units. While one is stopped, a drop-in keeps it from starting, also at boot.
 
 use etcd_errors::Failure;
-use etcd_host::kubernetes::{Arguments, Component};
+use etcd_host::kubernetes::{Component, ServerArguments};
 use etcd_host::unit_file::HEADER;
 use etcd_os::files::{self, parent};
 use etcd_os::systemd::{self, ALONE, UNITS, Unit, systemctl};
@@ -29,9 +29,11 @@ impl Units {
     }
 
     /// The command line of the API server, if that is the main process of its unit.
-    pub(super) fn arguments(&self) -> Result<Option<Arguments>, Failure> {
+    pub(super) fn arguments(&self) -> Result<Option<ServerArguments>, Failure> {
         let unit = self.api_server().map(systemd::show).transpose()?;
-        Ok(unit.map(|unit| Arguments::of_process(unit.main_pid)).filter(|found| found.flag("etcd-servers").is_some()))
+        Ok(unit
+            .map(|unit| ServerArguments::of_process(unit.main_pid))
+            .filter(|found| found.flag("etcd-servers").is_some()))
     }
 
     pub(super) fn stop(&self, acts: bool) -> Result<Vec<String>, Failure> {

@@ -8,7 +8,7 @@ use etcd_database::member;
 use etcd_errors::{Failure, quoted};
 use etcd_facts::Instance;
 use etcd_facts::reboot::Obstacle;
-use etcd_host::facts::{self, Running};
+use etcd_host::facts::{self, RunningEtcd};
 use etcd_host::instance;
 use etcd_local::datadir;
 use etcd_os::systemd;
@@ -25,7 +25,7 @@ pub(super) struct Identity {
 
 pub(super) struct SecondInstance {
     pub(super) identity: Identity,
-    running: Running,
+    running: RunningEtcd,
 }
 
 /// The second instances that run, unless the user has waived their protection.
@@ -61,7 +61,7 @@ pub(super) async fn trouble(params: &RebootParams, wanted: &Identity) -> Result<
 }
 
 impl SecondInstance {
-    fn of(running: Running) -> Option<Self> {
+    fn of(running: RunningEtcd) -> Option<Self> {
         let member_id = datadir::observe(&running.data_dir, running.wal_dir.as_deref()).identity()?.member_id;
         let name = running.process.unit.clone();
         let name = name.unwrap_or_else(|| format!("the etcd of {}", running.process.data_dir.display()));
