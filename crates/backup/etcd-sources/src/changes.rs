@@ -14,22 +14,21 @@ mod keyspace;
 mod later;
 /// Counts of deleted keys.
 mod tally;
-#[cfg(test)]
-mod tests;
 /// Keys and values as text.
 mod text;
 
 use crate::selector::Selector;
-use collector::{Collector, Revision};
+pub use collector::{ChangeCollector, TimedRevision};
 pub(crate) use database::of_database;
-use deletions::{Deletions, LONGEST};
+pub use deletions::DeletionCollector;
+use deletions::LONGEST;
 use etcd_catalog::recording::{RestorePoint, TimelineFile};
 use etcd_database::{key_value, walk_changes};
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_recording::Recording;
 use etcd_recording::segment::SegmentRecord;
-use events::Events;
+pub use events::EventCollector;
 use later::Later;
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -49,7 +48,7 @@ pub fn scan(
     scratch: &Path,
     max_size: u64,
 ) -> Result<Changes, Failure> {
-    let events = Events::new(query)?;
+    let events = EventCollector::new(query)?;
     // A deletion may begin before the period, or end after it.
     let margin = if query.is_for_deletions() { LONGEST } else { 0 };
     let since = query.since.unwrap_or_default().saturating_sub(margin);
@@ -67,7 +66,7 @@ pub fn scan(
     if !query.is_for_deletions() {
         return collect(recording, after, last, until, events);
     }
-    let mut deletions = Deletions::new(query, after);
+    let mut deletions = DeletionCollector::new(query, after);
     // After a lost segment, nothing is known about the earlier keys, so all their deletions are shown.
     let Some(base) = recording.timeline().base_for(RestorePoint::Revision(after)).cloned() else {
         return collect(recording, after, last, until, deletions);
@@ -79,13 +78,13 @@ pub fn scan(
 }
 
 /// Learns which keys have a lease or an owner, and what is Terminating.
-fn read_base(path: &Path, base: &TimelineFile, deletions: &mut Deletions<'_>) -> Result<(), Failure> {
+fn read_base(path: &Path, base: &TimelineFile, deletions: &mut DeletionCollector<'_>) -> Result<(), Failure> {
     let time = Interval { earliest: 0, latest: base.time.as_millisecond() };
     etcd_database::read_file(path, |file| {
         walk_changes(file, |_, key, _| deletions.keyspace.find_root(key))?;
         walk_changes(file, |number, key, put| match put {
-            Some(put) => deletions.put(Revision { number, time }, put),
-            None => deletions.delete(Revision { number, time }, key),
+            Some(put) => deletions.put(TimedRevision { number, time }, put),
+            None => deletions.delete(TimedRevision { number, time }, key),
         })
     })?;
     deletions.drop_assumptions(i64::MAX);
@@ -97,15 +96,15 @@ fn collect(
     after: i64,
     last: i64,
     until: i64,
-    mut collector: impl Collector,
+    mut collector: impl ChangeCollector,
 ) -> Result<Changes, Failure> {
-    let (mut current, mut is_done) = (Revision::default(), false);
+    let (mut current, mut is_done) = (TimedRevision::default(), false);
     let timeline = recording.timeline().id.clone();
     recording.read(after, |record| {
         match record {
             SegmentRecord::Begin { revision, earliest, latest } => {
                 let time = Interval { earliest: earliest.as_millisecond(), latest: latest.as_millisecond() };
-                current = Revision { number: revision, time };
+                current = TimedRevision { number: revision, time };
                 collector.begin(current);
                 is_done = time.earliest > until;
             }

@@ -6,17 +6,25 @@ use etcd_facts::changes::{Changes, Interval};
 /// The collection's own keys.
 pub(super) const OWN: &[u8] = etcd_cluster::claim::PREFIX.as_bytes();
 
+/// A revision, and when it was written.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Revision {
-    pub(super) number: i64,
-    pub(super) time: Interval,
+pub struct TimedRevision {
+    /// Its number.
+    pub number: i64,
+    /// The period in which it was written.
+    pub time: Interval,
 }
 
 /// Makes rows of consecutive revisions.
-pub(super) trait Collector {
-    fn begin(&mut self, _revision: Revision) {}
-    fn put(&mut self, revision: Revision, put: &KeyValue<'_>);
-    fn delete(&mut self, revision: Revision, key: &[u8]);
-    fn commit(&mut self, _revision: Revision) {}
+pub trait ChangeCollector {
+    /// A revision begins.
+    fn begin(&mut self, _revision: TimedRevision) {}
+    /// The revision puts a key.
+    fn put(&mut self, revision: TimedRevision, put: &KeyValue<'_>);
+    /// The revision deletes a key.
+    fn delete(&mut self, revision: TimedRevision, key: &[u8]);
+    /// The revision ends.
+    fn commit(&mut self, _revision: TimedRevision) {}
+    /// The rows of all revisions.
     fn finish(self) -> Changes;
 }

@@ -1,8 +1,8 @@
 //! The changes that a database has not compacted yet. It has no times for them.
 
-use super::collector::{Collector, Revision};
-use super::deletions::Deletions;
-use super::events::Events;
+use super::collector::{ChangeCollector, TimedRevision};
+use super::deletions::DeletionCollector;
+use super::events::EventCollector;
 use super::later::Later;
 use crate::selector::Selector;
 use etcd_database::{Damage, read_file, walk_changes};
@@ -18,7 +18,7 @@ const PAUSE_IN_REVISIONS: i64 = 100;
 /// Answers a query for the revisions that follow `compacted`, up to `last`.
 pub(crate) fn of_database(path: &Path, compacted: i64, last: i64, query: &Query) -> Result<Changes, Failure> {
     let (after, last) = query.within(compacted, last);
-    let (events, selector) = (Events::new(query)?, Selector::new(&query.selection)?);
+    let (events, selector) = (EventCollector::new(query)?, Selector::new(&query.selection)?);
     let mut changes = read_file(path, |file| {
         if let Some(until) = query.selection.until_revision {
             let after = after.max(until);
@@ -27,7 +27,7 @@ pub(crate) fn of_database(path: &Path, compacted: i64, last: i64, query: &Query)
         if !query.is_for_deletions() {
             return collect(file, after + 1..=last, events);
         }
-        let mut deletions = Deletions::new(query, after);
+        let mut deletions = DeletionCollector::new(query, after);
         walk_changes(file, |_, key, _| deletions.keyspace.find_root(key))?;
         collect(file, 1..=last, deletions)
     })?;
@@ -37,8 +37,12 @@ pub(crate) fn of_database(path: &Path, compacted: i64, last: i64, query: &Query)
     Ok(changes)
 }
 
-fn collect(file: &File, revisions: RangeInclusive<i64>, mut collector: impl Collector) -> Result<Changes, Damage> {
-    let mut current = Revision::default();
+fn collect(
+    file: &File,
+    revisions: RangeInclusive<i64>,
+    mut collector: impl ChangeCollector,
+) -> Result<Changes, Damage> {
+    let mut current = TimedRevision::default();
     walk_changes(file, |number, key, put| {
         if !revisions.contains(&number) {
             return;
@@ -46,7 +50,7 @@ fn collect(file: &File, revisions: RangeInclusive<i64>, mut collector: impl Coll
         if number != current.number {
             collector.commit(current);
             let time = number.saturating_mul(PAUSE / PAUSE_IN_REVISIONS);
-            current = Revision { number, time: Interval { earliest: time, latest: time } };
+            current = TimedRevision { number, time: Interval { earliest: time, latest: time } };
             collector.begin(current);
         }
         match put {

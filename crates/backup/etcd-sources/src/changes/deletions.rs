@@ -1,6 +1,6 @@
 //! Groups deleted keys into deletions as a person would name them: a range, the run of a script, a namespace.
 
-use super::collector::{Collector, Revision};
+use super::collector::{ChangeCollector, TimedRevision};
 use super::keyspace::{Former, Keyspace};
 use super::tally::Tally;
 use super::text::{Excerpt, escaped};
@@ -21,7 +21,8 @@ const EMPTYING_BEGINS: i64 = 60_000;
 /// The milliseconds that a deletion is assumed to take at most, where its start or its end is not known.
 pub(super) const LONGEST: i64 = 3_600_000;
 
-pub(super) struct Deletions<'a> {
+/// Finds the largest deletions.
+pub struct DeletionCollector<'a> {
     query: &'a Query,
     /// The revisions up to this one only show what the keys were.
     after: i64,
@@ -51,8 +52,10 @@ struct Terminating {
     is_assumed: bool,
 }
 
-impl<'a> Deletions<'a> {
-    pub(super) fn new(query: &'a Query, after: i64) -> Self {
+impl<'a> DeletionCollector<'a> {
+    /// Collects those that begin after this revision.
+    #[must_use]
+    pub fn new(query: &'a Query, after: i64) -> Self {
         Self {
             query,
             after,
@@ -75,12 +78,12 @@ impl<'a> Deletions<'a> {
             .then(|| (Namespace { root: root.main().as_str().into(), name: name.into() }, key.namespace.is_none()))
     }
 
-    fn count_routine(&mut self, revision: Revision) {
+    fn count_routine(&mut self, revision: TimedRevision) {
         self.found.routine += u64::from(revision.number > self.after && self.query.overlaps(revision.time));
     }
 
     /// Adds a key to the deletion of its namespace. Returns whether there is one.
-    fn add_to_namespace(&mut self, revision: Revision, key: &[u8]) -> bool {
+    fn add_to_namespace(&mut self, revision: TimedRevision, key: &[u8]) -> bool {
         let Some((namespace, is_itself)) = self.namespace(key) else { return false };
         let Some(Terminating { tally, .. }) = self.terminating.get_mut(&namespace) else { return false };
         tally.count += u64::from(revision.number > self.after);
@@ -197,8 +200,8 @@ impl<'a> Deletions<'a> {
     }
 }
 
-impl Collector for Deletions<'_> {
-    fn begin(&mut self, revision: Revision) {
+impl ChangeCollector for DeletionCollector<'_> {
+    fn begin(&mut self, revision: TimedRevision) {
         let now = revision.time.latest;
         if now.abs_diff(self.swept) >= 1000 {
             self.swept = now;
@@ -207,7 +210,7 @@ impl Collector for Deletions<'_> {
         }
     }
 
-    fn put(&mut self, revision: Revision, put: &KeyValue<'_>) {
+    fn put(&mut self, revision: TimedRevision, put: &KeyValue<'_>) {
         self.keyspace.put(revision, put);
         let Some((namespace, true)) = self.namespace(put.key) else { return };
         let is_assumed = put.version > 1 && is_encrypted(put.value);
@@ -224,7 +227,7 @@ impl Collector for Deletions<'_> {
         }
     }
 
-    fn delete(&mut self, revision: Revision, key: &[u8]) {
+    fn delete(&mut self, revision: TimedRevision, key: &[u8]) {
         let former = self.keyspace.delete(key);
         if former.is_ephemeral {
             self.count_routine(revision);
@@ -238,7 +241,7 @@ impl Collector for Deletions<'_> {
         }
     }
 
-    fn commit(&mut self, revision: Revision) {
+    fn commit(&mut self, revision: TimedRevision) {
         let Some((former, mut tally)) = self.former.take().zip(self.deleted.take()) else { return };
         // An API server deletes one key in a revision.
         if tally.count == 1

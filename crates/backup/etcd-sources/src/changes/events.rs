@@ -1,6 +1,6 @@
 //! The newest changes of the keys of a selection.
 
-use super::collector::{Collector, OWN, Revision};
+use super::collector::{ChangeCollector, OWN, TimedRevision};
 use super::text::Excerpt;
 use crate::control_state::is_control_state;
 use crate::selector::Selector;
@@ -13,7 +13,8 @@ use std::collections::{HashMap, VecDeque};
 /// How many lines of an object are shown.
 const LINES: usize = 500;
 
-pub(super) struct Events<'a> {
+/// Lists the changes of some keys.
+pub struct EventCollector<'a> {
     query: &'a Query,
     selector: Selector<'a>,
     rows: VecDeque<Row>,
@@ -22,15 +23,16 @@ pub(super) struct Events<'a> {
 
 /// An event before it is escaped. Most are dropped for newer ones.
 struct Row {
-    revision: Revision,
+    revision: TimedRevision,
     key: Excerpt,
     size: Option<usize>,
     value: Option<Vec<u8>>,
     can_be_undone: bool,
 }
 
-impl<'a> Events<'a> {
-    pub(super) fn new(query: &'a Query) -> Result<Self, Failure> {
+impl<'a> EventCollector<'a> {
+    /// Fails for a query with an invalid namespace.
+    pub fn new(query: &'a Query) -> Result<Self, Failure> {
         Ok(Self {
             query,
             selector: Selector::new(&query.selection)?,
@@ -49,7 +51,7 @@ impl<'a> Events<'a> {
         })
     }
 
-    fn add(&mut self, revision: Revision, key: &[u8], put: Option<&KeyValue<'_>>) {
+    fn add(&mut self, revision: TimedRevision, key: &[u8], put: Option<&KeyValue<'_>>) {
         let (value, namespace) = (put.map(|put| put.value), self.query.selection.namespace.as_deref());
         let is_its_end = put.is_none()
             && self.selector.parse(key).is_some_and(|key| key.directory == "namespaces" && Some(key.name) == namespace);
@@ -78,12 +80,12 @@ impl<'a> Events<'a> {
     }
 }
 
-impl Collector for Events<'_> {
-    fn put(&mut self, revision: Revision, put: &KeyValue<'_>) {
+impl ChangeCollector for EventCollector<'_> {
+    fn put(&mut self, revision: TimedRevision, put: &KeyValue<'_>) {
         self.add(revision, put.key, Some(put));
     }
 
-    fn delete(&mut self, revision: Revision, key: &[u8]) {
+    fn delete(&mut self, revision: TimedRevision, key: &[u8]) {
         self.add(revision, key, None);
     }
 

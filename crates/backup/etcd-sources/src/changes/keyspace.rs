@@ -2,7 +2,7 @@
 //!
 //! The tables hold hashes, and have limits. A key that they lack counts as old and ordinary, so its deletion is shown.
 
-use super::collector::{OWN, Revision};
+use super::collector::{OWN, TimedRevision};
 use etcd_database::KeyValue;
 use etcd_database::kubernetes::{ObjectKey, ObjectMetadata, Root};
 use etcd_facts::key_names::exact;
@@ -27,7 +27,7 @@ pub(super) struct Keyspace {
     leased: HashSet<u64>,
     owned: HashSet<u64>,
     created: HashMap<u64, i64>,
-    marked: HashMap<u64, Revision>,
+    marked: HashMap<u64, TimedRevision>,
     directories: HashMap<u64, Turnover>,
 }
 
@@ -61,7 +61,7 @@ pub(super) struct Former {
     /// The revision of its creation, or 0.
     pub(super) created: i64,
     /// Where Kubernetes began to delete it.
-    pub(super) marked: Option<Revision>,
+    pub(super) marked: Option<TimedRevision>,
 }
 
 impl Keyspace {
@@ -89,7 +89,7 @@ impl Keyspace {
         }
     }
 
-    pub(super) fn put(&mut self, revision: Revision, put: &KeyValue<'_>) {
+    pub(super) fn put(&mut self, revision: TimedRevision, put: &KeyValue<'_>) {
         let id = hash(put.key);
         self.find_root(put.key);
         let metadata = self.object(put.key).and_then(|_| ObjectMetadata::read(put.value)).unwrap_or_default();

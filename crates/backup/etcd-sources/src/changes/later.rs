@@ -1,6 +1,6 @@
 //! The keys of a selection that were deleted after the changes that an undo is about.
 
-use super::collector::{Collector, Revision};
+use super::collector::{ChangeCollector, TimedRevision};
 use crate::selector::{Selector, digest};
 use etcd_database::KeyValue;
 use etcd_facts::changes::{Changes, LaterDeletions};
@@ -19,16 +19,16 @@ impl<'a> Later<'a> {
     }
 }
 
-impl Collector for Later<'_> {
-    fn put(&mut self, _: Revision, _: &KeyValue<'_>) {}
+impl ChangeCollector for Later<'_> {
+    fn put(&mut self, _: TimedRevision, _: &KeyValue<'_>) {}
 
-    fn delete(&mut self, _: Revision, key: &[u8]) {
+    fn delete(&mut self, _: TimedRevision, key: &[u8]) {
         if self.found.digests.len() < MOST && self.selector.has(key) {
             self.found.digests.insert(digest(key));
         }
     }
 
-    fn commit(&mut self, revision: Revision) {
+    fn commit(&mut self, revision: TimedRevision) {
         if self.found.digests.len() < MOST {
             self.found.last = self.found.last.max(revision.number);
         }

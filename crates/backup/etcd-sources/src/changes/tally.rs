@@ -1,12 +1,12 @@
 //! Counts deleted keys, and keeps their common prefix instead of their names.
 
-use super::collector::Revision;
+use super::collector::TimedRevision;
 use super::text::SHOWN;
 
 #[derive(Clone)]
 pub(super) struct Tally {
-    pub(super) first: Revision,
-    pub(super) last: Revision,
+    pub(super) first: TimedRevision,
+    pub(super) last: TimedRevision,
     pub(super) count: u64,
     pub(super) prefix: Vec<u8>,
     /// The revision that has created the newest of the keys.
@@ -16,7 +16,7 @@ pub(super) struct Tally {
 }
 
 impl Tally {
-    pub(super) fn of(key: &[u8], created: i64, revision: Revision) -> Self {
+    pub(super) fn of(key: &[u8], created: i64, revision: TimedRevision) -> Self {
         Self {
             first: revision,
             last: revision,

@@ -1,17 +1,16 @@
 //! Mistakes as people make them, among routine changes.
 
-use super::*;
 use etcd_database::KeyValue;
 use etcd_errors::{Invocation, Playbook};
 use etcd_facts::KeySelection;
-use etcd_facts::changes::{Basis, Namespace, Scope};
+use etcd_facts::changes::{Basis, Changes, Interval, Namespace, Query, Scope};
 use etcd_report::changes::{lines, undo};
+use etcd_sources::changes::{ChangeCollector, DeletionCollector, EventCollector, TimedRevision};
 use std::collections::HashMap;
 use test_case::test_case;
 
-const TERMINATING: &[u8] =
-    include_bytes!("../../../../etcd/etcd-database/testdata/kubernetes-1.34/terminating-namespace");
-const OWNED: &[u8] = include_bytes!("../../../../etcd/etcd-database/testdata/kubernetes-1.34/replicaset");
+const TERMINATING: &[u8] = include_bytes!("../../../etcd/etcd-database/testdata/kubernetes-1.34/terminating-namespace");
+const OWNED: &[u8] = include_bytes!("../../../etcd/etcd-database/testdata/kubernetes-1.34/replicaset");
 const ENCRYPTED: &[u8] = b"k8s:enc:aescbc:v1:key:...";
 /// 2027-01-15T08:00:00Z
 const START: i64 = 1_800_000_000_000;
@@ -24,7 +23,7 @@ enum Change {
 /// Revisions from 1, each 100 ms after the other.
 #[derive(Default)]
 struct Script {
-    revisions: Vec<(Revision, Change)>,
+    revisions: Vec<(TimedRevision, Change)>,
     elapsed: i64,
 }
 
@@ -36,7 +35,7 @@ impl Script {
     fn push(&mut self, change: Change) {
         self.elapsed += 100;
         let time = Interval { earliest: START + self.elapsed - 50, latest: START + self.elapsed };
-        self.revisions.push((Revision { number: self.revision() + 1, time }, change));
+        self.revisions.push((TimedRevision { number: self.revision() + 1, time }, change));
     }
 
     fn put(&mut self, key: impl AsRef<[u8]>, value: &[u8]) {
@@ -58,7 +57,7 @@ impl Script {
         keys
     }
 
-    fn play(&self, revisions: std::ops::Range<i64>, mut collector: impl Collector) -> Changes {
+    fn play(&self, revisions: std::ops::Range<i64>, mut collector: impl ChangeCollector) -> Changes {
         let mut versions: HashMap<&[u8], u64> = HashMap::new();
         for (revision, change) in &self.revisions[revisions.start as usize..revisions.end as usize] {
             collector.begin(*revision);
@@ -80,16 +79,16 @@ impl Script {
     }
 
     fn deletions(&self) -> Changes {
-        self.play(0..self.revision(), Deletions::new(&query(""), 0))
+        self.play(0..self.revision(), DeletionCollector::new(&query(""), 0))
     }
 
     fn deletions_in_parts(&self, cut: i64) -> Changes {
         let parts = [(0, cut), (cut, self.revision())];
-        Changes::merge(parts.map(|(after, last)| self.play(0..last, Deletions::new(&query(""), after))), 5)
+        Changes::merge(parts.map(|(after, last)| self.play(0..last, DeletionCollector::new(&query(""), after))), 5)
     }
 
     fn table(&self, query: &Query) -> Vec<String> {
-        let parts = [0..2, 2..self.revision()].map(|part| self.play(part, Events::new(query).unwrap()));
+        let parts = [0..2, 2..self.revision()].map(|part| self.play(part, EventCollector::new(query).unwrap()));
         lines(&Changes::merge(parts, query.limit), query, &Playbook::Restore.run())
     }
 }
@@ -250,7 +249,7 @@ fn a_namespace_is_one_row_from_before_its_mark(root: &str, mark: &[u8]) {
     assert_eq!(command(&found).contains("etcd_restore_prefix"), root != "/registry/");
     (1..script.revision()).for_each(|cut| assert_eq!(script.deletions_in_parts(cut), found, "{cut}"));
     let late = Query { since: Some(START + script.elapsed), ..query("") };
-    assert_eq!(rows(&script.play(0..script.revision(), Deletions::new(&late, 0))), rows(&found));
+    assert_eq!(rows(&script.play(0..script.revision(), DeletionCollector::new(&late, 0))), rows(&found));
 }
 
 #[test]
