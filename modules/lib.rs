@@ -75,7 +75,7 @@ modules! {
     Etcd3: etcd3::SPEC, etcd3::run::Params => etcd3::run::run;
     EtcdAdopt: etcd_adopt::SPEC, etcd_adoption::AdoptionRequest => etcd_adoption::run;
     EtcdAuth: etcd_auth::SPEC, etcd_access::auth::AuthRequest => etcd_access::auth::run;
-    EtcdBackup: etcd_backup::SPEC, etcd_backup::run::Params => etcd_backup::run::run;
+    EtcdBackup: etcd_backup::SPEC, etcd_backup::run::BackupOptions => etcd_backup::run::run;
     EtcdCert: etcd_cert::SPEC, etcd_pki::PkiRequest => etcd_pki::run;
     EtcdConf: etcd_conf::SPEC, etcd_files::FilesRequest => etcd_files::run;
     EtcdConsumer: etcd_consumer::SPEC, etcd_access::consumers::ConsumerRequest => etcd_access::consumers::run;
@@ -84,8 +84,8 @@ modules! {
     EtcdFirewall: etcd_firewall::SPEC, firewall::FirewallParams => firewall::run;
     EtcdInfo: etcd_info::SPEC, etcd_info::InfoOptions => etcd_info::run;
     EtcdInventory: etcd_inventory::SPEC, etcd_desired::InventoryRequest => etcd_inventory::run;
-    EtcdJobs: etcd_jobs::SPEC, etcd_jobs::run::Params => etcd_jobs::run::run;
-    EtcdKeys: etcd_keys::SPEC, etcd_keys::run::Params => etcd_keys::run::run;
+    EtcdJobs: etcd_jobs::SPEC, etcd_jobs::run::JobsOptions => etcd_jobs::run::run;
+    EtcdKeys: etcd_keys::SPEC, etcd_keys::run::KeysOptions => etcd_keys::run::run;
     EtcdKubernetes: etcd_kubernetes::SPEC, control_plane::ControlPlaneRequest => control_plane::run;
     EtcdKv: etcd_kv::SPEC, etcd_kv::request::Params => etcd_kv::run::run;
     EtcdMaintenance: etcd_maintenance::SPEC, maintenance::MaintenanceParams => maintenance::run;
@@ -100,7 +100,7 @@ modules! {
     EtcdResolve: etcd_resolve::SPEC, etcd_observed::lookup::LookupRequest => etcd_resolve::run;
     EtcdSalvage: etcd_salvage::SPEC, salvage::SalvageParams => salvage::run;
     EtcdService: etcd_service::SPEC, service::ServiceParams => service::run;
-    EtcdSnapshot: etcd_snapshot::SPEC, etcd_snapshot::run::Params => etcd_snapshot::run::run;
-    EtcdStorage: etcd_storage::SPEC, etcd_storage::run::Params => etcd_storage::run::run;
-    EtcdUsage: etcd_usage::SPEC, etcd_usage::run::Params => etcd_usage::run::run;
+    EtcdSnapshot: etcd_snapshot::SPEC, etcd_snapshot::run::SnapshotOptions => etcd_snapshot::run::run;
+    EtcdStorage: etcd_storage::SPEC, etcd_storage::run::StorageOptions => etcd_storage::run::run;
+    EtcdUsage: etcd_usage::SPEC, etcd_usage::run::UsageOptions => etcd_usage::run::run;
 }

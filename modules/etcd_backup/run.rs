@@ -8,19 +8,21 @@ use serde::{Deserialize, Serialize};
 /// The parameters, with a variant for each `state`.
 #[derive(Debug, Deserialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
-pub enum Params {
+pub enum BackupOptions {
     Taken(BackupRequest),
     Drilled(BackupRequest),
     Listed(BackupRequest),
     Checked(BackupRequest),
 }
 
-pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(params: BackupOptions, context: &Context) -> Result<Outcome, Failure> {
     Ok(match params {
-        Params::Taken(request) => reported("backup", request.take(context.check_mode)?, context),
-        Params::Drilled(request) => reported("drill", Outcome::of(false, request.drill(context.check_mode)?), context),
-        Params::Listed(request) => Outcome::new(false).with("snapshots", request.list()?),
-        Params::Checked(request) => Outcome { warnings: request.check()?, ..Outcome::new(false) },
+        BackupOptions::Taken(request) => reported("backup", request.take(context.check_mode)?, context),
+        BackupOptions::Drilled(request) => {
+            reported("drill", Outcome::of(false, request.drill(context.check_mode)?), context)
+        }
+        BackupOptions::Listed(request) => Outcome::new(false).with("snapshots", request.list()?),
+        BackupOptions::Checked(request) => Outcome { warnings: request.check()?, ..Outcome::new(false) },
     })
 }
 

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 /// The parameters.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct KeysOptions {
     #[serde(flatten)]
     connection: Connection,
     #[serde(flatten)]
@@ -32,8 +32,8 @@ pub struct Params {
     same_history: bool,
 }
 
-pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let Params { connection, selection, recorded, revision, allowed, show_values, quota, .. } = &params;
+pub(crate) fn run(params: KeysOptions, context: &Context) -> Result<Outcome, Failure> {
+    let KeysOptions { connection, selection, recorded, revision, allowed, show_values, quota, .. } = &params;
     let scope = etcd_sources::KeyScope::new(selection)?;
     if selection.is_unset() {
         return Err(Failure::invalid_option("prefix is empty: name the start of the keys to put back, such as /app/"));
@@ -74,7 +74,7 @@ pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure>
     }
 }
 
-impl Params {
+impl KeysOptions {
     /// A file, or without one the cluster itself.
     fn source<'a>(
         &'a self,

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 /// The options of both states.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct SnapshotKeysOptions {
     path: PathBuf,
     #[serde(default)]
     other: PathBuf,
@@ -20,7 +20,7 @@ pub struct Params {
     show_values: bool,
 }
 
-impl Params {
+impl SnapshotKeysOptions {
     fn read(&self, path: &Path) -> Result<Keys, Failure> {
         etcd_database::verify(path, self.without_hash)?;
         let prefix = self.key_prefix.as_bytes();
@@ -32,7 +32,7 @@ fn described(stored: &Stored, values: bool) -> Value {
     json!({ "size": stored.value.len(), "mod_revision": stored.mod_revision, "leased": stored.has_lease, "value": values.then(|| shown(&stored.value)) })
 }
 
-pub(crate) fn list(params: &Params) -> Result<Outcome, Failure> {
+pub(crate) fn list(params: &SnapshotKeysOptions) -> Result<Outcome, Failure> {
     let keys = params.read(&params.path)?;
     let item = |(key, stored): (&Vec<u8>, &Stored)| {
         let mut item = described(stored, params.show_values);
@@ -42,7 +42,7 @@ pub(crate) fn list(params: &Params) -> Result<Outcome, Failure> {
     Ok(Outcome::new(false).with("entries", keys.iter().map(item).collect::<Vec<_>>()))
 }
 
-pub(crate) fn compare(params: &Params) -> Result<Outcome, Failure> {
+pub(crate) fn compare(params: &SnapshotKeysOptions) -> Result<Outcome, Failure> {
     let (then, now) = (params.read(&params.path)?, params.read(&params.other)?);
     let side = |stored: Option<&Stored>| stored.map(|stored| described(stored, params.show_values));
     let item =

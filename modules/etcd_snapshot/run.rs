@@ -14,25 +14,25 @@ use std::path::PathBuf;
 /// The parameters, with a variant for each `state`.
 #[derive(Debug, Deserialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
-pub enum Params {
+pub enum SnapshotOptions {
     Saved(Save),
     Replayed(Replay),
-    Listed(keys::Params),
-    Compared(keys::Params),
+    Listed(keys::SnapshotKeysOptions),
+    Compared(keys::SnapshotKeysOptions),
     Verified { path: PathBuf, without_hash: bool },
     Restored(Restore),
 }
 
-pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(params: SnapshotOptions, context: &Context) -> Result<Outcome, Failure> {
     Ok(match params {
-        Params::Saved(params) => block_on(save(&params, context))?.untyped(),
-        Params::Replayed(params) => match replay(&params, context)? {
+        SnapshotOptions::Saved(params) => block_on(save(&params, context))?.untyped(),
+        SnapshotOptions::Replayed(params) => match replay(&params, context)? {
             Some(snapshot) => Outcome::new(true).with("snapshot", snapshot),
             None => Outcome::new(true),
         },
-        Params::Listed(params) => keys::list(&params)?,
-        Params::Compared(params) => keys::compare(&params)?,
-        Params::Verified { path, without_hash } => verify(&path, without_hash)?.untyped(),
-        Params::Restored(params) => restore(&params, context)?.untyped(),
+        SnapshotOptions::Listed(params) => keys::list(&params)?,
+        SnapshotOptions::Compared(params) => keys::compare(&params)?,
+        SnapshotOptions::Verified { path, without_hash } => verify(&path, without_hash)?.untyped(),
+        SnapshotOptions::Restored(params) => restore(&params, context)?.untyped(),
     })
 }

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 /// The parameters, with a variant for each `state`. An alias names one kind of source.
 #[derive(Debug, Deserialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
-pub enum Params {
+pub enum StorageOptions {
     Listed(Search),
     BucketsListed(Search),
     Hashed {
@@ -30,23 +30,23 @@ pub enum Params {
     Scanned(SourceRequest),
 }
 
-pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    if let Params::Saved(request) = &params {
+pub(crate) fn run(params: StorageOptions, context: &Context) -> Result<Outcome, Failure> {
+    if let StorageOptions::Saved(request) = &params {
         FileContent::Snapshot.check_name(&request.dest)?;
     }
     match params {
-        Params::Listed(search) => search.on_host(supervisor::of_host().supervised().is_some()).map(listed),
-        Params::BucketsListed(search) => search.in_buckets().map(listed),
-        Params::Hashed { src } => hashed(&src, false),
-        Params::Located { source } => Ok(Outcome::new(false)
+        StorageOptions::Listed(search) => search.on_host(supervisor::of_host().supervised().is_some()).map(listed),
+        StorageOptions::BucketsListed(search) => search.in_buckets().map(listed),
+        StorageOptions::Hashed { src } => hashed(&src, false),
+        StorageOptions::Located { source } => Ok(Outcome::new(false)
             .with("file", json!({ "host": source.host, "path": source.path, "origin": source.origin() }))),
-        Params::Exported(_) | Params::Saved(_) if context.check_mode => Ok(Outcome::new(true)),
-        Params::Exported(request) => {
+        StorageOptions::Exported(_) | StorageOptions::Saved(_) if context.check_mode => Ok(Outcome::new(true)),
+        StorageOptions::Exported(request) => {
             let path = request.export()?;
             Ok(hashed(&path, path == request.dest)?.with("path", path))
         }
-        Params::Saved(request) => save(&request),
-        Params::Scanned(request) => scan(request),
+        StorageOptions::Saved(request) => save(&request),
+        StorageOptions::Scanned(request) => scan(request),
     }
 }
 

@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 /// The parameters.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct UsageOptions {
     #[serde(flatten)]
     connection: Connection,
     path: Option<PathBuf>,
@@ -23,7 +23,7 @@ pub struct Params {
 }
 
 /// Reads the database, also in check mode.
-pub(crate) fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(params: UsageOptions, _: &Context) -> Result<Outcome, Failure> {
     let Ok(top @ 1..) = usize::try_from(params.top) else {
         return Err(Failure::invalid_option(format!("top must be 1 or more, got {}", params.top)));
     };

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 /// The desired jobs, and the secrets that they need.
 #[derive(Debug, Deserialize)]
-pub struct JobsRequest {
+pub struct HostJobsRequest {
     jobs: Box<Jobs>,
     inherited: InstalledJobs,
     credentials: Option<SecretString>,
@@ -33,8 +33,8 @@ pub struct JobsReport {
 }
 
 /// Installs, updates and removes jobs or, in check mode, predicts that.
-pub fn apply(request: JobsRequest, context: &Context) -> Result<Outcome<JobsReport>, Failure> {
-    let JobsRequest { jobs, inherited, credentials, root_password } = request;
+pub fn apply(request: HostJobsRequest, context: &Context) -> Result<Outcome<JobsReport>, Failure> {
+    let HostJobsRequest { jobs, inherited, credentials, root_password } = request;
     let host = JobHost {
         has_other_installer: observe(&jobs.member)?.has_other_installer(),
         root_password: root_password.as_ref().map(ExposeSecret::expose_secret),

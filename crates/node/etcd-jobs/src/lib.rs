@@ -24,7 +24,7 @@ mod settings;
 /// The settings that an installation depends on.
 mod values;
 
-pub use apply::{JobsReport, JobsRequest, apply, remove_all};
+pub use apply::{HostJobsRequest, JobsReport, apply, remove_all};
 pub use etcd_backup_program::{look_for_bases, storage};
 pub use installed::{InstalledJobs, timers};
 pub use plan::{JobHost, differences};
