@@ -1,5 +1,7 @@
 //! Mistakes as people make them, among routine changes.
 
+#![expect(clippy::unwrap_used, reason = "helpers of tests")]
+
 use etcd_database::KeyValue;
 use etcd_errors::{Invocation, Playbook};
 use etcd_facts::KeySelection;

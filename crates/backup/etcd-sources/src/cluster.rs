@@ -78,6 +78,8 @@ impl ClusterSource<'_> {
         let file = saved.map_err(|mut failure| {
             if failure.kind == ErrorKind::Io {
                 failure.msg += &format!("; or set {} to a directory that has room for the database", Setting::UsageDir);
+                // The message has the way around it now.
+                failure.shortage = None;
             }
             failure
         })?;

@@ -116,7 +116,8 @@ impl From<Refusal> for Failure {
     fn from(refusal: Refusal) -> Self {
         let (kind, msg) = (refusal.code.kind(), refusal.to_string());
         let code = Some(refusal.code);
-        Self { kind, msg, code, cause: None, details: Box::default(), warnings: Vec::new() }.with("refusals", [refusal])
+        Self { kind, msg, code, cause: None, shortage: None, details: Box::default(), warnings: Vec::new() }
+            .with("refusals", [refusal])
     }
 }
 
@@ -184,8 +185,15 @@ impl Findings {
             None => problems,
         };
         let code = self.problems.first().map(|first| first.code);
-        let failure =
-            Failure { kind, msg, code, cause: None, details: Box::default(), warnings: self.warnings.clone() };
+        let failure = Failure {
+            kind,
+            msg,
+            code,
+            cause: None,
+            shortage: None,
+            details: Box::default(),
+            warnings: self.warnings.clone(),
+        };
         Err(failure.with_problems(Refusal::messages(&self.problems)).with("refusals", &self.problems))
     }
 }

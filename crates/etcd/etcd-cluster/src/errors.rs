@@ -3,7 +3,7 @@
 use crate::password;
 use crate::tls::Tls;
 use etcd_client::Error;
-use etcd_errors::{Failure, Fault, Invocation, Playbook, Setting, refused};
+use etcd_errors::{Failure, Fault, Invocation, Playbook, Setting, Shortage, refused};
 use tonic::{Code, Status};
 
 /// Converts an etcd-client error to a status. Of etcd-client's own errors, only that of an expired lease gets a specific code.
@@ -83,6 +83,8 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
         // That is how a member that dies ends its connections, and no problem with certificates.
         let cause = "it closed the connection, and may have died";
         Failure::new(Fault::Unreachable, format!("cannot {what}: {endpoint} does not answer: {cause}"))
+    } else if has("space exceeded") {
+        Failure { shortage: Some(Shortage::Quota), ..refused!(RequestRejected; "{cause}") }
     } else if is_transport(status) {
         transport_failure(endpoint, None, status).context(format!("cannot {what}"))
     } else {
