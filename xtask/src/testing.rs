@@ -137,6 +137,7 @@ mod tests {
             ("molecule/rarely/cases.yml", "- name: A case\n"),
             ("molecule/rare/cases.yml", "- name: A case\n"),
             ("modules/one/tests/main.rs", "fn refuses() {}\n"),
+            ("crates/base/two/src/lib.rs", "fn warns() {}\n"),
         ] {
             let path = checkout.path().join(path);
             std::fs::create_dir_all(path.parent().unwrap()).unwrap();
@@ -152,6 +153,7 @@ mod tests {
             ("one", None),
             ("one: refuses", Some(true)),
             ("one: refuse", None),
+            ("two: warns", Some(true)),
         ] {
             assert_eq!(always_runs(checkout.path(), test).unwrap(), found, "{test}");
         }

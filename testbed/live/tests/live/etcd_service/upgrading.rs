@@ -8,7 +8,6 @@ use etcd_host::release::{MODE, PROGRAMS, Releases};
 use etcd_host::supervisor::{Exit, LogTail, SupervisedState, Supervisor};
 use etcd_operations::service::converge;
 use etcd_os::files::write_atomic;
-use etcd_os::programs;
 use etcd_os::systemd::Unit;
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
