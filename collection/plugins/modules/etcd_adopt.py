@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_adopt
-short_description: Describes etcd members, however they were installed
+short_description: Private - Describes etcd members, however they were installed
 version_added: "1.0.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     Reads the arguments, the environment and the configuration file of each etcd process, and asks it
     for its members. Of a member that is down, it reads the unit or the manifest, and the data. Changes

@@ -41,8 +41,6 @@ options:
     type: list
     elements: str
     default: []
-    aliases:
-      - previous_password
   users:
     description:
       - Users other than root.
@@ -496,7 +494,6 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
-                "aliases": ["previous_password"],
                 "no_log": True,
             },
             "users": {

@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_backup
-short_description: "Backups of an etcd cluster on a member's host: taken, restored on trial, listed"
+short_description: "Private - Backups of an etcd cluster on a member's host: taken, restored on trial, listed"
 version_added: "1.0.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     Uses what role P(quorum.etcd.etcd_backup#role) has set up on the host: the services C(etcd-backup)
     and C(etcd-drill), and their configuration.

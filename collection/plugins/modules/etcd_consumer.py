@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_consumer
-short_description: Tells an application how to reach an etcd cluster
+short_description: Private - Tells an application how to reach an etcd cluster
 version_added: "1.0.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     Writes the file from which an application that uses etcd reads the endpoints of the cluster, its
     user and its certificate, and reloads or restarts the application if it needs that.

@@ -44,15 +44,12 @@ options:
         With V(restored), the data of O(member_id), or of an C(unknown) member, that was renamed at
         O(rename_time) gets its name back, and the current data is renamed. Nothing changes if it was never renamed,
         or is already back.
-      - V(aside) is an alias of V(renamed), and V(back) of V(restored).
     type: str
     required: true
     choices:
       - absent
       - renamed
       - restored
-      - aside
-      - back
   member_id:
     description:
       - The ID of the member, in hexadecimal. The task fails if the data belongs to another member.
@@ -65,8 +62,6 @@ options:
     description:
       - With O(state=restored), the time in the name of the renamed data, such as V(20260102T030405Z).
     type: str
-    aliases:
-      - aside_time
   unit:
     description:
       - The systemd unit that must not run.
@@ -167,7 +162,7 @@ def main():
             "state": {
                 "type": "str",
                 "required": True,
-                "choices": ["absent", "renamed", "restored", "aside", "back"],
+                "choices": ["absent", "renamed", "restored"],
             },
             "member_id": {
                 "type": "str",
@@ -177,7 +172,6 @@ def main():
             },
             "rename_time": {
                 "type": "str",
-                "aliases": ["aside_time"],
             },
             "unit": {
                 "type": "str",
@@ -195,7 +189,6 @@ def main():
         },
         required_if=[
             ["state", "restored", ["rename_time"]],
-            ["state", "back", ["rename_time"]],
         ],
         supports_check_mode=True,
     )

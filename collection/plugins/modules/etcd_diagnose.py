@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_diagnose
-short_description: Collects what is needed to find out why an etcd cluster has problems
+short_description: Private - Collects what is needed to find out why an etcd cluster has problems
 version_added: "1.0.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     With O(state=collected), reads configuration, unit and log on a member's host, and counts the known
     problems in the log. It works without systemd and while etcd is down: what cannot be read is noted.

@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_firewall
-short_description: Opens the ports of a member in firewalld or ufw
+short_description: Private - Opens the ports of a member in firewalld or ufw
 version_added: "1.1.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - Adds or removes rules, at once and permanently. It does not reload or enable the firewall.
   - >
     It removes only rules that it has added: in firewalld, rich rules with the priority 23790; in ufw,

@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_inventory
-short_description: Turns the inventory into etcd clusters of named members
+short_description: Private - Turns the inventory into etcd clusters of named members
 version_added: "1.0.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     Runs on the controller, once for all hosts, and connects to nothing. With O(run_dir), it keeps the
     directories of secrets and snapshots there out of git.
@@ -241,69 +244,6 @@ options:
     description:
       - The same for a snapshot to compare with.
     type: dict
-  passwords:
-    description:
-      - "Deprecated: use O(secrets). The root passwords of the clusters."
-    type: list
-    elements: str
-    default: []
-  clusters:
-    description:
-      - >
-        Deprecated: use M(quorum.etcd.etcd_plan). The clusters, as an earlier call returned them, instead
-        of O(groups), O(hosts) and O(play_hosts).
-    type: dict
-  observed:
-    description:
-      - >
-        Deprecated: use M(quorum.etcd.etcd_plan). The value C(etcd) that M(quorum.etcd.etcd_info) returned
-        on each host.
-    type: dict
-  outside:
-    description:
-      - "Deprecated: use M(quorum.etcd.etcd_plan). The same on the hosts in RV(ask)."
-    type: dict
-    default: {}
-  starts:
-    description:
-      - "Deprecated: use M(quorum.etcd.etcd_plan) with C(state=start). Whether the run starts members."
-    type: bool
-    default: false
-  restarts:
-    description:
-      - >
-        Deprecated: use M(quorum.etcd.etcd_plan) with C(state=restart). The result of
-        M(quorum.etcd.etcd_service) on each host.
-    type: dict
-  removal:
-    description:
-      - >
-        Deprecated: use M(quorum.etcd.etcd_plan) with C(state=remove). Its options C(hosts), C(members),
-        C(steps) and C(all).
-    type: dict
-  restore:
-    description:
-      - >
-        Deprecated: use M(quorum.etcd.etcd_plan) with C(state=restore). Its options C(hosts), C(time),
-        C(bump), C(recovers) and C(rollback), and the verified C(snapshot), or why it is C(unverified).
-    type: dict
-  restored:
-    description:
-      - "Deprecated: use M(quorum.etcd.etcd_plan) with C(state=restored). RV(restore) of an earlier call."
-    type: dict
-  foretold:
-    description:
-      - >
-        Deprecated: use M(quorum.etcd.etcd_plan) with C(state=restore_ready). The value C(restored) that
-        M(quorum.etcd.etcd_snapshot) returned in check mode on each host.
-    type: dict
-  recovery:
-    description:
-      - >
-        Deprecated: use M(quorum.etcd.etcd_plan) with C(state=recover). Its options C(from), C(snapshot)
-        and C(hosts); C(tried), C(failed) and C(hashes) with the results of hosts; C(again) after the first
-        pass, and C(last) in the last one.
-    type: dict
 extends_documentation_fragment:
   - quorum.etcd.native
 attributes:
@@ -394,9 +334,8 @@ targets:
   elements: str
 monitoring:
   description: >
-    C(clusters) for M(quorum.etcd.etcd_monitor), and C(members): for each host of the run, options of
-    M(quorum.etcd.etcd_metrics). Null unless O(role=etcd_monitor), or the run configures members or
-    reports the status, and there are hosts for RV(monitors).
+    C(clusters) for M(quorum.etcd.etcd_monitor). Null unless O(role=etcd_monitor), or the run
+    configures members or reports the status, and there are hosts for RV(monitors).
   type: dict
   returned: success
 monitors:
@@ -467,57 +406,6 @@ refusals:
   type: list
   returned: when refused
   elements: str
-situations:
-  description: "Deprecated: C(hosts) of M(quorum.etcd.etcd_plan)."
-  type: dict
-  returned: O(observed) is set alone
-cleans:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: bool
-  returned: O(observed) is set alone
-ask:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: list
-  returned: O(observed) is set alone
-  elements: str
-join_waves:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: list
-  returned: O(observed) is set alone
-  elements: str
-neighbours:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: list
-  returned: O(observed) is set alone
-  elements: str
-safe_to_start:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: bool
-  returned: O(observed) is set alone
-speakers:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: dict
-  returned: O(observed) is set alone
-restore:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: dict
-  returned: O(restore) or O(foretold) is set
-proof:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: dict
-  returned: O(restored) is set
-recovery:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: dict
-  returned: O(recovery) is set
-waves:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: dict
-  returned: O(restarts) is set
-wave_count:
-  description: "Deprecated: M(quorum.etcd.etcd_plan) returns it under the same name."
-  type: int
-  returned: O(restarts) is set
 """
 
 from ansible.module_utils.basic import AnsibleModule
@@ -666,47 +554,11 @@ def main():
             "earlier_file": {
                 "type": "dict",
             },
-            "passwords": {
-                "type": "list",
-                "elements": "str",
-                "default": [],
-                "no_log": True,
-            },
-            "clusters": {
-                "type": "dict",
-            },
-            "observed": {
-                "type": "dict",
-            },
-            "outside": {
-                "type": "dict",
-                "default": {},
-            },
-            "starts": {
-                "type": "bool",
-                "default": False,
-            },
-            "restarts": {
-                "type": "dict",
-            },
-            "removal": {
-                "type": "dict",
-            },
-            "restore": {
-                "type": "dict",
-            },
-            "restored": {
-                "type": "dict",
-            },
-            "foretold": {
-                "type": "dict",
-            },
-            "recovery": {
-                "type": "dict",
-            },
         },
         required_one_of=[
-            ["hosts", "read", "clusters"],
+            ["groups", "read"],
+            ["hosts", "read"],
+            ["play_hosts", "read"],
         ],
         supports_check_mode=True,
     )

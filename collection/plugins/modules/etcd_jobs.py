@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_jobs
-short_description: Installs, updates and removes the scheduled jobs of a member
+short_description: Private - Installs, updates and removes the scheduled jobs of a member
 version_added: "1.1.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     The jobs are backups, restore drills, defragmentation and the export of metrics. Each has a timer,
     a service and settings.

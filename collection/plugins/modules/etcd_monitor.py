@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_monitor
-short_description: Configures Prometheus and VictoriaMetrics for etcd clusters
+short_description: Private - Configures Prometheus and VictoriaMetrics for etcd clusters
 version_added: "1.0.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     Finds the services of the host that run Prometheus, VictoriaMetrics, vmagent or vmalert, and gives
     them targets, scrape jobs and rules. It writes the dashboard for Grafana too.
@@ -49,8 +52,8 @@ options:
   status:
     description:
       - >
-        Whether the members export their status with M(quorum.etcd.etcd_metrics). Then the servers must
-        have it too.
+        Whether the members export their status with C(etcd-metrics.timer). Then the servers must have it
+        too.
     type: bool
     default: false
   foreign_files:

@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_password
-short_description: Keeps the root password of an etcd cluster on the controller
+short_description: Private - Keeps the root password of an etcd cluster on the controller
 version_added: "1.2.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     Writes the password to a file that only its owner can read, and keeps the whole directory of that
     file out of git.

@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_perf
-short_description: Measures how fast an etcd member is, and how fast its cluster writes
+short_description: Private - Measures how fast an etcd member is, and how fast its cluster writes
 version_added: "1.0.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     Reads the member's metrics: how long it takes to sync its write-ahead log, to commit to its
     database, to apply requests, and to exchange messages with its peers.

@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_plan
-short_description: Plans what a run does to etcd clusters, and refuses what is not safe
+short_description: Private - Plans what a run does to etcd clusters, and refuses what is not safe
 version_added: "1.0.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - Runs on the controller, once for all hosts; connects to nothing and changes nothing.
   - >
     Takes the clusters of M(quorum.etcd.etcd_inventory) and the facts of M(quorum.etcd.etcd_info), and
@@ -95,7 +98,7 @@ options:
       - refuse
   outside:
     description:
-      - The same on members that are not in the run.
+      - The result of M(quorum.etcd.etcd_info) on members that are not in the run.
     type: dict
     default: {}
   steps:
@@ -294,24 +297,26 @@ options:
     default: ""
   revision:
     description:
-      - The same for C(etcd_restore_revision), unless the snapshot was O(rebuilt).
+      - >
+        C(etcd_restore_revision), unless the snapshot was O(rebuilt). With O(state=keys); O(state=restore)
+        refuses it.
     type: int
   namespace:
     description:
-      - The same for C(etcd_restore_namespace).
+      - C(etcd_restore_namespace). With O(state=keys); O(state=restore) refuses it.
     type: str
     default: ""
   key:
     description:
-      - The same for C(etcd_restore_key).
+      - C(etcd_restore_key). With O(state=keys); O(state=restore) refuses it.
     type: raw
   object:
     description:
-      - The same for C(etcd_restore_object).
+      - C(etcd_restore_object). With O(state=keys); O(state=restore) refuses it.
     type: str
   until_revision:
     description:
-      - The same for C(etcd_restore_until).
+      - C(etcd_restore_until). With O(state=keys); O(state=restore) refuses it.
     type: int
   replaces:
     description:
@@ -356,8 +361,8 @@ options:
   servers:
     description:
       - >
-        The same for M(quorum.etcd.etcd_monitor) on the monitoring hosts. With O(state=start),
-        O(state=monitor) and O(state=status).
+        What a loop with M(quorum.etcd.etcd_monitor) in check mode returned on the monitoring hosts. With
+        O(state=start), O(state=monitor) and O(state=status).
     type: dict
     default: {}
   waited:
@@ -534,7 +539,7 @@ options:
     default: {}
   emptied:
     description:
-      - The same on hosts that had no data before. With O(state=restored).
+      - The result of M(quorum.etcd.etcd_data) on hosts that had no data before. With O(state=restored).
     type: dict
     default: {}
   sent:
@@ -622,7 +627,9 @@ options:
     default: {}
   written:
     description:
-      - The same with C(mode=active), from before. With O(state=perf).
+      - >
+        The result of M(quorum.etcd.etcd_perf) with C(mode=active), from before the measurement. With
+        O(state=perf).
     type: dict
     default: {}
   databases:
@@ -825,22 +832,13 @@ firewalls:
   elements: str
 hosts:
   description: >
-    The steps on each host, as booleans and with their data, such as files for
-    M(quorum.etcd.etcd_conf). With O(state=start): C(founds), whether the host helps to create a new cluster; C(starts_first),
-    whether it starts before the others do; C(initial_cluster_state), C(initial_cluster) and C(token);
-    C(installs); C(certifies), whether its certificate or the files beside it change; C(decrypts), whether
-    that needs the encrypted key of the authority; C(settled), whether its member serves as configured;
-    C(serves), whether it serves at all; C(peers_serve), whether all members of its cluster in this run do;
-    C(has_place), whether the directories of its data can be created; C(replaces), the units of other
-    etcd instances that are stopped and disabled first; C(forgets), whether the record of its old member is
-    deleted; C(starts_late), whether it starts only after it was added to the cluster; and C(joins), if
-    it joins a running cluster: C(wave), C(starts), C(stale). With O(state=upgrade): C(upgrades), whether
-    its member is upgraded in this step; C(installs), whether the version has to be unpacked there
-    before; C(outage), whether that happens while all members of its cluster are stopped; C(unguarded), whether
-    it restarts without a check of the other members; C(from) and C(to), its version before and after
-    the step; C(checks_v2_store), whether its data has to be checked for content of the v2 store once the
-    member is stopped; C(translated), how keys of its configuration change. With O(state=maintain):
-    C(saves), whether it saves a snapshot of its cluster first; C(stops); C(starts).
+    The values for the steps on each host, such as files for M(quorum.etcd.etcd_conf). With
+    O(state=start): C(founds), whether the host helps to create a new cluster; C(initial_cluster_state),
+    C(initial_cluster) and C(token); C(replaces), the units of other etcd instances that are stopped and disabled
+    first; and C(joins), if it joins a running cluster: C(wave), C(starts), C(stale). With
+    O(state=upgrade): C(unguarded), whether it restarts without a check of the other members; C(from) and C(to), its
+    version before and after the step; C(checks_v2_store), whether its data has to be checked for content of
+    the v2 store once the member is stopped; C(translated), how keys of its configuration change.
   type: dict
   returned: success
 table:
@@ -850,53 +848,6 @@ table:
   type: list
   returned: O(state=start), O(state=restart), O(state=remove), O(state=upgrade) or O(state=maintain)
   elements: str
-prepares:
-  description: Whether there are steps before the configuration.
-  type: bool
-  returned: O(state=start)
-acts:
-  description: Whether anything may change.
-  type: bool
-  returned: O(state=start) or O(state=upgrade)
-installs:
-  description: Whether etcd is installed on any host.
-  type: bool
-  returned: O(state=start)
-cleans:
-  description: Whether the existing cluster is removed first, as C(etcd_clean) says.
-  type: bool
-  returned: O(state=start)
-ask:
-  description: Hosts outside of the run that have to query their clusters too.
-  type: list
-  returned: O(state=start)
-  elements: str
-join_waves:
-  description: The hosts that join in each wave, one of each cluster.
-  type: list
-  returned: O(state=start)
-  elements: str
-neighbours:
-  description: The former name of RV(other_members).
-  type: list
-  returned: O(state=start)
-  elements: str
-safe_to_start:
-  description: >
-    Whether members may be started. If one of them does not serve as configured,
-    M(quorum.etcd.etcd_info) has to query the cluster first.
-  type: bool
-  returned: O(state=start)
-speakers:
-  description: >
-    For each cluster, the host that queries and changes it, whose member serves. A cluster that is not
-    running yet has none.
-  type: dict
-  returned: O(state=start)
-voices:
-  description: The former name of RV(delegates).
-  type: dict
-  returned: O(state=start)
 outdated:
   description: The snapshot to delete on each host, because a later one replaces it.
   type: dict
@@ -957,10 +908,10 @@ targets:
   elements: str
 recovery:
   description: >
-    The plan: whether it C(acts); C(compare), the clusters whose data is compared before anything else;
-    C(leaving), C(disarm) and C(space), with the hosts that change the clusters; the host on which to
-    C(salvage), or the C(salvaged) snapshot; the cluster to C(restore); and the number of C(passes) so far.
-    Pass all of it to the next call.
+    The plan: C(compare), the clusters whose data is compared before anything else; C(leaving),
+    C(disarm) and C(space), with the hosts that change the clusters; the host on which to C(salvage), or the
+    C(salvaged) snapshot; the cluster to C(restore); and the number of C(passes) so far. Pass all of it to
+    the next call.
   type: dict
   returned: O(state=recover)
 report:
@@ -987,7 +938,7 @@ refusals:
   returned: when refused, and with O(state=recover), O(state=restore_ready) or O(state=consumers)
   elements: str
 advice:
-  description: The same for what is allowed, but not advisable.
+  description: What is allowed on a host, but not advisable, each with the next step.
   type: list
   returned: O(state=preflight)
   elements: str
@@ -1035,18 +986,10 @@ page:
   description: RV(status) as a web page in one file. Null without O(page).
   type: str
   returned: O(state=status) or O(state=usage)
-outage:
-  description: Whether whole clusters are stopped or started.
-  type: bool
-  returned: O(state=maintain)
 critical:
   description: Whether any finding is critical.
   type: bool
   returned: O(state=status)
-saves:
-  description: For each cluster that serves, the host on which to save a snapshot first.
-  type: dict
-  returned: O(state=upgrade)
 remains:
   description: The problems that only the user can solve; empty if there are none.
   type: str
@@ -1061,11 +1004,7 @@ fetch:
 waves:
   description: The wave in which each host restarts, counted from 0. Other hosts have none.
   type: dict
-  returned: O(state=restart) or O(state=upgrade)
-wave_count:
-  description: How many waves there are.
-  type: int
-  returned: O(state=restart) or O(state=upgrade)
+  returned: O(state=restart)
 clusters:
   description: >
     The step of each cluster: C(versions), the hosts with each version now; C(next), the version that

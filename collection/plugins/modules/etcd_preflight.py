@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_preflight
-short_description: Measures whether a host is ready for etcd
+short_description: Private - Measures whether a host is ready for etcd
 version_added: "1.0.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     Measures the disks, the network to the other members, memory and limits. M(quorum.etcd.etcd_plan)
     compares the results with what etcd needs.

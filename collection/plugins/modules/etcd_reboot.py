@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_reboot
-short_description: Reboots the host of an etcd member without risk for its cluster
+short_description: Private - Reboots the host of an etcd member without risk for its cluster
 version_added: "1.1.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     Its states are the steps of the tag C(etcd_reboot) of role C(etcd_maintain), which puts the hosts
     in order.

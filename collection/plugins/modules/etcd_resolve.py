@@ -9,9 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_resolve
-short_description: Resolves host names on a host
+short_description: Private - Resolves host names on a host
 version_added: "1.0.0"
 description:
+  - >
+    B(This module is private to the roles of this collection.) Its options and results can change in
+    any release, so call the roles instead.
   - >
     Changes nothing. M(quorum.etcd.etcd_inventory) chooses the addresses of members from the results of
     all hosts of a cluster.

@@ -62,7 +62,6 @@ options:
         the unit serves: do not start it together with the other members. The task fails during a restore, and
         if etcd would lose applied entries, which happens with the data of a killed member and etcd before
         3.5.22 or 3.6.1.
-      - V(alone) is an alias of V(force_new_cluster).
       - >
         The states of a takeover are for role C(etcd_adopt). V(takeover_prepared) saves the unit and the
         files of a member that another installer has set up, in F(/var/lib/etcd-takeover). V(taken_over)
@@ -91,7 +90,6 @@ options:
       - takeover_prepared
       - taken_over
       - takeover_settled
-      - alone
   restart_when:
     description:
       - >
@@ -304,7 +302,6 @@ def main():
                     "takeover_prepared",
                     "taken_over",
                     "takeover_settled",
-                    "alone",
                 ],
             },
             "restart_when": {

@@ -195,8 +195,6 @@ options:
         Defaults to the current time. Set it so that M(quorum.etcd.etcd_data) can find the data after an
         interrupted run.
     type: str
-    aliases:
-      - aside_time
   predicted:
     description:
       - >
@@ -227,8 +225,6 @@ options:
         If it has other values right before the data is replaced, another run has undone the restore, and
         the task fails.
     type: path
-    aliases:
-      - note
   strict_check:
     description:
       - >
@@ -237,8 +233,6 @@ options:
         it.
     type: bool
     default: false
-    aliases:
-      - rehearsal
 extends_documentation_fragment:
   - quorum.etcd.connection
   - quorum.etcd.native
@@ -579,7 +573,6 @@ def main():
             },
             "rename_time": {
                 "type": "str",
-                "aliases": ["aside_time"],
             },
             "predicted": {
                 "type": "list",
@@ -595,12 +588,10 @@ def main():
             },
             "restore_record": {
                 "type": "path",
-                "aliases": ["note"],
             },
             "strict_check": {
                 "type": "bool",
                 "default": False,
-                "aliases": ["rehearsal"],
             },
             "endpoints": {
                 "type": "list",
