@@ -4,8 +4,8 @@ use crate::etcd_kv::request::{State, refuse_empty, refuse_rounded};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use etcd_cluster::keyspace::kv::write;
-use etcd_cluster::keyspace::{Live, differences};
-use etcd_database::{Keys, Stored};
+use etcd_cluster::keyspace::{LiveKeyspace, differences};
+use etcd_database::{Stored, StoredKeys};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
 use etcd_host::supervisor::applying_quota;
@@ -74,9 +74,9 @@ pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure>
     refuse_empty(&key)?;
     refuse_rounded(&key, &value)?;
     let stored = Stored { value: text(value)?.into_bytes(), ..Stored::default() };
-    let desired = Keys::from_iter((state == State::Present).then(|| (key.clone().into_bytes(), stored)));
+    let desired = StoredKeys::from_iter((state == State::Present).then(|| (key.clone().into_bytes(), stored)));
     block_on(Box::pin(async {
-        let live = Live::connect(&connection).await?;
+        let live = LiveKeyspace::connect(&connection).await?;
         let (now, _) = live.read_one(key.as_bytes(), 0).await?;
         let (changes, old) = (differences(&desired, &now), now.values().next());
         let written = Box::pin(write(&live, &changes, false, context.check_mode, applying_quota)).await?;

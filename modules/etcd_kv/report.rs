@@ -2,8 +2,8 @@
 
 use super::request::{Encoding, Params};
 use base64::prelude::{BASE64_STANDARD, Engine};
-use etcd_cluster::keyspace::{Difference, named};
-use etcd_database::{Keys, Stored};
+use etcd_cluster::keyspace::{KeyDifference, named};
+use etcd_database::{Stored, StoredKeys};
 use etcd_errors::Failure;
 use etcd_facts::key_names::shown;
 use etcd_facts::{Diff, Outcome};
@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 /// How many keys the diff has, and the largest value that it shows.
 const COMPARED: (usize, usize) = (200, 100 << 10);
 
-pub(super) fn outcome(params: &Params, written: &[&Difference<'_>], leased: &[&[u8]]) -> Outcome {
+pub(super) fn outcome(params: &Params, written: &[&KeyDifference<'_>], leased: &[&[u8]]) -> Outcome {
     let mut outcome = Outcome::new(!written.is_empty());
     for change in written.iter().take(COMPARED.0) {
         let (before, after) = (side(params, change.now, "present"), side(params, change.then, "new"));
@@ -53,7 +53,7 @@ fn name(key: &[u8]) -> String {
 }
 
 /// The result of `state=read`. Except for a lookup, the password is masked in it.
-pub(super) fn entries(params: &Params, keys: &Keys, is_lookup: bool) -> Result<Outcome, Failure> {
+pub(super) fn entries(params: &Params, keys: &StoredKeys, is_lookup: bool) -> Result<Outcome, Failure> {
     let masked = params.connection.login_password.as_ref().map(|password| password.expose_secret().trim_end());
     let masked = masked.filter(|password| !password.is_empty() && !is_lookup);
     let mut entries = BTreeMap::new();

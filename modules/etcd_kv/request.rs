@@ -4,7 +4,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use etcd_cluster::claim::PREFIX;
 use etcd_cluster::connection::Connection;
 use etcd_cluster::keyspace::kv::DesiredKeys;
-use etcd_database::{Keys, Stored};
+use etcd_database::{Stored, StoredKeys};
 use etcd_errors::Failure;
 use serde::Deserialize;
 use serde_json::Value;
@@ -53,7 +53,7 @@ impl<'a> Request<'a> {
         if let Some(problem) = params.contradiction() {
             return Err(Failure::invalid_option(problem));
         }
-        let (prefix, mut named) = (params.prefix.as_deref().unwrap_or_default(), Keys::new());
+        let (prefix, mut named) = (params.prefix.as_deref().unwrap_or_default(), StoredKeys::new());
         for (name, value) in params.entries()? {
             let key = format!("{prefix}{name}");
             refuse_empty(&key)?;

@@ -3,7 +3,7 @@
 use super::report;
 use super::request::{Params, Request, State};
 use etcd_cluster::block_on;
-use etcd_cluster::keyspace::{Live, kv};
+use etcd_cluster::keyspace::{LiveKeyspace, kv};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
 use etcd_host::supervisor::applying_quota;
@@ -12,7 +12,7 @@ use etcd_host::supervisor::applying_quota;
 pub(crate) fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let Request { desired, whole } = Request::new(&params)?;
     block_on(Box::pin(async {
-        let live = Live::connect(&params.connection).await?;
+        let live = LiveKeyspace::connect(&params.connection).await?;
         let now = match whole {
             Some(prefix) => live.read(prefix.as_bytes(), 0).await?,
             None => live.read_each(&Vec::from_iter(desired.named.keys().map(Vec::as_slice)), 0).await?,

@@ -1,7 +1,7 @@
 //! The states `listed` and `compared`: the keys of snapshot files, without a server.
 
-use etcd_cluster::keyspace::{Difference, differences};
-use etcd_database::{Keys, Stored, read_file, read_parts};
+use etcd_cluster::keyspace::{KeyDifference, differences};
+use etcd_database::{Stored, StoredKeys, read_file, read_parts};
 use etcd_errors::Failure;
 use etcd_facts::Outcome;
 use etcd_facts::key_names::shown;
@@ -21,7 +21,7 @@ pub struct SnapshotKeysOptions {
 }
 
 impl SnapshotKeysOptions {
-    fn read(&self, path: &Path) -> Result<Keys, Failure> {
+    fn read(&self, path: &Path) -> Result<StoredKeys, Failure> {
         etcd_database::verify(path, self.without_hash)?;
         let prefix = self.key_prefix.as_bytes();
         read_file(path, |file| read_parts(file, |key, value| key.starts_with(prefix).then_some(value)))
@@ -46,6 +46,6 @@ pub(crate) fn compare(params: &SnapshotKeysOptions) -> Result<Outcome, Failure> 
     let (then, now) = (params.read(&params.path)?, params.read(&params.other)?);
     let side = |stored: Option<&Stored>| stored.map(|stored| described(stored, params.show_values));
     let item =
-        |one: &Difference<'_>| json!({ "key": shown(one.key), "before": side(one.then), "after": side(one.now) });
+        |one: &KeyDifference<'_>| json!({ "key": shown(one.key), "before": side(one.then), "after": side(one.now) });
     Ok(Outcome::new(false).with("differences", differences(&then, &now).iter().map(item).collect::<Vec<_>>()))
 }

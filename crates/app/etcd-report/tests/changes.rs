@@ -2,7 +2,7 @@
 
 #![expect(clippy::unwrap_used, reason = "helpers of tests")]
 
-use etcd_database::KeyValue;
+use etcd_database::StoredKeyValue;
 use etcd_errors::{Invocation, Playbook};
 use etcd_facts::KeySelection;
 use etcd_facts::changes::{Basis, Changes, Interval, Namespace, Query, Scope};
@@ -66,7 +66,10 @@ impl Script {
             match change {
                 Change::Put { key, value, lease } => {
                     let version = *versions.entry(key).and_modify(|version| *version += 1).or_insert(1);
-                    collector.put(*revision, &KeyValue { key, value, version, lease: *lease, ..KeyValue::default() });
+                    collector.put(
+                        *revision,
+                        &StoredKeyValue { key, value, version, lease: *lease, ..StoredKeyValue::default() },
+                    );
                 }
                 Change::Delete(keys) => {
                     for key in keys {

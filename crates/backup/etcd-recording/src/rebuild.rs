@@ -21,7 +21,7 @@ use etcd_database::draft::{CheckedDraft, Draft, ProofVerdict};
 use etcd_errors::{Failure, Setting, refused};
 use etcd_local::disk;
 use etcd_os::files::parent;
-use etcd_os::part::Part;
+use etcd_os::part::PartialFile;
 use itertools::Itertools;
 use std::path::Path;
 
@@ -80,7 +80,7 @@ impl Attempt<'_> {
         warnings.extend(self.compare(&checked)?);
         let (dir, name) = (parent(self.dest), self.dest.file_name().unwrap_or_default().to_string_lossy());
         disk::check_room(dir, checked.size, "the rebuilt snapshot", "")?;
-        let part = Part::create(dir, &name).map_err(|error| self.failure(error))?;
+        let part = PartialFile::create(dir, &name).map_err(|error| self.failure(error))?;
         let written = history.write(&checked, part.file()).map_err(|damage| self.failure(damage))?;
         // Otherwise the sync may also write the temporary files.
         drop(history);

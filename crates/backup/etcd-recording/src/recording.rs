@@ -3,9 +3,9 @@
 use crate::RecordingFiles;
 use crate::segment::{Header, Link, SegmentReader, SegmentRecord};
 use etcd_catalog::recording::{Timeline, TimelineFile};
-use etcd_database::Snapshot;
+use etcd_database::VerifiedFile;
 use etcd_errors::{Failure, refused};
-use etcd_os::part::Part;
+use etcd_os::part::PartialFile;
 use etcd_snapshots::Unpacking;
 use etcd_stores::layers;
 use itertools::Itertools;
@@ -78,7 +78,7 @@ impl Recording {
         base: &TimelineFile,
         beside: &Path,
         max_size: u64,
-    ) -> Result<(Part, Snapshot), Failure> {
+    ) -> Result<(PartialFile, VerifiedFile), Failure> {
         let origin = &self.address(base);
         let unpacking = Unpacking { origin, identity: self.identity.as_ref(), max_size, without_hash: false };
         let (part, snapshot) = unpacking.beside(beside, self.store.open(base)?)?;

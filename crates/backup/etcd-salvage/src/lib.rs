@@ -67,7 +67,7 @@ use choice::{Choice, Conflict, Outcome};
 use etcd_errors::{Failure, refused};
 use etcd_local::scratch::Scratch;
 use etcd_os::files;
-use etcd_os::part::{self, Part};
+use etcd_os::part::{self, PartialFile};
 use inputs::Inputs;
 use log::Log;
 use replay::Replay;
@@ -121,7 +121,7 @@ impl Salvage {
         let scratch = Scratch::create(files::parent(&target), "salvage", None)?;
         let (report, result) = (self.make(inputs, scratch.path())?, Replay::result_in(scratch.path()));
 
-        Part::adopt(&result).map_err(|error| files::unwritten(&target, error))?.publish(&target)?;
+        PartialFile::adopt(&result).map_err(|error| files::unwritten(&target, error))?.publish(&target)?;
         scratch.remove()?;
         Ok(report)
     }

@@ -1,7 +1,7 @@
 //! The records in the bucket `key`: one for each change of a key.
 
 use etcd_database::remains::Element;
-use etcd_database::{KeyValue, key_value};
+use etcd_database::{StoredKeyValue, key_value};
 use prost::encoding::encoded_len_varint;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
@@ -36,7 +36,7 @@ impl Name {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Record<'a> {
     pub(crate) name: Name,
-    pub(crate) fields: KeyValue<'a>,
+    pub(crate) fields: StoredKeyValue<'a>,
     /// The encoded fields.
     pub(crate) message: &'a [u8],
     /// Their offset in the file.
@@ -50,7 +50,7 @@ impl<'a> Record<'a> {
 
     pub(crate) fn new(name: Name, message: &'a [u8], offset: u64) -> Option<Self> {
         let fields = key_value(message).ok()?;
-        let KeyValue { key, version, create_revision, mod_revision, value, lease } = fields;
+        let StoredKeyValue { key, version, create_revision, mod_revision, value, lease } = fields;
 
         // Zeros and other garbage are often valid protobuf, but not in the shortest encoding of these fields.
         let numbers = [version, create_revision.cast_unsigned(), mod_revision.cast_unsigned(), lease.cast_unsigned()];

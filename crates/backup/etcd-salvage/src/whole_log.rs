@@ -9,7 +9,7 @@ use crate::{CRASHING, MemberFiles, SalvageReport, absolute};
 use etcd_errors::{Failure, refused};
 use etcd_local::scratch::Scratch;
 use etcd_os::files;
-use etcd_os::part::Part;
+use etcd_os::part::PartialFile;
 use std::path::Path;
 
 impl MemberFiles {
@@ -33,7 +33,7 @@ impl MemberFiles {
             };
 
         let result = Replay::result_in(scratch.path());
-        Part::adopt(&result).map_err(|error| files::unwritten(target, error))?.publish(target)?;
+        PartialFile::adopt(&result).map_err(|error| files::unwritten(target, error))?.publish(target)?;
         scratch.remove()?;
         Ok(report)
     }

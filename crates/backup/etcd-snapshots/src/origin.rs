@@ -95,7 +95,7 @@ pub(crate) fn saved(path: &Path) -> Result<Lineage, Failure> {
 }
 
 /// The history of a snapshot, from keys that were read from it.
-pub(crate) fn in_keys(keys: &etcd_database::Keys) -> Lineage {
+pub(crate) fn in_keys(keys: &etcd_database::StoredKeys) -> Lineage {
     let [history, last] = [HISTORY, LAST].map(|name| {
         let key = keys.get(format!("{BACKUPS}{name}").as_bytes());
         key.map(|key| recorded(&key.value)).unwrap_or_default()

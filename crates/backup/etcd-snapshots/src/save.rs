@@ -14,7 +14,7 @@ use etcd_facts::{Context, Diff, Outcome, clock, hex};
 use etcd_local::disk;
 use etcd_os::directory_lock::DirectoryLock;
 use etcd_os::files::{is_missing, parent, sync_dir};
-use etcd_os::part::{Part, sweep};
+use etcd_os::part::{PartialFile, sweep};
 use itertools::Itertools;
 use jiff::Timestamp;
 use serde::Serialize;
@@ -207,8 +207,9 @@ async fn fetch(
     target: &Target,
     mode: u32,
     patience: TransferLimits,
-) -> Result<(Part, Streamed, DatabaseContents), Failure> {
-    let part = Part::create(&target.dir, &target.stem).map_err(|error| target.failure("create a file", &error))?;
+) -> Result<(PartialFile, Streamed, DatabaseContents), Failure> {
+    let part =
+        PartialFile::create(&target.dir, &target.stem).map_err(|error| target.failure("create a file", &error))?;
     let mut sink = ToDisk { part: &part, target };
     let streamed = stream(&source.client, patience, &mut sink).await?;
     // Reads the file from memory while it is synced.
@@ -229,7 +230,7 @@ async fn fetch(
 }
 
 /// Gives the file its final name.
-fn place(mut part: Part, target: &Target, taken: Timestamp, revision: i64) -> Result<String, Failure> {
+fn place(mut part: PartialFile, target: &Target, taken: Timestamp, revision: i64) -> Result<String, Failure> {
     let failed = |error: io::Error| target.failure("rename the snapshot", &error);
     let Some(series) = &target.series else {
         crate::target::replace(part, &target.dir.join(&target.stem))?;
@@ -266,7 +267,7 @@ fn check_room(dir: &Path, size: u64) -> Result<(), Failure> {
 }
 
 struct ToDisk<'a> {
-    part: &'a Part,
+    part: &'a PartialFile,
     target: &'a Target,
 }
 

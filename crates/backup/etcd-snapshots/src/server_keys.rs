@@ -6,7 +6,7 @@
 use etcd_client::Client;
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
-use etcd_database::Keys as Stored;
+use etcd_database::StoredKeys as Stored;
 use etcd_database::kubernetes::{ENCRYPTED, fingerprints};
 use etcd_errors::Failure;
 use etcd_facts::kubernetes::Keys;

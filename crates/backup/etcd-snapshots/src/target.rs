@@ -3,7 +3,7 @@
 use etcd_database::is_other_file;
 use etcd_errors::{Failure, refused};
 use etcd_os::files::{is_missing, parent, unwritten};
-use etcd_os::part::Part;
+use etcd_os::part::PartialFile;
 use std::path::Path;
 
 /// Refuses to replace anything but a snapshot.
@@ -31,7 +31,7 @@ pub fn check_file(path: &Path) -> Result<(), Failure> {
 }
 
 /// Gives a complete snapshot its name. It replaces only a snapshot, also if another file has appeared there since [`check_file`].
-pub fn replace(part: Part, path: &Path) -> Result<(), Failure> {
+pub fn replace(part: PartialFile, path: &Path) -> Result<(), Failure> {
     let Err(part) = part.place(path).map_err(|error| unwritten(path, error))? else { return Ok(()) };
     check_file(path)?;
     part.replace(path).map_err(|error| unwritten(path, error))

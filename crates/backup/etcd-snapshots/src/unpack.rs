@@ -6,7 +6,7 @@ use etcd_database::bolt::Bolt;
 use etcd_errors::Failure;
 use etcd_local::disk;
 use etcd_local::space::FileSystem;
-use etcd_os::part::{Part, sweep};
+use etcd_os::part::{PartialFile, sweep};
 use etcd_os::{files, progress};
 use etcd_stores::{BUFFER, damaged};
 use std::fs::File;
@@ -22,15 +22,15 @@ impl Unpacking<'_> {
     /// # Errors
     ///
     /// Refuses a damaged one; kind `io` if the file cannot be written.
-    pub fn beside(&self, dest: &Path, input: impl Read) -> Result<(Part, etcd_database::Snapshot), Failure> {
+    pub fn beside(&self, dest: &Path, input: impl Read) -> Result<(PartialFile, etcd_database::VerifiedFile), Failure> {
         let origin = self.origin;
         let directory = files::parent(dest);
         let unwritable = |error| self.unwritable(directory, error);
 
         disk::make_dir(directory, 0o700)?;
         sweep(directory);
-        let part =
-            Part::create(directory, &dest.file_name().unwrap_or_default().to_string_lossy()).map_err(unwritable)?;
+        let part = PartialFile::create(directory, &dest.file_name().unwrap_or_default().to_string_lossy())
+            .map_err(unwritable)?;
 
         archive::extract(self, Box::new(input), &mut |snapshot| self.write(snapshot, &part, directory))?;
         part.complete(0o600).map_err(unwritable)?;
@@ -43,7 +43,7 @@ impl Unpacking<'_> {
     }
 
     /// Copies a plain snapshot, within the limits of size and room.
-    fn write(&self, input: &mut dyn Read, part: &Part, directory: &Path) -> Result<(), Failure> {
+    fn write(&self, input: &mut dyn Read, part: &PartialFile, directory: &Path) -> Result<(), Failure> {
         let (origin, unwritable) = (self.origin, |error| self.unwritable(directory, error));
         let (mut output, mut buffer, mut size) = (BufWriter::with_capacity(BUFFER, part.file()), vec![0; BUFFER], 0);
         let mut allowed = 0;

@@ -2,7 +2,7 @@
 
 use crate::origin;
 use crate::server_keys;
-use etcd_database::Snapshot;
+use etcd_database::VerifiedFile;
 use etcd_errors::Failure;
 use etcd_facts::Outcome;
 use serde::Serialize;
@@ -26,7 +26,7 @@ pub fn verify(path: &Path, without_hash: bool) -> Result<Outcome<VerifiedSnapsho
 
 /// The facts of a verified file, with a warning if it has no SHA-256. Its history is read from `keys`.
 #[must_use]
-pub fn describe(path: &Path, found: &Snapshot, keys: &etcd_database::Keys) -> Outcome<etcd_facts::Snapshot> {
+pub fn describe(path: &Path, found: &VerifiedFile, keys: &etcd_database::StoredKeys) -> Outcome<etcd_facts::Snapshot> {
     let contents = &found.contents;
     let snapshot = etcd_facts::Snapshot {
         path: path.display().to_string(),

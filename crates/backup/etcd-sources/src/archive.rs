@@ -4,7 +4,7 @@ use etcd_catalog::recording::TimelineFile;
 use etcd_errors::Failure;
 use etcd_local::disk;
 use etcd_os::files::{parent, unwritten};
-use etcd_os::part::{Part, sweep};
+use etcd_os::part::{PartialFile, sweep};
 use etcd_recording::{DIRECTORY, RecordingFiles};
 use std::fs::File;
 use std::io;
@@ -19,7 +19,7 @@ pub(crate) fn write(store: &mut RecordingFiles, pieces: &[TimelineFile], dest: &
     let size = pieces.iter().map(|piece| piece.size).sum();
     let next = ", or set etcd_restore_timeline to a timeline in another place";
     disk::check_room(directory, size, "a copy of the base and the segments", next)?;
-    let part = Part::create(directory, DIRECTORY).map_err(|error| unwritten(dest, error))?;
+    let part = PartialFile::create(directory, DIRECTORY).map_err(|error| unwritten(dest, error))?;
     let mut archive = Builder::new(part.file());
     for piece in pieces {
         let appended = append(&mut archive, &piece.name, store.open(piece)?);

@@ -10,7 +10,7 @@ use crate::source::{KeyVisitor, SavedSource, Source};
 use etcd_cluster::block_on;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_cluster::keyspace::Live;
+use etcd_cluster::keyspace::LiveKeyspace;
 use etcd_database::Census;
 use etcd_errors::{ErrorKind, Failure, Setting, refused};
 use etcd_facts::usage::Breakdown;
@@ -108,7 +108,7 @@ impl Source for ClusterSource<'_> {
 
     fn walk(&mut self, scope: &KeyScope<'_>, _scratch: &Path, visit: &mut KeyVisitor<'_>) -> Result<i64, Failure> {
         block_on(Box::pin(async {
-            let live = Live::connect(self.connection).await?;
+            let live = LiveKeyspace::connect(self.connection).await?;
             let revision = match self.revision {
                 Some(revision) => revision,
                 None => *self.revision.insert(live.revision(scope.first_key()).await?),

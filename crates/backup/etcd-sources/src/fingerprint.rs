@@ -4,7 +4,7 @@
 
 use crate::listing::{KeyListing, checksum};
 use crate::selector::Selector;
-use etcd_database::{Keys, read_file, walk_changes};
+use etcd_database::{StoredKeys, read_file, walk_changes};
 use etcd_errors::Failure;
 use etcd_facts::changes::{Basis, Changes};
 use std::collections::HashMap;
@@ -39,7 +39,7 @@ pub fn of_listings(listings: [&KeyListing; 2]) -> String {
 }
 
 /// The fingerprint of the change from one set of keys to another, as far as they are selected.
-pub(crate) fn of_keys(states: [&Keys; 2], selector: &Selector<'_>) -> String {
+pub(crate) fn of_keys(states: [&StoredKeys; 2], selector: &Selector<'_>) -> String {
     written(states.map(|keys| {
         let selected = keys.iter().filter(|(key, _)| selector.has(key));
         selected.map(|(key, stored)| of_key(key, stored.mod_revision, checksum(&stored.value))).sum()

@@ -5,9 +5,9 @@ mod notes;
 /// The order of the writes.
 mod order;
 
-use etcd_cluster::keyspace::{Difference, Live, range_end};
+use etcd_cluster::keyspace::{KeyDifference, LiveKeyspace, range_end};
 use etcd_database::kubernetes::{ObjectMetadata, Root, Roots, claimed_volume};
-use etcd_database::{Keys, Stored};
+use etcd_database::{Stored, StoredKeys};
 use etcd_errors::{ErrorKind, Failure, Setting, listed, refused};
 use itertools::Itertools;
 pub(crate) use notes::of_strays;
@@ -28,7 +28,7 @@ impl<'a> Namespace<'a> {
     }
 
     /// The Namespace objects among these keys, each with its root.
-    fn objects<'k>(&self, keys: &'k Keys) -> Vec<(&Root, &'k Stored)> {
+    fn objects<'k>(&self, keys: &'k StoredKeys) -> Vec<(&Root, &'k Stored)> {
         self.roots.iter().filter_map(|root| Some((root, keys.get(self.key(root).as_bytes())?))).collect()
     }
 
@@ -37,8 +37,8 @@ impl<'a> Namespace<'a> {
     }
 
     /// Reads one resource after the other, so that the member sends no value of another namespace.
-    pub(crate) async fn read(&self, live: &Live, revision: i64) -> Result<Keys, Failure> {
-        let (mut keys, mut revision) = (Keys::new(), revision);
+    pub(crate) async fn read(&self, live: &LiveKeyspace, revision: i64) -> Result<StoredKeys, Failure> {
+        let (mut keys, mut revision) = (StoredKeys::new(), revision);
         for (root, directory) in directories(&self.roots, live, revision).await? {
             if revision == 0 {
                 revision = live.revision(root.as_str().as_bytes()).await?;
@@ -54,7 +54,7 @@ impl<'a> Namespace<'a> {
     }
 
     /// Refuses unless the source has the namespace, and Kubernetes would leave its objects alone.
-    pub(crate) fn check(&self, source: &str, then: &Keys, now: &Keys) -> Result<(), Failure> {
+    pub(crate) fn check(&self, source: &str, then: &StoredKeys, now: &StoredKeys) -> Result<(), Failure> {
         let name = self.name;
         let saved = match self.objects(then)[..] {
             [(_, saved)] => saved,
@@ -87,7 +87,7 @@ impl<'a> Namespace<'a> {
     }
 
     /// Refuses to put objects back into a namespace that is gone, and is not put back with them.
-    pub(crate) fn check_exists(&self, due: &[&Difference<'_>], now: &Keys) -> Result<(), Failure> {
+    pub(crate) fn check_exists(&self, due: &[&KeyDifference<'_>], now: &StoredKeys) -> Result<(), Failure> {
         let returns = due.iter().filter_map(|one| self.roots.parse(one.key)).any(|key| key.directory == "namespaces");
         if due.is_empty() || returns || !self.objects(now).is_empty() {
             return Ok(());
@@ -98,7 +98,7 @@ impl<'a> Namespace<'a> {
     }
 
     /// Refuses to take a claim away from its volume. Kubernetes would release that, and usually delete its data.
-    pub(crate) fn check_claims(&self, due: &[&Difference<'_>]) -> Result<(), Failure> {
+    pub(crate) fn check_claims(&self, due: &[&KeyDifference<'_>]) -> Result<(), Failure> {
         let keys = due.iter().filter(|one| releases_volume(one)).filter_map(|one| self.roots.parse(one.key));
         let claims: Vec<&str> =
             keys.filter(|key| key.directory == "persistentvolumeclaims").map(|key| key.name).collect();
@@ -115,7 +115,7 @@ impl<'a> Namespace<'a> {
 /// The resources that have objects, each with its root. A user may be allowed to read only the root of their own API server.
 pub(crate) async fn directories<'a>(
     roots: &'a Roots,
-    live: &Live,
+    live: &LiveKeyspace,
     revision: i64,
 ) -> Result<Vec<(&'a Root, String)>, Failure> {
     let (mut found, mut denied) = (Vec::new(), None);
@@ -133,7 +133,7 @@ pub(crate) async fn directories<'a>(
 }
 
 /// The resources below a root, as they are stored. It skips from one to the next.
-async fn directories_of(root: &Root, live: &Live, revision: i64) -> Result<Vec<String>, Failure> {
+async fn directories_of(root: &Root, live: &LiveKeyspace, revision: i64) -> Result<Vec<String>, Failure> {
     let (mut found, mut from, end) =
         (Vec::new(), root.as_str().as_bytes().to_vec(), range_end(root.as_str().as_bytes()));
     while let Some(first) = live.first_key(&from, &end, revision).await? {
@@ -149,7 +149,7 @@ async fn directories_of(root: &Root, live: &Live, revision: i64) -> Result<Vec<S
 }
 
 /// Whether a claim that may have a volume would be gone, or may get another UID or volume.
-fn releases_volume(claim: &Difference<'_>) -> bool {
+fn releases_volume(claim: &KeyDifference<'_>) -> bool {
     let [then, now] = [claim.then, claim.now].map(|stored| {
         stored.and_then(|stored| Some((ObjectMetadata::read(&stored.value)?.uid, claimed_volume(&stored.value))))
     });

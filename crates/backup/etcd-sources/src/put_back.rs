@@ -9,8 +9,10 @@ use crate::scope::KeyScope;
 use crate::source::Source;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
-use etcd_cluster::keyspace::{Difference, KeyWriter, Live, QuotaRemedy, Unwritten, UnwrittenKeys, differences};
-use etcd_database::Keys;
+use etcd_cluster::keyspace::{
+    KeyDifference, KeyWriter, LiveKeyspace, QuotaRemedy, Unwritten, UnwrittenKeys, differences,
+};
+use etcd_database::StoredKeys;
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Changes;
 use report::Fates;
@@ -54,7 +56,7 @@ pub struct Past {
     /// The name of the source. `None` if it is the cluster's own history.
     origin: Option<String>,
     revision: i64,
-    keys: Keys,
+    keys: StoredKeys,
     /// Where the changes to undo end.
     pub until: Option<Until>,
 }
@@ -64,7 +66,7 @@ pub struct Until {
     /// Its revision.
     pub revision: i64,
     /// Its keys.
-    pub keys: Keys,
+    pub keys: StoredKeys,
     /// Whether it was read from the cluster's own history.
     pub is_own: bool,
 }
@@ -132,7 +134,7 @@ impl PutBack<'_> {
     async fn put_back(&self, past: Past, mode: Mode<'_>) -> Result<PutBackReport, Failure> {
         let (scope, source, own_revision) =
             (self.scope, past.described(), past.origin.is_none().then_some(past.revision));
-        let live = Live::connect(self.connection).await?;
+        let live = LiveKeyspace::connect(self.connection).await?;
         let (mut then, mut now) = (past.keys, scope.read(&live, 0).await?);
         for keys in [&mut then, &mut now] {
             keys.retain(|key, _| !key.starts_with(OWN));
@@ -160,7 +162,7 @@ impl PutBack<'_> {
             }
             None => Spared::default(),
         };
-        let fate = |one: &Difference<'_>| spared.fates.get(one.key).copied().unwrap_or(Fate::of(one, self.allowed));
+        let fate = |one: &KeyDifference<'_>| spared.fates.get(one.key).copied().unwrap_or(Fate::of(one, self.allowed));
 
         let mut due = Vec::from_iter(differences.iter().filter(|one| fate(one).writes()));
         let notes = if let Some(namespace) = &scope.namespace {

@@ -190,7 +190,7 @@ impl Source for Recorded<'_> {
         Ok(Scan::Changes(changes))
     }
 
-    fn verify(&mut self, scratch: &Path) -> Result<etcd_database::Snapshot, Failure> {
+    fn verify(&mut self, scratch: &Path) -> Result<etcd_database::VerifiedFile, Failure> {
         let failures =
             Vec::from_iter(self.unreadable(&mut self.recording()?, scratch)?.into_iter().map(|(_, failure)| failure));
         if let Some(first) = failures.first() {

@@ -2,8 +2,8 @@
 
 use crate::namespace::{Namespace, directories};
 use crate::selector::Selector;
-use etcd_cluster::keyspace::Live;
-use etcd_database::{Keys, Stored};
+use etcd_cluster::keyspace::LiveKeyspace;
+use etcd_database::{Stored, StoredKeys};
 use etcd_errors::{Failure, Setting, refused};
 use etcd_facts::KeySelection;
 use etcd_facts::key_names::readings;
@@ -45,7 +45,7 @@ impl<'a> KeyScope<'a> {
     /// Like [`Self::read`]. Those of a prefix are not kept.
     pub(crate) async fn visit(
         &self,
-        live: &Live,
+        live: &LiveKeyspace,
         revision: i64,
         visit: &mut impl FnMut(Vec<u8>, Stored),
     ) -> Result<(), Failure> {
@@ -61,9 +61,9 @@ impl<'a> KeyScope<'a> {
     }
 
     /// Its keys in the cluster at one revision; 0 stands for the current one.
-    pub(crate) async fn read(&self, live: &Live, revision: i64) -> Result<Keys, Failure> {
+    pub(crate) async fn read(&self, live: &LiveKeyspace, revision: i64) -> Result<StoredKeys, Failure> {
         let Selector { roots, prefixes, object, .. } = &self.selector;
-        let (mut keys, mut names) = (Keys::new(), Vec::new());
+        let (mut keys, mut names) = (StoredKeys::new(), Vec::new());
         match (&self.namespace, object) {
             (Some(namespace), _) => return Box::pin(namespace.read(live, revision)).await,
             (None, Some((_, name))) => {
@@ -85,7 +85,7 @@ impl<'a> KeyScope<'a> {
     }
 
     /// Refuses a source from after the accident. With `delete`, it would take the rest too.
-    pub(crate) fn check(&self, source: &str, then: &Keys, now: &Keys) -> Result<(), Failure> {
+    pub(crate) fn check(&self, source: &str, then: &StoredKeys, now: &StoredKeys) -> Result<(), Failure> {
         let selection = self.selector.selection;
         if let Some(namespace) = &self.namespace {
             namespace.check(source, then, now)?;

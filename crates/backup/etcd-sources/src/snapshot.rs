@@ -5,14 +5,14 @@ use crate::source::{KeyVisitor, SavedSource, Scan, Source};
 use crate::{breakdown, changes};
 use etcd_database::draft::Draft;
 use etcd_database::{
-    DatabaseContents, KeyValue, Stored, is_other_file, read_compacted, read_file, verify_as, verify_changes,
+    DatabaseContents, Stored, StoredKeyValue, is_other_file, read_compacted, read_file, verify_as, verify_changes,
 };
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Query;
 use etcd_facts::usage::Breakdown;
 use etcd_local::disk;
 use etcd_os::files::{parent, unwritten};
-use etcd_os::part::{Part, sweep};
+use etcd_os::part::{PartialFile, sweep};
 use etcd_os::temporary;
 use etcd_snapshots::{Unpacking, target};
 use std::fs::File;
@@ -92,7 +92,7 @@ impl SnapshotSource {
         let checked = history.check(revision, &[]).map_err(|damage| unwritten(dest, damage))?;
         disk::check_room(directory, checked.size, "the snapshot", "")?;
 
-        let part = Part::create(directory, "rewritten").map_err(|error| unwritten(dest, error))?;
+        let part = PartialFile::create(directory, "rewritten").map_err(|error| unwritten(dest, error))?;
         let written = history.write_as(&checked, bumped, part.file()).map_err(|damage| unwritten(dest, damage))?;
         part.complete(0o600).map_err(|error| unwritten(dest, error))?;
         let found = written.verify(part.path())?;
@@ -159,12 +159,12 @@ impl Source for SnapshotSource {
         changes::of_database(&self.path, contents.compacted, self.revision_in(&contents)?, query).map(Scan::Changes)
     }
 
-    fn verify(&mut self, _scratch: &Path) -> Result<etcd_database::Snapshot, Failure> {
+    fn verify(&mut self, _scratch: &Path) -> Result<etcd_database::VerifiedFile, Failure> {
         let found = verify_as(&self.path, &self.name, self.without_hash)?;
         self.revision_in(&found.contents).map(|_| found)
     }
 }
 
-fn stored(put: &KeyValue<'_>, mod_revision: i64) -> Stored {
+fn stored(put: &StoredKeyValue<'_>, mod_revision: i64) -> Stored {
     Stored { value: put.value.to_vec(), create_revision: put.create_revision, mod_revision, has_lease: put.lease != 0 }
 }

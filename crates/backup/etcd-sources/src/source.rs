@@ -2,7 +2,7 @@
 
 use crate::scope::KeyScope;
 use crate::snapshot::SnapshotSource;
-use etcd_database::{Keys, Stored};
+use etcd_database::{Stored, StoredKeys};
 use etcd_errors::Failure;
 use etcd_facts::changes::{Changes, Query};
 use etcd_facts::timelines::Recipe;
@@ -38,8 +38,8 @@ pub trait Source {
     }
 
     /// Its revision, and its keys within a scope.
-    fn keys(&mut self, scope: &KeyScope<'_>, scratch: &Path) -> Result<(i64, Keys), Failure> {
-        let mut keys = Keys::new();
+    fn keys(&mut self, scope: &KeyScope<'_>, scratch: &Path) -> Result<(i64, StoredKeys), Failure> {
+        let mut keys = StoredKeys::new();
         let revision = self.walk(scope, scratch, &mut |key, stored| match stored {
             Some(stored) => drop(keys.insert(key.to_vec(), stored)),
             None => drop(keys.remove(key)),
@@ -58,7 +58,7 @@ pub trait Source {
     }
 
     /// Reads and checks all that belongs to it, and returns what it contains.
-    fn verify(&mut self, scratch: &Path) -> Result<etcd_database::Snapshot, Failure> {
+    fn verify(&mut self, scratch: &Path) -> Result<etcd_database::VerifiedFile, Failure> {
         self.snapshot(scratch)?.verify(scratch)
     }
 }
@@ -118,7 +118,7 @@ impl SavedSource {
         Ok(Self { is_unchanged, ..Self::of(found) })
     }
 
-    pub(crate) fn of(found: etcd_database::Snapshot) -> Self {
+    pub(crate) fn of(found: etcd_database::VerifiedFile) -> Self {
         let (revision, total_keys) = (found.contents.revision, found.contents.total_keys);
         Self { size: found.size, sha256: found.sha256, revision, total_keys, ..Self::default() }
     }

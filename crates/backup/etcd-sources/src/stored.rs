@@ -6,7 +6,7 @@ use etcd_errors::Failure;
 use etcd_facts::clock;
 use etcd_local::disk;
 use etcd_os::files::parent;
-use etcd_os::part::{Part, sweep};
+use etcd_os::part::{PartialFile, sweep};
 use etcd_stores::{Store, StorePlace, place_of};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -84,7 +84,7 @@ impl Source for Stored<'_> {
         disk::check_room(parent(dest), size, &self.name, "")?;
 
         let mut content = self.store.read(&self.object, None)?;
-        let copied = Part::create(parent(dest), "retrieved").and_then(|part| {
+        let copied = PartialFile::create(parent(dest), "retrieved").and_then(|part| {
             io::copy(&mut content, &mut part.writer())?;
             part.complete(0o600)?;
             part.replace(dest)

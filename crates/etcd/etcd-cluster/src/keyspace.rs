@@ -11,7 +11,7 @@ mod room;
 /// Writes the keys.
 mod write;
 
-pub use keys::{Difference, differences, named};
-pub use live::{Live, range_end};
+pub use keys::{KeyDifference, differences, named};
+pub use live::{LiveKeyspace, range_end};
 pub use room::QuotaRemedy;
 pub use write::{KeyWriter, Unwritten, UnwrittenKeys, too_large};

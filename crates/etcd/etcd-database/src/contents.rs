@@ -251,7 +251,7 @@ impl Record {
 
 /// The relevant fields of an `mvccpb.KeyValue`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct KeyValue<'a> {
+pub struct StoredKeyValue<'a> {
     /// The key.
     pub key: &'a [u8],
     /// 1 for the creation of the key. Each later change increments it.
@@ -271,9 +271,9 @@ pub struct KeyValue<'a> {
 /// # Errors
 ///
 /// If it is no such message.
-pub fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
+pub fn key_value(message: &[u8]) -> Result<StoredKeyValue<'_>, Damage> {
     let strange = || Damage::structure("it has a record without a key and its value");
-    let mut found = KeyValue::default();
+    let mut found = StoredKeyValue::default();
     let mut rest = message;
     while !rest.is_empty() {
         let tag = decode_varint(&mut rest).map_err(|_| strange())?;

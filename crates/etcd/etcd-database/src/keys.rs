@@ -1,6 +1,6 @@
 //! Reads the keys of a snapshot, as of its revision.
 
-use crate::contents::{Compaction, KeyValue, Record, key_value, records};
+use crate::contents::{Compaction, Record, StoredKeyValue, key_value, records};
 use crate::damage::Damage;
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -19,20 +19,23 @@ pub struct Stored {
 }
 
 /// Keys with their values.
-pub type Keys = BTreeMap<Vec<u8>, Stored>;
+pub type StoredKeys = BTreeMap<Vec<u8>, Stored>;
 
 /// The keys with a prefix. They are all in memory, with their values.
 ///
 /// # Errors
 ///
 /// Fails if the file is not a valid etcd database.
-pub fn read_keys(file: &File, prefix: &[u8]) -> Result<Keys, Damage> {
+pub fn read_keys(file: &File, prefix: &[u8]) -> Result<StoredKeys, Damage> {
     read_parts(file, |key, value| key.starts_with(prefix).then_some(value))
 }
 
 /// The keys of whose last value `select` returns a part, each with that part.
-pub fn read_parts(file: &File, select: impl for<'a> Fn(&[u8], &'a [u8]) -> Option<&'a [u8]>) -> Result<Keys, Damage> {
-    let mut keys = Keys::new();
+pub fn read_parts(
+    file: &File,
+    select: impl for<'a> Fn(&[u8], &'a [u8]) -> Option<&'a [u8]>,
+) -> Result<StoredKeys, Damage> {
+    let mut keys = StoredKeys::new();
     walk_changes(file, |mod_revision, key, put| {
         if let Some(put) = put
             && let Some(value) = select(key, put.value)
@@ -56,14 +59,14 @@ pub fn read_compacted(file: &File) -> Result<i64, Damage> {
 /// # Errors
 ///
 /// Fails if the file is not a valid etcd database.
-pub fn walk_changes(file: &File, mut visit: impl FnMut(i64, &[u8], Option<&KeyValue<'_>>)) -> Result<(), Damage> {
+pub fn walk_changes(file: &File, mut visit: impl FnMut(i64, &[u8], Option<&StoredKeyValue<'_>>)) -> Result<(), Damage> {
     records(&crate::bolt::open(file)?, &mut |record, _, message| pass_change(record, message, &mut visit))
 }
 
 pub(crate) fn pass_change(
     record: Record,
     message: &[u8],
-    visit: &mut impl FnMut(i64, &[u8], Option<&KeyValue<'_>>),
+    visit: &mut impl FnMut(i64, &[u8], Option<&StoredKeyValue<'_>>),
 ) -> Result<(), Damage> {
     let found = key_value(message)?;
     if !found.key.is_empty() {

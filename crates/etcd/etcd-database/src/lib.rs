@@ -33,13 +33,13 @@ mod verify;
 
 pub use bump::write_bumped;
 pub use census::{Census, Records};
-pub use contents::{DatabaseContents, KeyValue, SavedMember, key_value};
+pub use contents::{DatabaseContents, SavedMember, StoredKeyValue, key_value};
 pub use damage::{Damage, read_file};
 pub use fingerprint::{Access, Fingerprint, Permission, PermissionType};
-pub use keys::{Keys, Stored, read_compacted, read_keys, read_parts, walk_changes};
+pub use keys::{Stored, StoredKeys, read_compacted, read_keys, read_parts, walk_changes};
 pub use load::Loader;
 pub use seal::{SEAL_LENGTH, Seal};
 pub use verify::{
-    Snapshot, SnapshotDefect, count_members_ever, is_other_file, read_applied, read_authentication,
+    SnapshotDefect, VerifiedFile, count_members_ever, is_other_file, read_applied, read_authentication,
     read_cluster_version, read_contents, read_members, read_revision, verify, verify_as, verify_changes, verify_with,
 };

@@ -1,6 +1,6 @@
 //! Tests the reader with damaged copies of a real snapshot.
 
-use crate::{Seal, Snapshot, SnapshotDefect, verify};
+use crate::{Seal, SnapshotDefect, VerifiedFile, verify};
 use etcd_errors::Failure;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -15,7 +15,7 @@ static SAMPLE: LazyLock<Vec<u8>> = LazyLock::new(|| {
     bytes
 });
 
-fn verify_bytes(bytes: &[u8], without_hash: bool) -> Result<Snapshot, Failure> {
+fn verify_bytes(bytes: &[u8], without_hash: bool) -> Result<VerifiedFile, Failure> {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("snapshot.db");
     fs::write(&path, bytes).unwrap();
@@ -55,7 +55,7 @@ proptest! {
         let hex = seal.hex();
         bytes.extend((0..32).map(|at| u8::from_str_radix(&hex[2 * at..2 * at + 2], 16).unwrap()));
         let sealed = verify_bytes(&bytes, false);
-        let contents = |found: Result<Snapshot, Failure>| found.map(|found| found.contents).map_err(|failure| failure.msg.len() > 20);
+        let contents = |found: Result<VerifiedFile, Failure>| found.map(|found| found.contents).map_err(|failure| failure.msg.len() > 20);
         prop_assert_eq!(contents(copy), contents(sealed));
     }
 }

@@ -1,7 +1,7 @@
 //! Verifies that a file is a complete and undamaged snapshot.
 
 use crate::bolt::{Bolt, open};
-use crate::contents::{DatabaseContents, KeyValue, Record, SavedMember, entries};
+use crate::contents::{DatabaseContents, Record, SavedMember, StoredKeyValue, entries};
 use crate::damage::Damage;
 use crate::keys::pass_change;
 use crate::packing::{PackedFormat, START};
@@ -20,7 +20,7 @@ const BUFFER: usize = 256 << 10;
 
 /// A verified file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Snapshot<T = DatabaseContents> {
+pub struct VerifiedFile<T = DatabaseContents> {
     /// The size in bytes.
     pub size: u64,
     /// The SHA-256 of the whole file in hexadecimal, as `sha256sum` prints it.
@@ -54,12 +54,12 @@ pub enum SnapshotDefect {
 ///
 /// Fails with kind `io` if the file cannot be read, and with kind `conflict` if it is not a valid snapshot. The latter
 /// has the [`SnapshotDefect`] in the detail `trouble`.
-pub fn verify(path: &Path, without_hash: bool) -> Result<Snapshot, Failure> {
+pub fn verify(path: &Path, without_hash: bool) -> Result<VerifiedFile, Failure> {
     verify_as(path, &path.to_string_lossy(), without_hash)
 }
 
 /// Like [`verify`] for a temporary file, which messages call `name`.
-pub fn verify_as(path: &Path, name: &str, without_hash: bool) -> Result<Snapshot, Failure> {
+pub fn verify_as(path: &Path, name: &str, without_hash: bool) -> Result<VerifiedFile, Failure> {
     verify_with(path, name, without_hash, |bolt| DatabaseContents::read(bolt, true))
 }
 
@@ -68,8 +68,8 @@ pub fn verify_changes(
     path: &Path,
     name: &str,
     without_hash: bool,
-    mut visit: impl FnMut(i64, &[u8], Option<&KeyValue<'_>>) + Send,
-) -> Result<Snapshot, Failure> {
+    mut visit: impl FnMut(i64, &[u8], Option<&StoredKeyValue<'_>>) + Send,
+) -> Result<VerifiedFile, Failure> {
     verify_with(path, name, without_hash, |bolt| {
         DatabaseContents::read_visiting(bolt, true, &mut |name, message| {
             pass_change(Record::of(name)?, message, &mut visit)
@@ -83,7 +83,7 @@ pub fn verify_with<T: Send>(
     name: &str,
     without_hash: bool,
     read: impl FnOnce(&Bolt<'_>) -> Result<T, Damage> + Send,
-) -> Result<Snapshot<T>, Failure> {
+) -> Result<VerifiedFile<T>, Failure> {
     let unreadable = |error: io::Error| Failure::io(format_args!("verify {name}"), error);
     let metadata = std::fs::metadata(path).map_err(unreadable)?;
     if !metadata.is_file() {
@@ -116,7 +116,7 @@ pub fn verify_with<T: Send>(
         return Err(invalid(name, SnapshotDefect::WrongHash, what));
     }
     let contents = contents.map_err(|_| Failure::new(Fault::Internal, format!("reading {name} failed")))?;
-    Ok(Snapshot { size, sha256: hash.hex, contents: contents.map_err(damaged)?, sealed })
+    Ok(VerifiedFile { size, sha256: hash.hex, contents: contents.map_err(damaged)?, sealed })
 }
 
 /// Whether the size of the file shows that a SHA-256 follows its database. Refuses a size that fits no snapshot.

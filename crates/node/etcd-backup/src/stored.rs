@@ -3,7 +3,7 @@
 use crate::config::Config;
 use crate::status;
 use etcd_catalog::{Histories, Lineage, NamedSnapshot};
-use etcd_database::Snapshot;
+use etcd_database::VerifiedFile;
 use etcd_errors::{Failure, refused};
 use etcd_facts::backup::{self, Listing, Other};
 use etcd_facts::clock;
@@ -22,7 +22,7 @@ pub(crate) const FOUND: &str = "found";
 /// # Errors
 ///
 /// Kind `conflict` if it is damaged, `io` if it cannot be read.
-pub(crate) fn verify(path: &Path) -> Result<Snapshot, Failure> {
+pub(crate) fn verify(path: &Path) -> Result<VerifiedFile, Failure> {
     disk::evict(path);
     etcd_database::verify(path, false)
 }

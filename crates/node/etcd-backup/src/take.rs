@@ -8,7 +8,7 @@ use crate::taken::Taken;
 use crate::{destinations, expiry, keys, stored};
 use etcd_catalog::series::Series;
 use etcd_cluster::block_on;
-use etcd_database::Snapshot;
+use etcd_database::VerifiedFile;
 use etcd_errors::{ErrorKind, Failure, Fault};
 use etcd_facts::backup::Backup;
 use etcd_facts::{Context, clock, hex};
@@ -101,7 +101,7 @@ fn label(config: &Config, mine: &Mine) -> Result<String, Failure> {
 }
 
 /// Verifies the snapshot on the disk, and deletes a damaged one.
-fn check(path: &Path, written: Option<&WrittenSnapshot>) -> Result<Snapshot, Failed> {
+fn check(path: &Path, written: Option<&WrittenSnapshot>) -> Result<VerifiedFile, Failed> {
     let trouble = match stored::verify(path) {
         Ok(found) if written.is_some_and(|written| written.sha256 == found.sha256) => return Ok(found),
         Ok(found) => format!("{} differs from what was written to it: its SHA-256 is {}", path.display(), found.sha256),

@@ -6,7 +6,7 @@ use etcd_facts::{Context, clock};
 use etcd_local::scratch::Scratch;
 use etcd_local::{datadir, disk};
 use etcd_os::files;
-use etcd_os::part::Part;
+use etcd_os::part::PartialFile;
 use etcd_salvage::{MemberFiles, SalvageReport, SalvageVerdict};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
@@ -83,6 +83,6 @@ fn keep(unnamed: &Path, dir: &Path, series: &Series, revision: i64) -> Result<Pa
     let entries = Vec::from_iter(names.iter().filter_map(|name| series.entry(name)));
     let path = dir.join(series.name(Series::free_time(&entries, clock::now()), revision));
 
-    Part::adopt(unnamed).map_err(|error| files::unwritten(&path, error))?.publish(&path)?;
+    PartialFile::adopt(unnamed).map_err(|error| files::unwritten(&path, error))?.publish(&path)?;
     Ok(path)
 }

@@ -21,7 +21,7 @@ mod v2_store;
 mod wanted;
 
 use etcd_config::version::Version;
-use etcd_database::{DatabaseContents, SavedMember, Snapshot, member};
+use etcd_database::{DatabaseContents, SavedMember, VerifiedFile, member};
 use etcd_errors::{Failure, Setting, refused};
 use etcd_facts::{Context, Diff, Outcome, Restored, clock, hex, parse_id};
 use etcd_local::datadir::{self, DataDir};
@@ -57,7 +57,7 @@ pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreRep
     };
     let seen = ObservedData::observe(&wanted.data_dir, wanted.wal_dir.as_deref())?;
     let target = Target::of(&seen);
-    let mut outcome = etcd_snapshots::verified::describe(path, &snapshot, &etcd_database::Keys::new());
+    let mut outcome = etcd_snapshots::verified::describe(path, &snapshot, &etcd_database::StoredKeys::new());
     let mut restored = Restored {
         data_dir: wanted.data_dir.clone(),
         wal_dir: wanted.wal_dir.clone(),
@@ -134,7 +134,7 @@ pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreRep
 }
 
 /// The file as an earlier task has verified it elsewhere, and would have copied it here.
-fn predicted_snapshot(params: &Restore) -> Option<Snapshot> {
+fn predicted_snapshot(params: &Restore) -> Option<VerifiedFile> {
     let told = params.predicted.iter().find_map(|told| etcd_facts::Snapshot::deserialize(&told["snapshot"]).ok())?;
     let member = |told: &etcd_facts::Listed| Some(SavedMember { id: parse_id(&told.id)?, ..SavedMember::default() });
     let contents = DatabaseContents {
@@ -144,7 +144,7 @@ fn predicted_snapshot(params: &Restore) -> Option<Snapshot> {
         members: told.members.iter().filter_map(member).collect(),
         ..DatabaseContents::default()
     };
-    Some(Snapshot { size: told.size, sha256: told.sha256, contents, sealed: told.sealed })
+    Some(VerifiedFile { size: told.size, sha256: told.sha256, contents, sealed: told.sealed })
 }
 
 /// Whether a restore like this one has been here already.
@@ -165,7 +165,12 @@ fn is_there(wanted: &Wanted, seen: &ObservedData) -> Result<bool, Failure> {
 /// Refuses if the existing data is from another snapshot or has other revisions, because all members of a cluster must
 /// be restored from the same one. The term of a restored member is 1 until it is started, and its revision may be
 /// higher after that.
-fn check_origin(params: &Restore, wanted: &Wanted, seen: &ObservedData, snapshot: &Snapshot) -> Result<(), Failure> {
+fn check_origin(
+    params: &Restore,
+    wanted: &Wanted,
+    seen: &ObservedData,
+    snapshot: &VerifiedFile,
+) -> Result<(), Failure> {
     let wal = seen.wal.as_ref().map(|wal| wal.path.as_path());
     let started = datadir::wal_end(&wanted.data_dir, wal).is_none_or(|end| end.term > 1);
     let revision = member::revision(&wanted.data_dir);
@@ -189,7 +194,7 @@ fn check_origin(params: &Restore, wanted: &Wanted, seen: &ObservedData, snapshot
 }
 
 /// Refuses the token of the saved cluster, because members of both clusters would have the same IDs.
-fn check_token(wanted: &Wanted, snapshot: &Snapshot, path: &Path) -> Result<(), Failure> {
+fn check_token(wanted: &Wanted, snapshot: &VerifiedFile, path: &Path) -> Result<(), Failure> {
     let saved = |id: &&u64| snapshot.contents.members.iter().any(|member| member.id == **id);
     let Some(member) = wanted.member_ids.iter().find(saved) else {
         return Ok(());
@@ -201,7 +206,7 @@ fn check_token(wanted: &Wanted, snapshot: &Snapshot, path: &Path) -> Result<(), 
 }
 
 /// Refuses a snapshot from a newer version, with whose data etcd would not start.
-fn check_version(tool: &Tool, snapshot: &Snapshot, path: &Path) -> Result<(), Failure> {
+fn check_version(tool: &Tool, snapshot: &VerifiedFile, path: &Path) -> Result<(), Failure> {
     let cluster: Option<Version> = snapshot.contents.cluster_version.as_ref().and_then(|version| version.parse().ok());
     match (cluster, tool.version) {
         (Some(cluster), Some(version)) if cluster.series() > version.series() => {

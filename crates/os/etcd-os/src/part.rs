@@ -12,9 +12,9 @@ use tempfile::PersistError;
 
 /// A file that is not complete yet. It is deleted when dropped.
 #[derive(Debug)]
-pub struct Part(Temporary);
+pub struct PartialFile(Temporary);
 
-impl Part {
+impl PartialFile {
     /// Creates an empty file in the directory, to which only its owner has access.
     ///
     /// # Errors
@@ -90,7 +90,7 @@ impl Part {
     }
 }
 
-/// Refuses a name that [`Part::publish`] would refuse, before the work begins.
+/// Refuses a name that [`PartialFile::publish`] would refuse, before the work begins.
 pub fn check_unused(target: &Path) -> Result<(), Failure> {
     if target.symlink_metadata().is_ok() { Err(exists_already(target)) } else { Ok(()) }
 }
@@ -121,14 +121,14 @@ mod tests {
     fn an_existing_file_is_replaced_only_on_request() {
         let dir = tempfile::tempdir().unwrap();
         let target = dir.path().join("a.db");
-        drop(Part::create(dir.path(), "a.db").unwrap());
+        drop(PartialFile::create(dir.path(), "a.db").unwrap());
         assert!(names(dir.path()).is_empty());
-        let part = Part::create(dir.path(), "a.db").unwrap();
+        let part = PartialFile::create(dir.path(), "a.db").unwrap();
         part.file().write_all(b"one").unwrap();
         part.complete(0o640).unwrap();
         part.place(&target).unwrap().unwrap();
         assert_eq!(std::fs::metadata(&target).unwrap().mode() & 0o7777, 0o640);
-        let part = Part::create(dir.path(), "a.db").unwrap();
+        let part = PartialFile::create(dir.path(), "a.db").unwrap();
         let part = part.place(&target).unwrap().expect_err("the file exists");
         assert_eq!(std::fs::read(&target).unwrap(), b"one");
         part.replace(&target).unwrap();

@@ -11,7 +11,7 @@ use etcd_database::Stored;
 use etcd_database::objects::DecodedValue;
 use etcd_errors::Failure;
 use etcd_os::files::{parent, unwritten};
-use etcd_os::part::{Part, check_unused, sweep};
+use etcd_os::part::{PartialFile, check_unused, sweep};
 use etcd_os::temporary;
 use etcd_snapshots::file_name;
 use etcd_sources::KeyScope;
@@ -111,7 +111,7 @@ impl Export {
             Some(bump) => opened.source.snapshot(run.scratch.path()?)?.rewrite(&staged, bump)?,
             None => opened.source.save(&staged)?,
         };
-        Part::adopt(&staged).map_err(failed)?.publish(&self.file)?;
+        PartialFile::adopt(&staged).map_err(failed)?.publish(&self.file)?;
 
         let (file, revision) = (self.file.to_string_lossy(), saved.revision);
         let bumped = self.bump_revision.map(|bump| format!(", bumped from {}", revision - bump)).unwrap_or_default();
@@ -126,7 +126,7 @@ impl Export {
     fn write_file(&self, run: &Run, opened: Opened<'_>, scope: &KeyScope<'_>) -> Result<(), Stop> {
         let failed = |error: io::Error| Stop::from(unwritten(&self.file, error));
         sweep(parent(&self.file));
-        let part = Part::create(parent(&self.file), "export").map_err(failed)?;
+        let part = PartialFile::create(parent(&self.file), "export").map_err(failed)?;
         let KeyListing { revision, keys } = write_lines(run, opened, scope, part.file(), failed)?;
         part.publish(&self.file)?;
 

@@ -7,7 +7,7 @@ use crate::origin::Origin;
 use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
-use etcd_database::{DatabaseContents, Snapshot};
+use etcd_database::{DatabaseContents, VerifiedFile};
 use etcd_errors::{Failure, refused};
 use etcd_facts::size;
 use etcd_salvage::MemberFiles;
@@ -85,7 +85,7 @@ impl Results<'_> {
         Ok(())
     }
 
-    fn add(&mut self, name: &str, result: Result<Snapshot, Failure>) -> Result<(), Stop> {
+    fn add(&mut self, name: &str, result: Result<VerifiedFile, Failure>) -> Result<(), Stop> {
         self.failed |= result.is_err();
         let (json, line) = match result {
             Ok(found) => sound(name, &found),
@@ -116,7 +116,7 @@ fn check_log(run: &Run) -> Result<(), Failure> {
     })
 }
 
-fn sound(name: &str, Snapshot { size: bytes, sha256, contents, sealed }: &Snapshot) -> (Value, String) {
+fn sound(name: &str, VerifiedFile { size: bytes, sha256, contents, sealed }: &VerifiedFile) -> (Value, String) {
     let DatabaseContents { revision, compacted, total_keys, cluster_version, auth, alarms, .. } = contents;
     let json = json!({
         "source": name, "sound": true, "revision": revision, "compacted": compacted, "total_keys": total_keys, "size": bytes, "sha256": sha256,

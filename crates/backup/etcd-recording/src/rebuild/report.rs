@@ -1,7 +1,7 @@
 //! The result of a rebuild, and its messages. Pure.
 
 use etcd_catalog::recording::{Point, TimelineFile};
-use etcd_database::Snapshot;
+use etcd_database::VerifiedFile;
 use etcd_database::draft::{CheckedDraft, FALLBACK_TTL, WrittenDraft};
 use itertools::Itertools;
 use jiff::Timestamp;
@@ -51,7 +51,7 @@ impl Rebuilt {
     pub(super) fn new(
         base: &TimelineFile,
         Point { revision, time }: Point,
-        snapshot: Snapshot,
+        snapshot: VerifiedFile,
         checked: &CheckedDraft,
         written: &WrittenDraft,
         mut warnings: Vec<String>,

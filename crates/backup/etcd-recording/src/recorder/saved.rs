@@ -6,7 +6,7 @@ use crate::recorder::state::{Current, Shared, TICK};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::snapshot::{self, Sink, TransferLimits};
 use etcd_errors::Failure;
-use etcd_os::part::Part;
+use etcd_os::part::PartialFile;
 use jiff::Timestamp;
 use std::io::Write;
 use std::time::{Duration, Instant};
@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 /// A snapshot under a temporary name.
 pub(crate) struct Saved<'a> {
     shared: &'a Shared,
-    pub(crate) part: Part,
+    pub(crate) part: PartialFile,
     /// When its first bytes arrived.
     pub(crate) time: Timestamp,
     pub(crate) size: u64,
@@ -33,7 +33,7 @@ impl Sink for Saved<'_> {
 }
 
 pub(crate) async fn save<'a>(shared: &'a Shared, client: &MemberClient) -> Result<Saved<'a>, Failure> {
-    let part = Part::create(&shared.dir, DIRECTORY).map_err(|error| shared.unwritable(error))?;
+    let part = PartialFile::create(&shared.dir, DIRECTORY).map_err(|error| shared.unwritable(error))?;
     let mut saved = Saved { shared, part, time: Timestamp::now(), size: 0 };
     let patience = TransferLimits {
         deadline: (Instant::now() + shared.settings.timeout).into(),

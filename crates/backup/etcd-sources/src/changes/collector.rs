@@ -1,6 +1,6 @@
 //! What makes rows of revisions.
 
-use etcd_database::KeyValue;
+use etcd_database::StoredKeyValue;
 use etcd_facts::changes::{Changes, Interval};
 
 /// The collection's own keys.
@@ -20,7 +20,7 @@ pub trait ChangeCollector {
     /// A revision begins.
     fn begin(&mut self, _revision: TimedRevision) {}
     /// The revision puts a key.
-    fn put(&mut self, revision: TimedRevision, put: &KeyValue<'_>);
+    fn put(&mut self, revision: TimedRevision, put: &StoredKeyValue<'_>);
     /// The revision deletes a key.
     fn delete(&mut self, revision: TimedRevision, key: &[u8]);
     /// The revision ends.

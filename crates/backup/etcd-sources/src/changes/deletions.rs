@@ -4,7 +4,7 @@ use super::collector::{ChangeCollector, TimedRevision};
 use super::keyspace::{Former, Keyspace};
 use super::tally::Tally;
 use super::text::{Excerpt, escaped};
-use etcd_database::KeyValue;
+use etcd_database::StoredKeyValue;
 use etcd_database::kubernetes::{check_namespace, is_encrypted};
 use etcd_facts::changes::{Basis, Changes, Deletion, Interval, Namespace, PAUSE, Query, Scope};
 use std::collections::BTreeMap;
@@ -210,7 +210,7 @@ impl ChangeCollector for DeletionCollector<'_> {
         }
     }
 
-    fn put(&mut self, revision: TimedRevision, put: &KeyValue<'_>) {
+    fn put(&mut self, revision: TimedRevision, put: &StoredKeyValue<'_>) {
         self.keyspace.put(revision, put);
         let Some((namespace, true)) = self.namespace(put.key) else { return };
         let is_assumed = put.version > 1 && is_encrypted(put.value);

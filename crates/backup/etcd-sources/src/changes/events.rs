@@ -4,7 +4,7 @@ use super::collector::{ChangeCollector, OWN, TimedRevision};
 use super::text::Excerpt;
 use crate::control_state::is_control_state;
 use crate::selector::Selector;
-use etcd_database::KeyValue;
+use etcd_database::StoredKeyValue;
 use etcd_database::objects::DecodedValue;
 use etcd_errors::Failure;
 use etcd_facts::changes::{Basis, Changes, Event, Query};
@@ -51,7 +51,7 @@ impl<'a> EventCollector<'a> {
         })
     }
 
-    fn add(&mut self, revision: TimedRevision, key: &[u8], put: Option<&KeyValue<'_>>) {
+    fn add(&mut self, revision: TimedRevision, key: &[u8], put: Option<&StoredKeyValue<'_>>) {
         let (value, namespace) = (put.map(|put| put.value), self.query.selection.namespace.as_deref());
         let is_its_end = put.is_none()
             && self.selector.parse(key).is_some_and(|key| key.directory == "namespaces" && Some(key.name) == namespace);
@@ -81,7 +81,7 @@ impl<'a> EventCollector<'a> {
 }
 
 impl ChangeCollector for EventCollector<'_> {
-    fn put(&mut self, revision: TimedRevision, put: &KeyValue<'_>) {
+    fn put(&mut self, revision: TimedRevision, put: &StoredKeyValue<'_>) {
         self.add(revision, put.key, Some(put));
     }
 

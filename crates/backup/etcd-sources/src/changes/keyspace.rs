@@ -3,7 +3,7 @@
 //! The tables hold hashes, and have limits. A key that they lack counts as old and ordinary, so its deletion is shown.
 
 use super::collector::{OWN, TimedRevision};
-use etcd_database::KeyValue;
+use etcd_database::StoredKeyValue;
 use etcd_database::kubernetes::{ObjectKey, ObjectMetadata, Root};
 use etcd_facts::key_names::exact;
 use std::collections::{HashMap, HashSet};
@@ -89,7 +89,7 @@ impl Keyspace {
         }
     }
 
-    pub(super) fn put(&mut self, revision: TimedRevision, put: &KeyValue<'_>) {
+    pub(super) fn put(&mut self, revision: TimedRevision, put: &StoredKeyValue<'_>) {
         let id = hash(put.key);
         self.find_root(put.key);
         let metadata = self.object(put.key).and_then(|_| ObjectMetadata::read(put.value)).unwrap_or_default();

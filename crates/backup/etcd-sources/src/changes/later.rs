@@ -2,7 +2,7 @@
 
 use super::collector::{ChangeCollector, TimedRevision};
 use crate::selector::{Selector, digest};
-use etcd_database::KeyValue;
+use etcd_database::StoredKeyValue;
 use etcd_facts::changes::{Changes, LaterDeletions};
 
 /// They pass through Ansible. The result ends before the revision with more.
@@ -20,7 +20,7 @@ impl<'a> Later<'a> {
 }
 
 impl ChangeCollector for Later<'_> {
-    fn put(&mut self, _: TimedRevision, _: &KeyValue<'_>) {}
+    fn put(&mut self, _: TimedRevision, _: &StoredKeyValue<'_>) {}
 
     fn delete(&mut self, _: TimedRevision, key: &[u8]) {
         if self.found.digests.len() < MOST && self.selector.has(key) {

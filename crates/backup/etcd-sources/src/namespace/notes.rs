@@ -1,9 +1,9 @@
 //! What the keys of a namespace do not bring back, and what cannot be known from them.
 
 use super::{Namespace, is_terminating};
-use etcd_cluster::keyspace::{Difference, Live};
+use etcd_cluster::keyspace::{KeyDifference, LiveKeyspace};
 use etcd_database::kubernetes::{ObjectKey, ObjectMetadata, Root, Roots, claimed_volume, is_encrypted};
-use etcd_database::{Keys, Stored};
+use etcd_database::{Stored, StoredKeys};
 use etcd_errors::{Failure, Setting, listed};
 use std::collections::BTreeSet;
 
@@ -36,7 +36,12 @@ struct Object<'a> {
 
 impl Namespace<'_> {
     /// What the user has to know about these writes.
-    pub(crate) async fn notes(&self, live: &Live, due: &[&Difference<'_>], now: &Keys) -> Result<Vec<String>, Failure> {
+    pub(crate) async fn notes(
+        &self,
+        live: &LiveKeyspace,
+        due: &[&KeyDifference<'_>],
+        now: &StoredKeys,
+    ) -> Result<Vec<String>, Failure> {
         let Some(root) = due.first().and_then(|one| root_of(&self.roots, one.key)) else { return Ok(Vec::new()) };
         let objects: Vec<Object<'_>> = due.iter().filter_map(|one| self.object(one)).collect();
         let definitions = objects.iter().filter_map(|object| object.key.definition()).collect();
@@ -60,7 +65,7 @@ impl Namespace<'_> {
         Ok(notes.chain((!objects.is_empty()).then(|| OUTSIDE.to_owned())).collect())
     }
 
-    fn object<'a>(&self, one: &Difference<'a>) -> Option<Object<'a>> {
+    fn object<'a>(&self, one: &KeyDifference<'a>) -> Option<Object<'a>> {
         let value = &one.then?.value;
         Some(Object {
             key: self.roots.parse(one.key)?,
@@ -76,7 +81,12 @@ fn root_of(roots: &Roots, key: &[u8]) -> Option<Root> {
 }
 
 /// The given cluster-scoped objects that do not exist now.
-async fn missing(live: &Live, root: &Root, directory: &str, names: BTreeSet<String>) -> Result<Vec<String>, Failure> {
+async fn missing(
+    live: &LiveKeyspace,
+    root: &Root,
+    directory: &str,
+    names: BTreeSet<String>,
+) -> Result<Vec<String>, Failure> {
     let mut missing = Vec::new();
     for name in names {
         if live.read_one(root.join(directory, &name).as_bytes(), 0).await?.0.is_empty() {
@@ -93,7 +103,7 @@ impl Object<'_> {
 }
 
 /// The UIDs in the namespace after the writes.
-fn uids_afterwards(objects: &[Object<'_>], due: &[&Difference<'_>], now: &Keys) -> BTreeSet<String> {
+fn uids_afterwards(objects: &[Object<'_>], due: &[&KeyDifference<'_>], now: &StoredKeys) -> BTreeSet<String> {
     let written: BTreeSet<&[u8]> = due.iter().map(|one| one.key).collect();
     let staying = now.iter().filter(|(key, _)| !written.contains(key.as_slice()));
     let staying = staying.filter_map(|(_, stored)| Some(ObjectMetadata::read(&stored.value)?.uid));
@@ -107,7 +117,7 @@ fn names(objects: &[Object<'_>], matches: impl Fn(&Object<'_>) -> bool) -> Vec<S
 }
 
 /// For keys that were selected without their namespace: those that Kubernetes will not keep or serve as they are.
-pub(crate) async fn of_strays(live: &Live, due: &[&Difference<'_>]) -> Vec<String> {
+pub(crate) async fn of_strays(live: &LiveKeyspace, due: &[&KeyDifference<'_>]) -> Vec<String> {
     let roots = Roots::new("");
     let is_object = |stored: &Stored| is_encrypted(&stored.value) || ObjectMetadata::read(&stored.value).is_some();
     let keys = due

@@ -2,7 +2,7 @@
 //! whose owner is missing, and a workload creates an empty claim or a new secret if it finds none.
 
 use super::Namespace;
-use etcd_cluster::keyspace::Difference;
+use etcd_cluster::keyspace::KeyDifference;
 use etcd_database::kubernetes::ObjectMetadata;
 use std::collections::BTreeMap;
 
@@ -23,14 +23,14 @@ const FIRST: [&str; 10] = [
 impl Namespace<'_> {
     /// First the objects of [`FIRST`] that have no owner, then the rest as it was created; but each owner before its dependents.
     /// The owners of an encrypted object are unknown, and were most likely created before it. Deletions come last.
-    pub(crate) fn order(&self, due: &mut [&Difference<'_>]) {
+    pub(crate) fn order(&self, due: &mut [&KeyDifference<'_>]) {
         due.sort_by_cached_key(|one| (self.rank(one), one.then.map_or(i64::MAX, |then| then.create_revision)));
         let objects: Vec<ObjectMetadata> = due.iter().map(|one| metadata(one).unwrap_or_default()).collect();
         let ordered: Vec<_> = owners_first(&objects).into_iter().map(|index| due[index]).collect();
         due.copy_from_slice(&ordered);
     }
 
-    fn rank(&self, one: &Difference<'_>) -> usize {
+    fn rank(&self, one: &KeyDifference<'_>) -> usize {
         match self.roots.parse(one.key).and_then(|key| FIRST.iter().position(|first| *first == key.directory)) {
             Some(rank) if rank == 0 || metadata(one).is_some_and(|metadata| metadata.owners.is_empty()) => rank,
             _ => FIRST.len(),
@@ -39,7 +39,7 @@ impl Namespace<'_> {
 }
 
 /// The metadata that is put back.
-fn metadata(one: &Difference<'_>) -> Option<ObjectMetadata> {
+fn metadata(one: &KeyDifference<'_>) -> Option<ObjectMetadata> {
     ObjectMetadata::read(&one.then?.value)
 }
 

@@ -1,6 +1,6 @@
 //! What becomes of each key, and the lines that say so.
 
-use etcd_cluster::keyspace::{Difference, too_large};
+use etcd_cluster::keyspace::{KeyDifference, too_large};
 use etcd_database::Stored;
 use etcd_database::objects::DecodedValue;
 use etcd_errors::{Failure, Setting, grouped, refused};
@@ -73,7 +73,7 @@ impl PutBackReport {
 }
 
 impl Fate {
-    pub(super) fn of(one: &Difference<'_>, allowed: Allowed) -> Self {
+    pub(super) fn of(one: &KeyDifference<'_>, allowed: Allowed) -> Self {
         match (one.then, one.now) {
             // Without its lease, a lock would never end; and one that has a lease now belongs to a client that lives.
             (then, now) if then.into_iter().chain(now).any(|stored| stored.has_lease) => Self::Leased,
@@ -107,10 +107,10 @@ impl Fate {
 }
 
 /// The keys that differ, by what has become of them.
-pub(super) struct Fates<'a>(BTreeMap<Fate, Vec<&'a Difference<'a>>>);
+pub(super) struct Fates<'a>(BTreeMap<Fate, Vec<&'a KeyDifference<'a>>>);
 
 impl<'a> Fates<'a> {
-    pub(super) fn new(differences: &'a [Difference<'a>], fate_of: impl Fn(&Difference<'a>) -> Fate) -> Self {
+    pub(super) fn new(differences: &'a [KeyDifference<'a>], fate_of: impl Fn(&KeyDifference<'a>) -> Fate) -> Self {
         let mut fates: BTreeMap<_, _> = Fate::iter().map(|fate| (fate, Vec::new())).collect();
         fates.extend(grouped(differences.iter().map(|one| (fate_of(one), one))));
         Self(fates)
@@ -147,7 +147,7 @@ fn listing(heading: &str, lines: impl ExactSizeIterator<Item = String>) -> Vec<S
     heading.into_iter().chain(lines).chain(more).collect()
 }
 
-fn line(one: &Difference<'_>, values: bool) -> String {
+fn line(one: &KeyDifference<'_>, values: bool) -> String {
     let [then, now] = [one.then, one.now].map(|stored| stored.map(|stored| stored.value.as_slice()));
     if values && then.or(now).is_some_and(|value| DecodedValue::of(value) != DecodedValue::Other) {
         let lines = etcd_database::objects::difference(now, then);

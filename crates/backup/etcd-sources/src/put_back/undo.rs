@@ -6,8 +6,8 @@
 use super::Until;
 use super::report::Fate;
 use crate::selector::digest;
-use etcd_cluster::keyspace::{Difference, Live};
-use etcd_database::{Damage, Keys, read_compacted, walk_changes};
+use etcd_cluster::keyspace::{KeyDifference, LiveKeyspace};
+use etcd_database::{Damage, StoredKeys, read_compacted, walk_changes};
 use etcd_errors::{ErrorKind, Failure};
 use etcd_facts::changes::Changes;
 use etcd_snapshots::scratch;
@@ -48,7 +48,12 @@ struct Trace {
 
 impl Undo<'_> {
     /// Finds those of the differences whose last change is not, or may not be, one to undo. `now` has the cluster's keys.
-    pub(super) async fn spare<'a>(&self, live: &Live, differences: &[Difference<'a>], now: &Keys) -> Spared<'a> {
+    pub(super) async fn spare<'a>(
+        &self,
+        live: &LiveKeyspace,
+        differences: &[KeyDifference<'a>],
+        now: &StoredKeys,
+    ) -> Spared<'a> {
         let (mut spared, mut missing) = (Spared::default(), Vec::new());
         for one in differences {
             if one.now != self.until.keys.get(one.key) || one.now.is_none() && self.is_recorded_again(one.key) {
@@ -83,9 +88,9 @@ impl Undo<'_> {
     /// It reads a snapshot, because a watch of old revisions holds up writes, and has no reliable end.
     async fn trace<'a>(
         &self,
-        live: &Live,
-        missing: &[&Difference<'a>],
-        now: &Keys,
+        live: &LiveKeyspace,
+        missing: &[&KeyDifference<'a>],
+        now: &StoredKeys,
         spared: &mut Spared<'a>,
     ) -> Result<(), String> {
         let Some(first) = missing.first() else { return Ok(()) };
@@ -113,7 +118,7 @@ impl Undo<'_> {
     fn trace_in<'a>(
         &self,
         snapshot: &File,
-        missing: &[&Difference<'a>],
+        missing: &[&KeyDifference<'a>],
         current: i64,
         spared: &mut Spared<'a>,
     ) -> Result<(), String> {
@@ -154,8 +159,8 @@ impl Undo<'_> {
     /// Looks for the keys in each later revision. Only root gets a snapshot.
     async fn read_revisions<'a>(
         &self,
-        live: &Live,
-        missing: &[&Difference<'a>],
+        live: &LiveKeyspace,
+        missing: &[&KeyDifference<'a>],
         current: i64,
         spared: &mut Spared<'a>,
     ) -> Result<(), String> {

@@ -8,7 +8,7 @@ use etcd_local::disk;
 use etcd_local::space::nearest;
 use etcd_os::files::{existing, sync_dir};
 use etcd_os::mounts::is_mount_point;
-use etcd_os::part::{Part, sweep};
+use etcd_os::part::{PartialFile, sweep};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use std::fs::{self, DirEntry, File};
@@ -56,7 +56,7 @@ impl DirectoryStore {
     }
 
     fn write_verified(&self, name: &str, content: ObjectContent<'_>) -> io::Result<Digest> {
-        let part = Part::create(&self.path, "copy")?;
+        let part = PartialFile::create(&self.path, "copy")?;
         let written = match content {
             // It is hashed once, when it is read back.
             ObjectContent::File(file, digest) => {

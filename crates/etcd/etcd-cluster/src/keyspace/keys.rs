@@ -1,6 +1,6 @@
 //! How two sets of keys differ, and keys in messages. Pure.
 
-use etcd_database::{Keys, Stored};
+use etcd_database::{Stored, StoredKeys};
 use etcd_facts::key_names::shown;
 use itertools::Itertools;
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ pub fn named<'a>(mut keys: impl Iterator<Item = &'a [u8]>) -> Option<String> {
 }
 
 /// A key that is not the same in two sets. At least one has it.
-pub struct Difference<'a> {
+pub struct KeyDifference<'a> {
     /// The key.
     pub key: &'a [u8],
     /// The state to give it, such as an earlier one.
@@ -27,7 +27,7 @@ pub struct Difference<'a> {
     pub now: Option<&'a Stored>,
 }
 
-impl Difference<'_> {
+impl KeyDifference<'_> {
     /// The bytes of the key and of the value to write.
     #[must_use]
     pub fn size(&self) -> usize {
@@ -43,8 +43,8 @@ impl Difference<'_> {
 
 /// The keys whose existence or value differs, in their order.
 #[must_use]
-pub fn differences<'a>(then: &'a Keys, now: &'a Keys) -> Vec<Difference<'a>> {
+pub fn differences<'a>(then: &'a StoredKeys, now: &'a StoredKeys) -> Vec<KeyDifference<'a>> {
     let all: BTreeSet<&Vec<u8>> = then.keys().chain(now.keys()).collect();
-    let all = all.into_iter().map(|key| Difference { key, then: then.get(key), now: now.get(key) });
+    let all = all.into_iter().map(|key| KeyDifference { key, then: then.get(key), now: now.get(key) });
     all.filter(|one| one.then.map(|stored| &stored.value) != one.now.map(|stored| &stored.value)).collect()
 }

@@ -5,18 +5,18 @@ mod plan;
 
 pub use plan::{DesiredKeys, KeyPlan};
 
-use super::{Difference, KeyWriter, Live, QuotaRemedy, Unwritten, keys, too_large};
-use etcd_database::Keys;
+use super::{KeyDifference, KeyWriter, LiveKeyspace, QuotaRemedy, Unwritten, keys, too_large};
+use etcd_database::StoredKeys;
 use etcd_errors::{Failure, refused};
 
 /// Returns the changes that this call has made. Another client, such as the same task on another host, may have made the others.
 pub async fn write<'a>(
-    live: &Live,
-    changes: &'a [Difference<'a>],
+    live: &LiveKeyspace,
+    changes: &'a [KeyDifference<'a>],
     any_value: bool,
     check_mode: bool,
     remedy: QuotaRemedy,
-) -> Result<Vec<&'a Difference<'a>>, Failure> {
+) -> Result<Vec<&'a KeyDifference<'a>>, Failure> {
     let all = Vec::from_iter(changes);
     let writer = Box::pin(KeyWriter::check(live, &all, 0, None, remedy)).await?;
     let (mut left, mut others) = (Box::pin(writer.predict()).await?, "no key was written");
@@ -34,7 +34,7 @@ pub async fn write<'a>(
 }
 
 /// The failure for the keys that another client has given another state than the requested one.
-fn conflict(changes: &[&Difference<'_>], now: &Keys, any_value: bool) -> Option<Failure> {
+fn conflict(changes: &[&KeyDifference<'_>], now: &StoredKeys, any_value: bool) -> Option<Failure> {
     let differing = changes.iter().filter(|change| match (change.then, now.get(change.key)) {
         (Some(then), Some(now)) => !any_value && then.value != now.value,
         (then, now) => then != now,

@@ -6,7 +6,7 @@ use crate::keyspace::keys::named;
 use crate::quota::Quotas;
 use crate::view::{self, ClusterView};
 use etcd_client::{Client, GetOptions, GetResponse, KeyValue, ResponseHeader, Txn, TxnOp, TxnOpResponse};
-use etcd_database::{Keys, Stored};
+use etcd_database::{Stored, StoredKeys};
 use etcd_errors::{ErrorKind, Failure, Invocation, refused};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -19,14 +19,14 @@ const LONGEST_PAGE: i64 = 4000;
 const SMALL_PAGE: usize = 8 << 20;
 
 /// A connection for reading the keys of a cluster. Its methods fail as the calls to etcd do.
-pub struct Live {
+pub struct LiveKeyspace {
     session: Session,
     client: MemberClient,
     /// The time limit of each call.
     timeout: Duration,
 }
 
-impl Live {
+impl LiveKeyspace {
     /// Connects to the first member that serves: a learner, or one that is cut off, accepts connections too.
     pub async fn connect(connection: &Connection) -> Result<Self, Failure> {
         let (session, timeout) = (Session::new(connection)?, Duration::from_secs(connection.timeout.max(1)));
@@ -90,8 +90,8 @@ impl Live {
     }
 
     /// The keys with the prefix at one revision; 0 stands for the current one.
-    pub async fn read(&self, prefix: &[u8], revision: i64) -> Result<Keys, Failure> {
-        let mut keys = Keys::new();
+    pub async fn read(&self, prefix: &[u8], revision: i64) -> Result<StoredKeys, Failure> {
+        let mut keys = StoredKeys::new();
         self.visit(prefix, revision, &mut |key, stored| drop(keys.insert(key, stored))).await?;
         Ok(keys)
     }
@@ -122,7 +122,7 @@ impl Live {
     }
 
     /// This key if it exists, and the revision at which it was read.
-    pub async fn read_one(&self, key: &[u8], revision: i64) -> Result<(Keys, i64), Failure> {
+    pub async fn read_one(&self, key: &[u8], revision: i64) -> Result<(StoredKeys, i64), Failure> {
         let page = self.get(key, GetOptions::new(), revision).await?;
         Ok((page.kvs().iter().map(entry).collect(), read_at(&page, revision)))
     }
@@ -133,8 +133,8 @@ impl Live {
     }
 
     /// The given keys that exist, at one revision; 0 stands for the current one. It needs no permission for the keys between them.
-    pub async fn read_each(&self, mut names: &[&[u8]], mut revision: i64) -> Result<Keys, Failure> {
-        let (mut keys, mut most) = (Keys::new(), MAX_TXN_OPERATIONS);
+    pub async fn read_each(&self, mut names: &[&[u8]], mut revision: i64) -> Result<StoredKeys, Failure> {
+        let (mut keys, mut most) = (StoredKeys::new(), MAX_TXN_OPERATIONS);
         while !names.is_empty() {
             let (batch, rest) = names.split_at(most.min(names.len()));
             let what = &format!("read {}", named(batch.iter().copied()).unwrap_or_default());

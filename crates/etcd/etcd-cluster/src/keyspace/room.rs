@@ -3,7 +3,7 @@
 //! etcd compares its quota with the size of the file, whatever is free in it. The first write that would exceed it raises `NOSPACE`, and
 //! then the cluster rejects the writes of all clients.
 
-use crate::keyspace::keys::Difference;
+use crate::keyspace::keys::KeyDifference;
 use crate::quota::Quotas;
 use crate::view::ClusterView;
 use etcd_errors::Setting;
@@ -25,7 +25,7 @@ const MEBIBYTE: u64 = 1 << 20;
 pub type QuotaRemedy = fn() -> (String, Option<Command>);
 
 /// By how many bytes a database grows at most.
-pub(crate) fn growth(changes: &[&Difference<'_>]) -> u64 {
+pub(crate) fn growth(changes: &[&KeyDifference<'_>]) -> u64 {
     let rows = changes.iter().map(|change| ROW_OVERHEAD_BYTES + change.size() as u64);
     let pages: u64 = rows.clone().map(share_of_pages).sum();
     let copied = (COPIED_ROWS * rows.max().unwrap_or(0)).min(2 * pages);

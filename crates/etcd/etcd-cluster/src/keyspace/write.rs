@@ -5,8 +5,8 @@
 
 use crate::claim::PREFIX;
 use crate::client::MemberClient;
-use crate::keyspace::keys::{Difference, named};
-use crate::keyspace::live::{Live, MAX_TXN_OPERATIONS, is_too_large};
+use crate::keyspace::keys::{KeyDifference, named};
+use crate::keyspace::live::{LiveKeyspace, MAX_TXN_OPERATIONS, is_too_large};
 use crate::keyspace::room::{self, QuotaRemedy};
 use crate::view::ClusterView;
 use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
@@ -44,8 +44,8 @@ pub enum Unwritten {
 
 /// Changes for which a cluster has room.
 pub struct KeyWriter<'a> {
-    live: &'a Live,
-    all: &'a [&'a Difference<'a>],
+    live: &'a LiveKeyspace,
+    all: &'a [&'a KeyDifference<'a>],
     /// None if nothing is put, or the user may not list the members.
     view: Option<ClusterView>,
     /// The smallest quota of the members, in bytes.
@@ -56,8 +56,8 @@ impl<'a> KeyWriter<'a> {
     /// Refuses changes that may take a database to its quota. Deletions alone always pass, because they are how room is made.
     /// `configured` is the quota of members that report none, and `revision` the source of the keys in the cluster's own history.
     pub async fn check(
-        live: &'a Live,
-        all: &'a [&'a Difference<'a>],
+        live: &'a LiveKeyspace,
+        all: &'a [&'a KeyDifference<'a>],
         configured: u64,
         revision: Option<i64>,
         remedy: QuotaRemedy,
@@ -103,7 +103,7 @@ impl<'a> KeyWriter<'a> {
 
     /// Finds the keys that are too large, and writes none.
     pub async fn predict(&self) -> Result<UnwrittenKeys<'a>, Failure> {
-        let mut large: Vec<&Difference<'a>> =
+        let mut large: Vec<&KeyDifference<'a>> =
             self.all.iter().copied().filter(|change| change.size() > ALWAYS_ACCEPTED_BYTES).collect();
         large.sort_by_key(|change| request_size(change));
         let voters = if large.is_empty() { Vec::new() } else { self.live.voters(self.view.as_ref()).await };
@@ -120,7 +120,7 @@ impl<'a> KeyWriter<'a> {
         Ok(large[fitting..].iter().map(|change| (change.key, Unwritten::TooLarge)).collect())
     }
 
-    async fn attempt(&self, batch: &[&Difference<'_>]) -> Result<Answer, Failure> {
+    async fn attempt(&self, batch: &[&KeyDifference<'_>]) -> Result<Answer, Failure> {
         let client = self.live.client();
         self.check_room(batch.iter().map(|change| (PUT_COST + change.size()) as u64).sum()).await?;
         let unchanged =
@@ -155,7 +155,7 @@ impl<'a> KeyWriter<'a> {
 
     /// Writes a key that leaves no room for a condition in its request. The condition is checked before the write, and afterwards in the
     /// history. If another client has written the key in between, it gets that state again.
-    async fn without_condition(&self, change: &Difference<'_>) -> Result<Answer, Failure> {
+    async fn without_condition(&self, change: &KeyDifference<'_>) -> Result<Answer, Failure> {
         let (client, voters) = (self.live.client(), self.live.voters(self.view.as_ref()).await);
         if mod_revision(read(&client, change.key, 0).await?.as_ref()) != change.read_at() {
             return Ok(Answer::Conflicting);
@@ -179,7 +179,7 @@ impl<'a> KeyWriter<'a> {
 
 /// The failure for keys that no member accepts. `others` says what has become of the rest.
 #[must_use]
-pub fn too_large(keys: &[&Difference<'_>], others: &str) -> Option<Failure> {
+pub fn too_large(keys: &[&KeyDifference<'_>], others: &str) -> Option<Failure> {
     // With room for the condition, which has the key again, and for the name of the user.
     let enough = (keys.iter().map(|one| one.size() + one.key.len()).max()? + 1024).next_multiple_of(1024);
     let names: Vec<String> = keys.iter().map(|one| shown(one.key)).collect();
@@ -193,7 +193,7 @@ pub fn too_large(keys: &[&Difference<'_>], others: &str) -> Option<Failure> {
         "{cause}: set max-request-bytes: {enough} in etcd_config_extra, apply it with {apply}, and run this again"))
 }
 
-fn batches<'a, 'b>(mut rest: &'a [&'a Difference<'b>]) -> Vec<&'a [&'a Difference<'b>]> {
+fn batches<'a, 'b>(mut rest: &'a [&'a KeyDifference<'b>]) -> Vec<&'a [&'a KeyDifference<'b>]> {
     let mut batches = Vec::new();
     while !rest.is_empty() {
         let totals = rest.iter().take(MAX_TXN_OPERATIONS).scan(0, |bytes, change| {
@@ -279,7 +279,7 @@ async fn is_accepted(voters: &[MemberClient], size: usize) -> Result<bool, Failu
 }
 
 /// The size of the protobuf message that writes only this key.
-fn request_size(change: &Difference<'_>) -> usize {
+fn request_size(change: &KeyDifference<'_>) -> usize {
     field_size(change.key.len()) + change.then.map_or(0, |then| field_size(then.value.len()))
 }
 

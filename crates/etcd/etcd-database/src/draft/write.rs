@@ -13,7 +13,7 @@ use crate::crc::Crc;
 use crate::damage::Damage;
 use crate::load::Loader;
 use crate::tree::{Bucket, Walk};
-use crate::verify::{Snapshot, verify_with};
+use crate::verify::{VerifiedFile, verify_with};
 use etcd_errors::{Failure, Fault};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -41,7 +41,7 @@ impl WrittenDraft {
     /// # Errors
     ///
     /// Fails if it cannot be read, or differs.
-    pub fn verify(&self, path: &Path) -> Result<Snapshot, Failure> {
+    pub fn verify(&self, path: &Path) -> Result<VerifiedFile, Failure> {
         let mut sum = Crc::default();
         let found = verify_with(path, "the rebuilt snapshot", false, |bolt| {
             records(bolt, &mut |_, name, value| {

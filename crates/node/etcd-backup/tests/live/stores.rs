@@ -78,7 +78,7 @@ impl Offsite {
     }
 
     /// Unpacks a file without the collection. Returns the verified snapshot.
-    fn by_hand(&self, packed: &Path) -> etcd_database::Snapshot {
+    fn by_hand(&self, packed: &Path) -> etcd_database::VerifiedFile {
         shell(r#"age -d -i "$1" <"$2" | zstd -d >"$3""#, &[&self.path("identity"), packed, &self.path("plain.db")]);
         etcd_database::verify(&self.path("plain.db"), false).unwrap()
     }

@@ -3,7 +3,7 @@
 use etcd_errors::Failure;
 use etcd_local::{datadir, disk};
 use etcd_os::files::{self, parent, unwritten};
-use etcd_os::part::{Part, sweep};
+use etcd_os::part::{PartialFile, sweep};
 use etcd_salvage::{MemberFiles, SalvageBackup};
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -29,7 +29,7 @@ pub(super) fn write(member: &MemberFiles, backup: Option<&PathBuf>, dest: &Path)
     let size = all.iter().filter_map(|(_, path)| path.metadata().ok()).map(|metadata| metadata.len()).sum();
     disk::check_room(directory, size, "a copy of the member's data", "")?;
 
-    let part = Part::create(directory, "salvage").map_err(|error| unwritten(dest, error))?;
+    let part = PartialFile::create(directory, "salvage").map_err(|error| unwritten(dest, error))?;
     let mut archive = Builder::new(zstd::Encoder::new(part.file(), 1).map_err(|error| unwritten(dest, error))?);
     for (dir, path) in &all {
         append(&mut archive, dir, path).map_err(|error| Failure::io(format_args!("copy {}", path.display()), error))?;

@@ -5,7 +5,7 @@ use etcd_cluster::block_on;
 use etcd_database::bolt::Bolt;
 use etcd_database::contents::compaction;
 use etcd_database::tree::Walk;
-use etcd_database::{Snapshot, SnapshotDefect, verify};
+use etcd_database::{SnapshotDefect, VerifiedFile, verify};
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
 use std::fs::File;
@@ -147,7 +147,7 @@ fn keys_are_counted_during_a_compaction_by_version() {
         let (path, read, records) = scan();
         assert!(records > 400, "the compaction is not at its beginning: {records} records");
         assert_eq!((read.finished, read.scheduled), (0, 400));
-        let Snapshot { contents, .. } = verify(&path, false).unwrap();
+        let VerifiedFile { contents, .. } = verify(&path, false).unwrap();
         assert_eq!(status(Version::V3_7, &path)["totalKey"], contents.total_keys);
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::say;
 use anyhow::{Context, Result, bail, ensure};
-use etcd_database::{Snapshot, verify};
+use etcd_database::{VerifiedFile, verify};
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::chance::Chance;
 use etcd_trial::executable::{arguments, call, succeed};
@@ -86,7 +86,7 @@ struct Subject {
     path: PathBuf,
     file: File,
     whole: Vec<u8>,
-    found: Snapshot,
+    found: VerifiedFile,
     without_hash: bool,
 }
 

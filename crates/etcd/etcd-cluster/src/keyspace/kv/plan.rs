@@ -1,9 +1,9 @@
 //! The changes that a request needs. Pure.
 
 use crate::claim::PREFIX;
-use crate::keyspace::Difference;
+use crate::keyspace::KeyDifference;
 use crate::keyspace::keys::named;
-use etcd_database::Keys;
+use etcd_database::StoredKeys;
 use etcd_errors::{Command, Failure, refused};
 
 /// The end of a key that each Kubernetes cluster has, whatever its `--etcd-prefix` is.
@@ -12,7 +12,7 @@ const KUBE_SYSTEM: &[u8] = b"/namespaces/kube-system";
 /// The state that keys should have.
 pub struct DesiredKeys {
     /// The keys by their full names. They have values only if they should be present.
-    pub named: Keys,
+    pub named: StoredKeys,
     /// Whether the named keys should exist.
     pub present: bool,
     /// Whether a key that exists keeps its value.
@@ -24,14 +24,14 @@ pub struct DesiredKeys {
 /// What must be written for [`DesiredKeys`].
 pub struct KeyPlan<'a> {
     /// Deletions come last, so that an interrupted task leaves too many keys, and not too few.
-    pub changes: Vec<Difference<'a>>,
+    pub changes: Vec<KeyDifference<'a>>,
     /// The keys that stay as they are, and end with the lease of a client.
     pub leased: Vec<&'a [u8]>,
 }
 
 impl DesiredKeys {
     /// Compares them with the keys that were read. A key in `now` that is not named is deleted.
-    pub fn plan<'a>(&'a self, now: &'a Keys) -> Result<KeyPlan<'a>, Failure> {
+    pub fn plan<'a>(&'a self, now: &'a StoredKeys) -> Result<KeyPlan<'a>, Failure> {
         let mut plan = KeyPlan { changes: Vec::new(), leased: Vec::new() };
         for (key, desired) in &self.named {
             match (self.present.then_some(desired), now.get(key)) {
@@ -39,7 +39,7 @@ impl DesiredKeys {
                 (Some(then), Some(now)) if self.create_only || then.value == now.value => {
                     plan.leased.extend(now.has_lease.then_some(key.as_slice()));
                 }
-                (then, now) => plan.changes.push(Difference { key, then, now }),
+                (then, now) => plan.changes.push(KeyDifference { key, then, now }),
             }
         }
         let locks = plan.changes.iter().filter(|change| change.then.and(change.now).is_some_and(|now| now.has_lease));
@@ -54,7 +54,7 @@ impl DesiredKeys {
             .partition(|(_, stored)| stored.has_lease);
         guard_unnamed(self.safeguard, &Vec::from_iter(extra.iter().map(|(key, _)| key.as_slice())))?;
         plan.leased.extend(leased.into_iter().map(|(key, _)| key.as_slice()));
-        plan.changes.extend(extra.into_iter().map(|(key, now)| Difference { key, then: None, now: Some(now) }));
+        plan.changes.extend(extra.into_iter().map(|(key, now)| KeyDifference { key, then: None, now: Some(now) }));
         Ok(plan)
     }
 }

@@ -179,7 +179,7 @@ fn read_file(path: &Path, revision: i64) -> State {
     let mut state = State::new();
     etcd_database::walk_changes(&File::open(path).unwrap(), |mod_revision, key, put| {
         state.remove(key);
-        if let Some(&etcd_database::KeyValue { value, create_revision, version, lease, .. }) = put {
+        if let Some(&etcd_database::StoredKeyValue { value, create_revision, version, lease, .. }) = put {
             let (value, version) = (digest(value), version.cast_signed());
             state.insert(key.to_vec(), Entry { value, create_revision, mod_revision, version, lease });
         }
