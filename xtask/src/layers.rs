@@ -78,17 +78,32 @@ mod tests {
     use super::*;
     use test_case::test_case;
 
-    #[test]
-    fn each_crate_depends_only_on_its_layer_and_those_below() {
-        check().unwrap();
+    fn workspace() -> Workspace {
+        let members: [(&str, &[&str]); 7] = [
+            ("crates/os/etcd-os", &["nix"]),
+            ("crates/etcd/etcd-database", &["etcd-os"]),
+            ("crates/etcd/etcd-cluster", &["etcd-database", "etcd-client"]),
+            ("crates/plan/etcd-planner", &["etcd-cluster"]),
+            ("crates/app/quorum-etcd", &["etcd-planner", "modules"]),
+            ("modules", &["etcd-planner"]),
+            ("testbed/trial", &["quorum-etcd"]),
+        ];
+        let member = |(directory, dependencies): (&str, &[&str])| {
+            let dependencies = dependencies.iter().map(ToString::to_string).collect();
+            let name = directory.rsplit('/').next().unwrap().to_owned();
+            (name, Member { directory: format!("{directory}/Cargo.toml"), dependencies })
+        };
+        members.map(member).into()
     }
 
-    #[test_case("etcd-salvage", "etcd-pki", "etcd-salvage depends on etcd-pki, which is above it")]
-    #[test_case("etcd-planner", "ansible-protocol", "etcd-planner depends on ansible-protocol, which is above it")]
-    #[test_case("etcd-cli", "etcd-testbed", "etcd-cli depends on etcd-testbed, which is above it")]
-    #[test_case("etcd-os", "tonic", "etcd-database cannot be built without the gRPC client")]
+    #[test_case("etcd-cluster", "etcd-planner", "etcd-cluster depends on etcd-planner, which is above it"; "upwards")]
+    #[test_case("etcd-planner", "modules", "etcd-planner depends on modules, which is above it"; "on the edge")]
+    #[test_case("modules", "trial", "modules depends on trial, which is above it"; "on a test")]
+    #[test_case("etcd-os", "tonic", "etcd-database cannot be built without the gRPC client"; "indirect")]
     fn a_planted_dependency_is_found(name: &str, planted: &str, violation: &str) {
-        let mut workspace = read_workspace().unwrap();
+        let mut workspace = workspace();
+        assert!(violations(&workspace).is_empty());
+
         workspace.get_mut(name).unwrap().dependencies.insert(planted.to_owned());
         assert_eq!(violations(&workspace), [violation]);
     }
