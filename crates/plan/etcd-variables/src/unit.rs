@@ -59,9 +59,10 @@ pub(crate) fn whole(number: f64) -> Option<u64> {
 }
 
 fn bytes(text: &str, system: UnitSystem) -> Option<f64> {
-    // Without a unit, the library would round a fraction to whole bytes.
-    let text = Some(text).filter(|text| text.ends_with(char::is_alphabetic))?;
-    Some(Config::new().with_unit_system(system).parse_size(text).ok()? as f64)
+    // The library would round a fraction of a byte, and read `1 5GB` as 15 GB.
+    let (number, unit) = text.split_at(text.find(char::is_alphabetic)?);
+    let number: f64 = number.trim().parse().ok()?;
+    Some(Config::new().with_unit_system(system).parse_size(format!("{number}{unit}")).ok()? as f64)
 }
 
 fn duration(text: &str, unit: jiff::Unit) -> Option<f64> {

@@ -5,7 +5,6 @@ use crate::consumers::patroni::{self, Discovery, Reloaded, Timing};
 use crate::consumers::{changed_at, failure, history, probe};
 use etcd_errors::{Failure, Playbook};
 use etcd_os::files::{create_directories, parent, remove, write_atomic};
-use etcd_os::log::Logged;
 use etcd_os::programs;
 use etcd_os::systemd::{self, Unit, systemctl};
 use etcd_os::wait::{Wait, nothing_pending};
@@ -248,11 +247,12 @@ fn verb(reaction: Reaction) -> Option<&'static str> {
 fn call(command: &str) -> Option<String> {
     // The usual directories come first, whoever calls. The user's command may also need those of the caller.
     let path: Vec<_> = std::iter::once(programs::search_path()).chain(std::env::var_os("PATH")).collect();
+    // The command may have a password.
+    tracing::debug!("run the command that checks an application");
     let run = Command::new("/bin/sh")
         .args(["-c", command])
         .env("PATH", path.join(OsStr::new(":")))
         .stdin(Stdio::null())
-        .logged()
         .output();
     match run {
         Ok(output) if output.status.success() => None,
