@@ -88,7 +88,7 @@ fn next(view: &ClusterView) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use etcd_cluster::view::Status;
+    use etcd_cluster::view::EndpointStatus;
     use etcd_errors::ErrorKind;
     use proptest::prelude::*;
 
@@ -100,7 +100,7 @@ mod tests {
             client_urls: vec![],
             is_learner,
             health: if healthy { Health::Healthy } else { Health::Unhealthy(ErrorKind::Unreachable, "down".into()) },
-            status: healthy.then(|| Status {
+            status: healthy.then(|| EndpointStatus {
                 endpoint: String::new(),
                 version: "3.6.0".into(),
                 db_size: 0,

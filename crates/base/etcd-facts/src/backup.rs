@@ -14,7 +14,7 @@ pub const CHOSEN_DRILL: &str = "chosen-drill.json";
 
 /// The result of the last run on a host, as stored in its status file.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq)]
-pub struct Status<T> {
+pub struct JobStatus<T> {
     /// The cluster name.
     pub cluster: String,
     /// The member name.
@@ -254,7 +254,7 @@ pub struct Drill {
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Listing {
     /// The newest undamaged snapshot in the history of [`Self::held`], or else of [`Self::last`], or without that in any.
-    pub newest: Option<Snapshot>,
+    pub newest: Option<StoredSnapshot>,
     /// The problems of newer, damaged snapshots.
     pub damaged: Vec<String>,
     /// The paths of snapshots with a time in the future in their names, because the clock was ahead when they were saved.
@@ -270,7 +270,7 @@ pub struct Listing {
 
 /// An undamaged snapshot.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Snapshot {
+pub struct StoredSnapshot {
     /// The path.
     pub path: String,
     /// The size in bytes.

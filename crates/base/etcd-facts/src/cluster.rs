@@ -30,7 +30,7 @@ pub struct Live {
     /// The number of keys, the users and the roles, if requested.
     pub contents: Option<Contents>,
     /// The clients of the cluster, if requested.
-    pub usage: Option<Usage>,
+    pub usage: Option<ClusterClients>,
     /// Whether the endpoint serves keys of the v2 API.
     pub v2_keys: bool,
 }
@@ -73,7 +73,7 @@ pub struct LiveMember {
     /// Why the member is not healthy.
     pub error: Option<Trouble>,
     /// The status that the member reports. `None` if it does not answer.
-    pub status: Option<Status>,
+    pub status: Option<EndpointStatus>,
 }
 
 impl LiveMember {
@@ -100,7 +100,7 @@ pub struct Trouble {
 /// The status that a member reports.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Status {
+pub struct EndpointStatus {
     /// The URL at which it has answered. Results do not have it.
     #[serde(skip)]
     pub endpoint: String,
@@ -193,15 +193,15 @@ pub struct Contents {
 
 /// The clients of a cluster.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Usage {
+pub struct ClusterClients {
     /// The live leases.
-    pub leases: Leases,
+    pub leases: LiveLeases,
     /// The number of watchers on all members.
     pub watchers: u64,
     /// The number of writes during the inspection, which takes at least a second.
     pub writes: u64,
     /// The clients that are recognized by their keys.
-    pub clients: Vec<Client>,
+    pub clients: Vec<KnownClient>,
     /// The number of keys. Unless `complete`, it may include deleted ones that have not been compacted.
     pub keys: u64,
     /// Whether all keys were inspected, and not only those with well-known prefixes.
@@ -213,7 +213,7 @@ pub struct Usage {
 /// A well-known client. As JSON, it is its description, such as `Patroni cluster pg-main in /service`.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(from = "String", into = "String")]
-pub enum Client {
+pub enum KnownClient {
     /// The API server of Kubernetes.
     Kubernetes,
     /// A Patroni cluster.
@@ -223,7 +223,7 @@ pub enum Client {
     Masked(String),
 }
 
-impl Client {
+impl KnownClient {
     /// The prefix of its keys.
     #[must_use]
     pub fn prefix(&self) -> String {
@@ -235,17 +235,17 @@ impl Client {
     }
 }
 
-impl From<Client> for String {
-    fn from(client: Client) -> Self {
+impl From<KnownClient> for String {
+    fn from(client: KnownClient) -> Self {
         match client {
-            Client::Kubernetes => "Kubernetes in /registry".to_owned(),
-            Client::Patroni { scope, namespace } => format!("Patroni cluster {scope} in {namespace}"),
-            Client::Masked(text) => text,
+            KnownClient::Kubernetes => "Kubernetes in /registry".to_owned(),
+            KnownClient::Patroni { scope, namespace } => format!("Patroni cluster {scope} in {namespace}"),
+            KnownClient::Masked(text) => text,
         }
     }
 }
 
-impl From<String> for Client {
+impl From<String> for KnownClient {
     fn from(text: String) -> Self {
         match text.strip_prefix("Patroni cluster ").and_then(|rest| rest.rsplit_once(" in ")) {
             Some((scope, namespace)) => Self::Patroni { scope: scope.into(), namespace: namespace.into() },
@@ -257,16 +257,16 @@ impl From<String> for Client {
 
 /// The live leases of a cluster.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Leases {
+pub struct LiveLeases {
     /// The number of leases.
     pub count: usize,
     /// A few of them.
-    pub sample: Vec<Lease>,
+    pub sample: Vec<LiveLease>,
 }
 
 /// A lease.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Lease {
+pub struct LiveLease {
     /// The lease ID in hexadecimal, as etcdctl prints it.
     pub id: String,
     /// The remaining time to live in seconds.

@@ -1,6 +1,6 @@
 //! The applications that use a cluster, as `etcd_inventory` returns them.
 
-use crate::desired::Certificate;
+use crate::desired::CertificateSettings;
 use serde::{Deserialize, Serialize};
 
 /// The consumers of a cluster.
@@ -10,19 +10,19 @@ pub struct Consumers {
     pub endpoints: Vec<String>,
     /// Each consumer on each of its hosts.
     #[serde(default)]
-    pub hosts: Vec<Place>,
+    pub hosts: Vec<ConsumerTarget>,
     /// The consumers without hosts, whose files are on the controller.
     #[serde(default)]
-    pub controller: Vec<Place>,
+    pub controller: Vec<ConsumerTarget>,
     /// For each of these the options of `etcd_cert`, which only roles read. `None` if it needs no certificate.
     #[serde(skip_deserializing)]
-    pub certificates: Vec<Option<Certificate>>,
+    pub certificates: Vec<Option<CertificateSettings>>,
 }
 
 /// A consumer on one host.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Place {
+pub struct ConsumerTarget {
     /// Its position in `etcd_consumers`, which has its password.
     pub index: usize,
     /// Its name.

@@ -18,7 +18,7 @@ pub struct Desired {
     /// Those of them that list the other members.
     pub dependents: Vec<File>,
     /// The certificate that runs issue, if they do.
-    pub certificate: Certificate,
+    pub certificate: CertificateSettings,
     /// The user's own certificates: first that for clients, and last that for peers.
     pub copies: Vec<ProvidedCertificate>,
     /// Its jobs.
@@ -41,7 +41,7 @@ pub struct Configuration {
     pub translate: bool,
     pub restarts_follow: bool,
     pub foreign_files: Option<Policy>,
-    pub certificate: Option<Certificate>,
+    pub certificate: Option<CertificateSettings>,
 }
 
 impl Configuration {
@@ -54,13 +54,13 @@ impl Configuration {
 /// A certificate that runs issue. As JSON, these are options of `etcd_cert`.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the options document the fields")]
-pub struct Certificate {
+pub struct CertificateSettings {
     pub common_name: String,
     /// Without the addresses from which its host connects.
     pub subject_alt_names: Vec<String>,
     pub peers: Vec<IpAddr>,
     #[serde(default)]
-    pub usage: Usage,
+    pub usage: CertificateUsage,
     /// Empty while the authority does not exist, or is yet to be renewed.
     pub ca_certificate: String,
     pub ca_dir: String,
@@ -77,11 +77,11 @@ pub struct Certificate {
     pub files: Option<CertificateFiles>,
 }
 
-impl Certificate {
+impl CertificateSettings {
     /// One from the same authority for a client, which still needs its names and files.
     #[must_use]
     pub fn for_client(&self) -> Self {
-        let usage = Usage::Client;
+        let usage = CertificateUsage::Client;
         Self { common_name: String::new(), peers: Vec::new(), usage, create_directory: true, ..self.clone() }
     }
 }
@@ -89,7 +89,7 @@ impl Certificate {
 /// What a certificate is for.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-pub enum Usage {
+pub enum CertificateUsage {
     /// A server that is also a client of other members.
     #[default]
     Member,
@@ -122,14 +122,14 @@ pub struct ProvidedCertificate {
     pub server_only: bool,
     pub key_src: PathBuf,
     #[serde(flatten)]
-    pub source: Source,
+    pub source: CertificateSource,
 }
 
 /// Where the user's files are.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(untagged)]
 #[expect(missing_docs, reason = "the options of etcd_cert document the fields")]
-pub enum Source {
+pub enum CertificateSource {
     Host { certificate_src: PathBuf, ca_src: PathBuf, link: bool },
     Controller { certificate: String, ca_certificate: String },
 }

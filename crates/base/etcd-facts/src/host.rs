@@ -109,7 +109,7 @@ impl Host {
     /// The process that runs with the member's data, if another installer has set it up.
     #[must_use]
     pub fn unmanaged(&self) -> Option<&EtcdProcess> {
-        self.of_other_installers().find(|process| process.place == Place::Here)
+        self.of_other_installers().find(|process| process.place == ProcessPlace::Here)
     }
 
     /// The processes with data, wherever that is, that the collection has not set up.
@@ -128,7 +128,8 @@ impl Host {
         let installer = self.installer.as_ref()?;
         let is_pod = matches!(installer, Installer::StaticPod { .. });
         let mut processes = self.processes.known().into_iter().flatten();
-        let runs = processes.any(|process| process.place != Place::Elsewhere || is_pod && process.unit.is_none());
+        let runs =
+            processes.any(|process| process.place != ProcessPlace::Elsewhere || is_pod && process.unit.is_none());
         (!runs).then_some(installer)
     }
 
@@ -168,7 +169,7 @@ pub struct EtcdProcess {
     /// The data directory. Absolute if that is known.
     pub data_dir: PathBuf,
     /// Where the data directory is, compared with the member's.
-    pub place: Place,
+    pub place: ProcessPlace,
     /// The contents of the data directory.
     pub holds: Holds,
     /// The number of keys, if the process was queried.
@@ -178,7 +179,7 @@ pub struct EtcdProcess {
 /// Where the data of a process is, compared with the member's data directory.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-pub enum Place {
+pub enum ProcessPlace {
     /// In the member's data directory.
     Here,
     /// In the member's data directory, but in files that its path no longer leads to, because a file system was mounted

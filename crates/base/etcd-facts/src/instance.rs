@@ -64,12 +64,12 @@ pub struct Instance {
     pub authentication: crate::Fact<bool>,
     /// What its host needs to query it.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub access: Access,
+    pub access: MemberAccess,
 }
 
 /// What a host needs to query its member, if the member's certificate and root's password do not suffice.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Access {
+pub struct MemberAccess {
     /// Whether it needs the member's certificate for peers, because the member rejects the one for clients.
     pub peer_certificate: bool,
     /// Whether root has no password.

@@ -29,13 +29,13 @@ pub struct Pod {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub contradicted_by: Option<PathBuf>,
     /// What keeps runs from stopping or starting the pods of its node.
-    pub obstacles: Vec<Obstacle>,
+    pub obstacles: Vec<PodObstacle>,
 }
 
 /// What keeps runs from stopping or starting static pods.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-pub enum Obstacle {
+pub enum PodObstacle {
     /// These files define the same pod. The kubelet runs any one of them.
     Duplicates(Vec<PathBuf>),
     /// A manifest, and why it cannot be read.
@@ -53,7 +53,7 @@ pub struct ControlPlane {
     /// The keys of that server.
     pub keys: Keys,
     /// What keeps runs from stopping or starting its pods.
-    pub obstacles: Vec<Obstacle>,
+    pub obstacles: Vec<PodObstacle>,
 }
 
 /// The fingerprints of what an API server needs besides etcd. `None` is unknown.

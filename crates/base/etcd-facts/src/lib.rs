@@ -99,16 +99,16 @@ pub mod usage;
 mod value;
 
 pub use cluster::{
-    Alarm, AlarmKind, AuthState, Client, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage,
-    V2_ADVICE, V2_KEYS,
+    Alarm, AlarmKind, AuthState, ClusterClients, Contents, EndpointStatus, Hashes, KnownClient, Live, LiveLease,
+    LiveLeases, LiveMember, Trouble, V2_ADVICE, V2_KEYS,
 };
 pub use desired_jobs::{DesiredJob, Difference, JobMember, JobRun, Jobs, Presence};
 pub use fact::Fact;
 pub use file::{BACKUP_CREDENTIALS, Directory, File, PASSWORD_FILE, PROGRAM, Policy, State, UNIT_FILE};
 pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
 pub use host::{
-    Configured, DEFAULT_PEER_URL, DisplacedData, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place,
-    Settings,
+    Configured, DEFAULT_PEER_URL, DisplacedData, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners,
+    ProcessPlace, Settings,
 };
 pub use id::{hex, parse_id};
 pub use info::{
@@ -116,7 +116,7 @@ pub use info::{
     MEMBER_RECORD, MemberRecord, Mismatch, Note, UnitEtcd,
 };
 pub use installer::{Installer, StoppedMember};
-pub use instance::{Access, Instance};
+pub use instance::{Instance, MemberAccess};
 pub use inventory::{Cluster, GeneratedPassword, InstallMethod, Member, Steps, Trust, Unloaded};
 pub use job::{Activation, Job, JobRole, JobSpec};
 pub use job_variable::{JobVariable, KeyNotation, written_window};
@@ -126,16 +126,16 @@ pub use monitoring::{Monitor, Monitored};
 pub use opening::Opening;
 pub use outcome::{Context, Diff, Outcome, Preview};
 pub use paths::{Denied, ForeignFile, Found, Obstruction, Part, Paths};
-pub use preflight::{Connection, Disk, Preflight};
+pub use preflight::{Disk, PeerConnection, Preflight};
 pub use salvage::{LaterWrites, Salvaged};
 pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
 pub use selection::KeySelection;
 pub use service::{Restart, Tried, stops_member};
 pub use size::size;
-pub use snapshot::{Location, MAX_BUMP, Phase, Restored, Snapshot};
+pub use snapshot::{MAX_BUMP, NamedLocation, Phase, Restored, Snapshot};
 pub use space::{SnapshotRoom, Space, WalSize};
 pub use supervised::{ExpiredCertificate, ForeignUnit, Supervised};
-pub use timer::{Obstacle, Timer};
+pub use timer::{Timer, TimerObstacle};
 pub use unit::Unit;
 pub use urgency::Urgency;
 pub use value::{Object, boolean};

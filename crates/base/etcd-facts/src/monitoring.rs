@@ -1,6 +1,6 @@
 //! A cluster as monitoring hosts need it. `etcd_inventory` returns it, and `etcd_monitor` reads it.
 
-use crate::desired::Certificate;
+use crate::desired::CertificateSettings;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::path::PathBuf;
@@ -17,7 +17,7 @@ pub struct Monitored {
     /// Whether a member serves its metrics with TLS.
     pub tls: bool,
     /// A client certificate, without its names and files. `None` if no run can issue one.
-    pub certificate: Option<Certificate>,
+    pub certificate: Option<CertificateSettings>,
     /// The user's own CA, certificate and key on the monitoring hosts.
     pub files: Option<[PathBuf; 3]>,
     /// The seconds between scrapes, and between evaluations of rules.

@@ -20,7 +20,7 @@ pub struct Preflight {
     /// The time on the host, in seconds since 1970.
     pub clock: i64,
     /// The connections to the ports of the other members.
-    pub connections: Vec<Connection>,
+    pub connections: Vec<PeerConnection>,
 }
 
 /// A file system.
@@ -41,7 +41,7 @@ pub struct Disk {
 /// The result of connecting to a port. Without a round trip and a reason, the host answers, but nothing listens there.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Connection {
+pub struct PeerConnection {
     /// The client URL or peer URL of another member.
     pub url: String,
     /// The round trip in microseconds, if the port is open.

@@ -7,18 +7,18 @@ use std::path::PathBuf;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Inspection {
     /// What the run asks for.
-    pub work: Work,
+    pub work: RebootWork,
     /// Why the host needs a reboot.
     pub needs: Vec<String>,
     /// How far a run has come that did not end.
-    pub progress: Option<Progress>,
+    pub progress: Option<RebootProgress>,
     /// What would go wrong in a reboot.
-    pub obstacles: Vec<Obstacle>,
+    pub obstacles: Vec<RebootObstacle>,
 }
 
 /// What is to be done on a host.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Work {
+pub struct RebootWork {
     /// The user's file of tasks on the controller; empty without one.
     pub tasks: String,
     /// The same for the tasks that follow the reboot.
@@ -28,7 +28,7 @@ pub struct Work {
     pub reboot_when: When,
 }
 
-impl Work {
+impl RebootWork {
     /// The user's files of tasks, in the order in which they run.
     #[must_use]
     pub fn files(&self) -> Vec<&str> {
@@ -57,7 +57,7 @@ pub enum When {
 /// How far a host has come.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-pub enum Progress {
+pub enum RebootProgress {
     /// It may hold the lock, and have packages on hold.
     Begun,
     /// It has rebooted after the same work, and may still hold the lock.
@@ -69,7 +69,7 @@ pub enum Progress {
 /// What would go wrong in a reboot.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-pub enum Obstacle {
+pub enum RebootObstacle {
     /// Ansible runs on this host.
     Controller,
     /// No unit is known to start the member.

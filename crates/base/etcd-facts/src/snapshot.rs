@@ -10,7 +10,7 @@ pub const MAX_BUMP: u64 = 1 << 60;
 
 /// The location of the snapshot that the user has named.
 #[derive(Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Location {
+pub struct NamedLocation {
     /// The host of the inventory; empty for the controller.
     pub host: String,
     /// The path or the address; or the time, which is empty for the newest one; or the revision.

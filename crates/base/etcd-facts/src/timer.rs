@@ -22,7 +22,7 @@ pub struct Timer {
 
 /// Why a job does not run at its next time, or after the next boot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Obstacle<'a> {
+pub enum TimerObstacle<'a> {
     /// systemd cannot be queried, for this reason.
     Unknown(&'a str),
     /// This unit is missing, masked or invalid.
@@ -42,22 +42,22 @@ pub enum Obstacle<'a> {
 impl Timer {
     /// `None` if the job will run.
     #[must_use]
-    pub fn obstacle(&self) -> Option<Obstacle<'_>> {
+    pub fn obstacle(&self) -> Option<TimerObstacle<'_>> {
         let Self { timer, service, missing, .. } = self;
         Some(if let Some(error) = &timer.error {
-            Obstacle::Unknown(error)
+            TimerObstacle::Unknown(error)
         } else if let Some(unit) = [timer, service].into_iter().find(|unit| unit.load_state != "loaded") {
-            Obstacle::NotLoaded(unit)
+            TimerObstacle::NotLoaded(unit)
         } else if timer.is_between_runs() && timer.result_failed() {
-            Obstacle::Crashed
+            TimerObstacle::Crashed
         } else if !timer.is_active() && !timer.is_restarting() {
-            Obstacle::Inactive
+            TimerObstacle::Inactive
         } else if timer.unit_file_state != "enabled" {
-            Obstacle::Disabled
+            TimerObstacle::Disabled
         } else if timer.sub_state == "elapsed" {
-            Obstacle::Elapsed
+            TimerObstacle::Elapsed
         } else {
-            Obstacle::Missing(missing.first()?)
+            TimerObstacle::Missing(missing.first()?)
         })
     }
 }

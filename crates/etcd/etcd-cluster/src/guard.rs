@@ -54,8 +54,8 @@ pub fn successor(view: &ClusterView, id: u64) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::view::EndpointStatus;
     use crate::view::Health;
-    use crate::view::Status;
     use etcd_errors::ErrorKind;
     use proptest::prelude::*;
 
@@ -108,7 +108,7 @@ mod tests {
     fn alarmed(alarm: &str) -> ClusterView {
         let mut view = view(vec![(false, true); 3]);
         for member in &mut view.members {
-            member.status = Some(Status { errors: vec![alarm.to_owned()], ..Status::default() });
+            member.status = Some(EndpointStatus { errors: vec![alarm.to_owned()], ..EndpointStatus::default() });
         }
         view
     }

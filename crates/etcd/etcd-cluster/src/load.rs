@@ -5,7 +5,7 @@
 
 use crate::client::MemberClient;
 use crate::connection::Session;
-use crate::view::{self, ClusterView, MemberView, Status};
+use crate::view::{self, ClusterView, EndpointStatus, MemberView};
 use crate::{alarms, block_on, claim, leader};
 use etcd_client::Txn;
 use etcd_errors::{Command, Failure, Playbook, Refusal, refusal, refused};
@@ -118,7 +118,7 @@ async fn write_for(session: &Session, size: LoadSize, seconds: u64, free: u64) -
 /// Collects the times of the writes until the time is over, or the cluster suffers.
 async fn measure(
     client: &MemberClient,
-    status: &view::Status,
+    status: &view::EndpointStatus,
     mut written: UnboundedReceiver<Result<Duration, Failure>>,
     seconds: u64,
 ) -> Load {
@@ -201,7 +201,7 @@ fn smallest_load() -> Command {
 }
 
 /// Why the load has to stop.
-async fn trouble(client: &MemberClient, before: &Status) -> Option<String> {
+async fn trouble(client: &MemberClient, before: &EndpointStatus) -> Option<String> {
     match view::status(&client.with_deadline(Instant::now() + WRITE_TIMEOUT)).await {
         Err(failure) => Some(failure.msg),
         Ok((_, now)) if (now.leader, now.raft_term) != (before.leader, before.raft_term) => {
@@ -259,7 +259,8 @@ mod tests {
 
     /// A cluster with one member, whose database has 10 MB.
     fn view(leader: Option<u64>, health: Health, error: &str) -> ClusterView {
-        let status = Status { db_size: 10_000_000, errors: vec![error.to_owned()], ..Status::default() };
+        let status =
+            EndpointStatus { db_size: 10_000_000, errors: vec![error.to_owned()], ..EndpointStatus::default() };
         let member = MemberView {
             id: 1,
             name: "etcd-1".into(),

@@ -17,7 +17,7 @@ use crate::errors::is_refused_by_learner;
 use etcd_client::Member;
 use etcd_config::version::Version;
 use etcd_errors::{ErrorKind, Failure, Fault, refused};
-pub use etcd_facts::Status;
+pub use etcd_facts::EndpointStatus;
 use etcd_facts::{AlarmKind, Live, LiveMember, Trouble, hex};
 
 /// The health of a member.
@@ -55,7 +55,7 @@ pub struct MemberView {
     /// The health.
     pub health: Health,
     /// The reported status. `None` if the member does not answer.
-    pub status: Option<Status>,
+    pub status: Option<EndpointStatus>,
 }
 
 impl MemberView {

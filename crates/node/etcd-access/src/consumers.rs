@@ -37,7 +37,7 @@ pub use consumer::{Consumer, ConsumerUser};
 use etcd_errors::{Failure, Fault, refused};
 pub use etcd_facts::State;
 use etcd_facts::clock::read_compact;
-use etcd_facts::desired::Certificate;
+use etcd_facts::desired::CertificateSettings;
 use etcd_facts::{Context, Outcome};
 use etcd_os::files;
 use file::Change;
@@ -65,7 +65,7 @@ pub struct ConsumerRequest {
     /// Whether members are about to restart one by one.
     restarts: bool,
     /// Its desired certificate, to find out whether a new one is needed.
-    certificate: Option<Certificate>,
+    certificate: Option<CertificateSettings>,
     /// When the cluster was restored. Empty if it was not.
     restored_at: String,
     /// The newest release of the members. Empty if it is unknown.

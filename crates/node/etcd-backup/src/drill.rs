@@ -19,7 +19,7 @@ use crate::status::{Failed, backup_status};
 use crate::stored;
 use etcd_catalog::Lineage;
 use etcd_errors::{ErrorKind, Failure, refused};
-use etcd_facts::backup::{Drill, Snapshot};
+use etcd_facts::backup::{Drill, StoredSnapshot};
 use etcd_facts::clock;
 pub use known::drill_status;
 use restoring::{restore_and_compare, summary};
@@ -104,7 +104,7 @@ fn newest_snapshot(config: &Config) -> Result<(String, Option<Drill>), Failed> {
 }
 
 /// Whether the cluster's last backup is a later one on another member.
-fn is_superseded(config: &Config, whole: &Snapshot) -> bool {
+fn is_superseded(config: &Config, whole: &StoredSnapshot) -> bool {
     let last = backup_status(config).and_then(|status| status.last);
     last.is_some_and(|last| {
         let is_same_id = Lineage::of_path(&last.path).id() == Some(&whole.cluster_id);

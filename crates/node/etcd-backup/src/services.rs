@@ -11,7 +11,7 @@ use crate::stored::list;
 use crate::untried::check_destinations;
 use etcd_errors::{Failure, Fault, Playbook, refused};
 use etcd_facts::Outcome;
-use etcd_facts::backup::{Backup, Drill, Listing, Status};
+use etcd_facts::backup::{Backup, Drill, JobStatus, Listing};
 use etcd_os::systemd;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -123,14 +123,14 @@ fn read(path: &Path) -> Result<Config, Failure> {
 fn start<T>(
     name: &str,
     systemctl: impl Fn(&[&str]) -> Result<String, Failure>,
-    status: impl Fn() -> Option<Status<T>>,
-) -> Result<Status<T>, Failure> {
+    status: impl Fn() -> Option<JobStatus<T>>,
+) -> Result<JobStatus<T>, Failure> {
     let before = status().map(|status| status.last_attempt);
     let ended = systemctl(&["start", &format!("{name}.service")]);
     let mut failure = match (ended, status()) {
         (Ok(_), Some(after)) => return Ok(after),
         (Ok(_), None) => Failure::new(Fault::Io, "its status file cannot be read"),
-        (Err(failure), Some(Status { error: Some(error), last_attempt, .. }))
+        (Err(failure), Some(JobStatus { error: Some(error), last_attempt, .. }))
             if Some(&last_attempt) != before.as_ref() =>
         {
             Failure { msg: error, ..failure }
@@ -185,7 +185,7 @@ mod tests {
             ended_copies: Vec::new(),
             deleted: Vec::new(),
         };
-        let status = Status {
+        let status = JobStatus {
             destinations: Vec::new(),
             cluster: "main".into(),
             member: "etcd-1".into(),

@@ -3,7 +3,7 @@
 use crate::config::Config;
 use crate::reports::{Files, Reports};
 use etcd_errors::Failure;
-use etcd_facts::backup::{Backup, Copied, Status};
+use etcd_facts::backup::{Backup, Copied, JobStatus};
 use etcd_facts::clock;
 use etcd_os::exposition::{exposition, family};
 use etcd_os::files::{recorded, write_public};
@@ -30,7 +30,7 @@ impl From<Failure> for Failed {
 
 /// The status of the last backup run; none if there was no run, or its file is not valid.
 #[must_use]
-pub fn backup_status(config: &Config) -> Option<Status<Backup>> {
+pub fn backup_status(config: &Config) -> Option<JobStatus<Backup>> {
     read(&config.reports)
 }
 
@@ -39,16 +39,16 @@ pub(crate) trait Record: Clone + Serialize + DeserializeOwned {
     /// Where its job reports.
     const FILES: fn(&Reports) -> &Files;
     /// Its status as metrics.
-    const METRICS: fn(&Status<Self>) -> String;
+    const METRICS: fn(&JobStatus<Self>) -> String;
 }
 
 impl Record for Backup {
     const FILES: fn(&Reports) -> &Files = |reports| &reports.backup;
-    const METRICS: fn(&Status<Self>) -> String = metrics;
+    const METRICS: fn(&JobStatus<Self>) -> String = metrics;
 }
 
 /// Reads a status file; none if there is no such file, or it is not valid.
-pub(crate) fn read<T: Record>(reports: &Reports) -> Option<Status<T>> {
+pub(crate) fn read<T: Record>(reports: &Reports) -> Option<JobStatus<T>> {
     recorded(T::FILES(reports).status.as_ref()?)
 }
 
@@ -64,7 +64,7 @@ pub(crate) fn write<T: Record>(
     last: Option<&T>,
     destinations: &[Copied],
 ) -> Result<String, Failed> {
-    let status = |said: &Result<String, Failed>| Status {
+    let status = |said: &Result<String, Failed>| JobStatus {
         cluster: reports.cluster.clone(),
         member: reports.member.clone(),
         last_attempt: begun.to_string(),
@@ -117,7 +117,7 @@ pub(crate) fn put(path: Option<&Path>, text: &str) -> Result<(), Failure> {
 }
 
 /// The status in the format of node_exporter's textfile collector.
-fn metrics(status: &Status<Backup>) -> String {
+fn metrics(status: &JobStatus<Backup>) -> String {
     let last = status.last.as_ref();
     let taken_at = last.map_or(0, |last| seconds(&last.taken_at));
     let verified = last.is_some_and(|last| last.verified) && !status.damaged;
@@ -157,7 +157,7 @@ pub(crate) fn flag(value: bool) -> String {
 }
 
 /// The labels of all metrics.
-pub(crate) fn labels<T>(status: &Status<T>) -> [(&str, &str); 2] {
+pub(crate) fn labels<T>(status: &JobStatus<T>) -> [(&str, &str); 2] {
     [("cluster", &status.cluster), ("member", &status.member)]
 }
 
@@ -170,8 +170,8 @@ pub(crate) fn seconds(time: &str) -> i64 {
 mod tests {
     use super::*;
 
-    fn never_taken() -> Status<Backup> {
-        Status {
+    fn never_taken() -> JobStatus<Backup> {
+        JobStatus {
             destinations: Vec::new(),
             cluster: "main".into(),
             member: "etcd-2".into(),
@@ -205,7 +205,7 @@ mod tests {
             ended_copies: Vec::new(),
             deleted: Vec::new(),
         };
-        let status = Status { error: Some("a \"b\" \\\nc".into()), last: Some(last), ..never_taken() };
+        let status = JobStatus { error: Some("a \"b\" \\\nc".into()), last: Some(last), ..never_taken() };
         let wanted = r#"# HELP etcd_backup_last_success_timestamp_seconds When the cluster's last backup was taken.
 # TYPE etcd_backup_last_success_timestamp_seconds gauge
 etcd_backup_last_success_timestamp_seconds{cluster="main",member="etcd-2"} 1767319445

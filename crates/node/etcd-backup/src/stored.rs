@@ -76,7 +76,7 @@ pub fn list(config: &Config) -> Result<Listing, Failure> {
     let mut damaged = Vec::new();
     let newest = usable.iter().find_map(|saved| {
         let snapshot = verify(&saved.item).map_err(|failure| damaged.push(failure.msg)).ok()?;
-        Some(backup::Snapshot {
+        Some(backup::StoredSnapshot {
             path: saved.item.to_string_lossy().into_owned(),
             size: snapshot.size,
             sha256: snapshot.sha256,

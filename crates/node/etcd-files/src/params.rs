@@ -4,7 +4,7 @@ use crate::content::Content;
 use crate::{templates, update};
 use etcd_config::file;
 use etcd_errors::Playbook;
-use etcd_facts::desired::Certificate;
+use etcd_facts::desired::CertificateSettings;
 use etcd_facts::{Directory, File, Object, Policy, State};
 use etcd_host::mark;
 use etcd_os::files::{not_yet, read_mode, resolve_owner};
@@ -49,7 +49,7 @@ pub struct FilesRequest {
     pub(crate) foreign_files: Policy,
     pub(crate) reserved: Vec<PathBuf>,
     pub(crate) restarts_follow: bool,
-    pub(crate) certificate: Option<Certificate>,
+    pub(crate) certificate: Option<CertificateSettings>,
 }
 
 /// Files, directories and timers that another library writes together. The fields are the options of the same names.

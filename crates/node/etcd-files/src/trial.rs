@@ -187,7 +187,7 @@ fn serves(etcd: &mut ScratchServer, port: u16) -> bool {
 
 /// Whether etcd reports itself as healthy on its metrics URL, which needs no TLS.
 fn is_healthy(port: u16) -> bool {
-    let client = etcd_http::Client::new(Duration::from_secs(1), Duration::from_secs(1));
+    let client = etcd_http::HttpClient::new(Duration::from_secs(1), Duration::from_secs(1));
     client.get_blocking(&format!("http://127.0.0.1:{port}/health")).is_ok_and(|response| response.is_ok)
 }
 

@@ -2,7 +2,7 @@
 
 use etcd_errors::{Failure, Fault, refusal, refused};
 use etcd_facts::{Job, Jobs};
-use etcd_http::Client;
+use etcd_http::HttpClient;
 use etcd_os::{daemons, systemd};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -71,7 +71,7 @@ fn textfile_directory() -> Result<PathBuf, String> {
 
 /// The metrics of the textfile collector at this address.
 fn text_files(address: &str) -> Result<String, String> {
-    let client = Client::new(Duration::from_secs(5), Duration::from_secs(20));
+    let client = HttpClient::new(Duration::from_secs(5), Duration::from_secs(20));
     let response = client
         .get_blocking(&format!("http://{address}/metrics?collect%5B%5D=textfile"))
         .map_err(|error| error.to_string())?;

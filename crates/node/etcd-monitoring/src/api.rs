@@ -4,7 +4,7 @@ use crate::jobs::{MEMBERS, NODES};
 use crate::json::{list, word};
 use crate::loaded;
 use etcd_facts::Monitored;
-use etcd_http::Client;
+use etcd_http::HttpClient;
 use etcd_os::exposition::samples;
 use jiff::Timestamp;
 use serde_json::Value;
@@ -53,8 +53,8 @@ impl Display for Expected {
     }
 }
 
-pub(crate) fn client() -> Client {
-    Client::new(Duration::from_secs(5), Duration::from_secs(20))
+pub(crate) fn client() -> HttpClient {
+    HttpClient::new(Duration::from_secs(5), Duration::from_secs(20))
 }
 
 /// Asks whether the server has scraped and evaluated all `since` that time. Fails with what is wrong.

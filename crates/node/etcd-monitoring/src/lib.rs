@@ -30,7 +30,7 @@ mod server;
 mod validate;
 
 use etcd_errors::{Failure, Fault, Findings, listed};
-use etcd_facts::desired::Certificate;
+use etcd_facts::desired::CertificateSettings;
 use etcd_facts::{Context, File, Monitored, Outcome, Policy};
 use etcd_os::wait::Wait;
 use plan::ServerPlan;
@@ -98,7 +98,7 @@ pub struct MonitorReport {
     /// Why servers cannot be configured.
     missing: Vec<String>,
     /// The client certificates that are due.
-    certificates: Vec<Certificate>,
+    certificates: Vec<CertificateSettings>,
     /// A line about each server.
     report: Vec<String>,
 }

@@ -8,7 +8,7 @@ use crate::jobs::{self, Jobs};
 use crate::server::Server;
 use crate::{MonitorRequest, validate};
 use etcd_errors::{Failure, Findings, Refusal, refusal};
-use etcd_facts::desired::{Certificate, CertificateFiles};
+use etcd_facts::desired::{CertificateFiles, CertificateSettings};
 use etcd_facts::{Context, Diff, File, Monitored, Object, Outcome, Policy, clock};
 use etcd_files::{FileSet, FilesReport};
 use etcd_host::mark;
@@ -26,7 +26,7 @@ const CLIENT_FILES: [&str; 3] = ["ca.crt", "client.crt", "client.key"];
 pub(crate) struct ServerPlan<'a> {
     pub server: &'a Server,
     /// The certificates that are missing or due.
-    pub certificates: Vec<Certificate>,
+    pub certificates: Vec<CertificateSettings>,
     /// The directories above all its certificates.
     directories: Vec<PathBuf>,
     /// The CAs and certificates with which it scrapes.

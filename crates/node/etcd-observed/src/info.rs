@@ -32,7 +32,7 @@ use etcd_cluster::membership::address::parts;
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, lock};
 use etcd_errors::{ErrorKind, Failure, Fault};
-use etcd_facts::{AuthState, Facts, Live, Place, Trouble};
+use etcd_facts::{AuthState, Facts, Live, ProcessPlace, Trouble};
 use etcd_local::datadir::DataDir;
 use etcd_os::wait::Wait;
 use host::Host;
@@ -210,7 +210,8 @@ async fn ask_cluster(params: &InfoRequest, host: &mut Host) -> MemberAnswers {
 async fn serving(params: &InfoRequest, host: &Host) -> Result<(String, bool), Failure> {
     // Without systemd, only the connection shows whether it runs.
     // Before a takeover, the member may have another unit, or none.
-    let has_process = host.facts.processes.known().into_iter().flatten().any(|process| process.place == Place::Here);
+    let has_process =
+        host.facts.processes.known().into_iter().flatten().any(|process| process.place == ProcessPlace::Here);
     if host.unit.is_known() && !host.unit.is_running() && !has_process {
         return Err(Failure::new(Fault::Unreachable, format!("{} does not run", params.unit)));
     }

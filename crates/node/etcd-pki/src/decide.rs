@@ -4,7 +4,7 @@ use crate::certificate::{Certificate, same_set};
 use crate::chain::anchor;
 use crate::names::{self, Name};
 use crate::purposes::Purpose;
-use etcd_facts::desired::Usage;
+use etcd_facts::desired::CertificateUsage;
 use itertools::Itertools;
 use jiff::Timestamp;
 use std::collections::BTreeSet;
@@ -58,7 +58,7 @@ pub(crate) struct DesiredCertificate {
     /// The subject alternative names; none to accept any.
     pub(crate) names: Option<BTreeSet<Name>>,
     /// What the certificate is valid for.
-    pub(crate) usage: Usage,
+    pub(crate) usage: CertificateUsage,
     /// The CAs to trust, the issuing one first. None if it does not exist yet.
     pub(crate) authorities: Option<Vec<Certificate>>,
     /// Renew a certificate that expires in fewer days than this.
@@ -185,7 +185,7 @@ fn leaf_reasons(wanted: &DesiredCertificate, now: Timestamp, leaf: &Certificate)
         }
     }
     let mut missing = leaf.missing_usages.clone();
-    if wanted.usage == Usage::Client {
+    if wanted.usage == CertificateUsage::Client {
         reasons.extend((!missing.contains(&Purpose::ServerAuth)).then_some(Reason::ValidForServers));
         missing.retain(|usage| *usage != Purpose::ServerAuth);
     }

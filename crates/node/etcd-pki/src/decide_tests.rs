@@ -30,7 +30,7 @@ fn issue(ca: &Ca, key: &Key, subject: &Subject, days: i64) -> Certificate {
 
 fn subject(name: &str, names: &[&str]) -> Subject {
     let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
-    Subject { common_name: name.into(), names: names::parse(&names).unwrap(), usage: Usage::Member }
+    Subject { common_name: name.into(), names: names::parse(&names).unwrap(), usage: CertificateUsage::Member }
 }
 
 /// A host that is in the desired state.
@@ -79,7 +79,7 @@ proptest! {
         let mut strings: Vec<String> = hosts.into_iter().collect();
         strings.push(std::net::Ipv4Addr::from(v4).to_string());
         strings.push(std::net::Ipv6Addr::from(v6).to_string());
-        let subject = Subject { common_name, names: names::parse(&strings).unwrap(), usage: Usage::Member };
+        let subject = Subject { common_name, names: names::parse(&strings).unwrap(), usage: CertificateUsage::Member };
         let (mut wanted, mut observed) = up_to_date(&ca("ca", 5000), &subject, days);
         wanted.renew_before_days = renew % days;
         let nothing = Decision { reasons: vec![], authority: false, refusal: None, postponed: false };

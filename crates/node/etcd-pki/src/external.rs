@@ -6,7 +6,7 @@ use crate::report::PkiReport;
 use crate::{names, pem};
 use etcd_errors::{Failure, Fault};
 use etcd_facts::Outcome;
-use etcd_facts::desired::Usage;
+use etcd_facts::desired::CertificateUsage;
 use jiff::Timestamp;
 use std::io::Write;
 use std::process::{Command, Stdio};
@@ -23,7 +23,7 @@ pub(crate) fn run(command: &str, csr: &str, subject: &Subject, now: Timestamp) -
     let mut shell = Command::new("/bin/sh");
     shell.args(["-c", command]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     shell.env("ETCD_CERT_COMMON_NAME", &subject.common_name).env("ETCD_CERT_NAMES", &names);
-    shell.env("ETCD_CERT_USAGE", if subject.usage == Usage::Member { "member" } else { "client" });
+    shell.env("ETCD_CERT_USAGE", if subject.usage == CertificateUsage::Member { "member" } else { "client" });
     let mut child = shell.spawn().map_err(|error| failed(error.to_string()))?;
     // A command that does not read it says so itself.
     let _ = child.stdin.take().map(|mut input| input.write_all(csr.as_bytes()));

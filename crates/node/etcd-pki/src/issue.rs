@@ -3,7 +3,7 @@
 use crate::certificate::{self, Certificate};
 use crate::key::{Key, der_sequence};
 use crate::names::Name;
-use etcd_facts::desired::Usage;
+use etcd_facts::desired::CertificateUsage;
 use jiff::Timestamp;
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateSigningRequestParams, DistinguishedName, DnType,
@@ -30,7 +30,7 @@ pub(crate) struct Subject {
     /// The subject alternative names.
     pub(crate) names: BTreeSet<Name>,
     /// What the certificate is valid for.
-    pub(crate) usage: Usage,
+    pub(crate) usage: CertificateUsage,
 }
 
 /// Creates the certificate of a new CA, in PEM format.
@@ -87,8 +87,8 @@ pub(crate) fn sign(
         params.key_usages.push(KeyUsagePurpose::KeyEncipherment);
     }
     params.extended_key_usages = match subject.usage {
-        Usage::Member => vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth],
-        Usage::Client => vec![ExtendedKeyUsagePurpose::ClientAuth],
+        CertificateUsage::Member => vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth],
+        CertificateUsage::Client => vec![ExtendedKeyUsagePurpose::ClientAuth],
     };
     let issued = Certificate::from_der(issue(params, &asked.public_key, key, authority)?)?;
     check_issued(&issued, &public, authority)?;

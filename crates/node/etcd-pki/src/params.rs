@@ -11,7 +11,7 @@ use crate::report::TrustedCertificates;
 use crate::{chain, defaults, names, peer, provided, source_addresses};
 use etcd_errors::{Failure, Fault};
 use etcd_facts::Context;
-use etcd_facts::desired::Usage;
+use etcd_facts::desired::CertificateUsage;
 use etcd_facts::desired::{self, CertificateFiles};
 use etcd_os::files::{not_yet, read_mode, resolve_owner};
 use itertools::Itertools;
@@ -57,7 +57,7 @@ pub struct PkiRequest {
     pub(crate) renew_ca: bool,
     common_name: Option<String>,
     subject_alt_names: Option<Vec<String>>,
-    usage: Usage,
+    usage: CertificateUsage,
     peers: Vec<String>,
     source_addresses: Vec<String>,
     #[serde(default, deserialize_with = "given")]
@@ -107,9 +107,9 @@ pub(crate) struct ProvidedTexts {
     pub(crate) originals: Option<Originals>,
 }
 
-impl From<desired::Certificate> for PkiRequest {
+impl From<desired::CertificateSettings> for PkiRequest {
     /// The parameters that request this certificate.
-    fn from(desired: desired::Certificate) -> Self {
+    fn from(desired: desired::CertificateSettings) -> Self {
         let files = desired.files.unwrap_or_else(|| CertificateFiles {
             ca_file: defaults::CA_FILE.into(),
             cert_file: defaults::CERT_FILE.into(),
@@ -175,7 +175,7 @@ impl PkiRequest {
             Some(strings) => problems.extend(names::parse(strings).err()),
             None => {}
         }
-        if self.usage == Usage::Client {
+        if self.usage == CertificateUsage::Client {
             let reserved = self.subject_alt_names.iter().flatten().filter(|name| peer::is_reserved(name));
             problems.extend(reserved.map(|name| {
                 format!("a client cannot be named {name}, because names with {} identify members", peer::RESERVED)

@@ -10,7 +10,7 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 /// The settings of requests.
-pub struct Client {
+pub struct HttpClient {
     /// How long it may take to connect, with the TLS handshake.
     pub connect_timeout: Duration,
     /// How long the headers, and each part of the body, may take.
@@ -38,7 +38,7 @@ pub struct Response {
     pub is_complete: bool,
 }
 
-impl Client {
+impl HttpClient {
     /// A client without TLS, and without a limit.
     #[must_use]
     pub fn new(connect_timeout: Duration, read_timeout: Duration) -> Self {
@@ -139,7 +139,7 @@ mod tests {
                     let _ = stream.read(&mut [0]);
                 }
             });
-            let client = Client { limit: 100, ..Client::new(Duration::from_secs(2), Duration::from_secs(2)) };
+            let client = HttpClient { limit: 100, ..HttpClient::new(Duration::from_secs(2), Duration::from_secs(2)) };
             client.get_blocking(&format!("HTTP://{address}?a=b"))
         })
     }
@@ -178,7 +178,8 @@ mod tests {
             assert_ne!(stream.read(&mut [0; 1024]).unwrap(), 0);
             stream.write_all(b"HTTP/1.0 200 OK\r\n\r\nbody").unwrap();
         });
-        let client = Client { socket: Some(socket), ..Client::new(Duration::from_secs(20), Duration::from_secs(20)) };
+        let client =
+            HttpClient { socket: Some(socket), ..HttpClient::new(Duration::from_secs(20), Duration::from_secs(20)) };
         assert_eq!(client.get_blocking("http://localhost/version").unwrap().body, b"body");
     }
 

@@ -10,4 +10,4 @@ pub mod crypto;
 /// Verification of the certificates of servers.
 pub mod trust;
 
-pub use client::{Client, Response, root_cause};
+pub use client::{HttpClient, Response, root_cause};

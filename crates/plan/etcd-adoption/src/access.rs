@@ -1,10 +1,10 @@
 //! Finds out how root logs in.
 
 use etcd_cluster::client::{MemberClient, PasswordCheck};
-use etcd_facts::Access;
+use etcd_facts::MemberAccess;
 
 /// Notes how root logs in. Authentication has to be enabled. A member that cannot say, such as a learner, changes nothing.
-pub(crate) async fn observe_root(client: &MemberClient, access: &mut Access) {
+pub(crate) async fn observe_root(client: &MemberClient, access: &mut MemberAccess) {
     access.root_by_certificate = client.is_root_by_certificate().await.unwrap_or(false);
     // Any password shows whether there is one at all.
     let check = client.check_password("root", &"-".into()).await;
@@ -12,7 +12,7 @@ pub(crate) async fn observe_root(client: &MemberClient, access: &mut Access) {
 }
 
 /// What the inventory of a cluster with authentication still needs.
-pub(crate) fn advice(members: &[Access]) -> Option<&'static str> {
+pub(crate) fn advice(members: &[MemberAccess]) -> Option<&'static str> {
     if !members.iter().any(|access| access.passwordless_root) {
         return Some("it has authentication: add etcd_root_password to the inventory");
     }

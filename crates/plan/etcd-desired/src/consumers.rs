@@ -5,8 +5,8 @@ use crate::schema::VariableSchema;
 use crate::secrets::Secrets;
 use etcd_access::consumers::{Consumer, State};
 use etcd_errors::{Findings, Refusal, listed, refusal};
-use etcd_facts::consumers::{Consumers, Place};
-use etcd_facts::desired::Certificate;
+use etcd_facts::consumers::{ConsumerTarget, Consumers};
+use etcd_facts::desired::CertificateSettings;
 use etcd_facts::{Cluster, Member};
 use itertools::Itertools;
 use serde_json::Value;
@@ -23,7 +23,7 @@ struct PlacedConsumer<'a> {
     cluster: &'a str,
     consumer: Consumer,
     /// The options of its certificate on each host. None if it has none, or should not exist.
-    certificates: Vec<(String, Option<Certificate>)>,
+    certificates: Vec<(String, Option<CertificateSettings>)>,
 }
 
 /// Notes in the cluster what the planner needs to know about them.
@@ -126,7 +126,7 @@ pub(crate) fn of(
             }
             for (host, certificate) in &one.certificates {
                 let list = if one.consumer.hosts.is_empty() { &mut controller } else { &mut places };
-                list.push(Place {
+                list.push(ConsumerTarget {
                     index,
                     name: one.consumer.name.clone(),
                     host: host.clone(),

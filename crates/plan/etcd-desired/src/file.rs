@@ -2,7 +2,7 @@
 
 use etcd_errors::{Command, Refusal, refusal};
 use etcd_facts::backup::Form;
-use etcd_facts::{Location, clock};
+use etcd_facts::{NamedLocation, clock};
 use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;
@@ -85,9 +85,9 @@ impl Named {
     /// # Errors
     ///
     /// Returns the problem, and a valid alternative.
-    pub(crate) fn location(&self, variable: &str) -> Result<Location, Refusal> {
+    pub(crate) fn location(&self, variable: &str) -> Result<NamedLocation, Refusal> {
         if let Some(target) = self.target()? {
-            return Ok(Location { host: String::new(), path: target.into(), form: Form::Recorded });
+            return Ok(NamedLocation { host: String::new(), path: target.into(), form: Form::Recorded });
         }
         let named = &self.named;
         if named.rsplit('/').next().is_some_and(|file| file.starts_with(SENT)) {
@@ -106,7 +106,7 @@ impl Named {
             Some(until) if !until.is_empty() && !self.stray.is_empty() => {
                 return Err(split(variable, named, &self.stray));
             }
-            Some(until) => return Ok(Location { host: String::new(), path: until.into(), form: Form::Time }),
+            Some(until) => return Ok(NamedLocation { host: String::new(), path: until.into(), form: Form::Time }),
             None if resembles_time(named) => {
                 return Err(refusal!(SnapshotLocation, "";
                     "{named} in {variable} is neither a file nor a time: write a time as 2026-01-02T09:00 for UTC, or as 2026-01-02T09:00+01:00"));
@@ -114,7 +114,7 @@ impl Named {
             None => {}
         }
         if etcd_stores::has_scheme(named) {
-            return Ok(Location { host: String::new(), path: named.into(), form });
+            return Ok(NamedLocation { host: String::new(), path: named.into(), form });
         }
         match named.split_once(":/") {
             Some((host, path)) if !host.is_empty() && !host.contains('/') => {
@@ -122,13 +122,17 @@ impl Named {
                     return Err(refusal!(SnapshotLocation, host;
                         "{host} in {variable} is not a host in the inventory: use HOST:/FILE with one of its hosts, or a file on this machine"));
                 }
-                Ok(Location { host: host.to_owned(), path: PathBuf::from(format!("/{path}")), form: Form::of(path) })
+                Ok(NamedLocation {
+                    host: host.to_owned(),
+                    path: PathBuf::from(format!("/{path}")),
+                    form: Form::of(path),
+                })
             }
             _ => match named.split_once(':') {
                 Some((host, path)) if self.hosts.iter().any(|known| known == host) => Err(refusal!(SnapshotLocation,
                     host;
                     "{named} in {variable} has no absolute path: use {host}:/{path}, with the full path of the file")),
-                _ => Ok(Location { host: String::new(), path: self.directory.join(named), form }),
+                _ => Ok(NamedLocation { host: String::new(), path: self.directory.join(named), form }),
             },
         }
     }
@@ -139,7 +143,7 @@ mod tests {
     use super::*;
     use test_case::test_case;
 
-    fn location(named: &str) -> Result<Location, Refusal> {
+    fn location(named: &str) -> Result<NamedLocation, Refusal> {
         let hosts = ["10.0.0.1", "fe80::1", "etcd-1"].map(str::to_owned).to_vec();
         Named { named: named.to_owned(), hosts, directory: "/home/me".into(), ..Named::default() }
             .location("etcd_snapshot")
@@ -154,7 +158,7 @@ mod tests {
     #[test_case("fe80::1:/a/b.db", "fe80::1", "/a/b.db"; "on a host with colons")]
     #[test_case("etcd-1:/a/x:/b.db", "etcd-1", "/a/x:/b.db"; "on a host, with a colon in the path")]
     fn valid_locations(named: &str, host: &str, path: &str) {
-        assert_eq!(location(named), Ok(Location { form: Form::Plain, host: host.into(), path: path.into() }));
+        assert_eq!(location(named), Ok(NamedLocation { form: Form::Plain, host: host.into(), path: path.into() }));
     }
 
     #[test_case("etcd-9:/a.db", "etcd-9 in etcd_snapshot is not a host in the inventory"; "unknown host")]
@@ -203,7 +207,7 @@ mod tests {
         let found = Named { named: named.into(), hosts: Vec::new(), directory: "/none".into(), ..Named::default() }
             .location("etcd_snapshot")
             .unwrap();
-        assert_eq!(found, Location { host: String::new(), path: path.into(), form });
+        assert_eq!(found, NamedLocation { host: String::new(), path: path.into(), form });
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use crate::host::Host;
 use crate::identity::Inventory;
 use etcd_errors::{Findings, listed, refusal};
-use etcd_facts::desired::Certificate;
+use etcd_facts::desired::CertificateSettings;
 use etcd_facts::{Cluster, Member, Monitor, Monitored, Object};
 use etcd_monitoring::alerts::AlertSettings;
 use etcd_variables::{flag, text, text_or_default, value_or_default};
@@ -99,8 +99,8 @@ pub(crate) fn of(
 }
 
 /// A client's certificate from the cluster's CA. Nothing else uses its files, so it follows whatever CA that is.
-fn certificate(member: &Host<'_>) -> Certificate {
-    Certificate { replace_foreign: true, ..member.desired.certificate.for_client() }
+fn certificate(member: &Host<'_>) -> CertificateSettings {
+    CertificateSettings { replace_foreign: true, ..member.desired.certificate.for_client() }
 }
 
 /// The hosts of `infra` or, instead of them, a directory on the controller. Other roles write that only for `etcd_monitoring`.

@@ -6,7 +6,7 @@ use crate::monitoring::Monitoring;
 use crate::places::Files;
 use crate::removal::Scope;
 use etcd_facts::consumers::Consumers;
-use etcd_facts::{Cluster, File, Location, Monitor, Steps};
+use etcd_facts::{Cluster, File, Monitor, NamedLocation, Steps};
 use etcd_pki::claim::NameClaim;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,8 +36,8 @@ pub(crate) struct InventoryReport<'a> {
     pub(crate) clusters: &'a BTreeMap<String, Cluster>,
     pub(crate) hosts: BTreeMap<&'a str, Host<'a>>,
     pub(crate) releases: BTreeSet<String>,
-    pub(crate) file: Option<Location>,
-    pub(crate) earlier_file: Option<Location>,
+    pub(crate) file: Option<NamedLocation>,
+    pub(crate) earlier_file: Option<NamedLocation>,
     pub(crate) files: &'a Files,
     pub(crate) targets: Vec<File>,
     pub(crate) password_files: [File; 1],

@@ -15,7 +15,7 @@ use crate::common::observed::{Observed, members_seen, runs};
 use crate::common::steps::{RoleSteps, StepList, Tag};
 use action::Action;
 use etcd_errors::{Failure, Findings, Playbook, Refusal, listed, refusal};
-use etcd_facts::{Cluster, Context, Job, Part, Place};
+use etcd_facts::{Cluster, Context, Job, Part, ProcessPlace};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -152,7 +152,7 @@ fn check(request: &BackupPlanRequest, starts: bool, findings: &mut Findings) {
 /// Refuses an inventory whose names are not those of the running members. Each backup would fail, because it looks for its own member.
 fn misnamed(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     members_seen(cluster, seen).find_map(|(member, seen)| {
-        let process = seen.host.processes.known()?.iter().find(|process| process.place == Place::Here)?;
+        let process = seen.host.processes.known()?.iter().find(|process| process.place == ProcessPlace::Here)?;
         let running = &process.settings.known()?.name;
         let is_listed = seen.listed().iter().any(|listed| listed.name == member.name);
         (*running != member.name && !is_listed).then(|| {

@@ -20,7 +20,7 @@ use crate::common::{disk_space, hosts};
 use crate::health::{DEFRAG_MIN_UNUSED_PERCENT, MemberStatus};
 use crate::status::ClusterStatus;
 use etcd_errors::{Command, Failure, Findings, Force, Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, Client, Context, Member, size};
+use etcd_facts::{AlarmKind, Context, KnownClient, Member, size};
 use itertools::Itertools;
 use serde::Serialize;
 use steps::{Action, ClusterWork, Maintenance};
@@ -188,7 +188,7 @@ impl ClusterStatus<'_> {
     /// Why a cluster is not compacted.
     fn compacted_by(&self, live: &Live) -> Option<Refusal> {
         let clients = &live.usage.as_ref()?.clients;
-        (clients.contains(&Client::Kubernetes) && !self.cluster.is_forced(Force::Compact)).then(|| {
+        (clients.contains(&KnownClient::Kubernetes) && !self.cluster.is_forced(Force::Compact)).then(|| {
             refusal!(KubernetesCompacts, self.cluster.name, force = Force::Compact;
                 "cluster {} belongs to Kubernetes, whose API server compacts it every five minutes if its user has the role root, as with the preset kube_apiserver of etcd_consumers; to compact it now: {force}",
                 self.cluster.name)

@@ -148,6 +148,7 @@ mod tests {
 
     #[test_case("etcd_heartbeat_interval", json!("fast"), "a whole number, 1 or more"; "a word for a number")]
     #[test_case("etcd_timeout", json!(0), "a whole number, 1 or more"; "zero")]
+    #[test_case("etcd_quota_backend_bytes", json!("1 5GB"), "a size such as"; "a space between digits")]
     #[test_case("etcd_timeout", json!("8GB"), "a duration such as"; "a size for a duration")]
     #[test_case("etcd_timeout", json!("1500ms"), "of seconds"; "a fraction of the unit")]
     #[test_case("etcd_timeout", json!("-5s"), "of seconds"; "a negative duration")]
@@ -185,6 +186,7 @@ mod tests {
     #[test_case("etcd_cert_renew_before", json!("720h"), json!(30); "hours")]
     #[test_case("etcd_backup_keep_days", json!("2w"), json!(14); "weeks")]
     #[test_case("etcd_quota_backend_bytes", json!("8GB"), json!(8u64 << 30); "gigabytes")]
+    #[test_case("etcd_quota_backend_bytes", json!(".5GB"), json!(1u64 << 29); "a leading point")]
     #[test_case("etcd_quota_backend_bytes", json!("1.5 GiB"), json!(3u64 << 29); "gibibytes")]
     #[test_case("etcd_quota_backend_bytes", json!("512Mi"), json!(512 << 20); "as in Kubernetes")]
     #[test_case("etcd_quota_backend_bytes", json!("8_000_000_000"), json!(8_000_000_000u64); "separators")]

@@ -2,7 +2,7 @@
 
 use crate::{run, run_in};
 use etcd_errors::{Code, Failure};
-use etcd_facts::backup::{Backup, Listing, Other, Snapshot};
+use etcd_facts::backup::{Backup, Listing, Other, StoredSnapshot};
 use etcd_facts::{Context, Outcome};
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -41,8 +41,8 @@ fn nothing() -> Listing {
     Listing { newest: None, damaged: Vec::new(), ahead: Vec::new(), others: Vec::new(), held: Vec::new(), last: None }
 }
 
-fn snapshot(taken_at: &str, revision: i64) -> Snapshot {
-    Snapshot {
+fn snapshot(taken_at: &str, revision: i64) -> StoredSnapshot {
+    StoredSnapshot {
         path: format!("/b/etcd-etcd-{OWN}-{taken_at}-{revision}.db"),
         size: 4096,
         sha256: "ab".into(),
@@ -52,7 +52,7 @@ fn snapshot(taken_at: &str, revision: i64) -> Snapshot {
     }
 }
 
-fn with(newest: Snapshot) -> Listing {
+fn with(newest: StoredSnapshot) -> Listing {
     Listing { newest: Some(newest), ..nothing() }
 }
 
@@ -95,8 +95,11 @@ fn the_newest_snapshot_is_fetched() {
 #[test]
 fn a_later_snapshot_of_another_cluster_is_not_fetched() {
     let own = Listing { last: Some(last("2026-01-02T03:00:00Z")), ..with(snapshot("2026-01-02T03:00:00Z", 9)) };
-    let foreign =
-        Snapshot { cluster_id: "ff000000".into(), path: "/b/f.db".into(), ..snapshot("2026-01-02T04:00:00Z", 50) };
+    let foreign = StoredSnapshot {
+        cluster_id: "ff000000".into(),
+        path: "/b/f.db".into(),
+        ..snapshot("2026-01-02T04:00:00Z", 50)
+    };
     let outcome =
         fetch(&clusters(&[]), &json!({ HOSTS[0]: registered(&own), HOSTS[1]: registered(&with(foreign)) })).unwrap();
     assert_eq!(outcome.values["fetch"]["snapshots"][HOSTS[0]]["path"], own.newest.unwrap().path);
@@ -105,8 +108,11 @@ fn a_later_snapshot_of_another_cluster_is_not_fetched() {
 
 #[test]
 fn after_a_rollback_the_running_cluster_counts_and_not_the_last_backup() {
-    let undone =
-        Snapshot { cluster_id: "ff000000".into(), path: "/b/f.db".into(), ..snapshot("2026-01-02T04:00:00Z", 50) };
+    let undone = StoredSnapshot {
+        cluster_id: "ff000000".into(),
+        path: "/b/f.db".into(),
+        ..snapshot("2026-01-02T04:00:00Z", 50)
+    };
     let last = Backup { cluster_id: "ff000000".into(), path: "/b/f.db".into(), ..last("2026-01-02T04:00:00Z") };
     let [own, other] = [snapshot("2026-01-02T03:00:00Z", 9), undone].map(|newest| Listing {
         held: vec![OWN.into()],

@@ -9,7 +9,7 @@ use crate::socket;
 use etcd_client::Channel;
 use etcd_config::file;
 use etcd_facts::Object;
-use etcd_http::Client;
+use etcd_http::HttpClient;
 use etcd_http::address::{join, parts, same_url};
 use http::{Method, Request, Response};
 use http_body_util::{BodyExt, Full};
@@ -67,12 +67,12 @@ impl Listeners {
     async fn route(&self, channel: Channel, request: Request<Body>) -> Result<Response<Body>, BoxError> {
         let path = (request.method() == Method::GET).then(|| request.uri().path().to_owned());
         if let (Some(path), Some(("unix", socket))) = (&path, socket::parts(&self.endpoint)) {
-            let client = Client { socket: Some(socket.into()), ..Client::new(self.dial_timeout, PATIENCE) };
+            let client = HttpClient { socket: Some(socket.into()), ..HttpClient::new(self.dial_timeout, PATIENCE) };
             return Ok(Response::new(Body::new(Full::new(plain(&client, "http://localhost", path).await?))));
         }
         if let Some(path) = path.as_ref().filter(|_| self.endpoint.starts_with("http://")) {
             // Without TLS, etcd takes all of HTTP/2 for gRPC.
-            let client = Client::new(self.dial_timeout, PATIENCE);
+            let client = HttpClient::new(self.dial_timeout, PATIENCE);
             let url = self.address.map_or_else(|| self.endpoint.clone(), |address| format!("http://{address}"));
             let body = match plain(&client, &url, path).await {
                 Ok(body) => body,
@@ -106,7 +106,7 @@ impl Listeners {
 
     async fn get(&self, url: &str, path: &str) -> Result<Bytes, BoxError> {
         let Some(tls) = self.session.tls.as_ref().filter(|_| url.starts_with("https://")) else {
-            return plain(&Client::new(self.dial_timeout / SHARE, self.dial_timeout), url, path).await;
+            return plain(&HttpClient::new(self.dial_timeout / SHARE, self.dial_timeout), url, path).await;
         };
         let connected = transport::open(url, None, Some(tls.config.clone()?));
         let channel = tokio::time::timeout(self.dial_timeout / SHARE, connected).await??;
@@ -116,7 +116,7 @@ impl Listeners {
 }
 
 /// The body of a page, over HTTP/1.
-async fn plain(client: &Client, url: &str, path: &str) -> Result<Bytes, BoxError> {
+async fn plain(client: &HttpClient, url: &str, path: &str) -> Result<Bytes, BoxError> {
     let response = client.get(&format!("{url}{path}")).await?;
     if response.is_complete { Ok(response.body.into()) } else { Err("the body is incomplete".into()) }
 }

@@ -96,7 +96,7 @@ fn defragment() -> Command {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::{Health, MemberView, Status};
+    use crate::view::{EndpointStatus, Health, MemberView};
     use test_case::test_case;
 
     /// The second member runs with the smaller quota.
@@ -108,7 +108,12 @@ mod tests {
             client_urls: vec![],
             is_learner: false,
             health: Health::Healthy,
-            status: Some(Status { db_size, db_size_in_use, errors: vec![error.to_owned()], ..Status::default() }),
+            status: Some(EndpointStatus {
+                db_size,
+                db_size_in_use,
+                errors: vec![error.to_owned()],
+                ..EndpointStatus::default()
+            }),
         };
         let view = ClusterView {
             id: 7,

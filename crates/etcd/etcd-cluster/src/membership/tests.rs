@@ -194,7 +194,7 @@ fn view(roster: &Roster, versions: &[usize]) -> ClusterView {
             Standing::Down(reason) => Health::Unhealthy(ErrorKind::Unreachable, reason.clone()),
             Standing::Unstarted => Health::Unstarted,
         },
-        status: VERSIONS[*version].filter(|_| peer.serves()).map(|version| crate::view::Status {
+        status: VERSIONS[*version].filter(|_| peer.serves()).map(|version| crate::view::EndpointStatus {
             endpoint: String::new(),
             version: version.into(),
             db_size: 0,

@@ -5,7 +5,7 @@ use crate::client::MemberClient;
 use crate::connection::Session;
 use etcd_client::ResponseHeader;
 use etcd_errors::{ErrorKind, Failure, refused};
-use etcd_facts::{Status, hex};
+use etcd_facts::{EndpointStatus, hex};
 
 /// These kinds take precedence, because a cluster that rejects this client must not look like one that is down.
 pub(super) fn shuts_out(kind: ErrorKind) -> bool {
@@ -23,7 +23,7 @@ pub(super) async fn observe_member(session: &Session, mut view: MemberView) -> M
     view
 }
 
-async fn check(session: &Session, member: &MemberView) -> (Health, Option<Status>) {
+async fn check(session: &Session, member: &MemberView) -> (Health, Option<EndpointStatus>) {
     let mut trouble: Option<Failure> = None;
     for url in &member.client_urls {
         match Box::pin(check_at(session, member, url)).await {
@@ -40,7 +40,11 @@ async fn check(session: &Session, member: &MemberView) -> (Health, Option<Status
 }
 
 /// Fails if the member cannot be queried at this URL. Another URL may work.
-async fn check_at(session: &Session, member: &MemberView, url: &str) -> Result<(Health, Option<Status>), Failure> {
+async fn check_at(
+    session: &Session,
+    member: &MemberView,
+    url: &str,
+) -> Result<(Health, Option<EndpointStatus>), Failure> {
     check_with(session, member, &session.connect(url).await?).await
 }
 
@@ -49,7 +53,7 @@ pub(super) async fn check_with(
     session: &Session,
     member: &MemberView,
     client: &MemberClient,
-) -> Result<(Health, Option<Status>), Failure> {
+) -> Result<(Health, Option<EndpointStatus>), Failure> {
     let url = client.endpoint();
     let read =
         async { if member.is_learner { client.read_serializable().await } else { client.read_linearizable().await } };
@@ -71,7 +75,7 @@ fn unhealthy(failure: Failure) -> Health {
 }
 
 /// A member is healthy if it has a leader and answers the read. Alarms belong to the cluster, and are ignored here.
-fn serving(client: &MemberClient, status: &Status, read: Result<(), Failure>) -> Health {
+fn serving(client: &MemberClient, status: &EndpointStatus, read: Result<(), Failure>) -> Health {
     if status.leader == 0 {
         return Health::Unhealthy(ErrorKind::NoLeader, format!("{} has no leader", client.endpoint()));
     }
@@ -83,10 +87,10 @@ fn serving(client: &MemberClient, status: &Status, read: Result<(), Failure>) ->
 /// # Errors
 ///
 /// Fails if the member does not answer.
-pub async fn status(client: &MemberClient) -> Result<(u64, Status), Failure> {
+pub async fn status(client: &MemberClient) -> Result<(u64, EndpointStatus), Failure> {
     let answer = client.call("read the status", async |mut etcd| etcd.status().await).await?;
     let id = answer.header().map_or(0, ResponseHeader::member_id);
-    let status = Status {
+    let status = EndpointStatus {
         endpoint: client.endpoint().to_owned(),
         version: answer.version().to_owned(),
         db_size: answer.db_size(),

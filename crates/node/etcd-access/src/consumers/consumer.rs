@@ -140,10 +140,14 @@ pub(crate) struct Endpoints {
 impl Consumer {
     /// Its certificate on a host, from the authority of a member's one. `None` if it needs none.
     #[must_use]
-    pub fn desired_certificate(&self, of_member: &desired::Certificate, host: &str) -> Option<desired::Certificate> {
+    pub fn desired_certificate(
+        &self,
+        of_member: &desired::CertificateSettings,
+        host: &str,
+    ) -> Option<desired::CertificateSettings> {
         let [ca_file, cert_file, key_file] = self.certificate_files().filter(|_| self.state == State::Present)?;
         let (owner, group) = self.owner();
-        Some(desired::Certificate {
+        Some(desired::CertificateSettings {
             common_name: self.common_name().into(),
             subject_alt_names: vec![host.to_owned()],
             files: Some(desired::CertificateFiles { ca_file, cert_file, key_file, owner, group }),

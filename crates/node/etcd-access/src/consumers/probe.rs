@@ -1,6 +1,6 @@
 //! Requests to an application's own HTTP or HTTPS server.
 
-use etcd_http::{Client, Response, address, trust};
+use etcd_http::{HttpClient, Response, address, trust};
 use rustls::ClientConfig;
 use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject;
@@ -37,7 +37,7 @@ pub(crate) fn get(url: &str, certificate: Option<&Files>) -> std::result::Result
 }
 
 pub(crate) fn request(url: &str, certificate: Option<&Files>) -> Result<Response> {
-    Client { limit: LIMIT, tls: Some(tls(certificate)?), ..Client::new(TIMEOUT, TIMEOUT) }.get_blocking(url)
+    HttpClient { limit: LIMIT, tls: Some(tls(certificate)?), ..HttpClient::new(TIMEOUT, TIMEOUT) }.get_blocking(url)
 }
 
 fn tls(certificate: Option<&Files>) -> Result<ClientConfig> {

@@ -4,19 +4,19 @@ use crate::config::Config;
 use crate::reports::{Files, Reports};
 use crate::status::{self, flag, json, labels, put, seconds};
 use etcd_errors::Failure;
-use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
+use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, JobStatus};
 use etcd_os::exposition::exposition;
 use etcd_os::files;
 use std::collections::BTreeMap;
 
 impl status::Record for Drill {
     const FILES: fn(&Reports) -> &Files = |reports| &reports.drill;
-    const METRICS: fn(&Status<Self>) -> String = metrics;
+    const METRICS: fn(&JobStatus<Self>) -> String = metrics;
 }
 
 /// The status of the last drill; none if there was no drill, or its file is not valid.
 #[must_use]
-pub fn drill_status(config: &Config) -> Option<Status<Drill>> {
+pub fn drill_status(config: &Config) -> Option<JobStatus<Drill>> {
     status::read(&config.reports)
 }
 
@@ -42,7 +42,7 @@ pub(super) fn write_chosen(config: &Config, drilled: &Drill) -> Result<(), Failu
 }
 
 /// The status in the format of node_exporter's textfile collector.
-fn metrics(status: &Status<Drill>) -> String {
+fn metrics(status: &JobStatus<Drill>) -> String {
     let last = status.last.as_ref();
     let time = |of: fn(&Drill) -> &str| last.map_or(0, |last| seconds(of(last))).to_string();
     let duration = |of: fn(&Drill) -> f64| last.map_or(0.0, of).to_string();
@@ -99,7 +99,7 @@ mod tests {
             seconds: 1.25,
             recorded_revision: None,
         };
-        let status = Status {
+        let status = JobStatus {
             destinations: Vec::new(),
             cluster: "main".into(),
             member: "etcd-2".into(),

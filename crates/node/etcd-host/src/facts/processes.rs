@@ -1,6 +1,6 @@
 //! Finds all processes that run as etcd members, however they were started.
 
-use etcd_facts::{EtcdProcess, Fact, Holds, Place, Settings};
+use etcd_facts::{EtcdProcess, Fact, Holds, ProcessPlace, Settings};
 use etcd_local::datadir::{self, DataDir};
 use etcd_local::{beside, settings};
 use etcd_os::process::{Process, file_id, services};
@@ -210,13 +210,13 @@ fn is_member(command: &[String]) -> bool {
 }
 
 /// Compares the data directories. Without an open database, only the paths are compared.
-fn place(ours: &Path, theirs: &Path, open: Option<(u64, u64)>) -> Place {
+fn place(ours: &Path, theirs: &Path, open: Option<(u64, u64)>) -> ProcessPlace {
     let resolved = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.components().collect());
     match open {
-        Some(open) if file_id(&ours.join(DATABASE)) == Some(open) => Place::Here,
-        Some(_) if resolved(ours) == resolved(theirs) => Place::Beneath,
-        None if resolved(ours) == resolved(theirs) => Place::Here,
-        _ => Place::Elsewhere,
+        Some(open) if file_id(&ours.join(DATABASE)) == Some(open) => ProcessPlace::Here,
+        Some(_) if resolved(ours) == resolved(theirs) => ProcessPlace::Beneath,
+        None if resolved(ours) == resolved(theirs) => ProcessPlace::Here,
+        _ => ProcessPlace::Elsewhere,
     }
 }
 
@@ -253,11 +253,11 @@ mod tests {
         std::fs::write(data.join(DATABASE), "x").unwrap();
         let metadata = std::fs::metadata(data.join(DATABASE)).unwrap();
         let open = Some((metadata.dev(), metadata.ino()));
-        assert_eq!(place(&data, &data, open), Place::Here);
+        assert_eq!(place(&data, &data, open), ProcessPlace::Here);
         // Another path to the same file.
-        assert_eq!(place(&data, &directory.path().join("link"), open), Place::Here);
-        assert_eq!(place(&data, &data, Some((metadata.dev(), metadata.ino() + 1))), Place::Beneath);
-        assert_eq!(place(&data, &directory.path().join("other"), Some((0, 1))), Place::Elsewhere);
-        assert_eq!(place(&data, &data, None), Place::Here);
+        assert_eq!(place(&data, &directory.path().join("link"), open), ProcessPlace::Here);
+        assert_eq!(place(&data, &data, Some((metadata.dev(), metadata.ino() + 1))), ProcessPlace::Beneath);
+        assert_eq!(place(&data, &directory.path().join("other"), Some((0, 1))), ProcessPlace::Elsewhere);
+        assert_eq!(place(&data, &data, None), ProcessPlace::Here);
     }
 }

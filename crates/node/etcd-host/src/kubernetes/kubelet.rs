@@ -6,7 +6,7 @@
 
 use super::{Manifest, Manifests};
 use etcd_errors::{Failure, Fault};
-use etcd_facts::kubernetes::Obstacle;
+use etcd_facts::kubernetes::PodObstacle;
 use etcd_os::files::{parent, sync_dir};
 use etcd_os::process::Process;
 use etcd_os::systemd::{self, systemctl};
@@ -27,9 +27,9 @@ const KILLED: Duration = Duration::from_secs(60);
 
 /// Why systemd cannot start the kubelet.
 #[must_use]
-pub fn obstacle() -> Option<Obstacle> {
+pub fn obstacle() -> Option<PodObstacle> {
     let state = systemd::show(UNIT).map_or_else(|failure| failure.msg, |unit| unit.load_state);
-    (state != "loaded").then_some(Obstacle::NoKubelet(state))
+    (state != "loaded").then_some(PodObstacle::NoKubelet(state))
 }
 
 /// The unit of a container runtime that runs now, and that nothing would start at boot. The kubelet's unit usually does not.
@@ -124,7 +124,7 @@ fn rename(from: &Path, to: &Path) -> Result<(), Failure> {
 impl Manifests {
     /// What keeps runs from stopping or starting these pods.
     #[must_use]
-    pub fn obstacles(&self) -> Vec<Obstacle> {
+    pub fn obstacles(&self) -> Vec<PodObstacle> {
         let kubelet = self.found.first().and_then(|_| obstacle());
         self.duplicates().chain(self.unreadable.clone()).chain(kubelet).collect()
     }

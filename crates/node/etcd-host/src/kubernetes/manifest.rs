@@ -1,7 +1,7 @@
 //! Reads the manifests of static pods, as the kubelet would.
 
 use etcd_config::{catalogue, file};
-use etcd_facts::kubernetes::Obstacle;
+use etcd_facts::kubernetes::PodObstacle;
 use etcd_os::files;
 use etcd_os::process::Process;
 use etcd_os::process::flag_values;
@@ -163,7 +163,7 @@ fn running_path(file: &Path) -> PathBuf {
 #[derive(Debug, Default)]
 pub struct Manifests {
     pub(super) found: Vec<Manifest>,
-    pub(super) unreadable: Vec<Obstacle>,
+    pub(super) unreadable: Vec<PodObstacle>,
 }
 
 impl Manifests {
@@ -185,7 +185,7 @@ impl Manifests {
             match text.and_then(|text| Manifest::parse(&file, &text)) {
                 Ok(manifest) => all.found.extend(manifest),
                 Err(reason) if name.strip_suffix(".yaml").and_then(Component::named).is_some() => {
-                    all.unreadable.push(Obstacle::Unreadable(file, reason));
+                    all.unreadable.push(PodObstacle::Unreadable(file, reason));
                 }
                 Err(_) => {}
             }
@@ -209,9 +209,9 @@ impl Manifests {
         Component::CONTROL_PLANE.into_iter().filter_map(|component| self.of(component)).collect()
     }
 
-    pub(super) fn duplicates(&self) -> impl Iterator<Item = Obstacle> {
+    pub(super) fn duplicates(&self) -> impl Iterator<Item = PodObstacle> {
         let files = Component::all().map(|component| self.all_of(component).map(Manifest::file).collect_vec());
-        files.filter(|files| files.len() > 1).map(Obstacle::Duplicates)
+        files.filter(|files| files.len() > 1).map(PodObstacle::Duplicates)
     }
 }
 
@@ -271,6 +271,6 @@ spec:
     #[test]
     fn only_files_of_kubeadm_have_to_be_readable() {
         let found = read(&[("kube-apiserver.yaml", "spec: ["), ("README", "["), ("kube-vip.yaml", "")]).unreadable;
-        assert!(matches!(&found[..], [Obstacle::Unreadable(path, _)] if path.ends_with("kube-apiserver.yaml")));
+        assert!(matches!(&found[..], [PodObstacle::Unreadable(path, _)] if path.ends_with("kube-apiserver.yaml")));
     }
 }

@@ -3,7 +3,7 @@
 use etcd_client::{Client, GetOptions};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_errors::{Failure, Fault};
-use etcd_facts::{EtcdProcess, Fact, Host, Place};
+use etcd_facts::{EtcdProcess, Fact, Host, ProcessPlace};
 use std::time::Duration;
 
 /// The time limit for each process.
@@ -13,7 +13,7 @@ const PATIENCE: Duration = Duration::from_secs(2);
 pub(crate) async fn ask(host: &mut Host, unit: &str) {
     let Fact::Known(processes) = &mut host.processes else { return };
     for process in processes.iter_mut() {
-        let own = process.place != Place::Elsewhere && process.unit.as_deref() == Some(unit);
+        let own = process.place != ProcessPlace::Elsewhere && process.unit.as_deref() == Some(unit);
         if !own && let Some(url) = url(process) {
             let answer = tokio::time::timeout(PATIENCE, count(url)).await;
             let late =

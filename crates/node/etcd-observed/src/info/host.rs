@@ -6,7 +6,7 @@ use etcd_catalog::Lineage;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_database::member;
-use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
+use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, JobStatus};
 use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log, StoppedMember, clock, hex};
 use etcd_host::facts::{MemberPaths, installer};
 use etcd_host::patching::unattended;
@@ -246,8 +246,8 @@ fn runs(pid: u32, binary: &Path) -> bool {
 
 /// What `etcd-backup` has noted of its last runs. Without any, its configuration tells whether there will be one.
 fn backups(directory: &Path, config: &Path, data: &DataDir) -> Option<Backups> {
-    let last = |status: &Status<Value>, field: &str| Some(status.last.as_ref()?[field].as_str()?.to_owned());
-    let drill: Option<Status<Value>> = recorded(&directory.join("drill.json"));
+    let last = |status: &JobStatus<Value>, field: &str| Some(status.last.as_ref()?[field].as_str()?.to_owned());
+    let drill: Option<JobStatus<Value>> = recorded(&directory.join("drill.json"));
     let chosen: Option<Drill> = recorded(&directory.join(CHOSEN_DRILL));
     let drills = Backups {
         drilled_at: drill
@@ -258,7 +258,7 @@ fn backups(directory: &Path, config: &Path, data: &DataDir) -> Option<Backups> {
         recorder: etcd_scheduled::recorder_status(directory),
         ..Backups::default()
     };
-    let Some(backup) = recorded::<Status<Value>>(&directory.join("status.json")) else {
+    let Some(backup) = recorded::<JobStatus<Value>>(&directory.join("status.json")) else {
         return mark::is_ours(config).then_some(drills);
     };
 

@@ -9,7 +9,7 @@ use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::ClusterView;
 use etcd_errors::Failure;
-use etcd_facts::{Lease, Leases, Usage};
+use etcd_facts::{ClusterClients, LiveLease, LiveLeases};
 use keys::Page;
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -25,7 +25,7 @@ const FEW_WRITES: u64 = 100;
 const NEWEST: i64 = 0;
 
 /// Finds the clients of the cluster. `None` if it has no leader.
-pub(crate) async fn usage(session: &Session, view: &ClusterView) -> Result<Option<Usage>, Failure> {
+pub(crate) async fn usage(session: &Session, view: &ClusterView) -> Result<Option<ClusterClients>, Failure> {
     let Some(url) = view.leader_url() else { return Ok(None) };
     let client = session.connect(url).await?;
     let earlier_leases = client.leases().await?;
@@ -37,7 +37,7 @@ pub(crate) async fn usage(session: &Session, view: &ClusterView) -> Result<Optio
     let found = keys::find(indexed, async |from, to| page(&client, from, to).await).await?;
     sleep_until(until).await;
     let after = own_keys(&client, NEWEST).await?;
-    Ok(Some(Usage {
+    Ok(Some(ClusterClients {
         leases: leases(&client, earlier_leases, after.kvs()).await?,
         watchers,
         writes: writes(&client, &before, revision(&after)).await,
@@ -82,7 +82,7 @@ async fn writes(client: &MemberClient, before: &GetResponse, last: i64) -> u64 {
 
 /// The leases of other clients. Those of this collection's `own` keys are ignored. A claim has its lease before its key, so only
 /// leases count that existed `earlier` too.
-async fn leases(client: &MemberClient, earlier: Vec<i64>, own: &[KeyValue]) -> Result<Leases, Failure> {
+async fn leases(client: &MemberClient, earlier: Vec<i64>, own: &[KeyValue]) -> Result<LiveLeases, Failure> {
     let earlier = BTreeSet::from_iter(earlier);
     let mut leases = client.leases().await?;
     leases.retain(|id| earlier.contains(id) && own.iter().all(|key| key.lease() != *id));
@@ -90,9 +90,9 @@ async fn leases(client: &MemberClient, earlier: Vec<i64>, own: &[KeyValue]) -> R
     for id in leases.iter().copied().take(SAMPLE) {
         let ask = async |mut etcd: Client| etcd.lease_time_to_live(id, None).await;
         let left = client.call("ask how long a lease lasts", ask).await?;
-        sample.push(Lease { id: format!("{id:016x}"), ttl: left.ttl() });
+        sample.push(LiveLease { id: format!("{id:016x}"), ttl: left.ttl() });
     }
-    Ok(Leases { count: leases.len(), sample })
+    Ok(LiveLeases { count: leases.len(), sample })
 }
 
 /// The watchers on all members whose metrics can be read. Each member knows only its own.

@@ -1,7 +1,7 @@
 //! Connections between the hosts, on the ports that etcd uses.
 
 use etcd_cluster::membership::address;
-use etcd_facts::Connection;
+use etcd_facts::PeerConnection;
 use etcd_host::facts::addresses;
 use etcd_os::wait::Wait;
 use jiff::Timestamp;
@@ -30,7 +30,7 @@ pub(crate) fn listen(urls: &[String]) {
 }
 
 /// Connects to all URLs at the same time, and tries each one until it answers or the time is over.
-pub(crate) fn connect(urls: &[String], timeout: Duration) -> Vec<Connection> {
+pub(crate) fn connect(urls: &[String], timeout: Duration) -> Vec<PeerConnection> {
     let end = Instant::now() + timeout;
     std::thread::scope(|scope| {
         let attempts: Vec<_> = urls.iter().map(|url| scope.spawn(move || attempt(url, end))).collect();
@@ -38,8 +38,8 @@ pub(crate) fn connect(urls: &[String], timeout: Duration) -> Vec<Connection> {
     })
 }
 
-fn attempt(url: &str, end: Instant) -> Connection {
-    let mut result = Connection { url: url.to_owned(), round_trip: None, ahead: None, blocked: None };
+fn attempt(url: &str, end: Instant) -> PeerConnection {
+    let mut result = PeerConnection { url: url.to_owned(), round_trip: None, ahead: None, blocked: None };
     let Some(to) = socket(url) else {
         result.blocked = Some("not a URL with a known address".into());
         return result;
@@ -96,9 +96,9 @@ mod tests {
         drop((own, free));
         listen(&urls[..1]);
         let found = connect(&urls, Duration::ZERO);
-        assert!(matches!(found[0], Connection { round_trip: Some(_), ahead: Some(-999..=999), .. }), "{found:?}");
-        assert!(matches!(found[1], Connection { round_trip: Some(_), ahead: None, .. }), "{found:?}");
-        assert!(matches!(found[2], Connection { round_trip: None, blocked: None, .. }), "{found:?}");
+        assert!(matches!(found[0], PeerConnection { round_trip: Some(_), ahead: Some(-999..=999), .. }), "{found:?}");
+        assert!(matches!(found[1], PeerConnection { round_trip: Some(_), ahead: None, .. }), "{found:?}");
+        assert!(matches!(found[2], PeerConnection { round_trip: None, blocked: None, .. }), "{found:?}");
         assert!(mtu(&urls).is_ok_and(|mtu| mtu > 1000));
     }
 }

@@ -151,8 +151,8 @@ pub(crate) fn nearly_full(view: &ClusterView, quotas: &Quotas) -> Option<String>
 #[cfg(test)]
 mod tests {
     use super::*;
+    use etcd_cluster::view::EndpointStatus;
     use etcd_cluster::view::Health;
-    use etcd_cluster::view::Status;
     use etcd_errors::ErrorKind;
     use proptest::prelude::*;
 
@@ -164,7 +164,7 @@ mod tests {
             client_urls: vec![],
             is_learner: false,
             health: if *healthy { Health::Healthy } else { Health::Unhealthy(ErrorKind::Unreachable, "x".into()) },
-            status: Some(Status {
+            status: Some(EndpointStatus {
                 endpoint: String::new(),
                 version: "3.6.14".into(),
                 db_size: *size,
@@ -217,7 +217,7 @@ mod tests {
 
     #[test]
     fn a_cluster_that_needs_something_else_is_not_defragmented() {
-        let refused = |change: fn(&mut Status), backup| {
+        let refused = |change: fn(&mut EndpointStatus), backup| {
             let mut view = view(&[(true, 1, 1); 3], 1);
             change(view.members[1].status.as_mut().unwrap());
             may_begin(&view, backup).err().map(|failure| failure.msg).unwrap_or_default()

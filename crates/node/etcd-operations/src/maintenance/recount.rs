@@ -8,12 +8,12 @@ use crate::member::calls;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, MemberView};
 use etcd_errors::Failure;
-use etcd_facts::Status;
+use etcd_facts::EndpointStatus;
 
 const WHAT: &str = "commit the database";
 
 /// The member's status after a commit that changes no data. A hash forces one.
-pub(super) async fn status(session: &Session, member: &MemberView) -> Result<Status, Failure> {
+pub(super) async fn status(session: &Session, member: &MemberView) -> Result<EndpointStatus, Failure> {
     let skips_empty_commits = member.version().is_some_and(|version| version.series() == (3, 4));
     if skips_empty_commits {
         store_leader_again(session).await?;

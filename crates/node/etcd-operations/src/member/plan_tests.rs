@@ -4,14 +4,14 @@ use crate::member::params::{Desired, State};
 use crate::member::plan::{Step, after, next, predict};
 use crate::member::report::{initial_cluster, outcome};
 use etcd_cluster::guard::quorum;
-use etcd_cluster::view::{ClusterView, Health, MemberView, Status};
+use etcd_cluster::view::{ClusterView, EndpointStatus, Health, MemberView};
 use etcd_errors::{ErrorKind, Failure};
 use proptest::prelude::*;
 use test_case::test_case;
 
 fn member(id: u64, is_learner: bool, health: Health, version: &str) -> MemberView {
     let started = health != Health::Unstarted;
-    let status = Status {
+    let status = EndpointStatus {
         endpoint: String::new(),
         version: version.into(),
         db_size: 0,

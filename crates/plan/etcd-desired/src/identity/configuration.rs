@@ -3,7 +3,7 @@
 use super::security::PEER_FILES;
 use etcd_config::catalogue::normalise;
 use etcd_errors::Force;
-use etcd_facts::desired::{Certificate, Configuration, Usage};
+use etcd_facts::desired::{CertificateSettings, CertificateUsage, Configuration};
 use etcd_facts::{CertMethod, Cluster, Directory, File, Member, Object, Opening, PASSWORD_FILE, Steps};
 use etcd_host::patching::drop_ins;
 use etcd_pki::ca::Authority;
@@ -170,13 +170,13 @@ pub(super) fn certificate(
     cluster: &Cluster,
     member: &Member,
     authority: Option<&Authority>,
-) -> Certificate {
+) -> CertificateSettings {
     let others = cluster.members.iter().filter(|other| other.host != member.host);
-    Certificate {
+    CertificateSettings {
         common_name: member.name.clone(),
         subject_alt_names: member.cert_names.clone(),
         peers: others.map(|other| other.peer_address.unwrap_or(other.address)).collect(),
-        usage: Usage::Member,
+        usage: CertificateUsage::Member,
         ca_certificate: authority.filter(|_| !member.renews_ca).map(|found| found.pem.clone()).unwrap_or_default(),
         ca_dir: member.ca_dir.clone(),
         renew_before_days: value_or_default(variables, "etcd_cert_renew_before").as_i64().unwrap_or_default(),

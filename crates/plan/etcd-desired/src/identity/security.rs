@@ -2,7 +2,7 @@
 
 use etcd_cluster::membership::address;
 use etcd_errors::{Force, Refusal, refusal};
-use etcd_facts::desired::{ProvidedCertificate, Source};
+use etcd_facts::desired::{CertificateSource, ProvidedCertificate};
 use etcd_facts::{CertMethod, ClientCertificate, ClientFiles, Cluster, Member, Object, Opening, Security};
 use etcd_pki::provided::{self, Sources};
 use etcd_variables::{flag, full_path, text, value_or_default};
@@ -146,13 +146,13 @@ pub(super) fn copies(variables: &Object, member: &Member) -> Result<Vec<Provided
     for Provided { prefix, sources, destinations, names, server_only } in provided(variables, client, peer) {
         let [cert_file, key_file, ca_file] = destinations;
         let source = if is_remote(variables) {
-            Source::Host { certificate_src: sources.certificate, ca_src: sources.ca, link: true }
+            CertificateSource::Host { certificate_src: sources.certificate, ca_src: sources.ca, link: true }
         } else {
             let host = &member.host;
             let (certificate, ca) = provided::public_parts(&sources, &names, server_only).map_err(
                 |problem| refusal!(CertificateFailed, host; "{prefix}_cert_file of {host} cannot be used: {problem}"),
             )?;
-            Source::Controller { certificate, ca_certificate: ca }
+            CertificateSource::Controller { certificate, ca_certificate: ca }
         };
         copies.push(ProvidedCertificate {
             cert_file,

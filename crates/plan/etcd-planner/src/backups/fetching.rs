@@ -5,7 +5,7 @@ use crate::common::steps::{RoleSteps, StepList, Tag};
 use etcd_catalog::series::SeriesEntry;
 use etcd_catalog::{Histories, Lineage, NamedSnapshot};
 use etcd_errors::{Command, Failure, Findings, Playbook, Refusal, grouped, listed, refusal};
-use etcd_facts::backup::{Backup, Listing, Snapshot};
+use etcd_facts::backup::{Backup, Listing, StoredSnapshot};
 use etcd_facts::{Cluster, Context, clock};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -126,7 +126,7 @@ fn choose(
                 "no host of cluster {name} has an undamaged snapshot{cause}; to take one now: {backup}"));
             continue;
         };
-        let Snapshot { path, size, sha256, revision, taken_at, cluster_id } = snapshot;
+        let StoredSnapshot { path, size, sha256, revision, taken_at, cluster_id } = snapshot;
         if !doubts.is_empty() {
             findings.warnings.push(format!(
                 "{path} on {host} is the newest undamaged snapshot found of cluster {name}, but {doubts}"
@@ -154,7 +154,7 @@ fn lineage(cluster_id: &str, path: &str) -> Lineage {
 }
 
 /// Whether the last backup is newer than a snapshot of its history.
-fn is_later(last: &Backup, snapshot: &Snapshot) -> bool {
+fn is_later(last: &Backup, snapshot: &StoredSnapshot) -> bool {
     Lineage::of([&last.cluster_id]).id() != Some(&snapshot.cluster_id)
         || (last.revision, &last.taken_at) > (snapshot.revision, &snapshot.taken_at)
 }
@@ -188,7 +188,7 @@ impl<'a> Backups<'a> {
     }
 
     /// The newest undamaged snapshot in the history of the members' data, or else of the last backup, and its host.
-    fn newest(&self) -> Option<(&'a str, &'a Snapshot)> {
+    fn newest(&self) -> Option<(&'a str, &'a StoredSnapshot)> {
         let whole = self.listings.iter().filter_map(|(host, listing)| {
             let snapshot = listing.newest.as_ref()?;
             let entry = SeriesEntry {
@@ -228,7 +228,7 @@ impl<'a> Backups<'a> {
     }
 
     /// Reasons why there may be a newer snapshot, or the newest one may be the wrong one.
-    fn doubts(&self, newest: Option<&Snapshot>) -> Vec<String> {
+    fn doubts(&self, newest: Option<&StoredSnapshot>) -> Vec<String> {
         let mut doubts = Vec::new();
         if let Some(last) = self.last().filter(|last| newest.is_none_or(|newest| is_later(last, newest))) {
             let copies = if last.copies.is_empty() {

@@ -1,7 +1,7 @@
 //! What the hosts of applications have reported.
 
 use super::answers::LoopResults;
-use etcd_facts::consumers::Place;
+use etcd_facts::consumers::ConsumerTarget;
 use serde::Deserialize;
 
 /// The results for applications, by a host of their cluster.
@@ -11,7 +11,7 @@ pub(crate) type Inspections = LoopResults<Inspected>;
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct Inspected {
-    pub(crate) item: Place,
+    pub(crate) item: ConsumerTarget,
     pub(crate) failed: bool,
     pub(crate) unreachable: bool,
     pub(crate) msg: String,

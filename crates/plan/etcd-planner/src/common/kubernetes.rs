@@ -4,7 +4,7 @@ use super::observed::{Observed, members_seen};
 use etcd_cluster::membership::address::{self, same_url};
 use etcd_config::version::Version;
 use etcd_errors::{Manual, Playbook, Refusal, listed, refusal};
-use etcd_facts::kubernetes::{Obstacle, Pod};
+use etcd_facts::kubernetes::{Pod, PodObstacle};
 use etcd_facts::{Cluster, Member};
 use itertools::Itertools;
 use serde::Serialize;
@@ -98,16 +98,16 @@ pub(crate) fn lost_address(host: &str, facts: &Observed) -> Option<Refusal> {
          phase certs all --config FILE && systemctl restart kubelet; then {recover} changes the member's peer URL"))
 }
 
-pub(crate) fn obstructed(host: &str, obstacle: &Obstacle) -> Refusal {
+pub(crate) fn obstructed(host: &str, obstacle: &PodObstacle) -> Refusal {
     match obstacle {
-        Obstacle::Duplicates(files) => refusal!(ManifestUnusable, host;
+        PodObstacle::Duplicates(files) => refusal!(ManifestUnusable, host;
             "{} on {host} define the same pod, and the kubelet may run any of them, whatever its name ends with: keep the \
              right one, and move the others out of that directory",
             files.iter().map(|file| file.display()).join(" and ")),
-        Obstacle::Unreadable(file, reason) => {
+        PodObstacle::Unreadable(file, reason) => {
             refusal!(ManifestUnusable, host; "cannot read {} on {host} ({reason}): correct it", file.display())
         }
-        Obstacle::NoKubelet(state) => refusal!(ManifestUnusable, host;
+        PodObstacle::NoKubelet(state) => refusal!(ManifestUnusable, host;
             "nothing could start the static pods of {host}, because kubelet.service is {state}: install or unmask it"),
     }
 }

@@ -4,7 +4,7 @@ use super::answers::LoopResults;
 use super::steps::Row;
 use etcd_errors::{Command, Refusal, refusal};
 use etcd_facts::Monitor;
-use etcd_facts::desired::Certificate;
+use etcd_facts::desired::CertificateSettings;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ pub(crate) type Servers = LoopResults<Inspected>;
 pub(crate) struct Inspected {
     pub(crate) item: Monitor,
     pub(crate) changes: Vec<String>,
-    certificates: Vec<Certificate>,
+    certificates: Vec<CertificateSettings>,
     pub(crate) scrapes: bool,
     pub(crate) evaluates: bool,
     pub(crate) missing: Vec<String>,
@@ -31,7 +31,7 @@ pub(crate) struct Inspected {
 pub(crate) struct Update<'a> {
     #[serde(flatten)]
     monitor: &'a Monitor,
-    certificates: &'a [Certificate],
+    certificates: &'a [CertificateSettings],
 }
 
 impl Servers {

@@ -6,7 +6,9 @@ use etcd_cluster::membership::address;
 use etcd_config::version::Version;
 use etcd_errors::{Code, ErrorKind, Force, Refusal, refusal};
 use etcd_facts::recorder::RecorderStatus;
-use etcd_facts::{Cluster, EtcdProcess, Fact, Facts, Job, Listed, Member, Mismatch, Object, Place, Settings, Usage};
+use etcd_facts::{
+    Cluster, ClusterClients, EtcdProcess, Fact, Facts, Job, Listed, Member, Mismatch, Object, ProcessPlace, Settings,
+};
 use itertools::Itertools;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -100,7 +102,8 @@ impl Observed {
     /// The instruction for moving a data directory, which includes stopping a process that uses it.
     pub(crate) fn moving(&self, data_dir: &str) -> String {
         let mut processes = self.host.processes.known().into_iter().flatten();
-        if processes.any(|process| process.place != Place::Elsewhere) || self.is_active() || self.is_supervised() {
+        if processes.any(|process| process.place != ProcessPlace::Elsewhere) || self.is_active() || self.is_supervised()
+        {
             let stop = self.supervised().map_or("systemctl stop etcd", |own| &own.stop_command);
             return format!(
                 "if its data is not needed, stop the etcd that uses it ({stop}), then move it: mv {data_dir} {data_dir}.old"
@@ -211,7 +214,7 @@ pub(crate) fn most_common<'a>(seen: &'a BTreeMap<&str, Observed>, founding: &str
 }
 
 /// The watchers of a cluster without the recorders of these hosts, each of which has one on its own member.
-pub(crate) fn client_watchers<'a>(usage: &Usage, hosts: impl Iterator<Item = &'a Observed>) -> u64 {
+pub(crate) fn client_watchers<'a>(usage: &ClusterClients, hosts: impl Iterator<Item = &'a Observed>) -> u64 {
     let recorders = hosts.filter(|facts| facts.serving).filter_map(Observed::recorder);
     usage.watchers.saturating_sub(recorders.filter(|status| status.is_watching || status.is_recording).count() as u64)
 }

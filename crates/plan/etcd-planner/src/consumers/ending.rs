@@ -5,7 +5,7 @@ use super::updates::Plan;
 use crate::common::applications::Inspected;
 use crate::common::observed::Observed;
 use etcd_errors::{Code, ErrorKind, Force, Playbook, Refusal, refusal};
-use etcd_facts::consumers::Place;
+use etcd_facts::consumers::ConsumerTarget;
 use etcd_facts::{Cluster, Member};
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ pub(super) struct Ending<'a> {
     pub(super) cluster: &'a Cluster,
     /// The first of these hosts. It looks after the applications, so its `etcd_force` counts.
     pub(super) first: &'a Member,
-    pub(super) places: &'a [Place],
+    pub(super) places: &'a [ConsumerTarget],
 }
 
 impl<'a> Ending<'a> {

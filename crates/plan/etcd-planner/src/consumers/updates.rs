@@ -2,7 +2,7 @@
 
 use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
-use etcd_facts::consumers::Place;
+use etcd_facts::consumers::ConsumerTarget;
 use itertools::Itertools;
 use serde::Serialize;
 use std::collections::BTreeSet;
@@ -24,9 +24,9 @@ pub(crate) struct Plan<'a> {
     /// The applications with something to do.
     pub(super) due: Vec<Due<'a>>,
     /// The applications whose files are written on the controller.
-    pub(super) controller: &'a [Place],
+    pub(super) controller: &'a [ConsumerTarget],
     /// The applications that have to know one of the remaining endpoints before the others go away.
-    pub(super) waits: Vec<&'a Place>,
+    pub(super) waits: Vec<&'a ConsumerTarget>,
     pub(super) remaining: Vec<String>,
     /// The applications that may still use an old password on one of their hosts, and so keep its user.
     pub(super) behind: BTreeSet<&'a str>,
@@ -78,7 +78,7 @@ impl Plan<'_> {
 
 #[derive(Debug, Serialize)]
 pub(super) struct Due<'a> {
-    pub(super) item: &'a Place,
+    pub(super) item: &'a ConsumerTarget,
     pub(super) certify: bool,
     #[serde(skip)]
     pub(super) actions: &'a [String],

@@ -5,7 +5,7 @@ use super::evidence::HostFacts;
 use super::limits::SECONDS_PER_DAY;
 use super::remedy::Remedy;
 use etcd_errors::{grouped, listed};
-use etcd_facts::{Backups, Job, Obstacle, Timer, Urgency, clock};
+use etcd_facts::{Backups, Job, Timer, TimerObstacle, Urgency, clock};
 use itertools::Itertools;
 
 /// From how many days on the last backup is old.
@@ -124,28 +124,28 @@ impl Checks<'_> {
     fn idle(&self, host: &str, scheduled: &Timer) -> Option<String> {
         let Timer { job, timer, .. } = scheduled;
         let obstacle = scheduled.obstacle()?;
-        let is_off = matches!(obstacle, Obstacle::Inactive | Obstacle::Disabled);
+        let is_off = matches!(obstacle, TimerObstacle::Inactive | TimerObstacle::Disabled);
         let mut next =
             self.next_step(if is_off { Remedy::EnableJob(host, scheduled) } else { Remedy::RepairJob(*job) });
         let cause = match obstacle {
-            Obstacle::Unknown(error) => format!("systemd cannot be queried ({error})"),
-            Obstacle::NotLoaded(unit) => {
+            TimerObstacle::Unknown(error) => format!("systemd cannot be queried ({error})"),
+            TimerObstacle::NotLoaded(unit) => {
                 if unit.load_state == "masked" {
                     next = format!("systemctl unmask {} there, then {next}", unit.name);
                 }
                 format!("{} is {}", unit.name, unit.load_state)
             }
-            Obstacle::Crashed => {
+            TimerObstacle::Crashed => {
                 next = format!("journalctl -u {} there has the reason; for a damaged file: {next}", timer.name);
                 format!("{} has failed (systemd: {})", timer.name, timer.result)
             }
-            Obstacle::Inactive => format!("{} is {}", timer.name, timer.active_state),
-            Obstacle::Disabled => format!("{} does not start at boot", timer.name),
-            Obstacle::Elapsed => {
+            TimerObstacle::Inactive => format!("{} is {}", timer.name, timer.active_state),
+            TimerObstacle::Disabled => format!("{} does not start at boot", timer.name),
+            TimerObstacle::Elapsed => {
                 next = format!("correct its schedule, and run {next}");
                 format!("{} has no next time", timer.name)
             }
-            Obstacle::Missing(file) => {
+            TimerObstacle::Missing(file) => {
                 if self.inventory.is_none() {
                     next = format!("put it back, then {next}");
                 }

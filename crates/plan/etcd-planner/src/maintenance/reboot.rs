@@ -9,7 +9,7 @@ use crate::common::{hosts, kubernetes, shutdowns, waves};
 use crate::status::ClusterStatus;
 use etcd_errors::{Command, Findings, Force, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::Member;
-use etcd_facts::reboot::{Inspection, Progress, When};
+use etcd_facts::reboot::{Inspection, RebootProgress, When};
 use etcd_host::patching;
 
 pub(super) fn steps(request: &MaintenanceRequest, findings: &mut Findings) -> StepList<Action> {
@@ -35,14 +35,14 @@ fn change(inspection: &Inspection) -> Option<(&'static str, String)> {
     let interrupted = ("finish its turn", "an earlier run was interrupted".to_owned());
     let files = work.files().join(", ");
     Some(match (progress, files.is_empty(), work.reboot_when) {
-        (Some(Progress::Done), ..) => return None,
-        (Some(Progress::Returned), ..) => interrupted,
+        (Some(RebootProgress::Done), ..) => return None,
+        (Some(RebootProgress::Returned), ..) => interrupted,
         (_, false, When::Always) => ("run the tasks, and reboot", files),
         (_, false, When::Needed) => ("run the tasks, and reboot if needed", files),
         (_, false, When::Never) => ("run the tasks", files),
         (_, true, When::Always) => ("reboot", "etcd_reboot_when is always".to_owned()),
         (_, true, When::Needed) if !needs.is_empty() => ("reboot", needs.join("; ")),
-        (Some(Progress::Begun), true, _) => interrupted,
+        (Some(RebootProgress::Begun), true, _) => interrupted,
         (None, true, _) => return None,
     })
 }
@@ -92,7 +92,7 @@ impl ClusterStatus<'_> {
                     invalid.extend(inspections.failed.get(host).map(|cause| (cause, host)));
                 }
                 None => unknown.push((inspections.why_unknown(host), host)),
-                Some(inspection) if inspection.progress == Some(Progress::Done) => done.push(host),
+                Some(inspection) if inspection.progress == Some(RebootProgress::Done) => done.push(host),
                 Some(inspection) => due.extend(change(inspection).map(|change| (*member, inspection, change))),
             }
             steps.add(Action::FinishReboots, host);

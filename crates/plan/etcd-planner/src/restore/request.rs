@@ -4,7 +4,7 @@ use crate::common::answers::HostResults;
 use etcd_errors::{ErrorKind, Force, Refusal, refusal};
 use etcd_facts::kubernetes::ControlPlane;
 use etcd_facts::timelines::Recipe;
-use etcd_facts::{Cluster, KeySelection, Location, Snapshot};
+use etcd_facts::{Cluster, KeySelection, NamedLocation, Snapshot};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -28,7 +28,7 @@ pub struct RestoreRequest {
     verified: Verified,
     /// The lineage of the snapshot, if it was chosen by its history.
     pub(super) history: Vec<String>,
-    pub(super) file: Option<Location>,
+    pub(super) file: Option<NamedLocation>,
     /// The directory on the controller for fetched snapshots.
     pub(super) fetch_dir: PathBuf,
     #[serde(flatten)]

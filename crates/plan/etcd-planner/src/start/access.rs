@@ -5,7 +5,7 @@ use super::cluster::ClusterStart;
 use crate::common::observed::client_watchers;
 use crate::common::openings;
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
-use etcd_facts::{Client, DataState, Member};
+use etcd_facts::{DataState, KnownClient, Member};
 
 impl ClusterStart<'_> {
     /// Whether the run enables authentication on a cluster that serves.
@@ -20,7 +20,7 @@ impl ClusterStart<'_> {
         let usage = self.seen.values().find_map(|seen| seen.cluster.as_ref()?.usage.as_ref());
         let usage = usage.filter(|_| self.enables_authentication() && !cluster.is_forced(Force::InUse))?;
         let has_user =
-            |client: &Client| cluster.consumer_prefixes.iter().any(|prefix| client.prefix().starts_with(prefix));
+            |client: &KnownClient| cluster.consumer_prefixes.iter().any(|prefix| client.prefix().starts_with(prefix));
         let mut clients: Vec<String> =
             usage.clients.iter().filter(|client| !has_user(client)).cloned().map(String::from).collect();
         let watchers = client_watchers(usage, self.seen.values().chain(self.others.values()));

@@ -7,7 +7,7 @@ use crate::common::observed::{Live, LiveMember, Observed, runs};
 use crate::health::{self, DefragLimits, MemberRole, MemberStatus};
 use etcd_cluster::guard::quorum;
 use etcd_errors::{ErrorKind, Findings, Playbook, Refusal, refusal};
-use etcd_facts::{ClientFiles, Cluster, DataState, Member, Place};
+use etcd_facts::{ClientFiles, Cluster, DataState, Member, ProcessPlace};
 use std::collections::BTreeMap;
 
 /// A cluster with the facts of its hosts.
@@ -25,7 +25,7 @@ pub(crate) struct ClusterStatus<'a> {
 /// Whether etcd runs with the member's data, in its unit or not.
 pub(crate) fn has_process(seen: &Observed) -> bool {
     let mut processes = seen.host.processes.known().into_iter().flatten();
-    runs(seen) || processes.any(|process| process.place != Place::Elsewhere)
+    runs(seen) || processes.any(|process| process.place != ProcessPlace::Elsewhere)
 }
 
 impl<'a> ClusterStatus<'a> {

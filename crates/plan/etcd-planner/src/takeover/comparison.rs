@@ -5,7 +5,7 @@ use etcd_cluster::membership::address::same_url;
 use etcd_config::version::{KNOWN, Version};
 use etcd_config::{catalogue, file, flags};
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
-use etcd_facts::desired::{Desired, ProvidedCertificate, Source};
+use etcd_facts::desired::{CertificateSource, Desired, ProvidedCertificate};
 use etcd_facts::{CertMethod, Cluster, Instance, Member};
 use etcd_host::access::named;
 use std::collections::BTreeMap;
@@ -112,7 +112,9 @@ fn settings(instance: &Instance, desired: &Desired) -> Option<String> {
 /// Whether the files in a section of the running configuration are the sources of this copy.
 fn keeps_files(instance: &Instance, section: &str, copy: Option<&ProvidedCertificate>) -> bool {
     let used = ["cert-file", "key-file", "trusted-ca-file"].map(|key| instance.text(&format!("{section}/{key}")));
-    let Some(ProvidedCertificate { key_src, source: Source::Host { certificate_src, ca_src, .. }, .. }) = copy else {
+    let Some(ProvidedCertificate { key_src, source: CertificateSource::Host { certificate_src, ca_src, .. }, .. }) =
+        copy
+    else {
         return used == [None; 3];
     };
     used.into_iter()

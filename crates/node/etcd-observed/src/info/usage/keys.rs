@@ -3,7 +3,7 @@
 //! etcd visits all keys of a range, whatever its limit is. So only a small cluster is read completely.
 
 use etcd_errors::Failure;
-use etcd_facts::Client;
+use etcd_facts::KnownClient;
 use std::collections::BTreeSet;
 
 /// The number of keys in each response.
@@ -28,7 +28,7 @@ pub(super) struct Page {
 /// The result of inspecting the keys.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Found {
-    pub(super) clients: BTreeSet<Client>,
+    pub(super) clients: BTreeSet<KnownClient>,
     pub(super) total: u64,
     /// Whether all keys were inspected.
     pub(super) complete: bool,
@@ -71,9 +71,9 @@ fn after(mut last: Vec<u8>) -> Vec<u8> {
 
 /// The client that a key belongs to. Patroni has `NAMESPACE/SCOPE/initialize` and `NAMESPACE/SCOPE/leader`, and with
 /// Citus the number of the group after the scope.
-fn client_of(key: &[u8]) -> Option<Client> {
+fn client_of(key: &[u8]) -> Option<KnownClient> {
     if key.starts_with(KUBERNETES.0) {
-        return Some(Client::Kubernetes);
+        return Some(KnownClient::Kubernetes);
     }
     let key = String::from_utf8_lossy(key);
     let (above, last) = key.rsplit_once('/')?;
@@ -87,7 +87,7 @@ fn client_of(key: &[u8]) -> Option<Client> {
     };
     let (namespace, scope) = above.rsplit_once('/').unwrap_or(("", above));
     let namespace = if namespace.is_empty() { "/" } else { namespace };
-    (!scope.is_empty()).then(|| Client::Patroni { scope: scope.into(), namespace: namespace.into() })
+    (!scope.is_empty()).then(|| KnownClient::Patroni { scope: scope.into(), namespace: namespace.into() })
 }
 
 #[cfg(test)]
@@ -129,7 +129,7 @@ mod tests {
             let keys: BTreeSet<Vec<u8>> = keys.into_iter().filter(|key| !key.is_empty()).map(String::into_bytes).collect();
             let mut asked = 0;
             let found = block_on(find(Some(50), async |from, to| { asked += 1; Ok(answer(&keys, &from, &to, size)) }));
-            let wanted: BTreeSet<Client> = keys.iter().filter_map(|key| client_of(key)).collect();
+            let wanted: BTreeSet<KnownClient> = keys.iter().filter_map(|key| client_of(key)).collect();
             prop_assert_eq!(found.unwrap(), Found { clients: wanted, total: keys.len() as u64, complete: true });
             prop_assert!(asked <= keys.len() / size + 1);
         }
@@ -148,7 +148,7 @@ mod tests {
             Ok(page)
         }));
         let clients = ["Kubernetes in /registry", "Patroni cluster pg-main in /service"]
-            .map(|text| Client::from(text.to_owned()))
+            .map(|text| KnownClient::from(text.to_owned()))
             .into();
         assert_eq!((found.unwrap(), visited), (Found { clients, total: 30_002, complete: false }, visits));
     }

@@ -5,7 +5,7 @@ use super::params::RebootParams;
 use super::record::{Record, boot_id};
 use super::{kubeadm, second};
 use etcd_errors::Failure;
-use etcd_facts::reboot::{Inspection, Obstacle, When};
+use etcd_facts::reboot::{Inspection, RebootObstacle, When};
 use etcd_host::patching::holds;
 use etcd_os::reboot_needs;
 
@@ -21,7 +21,7 @@ pub(super) async fn inspect(params: &RebootParams, record: Option<&Record>) -> R
         obstacles.extend(launcher.unapplied()?);
         obstacles.extend(kubeadm::kubelet_down(&launcher).await?);
         obstacles.extend(second::obstacles(&second::find(params)?).await?);
-        obstacles.extend((params.controller.run.boot == boot_id()?).then_some(Obstacle::Controller));
+        obstacles.extend((params.controller.run.boot == boot_id()?).then_some(RebootObstacle::Controller));
     }
 
     if !params.work.is_empty() {

@@ -6,11 +6,14 @@ use etcd_access::consumers::control_plane;
 use etcd_cluster::membership::address;
 use etcd_cluster::view::ClusterView;
 use etcd_errors::Failure;
-use etcd_facts::reboot::Obstacle;
+use etcd_facts::reboot::RebootObstacle;
 use tokio::task::spawn_blocking;
 
 /// One for each API server of another node that is not ready. kubeadm gives it the address of its member.
-pub(super) async fn api_servers_down(params: &RebootParams, launcher: &Launcher) -> Result<Vec<Obstacle>, Failure> {
+pub(super) async fn api_servers_down(
+    params: &RebootParams,
+    launcher: &Launcher,
+) -> Result<Vec<RebootObstacle>, Failure> {
     if params.force || !launcher.has_kubelet() {
         return Ok(Vec::new());
     }
@@ -19,14 +22,14 @@ pub(super) async fn api_servers_down(params: &RebootParams, launcher: &Launcher)
     let hosts = Vec::from_iter(others.filter_map(|other| address::host(other.client_urls.first()?)));
     let causes = spawn_blocking(move || control_plane::unready_at(&hosts)).await;
     let causes = causes.map_err(|error| Failure::io("ask the API servers", error))?;
-    Ok(causes.into_iter().map(Obstacle::ApiServerDown).collect())
+    Ok(causes.into_iter().map(RebootObstacle::ApiServerDown).collect())
 }
 
 /// Pods outlive their kubelet, so a member that serves says nothing about it.
-pub(super) async fn kubelet_down(launcher: &Launcher) -> Result<Option<Obstacle>, Failure> {
+pub(super) async fn kubelet_down(launcher: &Launcher) -> Result<Option<RebootObstacle>, Failure> {
     if !launcher.has_kubelet() {
         return Ok(None);
     }
     let cause = spawn_blocking(control_plane::kubelet_trouble).await;
-    Ok(cause.map_err(|error| Failure::io("ask the kubelet", error))?.map(Obstacle::KubeletDown))
+    Ok(cause.map_err(|error| Failure::io("ask the kubelet", error))?.map(RebootObstacle::KubeletDown))
 }

@@ -2,8 +2,8 @@
 
 use super::params::RebootParams;
 use etcd_errors::{Failure, Playbook, refused};
-use etcd_facts::reboot::Obstacle;
-use etcd_facts::{Place, Supervised};
+use etcd_facts::reboot::RebootObstacle;
+use etcd_facts::{ProcessPlace, Supervised};
 use etcd_host::kubernetes::kubelet;
 use etcd_host::supervisor::{Supervisor, USUAL_UNIT};
 use etcd_local::executable::etcd_version;
@@ -32,7 +32,7 @@ impl Launcher {
         let usual = systemd::show(USUAL_UNIT)?;
         let host = params.observe_host(&usual);
         let mut processes = host.processes.known().into_iter().flatten();
-        let Some(process) = processes.find(|process| process.place == Place::Here) else {
+        let Some(process) = processes.find(|process| process.place == ProcessPlace::Here) else {
             return Err(refused!(RebootUnsafe, status = Playbook::Status;
                 "no etcd runs with {} on {}: {status} says what it needs", params.data_dir.display(), params.host));
         };
@@ -65,26 +65,26 @@ impl Launcher {
         self.unit.as_deref() == Some(kubelet::UNIT)
     }
 
-    pub(super) fn obstacles(&self) -> Result<Vec<Obstacle>, Failure> {
+    pub(super) fn obstacles(&self) -> Result<Vec<RebootObstacle>, Failure> {
         if self.unit.is_none() {
-            return Ok(vec![Obstacle::NoUnit]);
+            return Ok(vec![RebootObstacle::NoUnit]);
         }
-        let disabled = self.supervisor().disabled_units()?.into_iter().map(Obstacle::Disabled);
+        let disabled = self.supervisor().disabled_units()?.into_iter().map(RebootObstacle::Disabled);
         Ok(disabled.chain(self.other_release()).collect())
     }
 
     /// A file of another installer that was changed since the start. For our own unit, the plan compares the contents.
-    pub(super) fn unapplied(&self) -> Result<Option<Obstacle>, Failure> {
+    pub(super) fn unapplied(&self) -> Result<Option<RebootObstacle>, Failure> {
         let Some(name) = self.unit.as_ref().filter(|_| self.is_foreign) else { return Ok(None) };
         let (unit, environments) = (systemd::show(name)?, systemd::environment_files(name)?.into_iter());
         let mut files =
             environments.chain(self.config_file.clone()).chain(unit.drop_in_paths).chain([unit.fragment_path.into()]);
         let started = (unit.started_at / 1_000_000).cast_signed();
         let changed = files.find(|file| file.metadata().is_ok_and(|found| found.mtime() > started));
-        Ok(changed.map(|file| Obstacle::Unapplied { unit: name.clone(), file }))
+        Ok(changed.map(|file| RebootObstacle::Unapplied { unit: name.clone(), file }))
     }
 
-    pub(super) fn other_release(&self) -> Option<Obstacle> {
+    pub(super) fn other_release(&self) -> Option<RebootObstacle> {
         let installed = match self.supervisor().supervised() {
             Some(member) => member.version,
             None if self.executable.is_absolute() => etcd_version(&self.executable).map(|version| version.to_string()),
@@ -92,7 +92,7 @@ impl Launcher {
             None => return None,
         };
         let (running, installed) = (self.release.clone()?, installed.unwrap_or_else(|| "none".into()));
-        (running != installed).then_some(Obstacle::Release { running, installed })
+        (running != installed).then_some(RebootObstacle::Release { running, installed })
     }
 }
 

@@ -3,7 +3,7 @@
 use super::controller::Controller;
 use crate::service::local::LocalMember;
 use etcd_cluster::lock::Purpose;
-use etcd_facts::reboot::{When, Work};
+use etcd_facts::reboot::{RebootWork, When};
 use etcd_os::reboot_needs;
 use serde::Deserialize;
 
@@ -25,7 +25,7 @@ pub struct RebootParams {
     #[deref]
     pub(super) member: LocalMember,
     #[serde(flatten)]
-    pub(super) work: Work,
+    pub(super) work: RebootWork,
     pub(super) state: State,
     pub(super) reboot_timeout: u64,
     pub(super) resume: bool,

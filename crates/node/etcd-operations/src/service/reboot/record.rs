@@ -6,7 +6,7 @@ use super::params::RebootParams;
 use super::second;
 use etcd_errors::Failure;
 use etcd_facts::clock;
-use etcd_facts::reboot::{Obstacle, Progress, Work};
+use etcd_facts::reboot::{RebootObstacle, RebootProgress, RebootWork};
 use etcd_os::files::{read_parsed, remove, unwritten, write_public};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
@@ -19,7 +19,7 @@ pub(super) const RESUMABLE_SECONDS: i64 = 24 * 60 * 60;
 pub(super) struct Record {
     /// The run that may go on.
     pub(super) run: Run,
-    pub(super) work: Work,
+    pub(super) work: RebootWork,
     pub(super) phase: Phase,
     /// When its tasks ended, or else began, in seconds since the Unix epoch.
     pub(super) at: i64,
@@ -90,11 +90,11 @@ impl Record {
     }
 
     /// Taking over from a run that goes on would lift its holds, and reboot in the middle of its tasks.
-    pub(super) fn other_run(&self, params: &RebootParams) -> Result<Option<Obstacle>, Failure> {
+    pub(super) fn other_run(&self, params: &RebootParams) -> Result<Option<RebootObstacle>, Failure> {
         let may_patch = self.phase == Phase::Patching && self.is_recent() && self.boot == boot_id()?;
         Ok(match params.controller.is_rival(&self.run) {
-            Some(true) => Some(Obstacle::LiveRun),
-            None if may_patch && !params.resume => Some(Obstacle::UnknownRun(self.run.name.clone())),
+            Some(true) => Some(RebootObstacle::LiveRun),
+            None if may_patch && !params.resume => Some(RebootObstacle::UnknownRun(self.run.name.clone())),
             Some(false) | None => None,
         })
     }
@@ -104,12 +104,12 @@ impl Record {
     }
 
     /// What it means for a run with this work.
-    pub(super) fn progress(&self, work: &Work) -> Result<Option<Progress>, Failure> {
+    pub(super) fn progress(&self, work: &RebootWork) -> Result<Option<RebootProgress>, Failure> {
         let counts = self.work == *work && self.is_recent();
         Ok(match self.phase {
-            Phase::Done => counts.then_some(Progress::Done),
-            Phase::Rebooting if counts && self.boot != boot_id()? => Some(Progress::Returned),
-            Phase::Patching | Phase::Rebooting | Phase::Failed => Some(Progress::Begun),
+            Phase::Done => counts.then_some(RebootProgress::Done),
+            Phase::Rebooting if counts && self.boot != boot_id()? => Some(RebootProgress::Returned),
+            Phase::Patching | Phase::Rebooting | Phase::Failed => Some(RebootProgress::Begun),
         })
     }
 }

@@ -4,7 +4,7 @@ use super::params::RebootParams;
 use super::record::Record;
 use etcd_errors::Failure;
 use etcd_facts::Outcome;
-use etcd_facts::reboot::{Inspection, Progress};
+use etcd_facts::reboot::{Inspection, RebootProgress};
 use etcd_host::kubernetes::Manifests;
 use etcd_os::reboot_needs;
 use serde::Serialize;
@@ -49,7 +49,7 @@ pub(super) fn rebooted(host: &str, record: &Record, pending: bool) -> Outcome<Re
 
 pub(super) fn predict(params: &RebootParams, record: Option<&Record>) -> Result<Outcome<RebootReport>, Failure> {
     Ok(match record.map(|record| record.progress(&params.work)).transpose()?.flatten() {
-        Some(Progress::Returned) => resumed(&params.host, None),
+        Some(RebootProgress::Returned) => resumed(&params.host, None),
         _ => outcome(&params.host, &params.reasons(), None),
     })
 }

@@ -7,7 +7,7 @@ use etcd_config::flags;
 use etcd_database::member;
 use etcd_errors::{Failure, quoted};
 use etcd_facts::Instance;
-use etcd_facts::reboot::Obstacle;
+use etcd_facts::reboot::RebootObstacle;
 use etcd_host::facts::{self, RunningEtcd};
 use etcd_host::instance;
 use etcd_local::datadir;
@@ -40,11 +40,11 @@ pub(super) fn find(params: &RebootParams) -> Result<Vec<SecondInstance>, Failure
 }
 
 /// Why their clusters cannot spare them.
-pub(super) async fn obstacles(instances: &[SecondInstance]) -> Result<Vec<Obstacle>, Failure> {
+pub(super) async fn obstacles(instances: &[SecondInstance]) -> Result<Vec<RebootObstacle>, Failure> {
     let mut obstacles = Vec::new();
     for instance in instances {
         let name = instance.identity.name.clone();
-        obstacles.extend(instance.risk().await?.map(|cause| Obstacle::SecondInstance { name, cause }));
+        obstacles.extend(instance.risk().await?.map(|cause| RebootObstacle::SecondInstance { name, cause }));
     }
     Ok(obstacles)
 }

@@ -9,7 +9,7 @@ use super::{kubeadm, report, second};
 use crate::service::{guard, wait};
 use etcd_cluster::lock::reserved::{self, Reservation};
 use etcd_errors::{Failure, Force, Playbook, refused};
-use etcd_facts::reboot::{Obstacle, Progress};
+use etcd_facts::reboot::{RebootObstacle, RebootProgress};
 use etcd_facts::{Outcome, clock};
 use etcd_host::patching::{drop_ins, holds, refusal};
 use etcd_os::systemd::systemctl;
@@ -30,11 +30,11 @@ pub(super) async fn prepare(params: &RebootParams, check_mode: bool) -> Result<O
     let inspection = Box::pin(inspect(params, earlier.as_ref())).await?;
     refuse(params, &inspection.obstacles)?;
 
-    let has_returned = inspection.progress == Some(Progress::Returned);
+    let has_returned = inspection.progress == Some(RebootProgress::Returned);
     let tasks = if has_returned { String::new() } else { params.work.tasks.clone() };
     let report = RebootReport::Prepared { tasks, tasks_after: params.work.tasks_after.clone() };
     // Its own lock and holds do not outlast the run, but it ends those of an interrupted one.
-    let outcome = Outcome::of(inspection.progress == Some(Progress::Begun), report);
+    let outcome = Outcome::of(inspection.progress == Some(RebootProgress::Begun), report);
     if check_mode {
         return guard::check(params, &params.session()?).await.map(|_| outcome);
     }
@@ -77,7 +77,7 @@ pub(super) async fn after_tasks(params: &RebootParams, mut record: Record) -> Re
     (record.at, record.boot, record.reasons) = (clock::now().as_second(), boot_id()?, params.reasons());
 
     let closed = etcd_host::access::closed_configuration().into_iter();
-    refuse(params, &Vec::from_iter(closed.map(|found| Obstacle::Closed(found.path))))?;
+    refuse(params, &Vec::from_iter(closed.map(|found| RebootObstacle::Closed(found.path))))?;
     if !params.work.is_empty() {
         refuse(params, kubeadm::kubelet_down(&record.launcher).await?.as_slice())?;
     }
@@ -172,7 +172,7 @@ pub(super) async fn unlock(params: &RebootParams) -> Result<Outcome<RebootReport
     Ok(outcome)
 }
 
-fn refuse(params: &RebootParams, obstacles: &[Obstacle]) -> Result<(), Failure> {
+fn refuse(params: &RebootParams, obstacles: &[RebootObstacle]) -> Result<(), Failure> {
     obstacles.first().map_or(Ok(()), |obstacle| Err(refusal(&params.host, obstacle).into()))
 }
 

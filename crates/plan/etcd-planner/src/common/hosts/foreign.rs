@@ -5,7 +5,7 @@ use super::check::{HostCheck, Purpose, UNIT, WITHOUT_TAKEOVER};
 use crate::common::observed::Observed;
 use etcd_cluster::membership::address;
 use etcd_errors::{Command, Force, Manual, Playbook, Refusal, listed, refusal};
-use etcd_facts::{Configured, DataState, EtcdProcess, Fact, Holds, Installer, Member, Place, Settings};
+use etcd_facts::{Configured, DataState, EtcdProcess, Fact, Holds, Installer, Member, ProcessPlace, Settings};
 use std::path::Path;
 
 /// The maximum length of a command line in messages.
@@ -83,7 +83,7 @@ impl HostCheck<'_> {
                 problems.push(self.another(process, purpose));
             }
         }
-        let beneath = self.processes().filter(|process| is_in_unit(process) && process.place == Place::Beneath);
+        let beneath = self.processes().filter(|process| is_in_unit(process) && process.place == ProcessPlace::Beneath);
         if purpose.writes() {
             problems.extend(beneath.map(|process| self.beneath(process)));
         }
@@ -104,7 +104,8 @@ impl HostCheck<'_> {
     fn others(&self) -> impl Iterator<Item = &EtcdProcess> {
         let own = |process: &EtcdProcess| {
             let same = process.settings.known().is_none_or(|settings| self.is_same(settings));
-            is_in_unit(process) && (process.place == Place::Beneath || process.place == Place::Here && same)
+            is_in_unit(process)
+                && (process.place == ProcessPlace::Beneath || process.place == ProcessPlace::Here && same)
         };
         self.processes().filter(move |process| !own(process))
     }
@@ -136,7 +137,7 @@ impl HostCheck<'_> {
                 .filter_map(port)
                 .all(|port| !ours.contains(&port))
         });
-        let has_own_files = process.place == Place::Elsewhere
+        let has_own_files = process.place == ProcessPlace::Elsewhere
             && process.unit.is_some()
             && !is_in_unit(process)
             && process.config_file.as_deref() != Some(Path::new("/etc/etcd/etcd.conf"));

@@ -3,7 +3,7 @@
 use super::check::HostCheck;
 use super::foreign::is_in_unit;
 use etcd_errors::{Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Holds, Place, Settings};
+use etcd_facts::{DataState, Holds, ProcessPlace, Settings};
 use etcd_local::datadir::wal;
 use etcd_os::programs::quoted;
 use std::path::Path;
@@ -18,7 +18,7 @@ impl HostCheck<'_> {
         let new_log = wal(new, member.wal_dir.as_deref().map(Path::new));
         // The member's data is at the new place too: under another path, or as a copy made while it was stopped.
         let has_arrived = self.seen.data.state == DataState::Member
-            && self.processes().all(|process| !is_in_unit(process) || process.place != Place::Elsewhere);
+            && self.processes().all(|process| !is_in_unit(process) || process.place != ProcessPlace::Elsewhere);
         if has_arrived || (old == new && old_log == new_log) {
             return None;
         }

@@ -3,7 +3,7 @@
 use super::check::HostCheck;
 use super::foreign::shown;
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
-use etcd_facts::{Cluster, DataState, EtcdProcess, Opening, Place};
+use etcd_facts::{Cluster, DataState, EtcdProcess, Opening, ProcessPlace};
 use itertools::Itertools;
 
 /// Refuses clusters without TLS, whose clients would be locked out.
@@ -91,6 +91,6 @@ impl HostCheck<'_> {
 
     pub(super) fn is_plain(&self, process: &EtcdProcess) -> bool {
         let plain = process.settings.known().is_some_and(|settings| settings.plain_urls().next().is_some());
-        plain && process.place == Place::Here && !is_http(&self.member.peer_url)
+        plain && process.place == ProcessPlace::Here && !is_http(&self.member.peer_url)
     }
 }

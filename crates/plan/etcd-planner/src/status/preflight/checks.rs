@@ -3,7 +3,7 @@
 use super::verdict::{Comparison, Verdict};
 use crate::common::answers::HostResults;
 use etcd_facts::text::milliseconds;
-use etcd_facts::{Cluster, Connection, Disk, Fact, Member, Preflight, size};
+use etcd_facts::{Cluster, Disk, Fact, Member, PeerConnection, Preflight, size};
 use std::cmp::Reverse;
 use std::path::Path;
 
@@ -219,7 +219,7 @@ impl Measured<'_> {
     /// By how many milliseconds this host's clock is ahead of another one. Either of them may have measured it.
     fn ahead_of(&self, other: &Member) -> Option<i64> {
         let measured = |from: &Preflight, to: &Member| {
-            let to_it = |connection: &&Connection| [&to.client_url, &to.peer_url].contains(&&connection.url);
+            let to_it = |connection: &&PeerConnection| [&to.client_url, &to.peer_url].contains(&&connection.url);
             from.connections.iter().filter(to_it).find_map(|connection| connection.ahead)
         };
         let of_other = || measured(self.of(&other.host)?, self.member);
