@@ -71,7 +71,7 @@ pub async fn save(params: &Save, context: &Context) -> Result<Outcome<SaveReport
     let wanted = params.wanted()?;
     match params.path {
         Some(_) => {
-            FileContent::Snapshot.check_name(&wanted.path).and_then(|()| crate::target::check_file(&wanted.path))?
+            FileContent::Snapshot.check_name(&wanted.path).and_then(|()| crate::target::check_file(&wanted.path))?;
         }
         None => crate::target::check_dir(&wanted.path)?,
     }

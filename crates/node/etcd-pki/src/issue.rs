@@ -135,6 +135,7 @@ pub(crate) fn sign_fields(fields: &[Vec<u8>], key: &Key) -> Result<Vec<u8>, rcge
 }
 
 /// The encoded elements of a DER sequence.
+#[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone is not general over lifetimes")]
 fn elements(sequence: &[u8]) -> Option<Vec<Vec<u8>>> {
     yasna::parse_ber(sequence, |reader| reader.collect_sequence_of(|element| element.read_der())).ok()
 }

@@ -108,7 +108,7 @@ impl Collector {
             }
             SegmentRecord::Lease { id, ttl } => self.draft.lease(id, ttl)?,
             SegmentRecord::Hash { revision, compacted, hash } => {
-                self.add_hash(ReportedHash { revision, compacted, hash })
+                self.add_hash(ReportedHash { revision, compacted, hash });
             }
             SegmentRecord::Quiet(time) => self.search.quiet(time),
         }
