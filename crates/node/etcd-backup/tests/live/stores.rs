@@ -109,7 +109,8 @@ impl Offsite {
             return Ok(Outcome::new(false).with("etcd", listed.values));
         }
         let saved = serde_json::from_value::<etcd_sources::SourceRequest>(options).unwrap().save()?;
-        Ok(Outcome::new(!saved.is_unchanged).with("snapshot", saved))
+        let outcome = Outcome::new(!saved.is_unchanged).with("snapshot", &saved);
+        Ok(Outcome { warnings: saved.warnings, ..outcome })
     }
 
     /// Puts empty objects there with the names of a cluster's snapshots, one for each hour before 2020.

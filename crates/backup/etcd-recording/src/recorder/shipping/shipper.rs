@@ -241,8 +241,11 @@ impl<'a> Shipper<'a> {
         self.replace_base(remote, own, wanted)?;
         let mut timelines = remote.timelines(&own.lineage);
         if let Some(fork) = fork(self.shared, &own.id) {
-            // Those with the earlier data may have the same tags.
-            timelines.retain(|one| one.end.time > span.from.time || one.pieces().iter().all(|piece| piece.time > fork));
+            // The timelines with the earlier data may have the same tags. The own base may be from the very second of the fork.
+            timelines.retain(|one| {
+                let has_own_base = one.spans().first().is_some_and(|first| first.from == span.from);
+                has_own_base || one.end.time > span.from.time || one.pieces().iter().all(|piece| piece.time > fork)
+            });
         }
         let mut all = held(&timelines, span, is_latest, &mut |revision| self.tag(own, revision));
         let mut has_uploaded = false;
