@@ -5,7 +5,6 @@ use super::{ConfigKey, KEYS, ValueKind};
 use etcd_errors::nearest;
 use etcd_facts::Object;
 use itertools::Itertools;
-use jiff::SignedDuration;
 use serde_json::Value;
 
 /// Durations below 1 ms are rejected, because they are numbers of seconds or milliseconds without a unit.
@@ -154,11 +153,36 @@ fn duration(value: &Value) -> Result<Value, String> {
     Ok(nanoseconds.into())
 }
 
-/// Parses a duration such as `1h30m`.
+/// Parses a duration in the format of Go's `time.ParseDuration`. jiff refuses some that etcd takes, such as `.5s` and `30m1h`.
 fn nanoseconds(text: &str) -> Option<i64> {
-    // jiff would also read the time of a clock, such as 1:00:00.
-    let duration: SignedDuration = Some(text).filter(|text| !text.contains(':'))?.parse().ok()?;
-    duration.as_nanos().try_into().ok()
+    let (negative, mut rest) = text.strip_prefix('-').map_or((false, text), |rest| (true, rest));
+    if rest == "0" {
+        return Some(0);
+    }
+    let mut total = 0_f64;
+    while !rest.is_empty() {
+        let digits = rest.find(|c: char| !c.is_ascii_digit() && c != '.')?;
+        let number: f64 = rest[..digits].parse().ok()?;
+        rest = &rest[digits..];
+        let letters = rest.find(|c: char| c.is_ascii_digit()).unwrap_or(rest.len());
+        total += number * unit(&rest[..letters])?;
+        rest = &rest[letters..];
+    }
+    #[expect(clippy::cast_possible_truncation, reason = "checked against what the type holds exactly enough")]
+    let whole = (!text.is_empty() && total < 9e18).then_some(total.round() as i64)?;
+    Some(if negative { -whole } else { whole })
+}
+
+fn unit(name: &str) -> Option<f64> {
+    Some(match name {
+        "ns" => 1.0,
+        "us" | "µs" | "μs" => 1e3,
+        "ms" => 1e6,
+        "s" => 1e9,
+        "m" => 60e9,
+        "h" => 3600e9,
+        _ => return None,
+    })
 }
 
 #[cfg(test)]
@@ -175,6 +199,8 @@ mod tests {
     #[test_case(ValueKind::Duration, json!("1.5s"), json!(1_500_000_000); "fraction")]
     #[test_case(ValueKind::Duration, json!("10m0s"), json!(600_000_000_000_i64); "as Go prints it")]
     #[test_case(ValueKind::Duration, json!("-5s"), json!(-5_000_000_000_i64); "negative duration")]
+    #[test_case(ValueKind::Duration, json!(".5s"), json!(500_000_000); "a leading point")]
+    #[test_case(ValueKind::Duration, json!("30m1h"), json!(5_400_000_000_000_i64); "ascending units")]
     #[test_case(ValueKind::Duration, json!("0s"), json!(0); "zero with a unit")]
     #[test_case(ValueKind::Duration, json!(0), json!(0); "no duration")]
     #[test_case(ValueKind::Duration, json!("5000000000"), json!(5_000_000_000_i64); "nanoseconds as text")]
