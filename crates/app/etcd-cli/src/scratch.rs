@@ -1,6 +1,6 @@
 //! The directory for temporary files. They have all keys of a cluster, so only its owner can enter it, and a signal removes it too.
 
-use etcd_errors::{Failure, Shortage};
+use etcd_errors::{Failure, Obstacle};
 use etcd_os::temporary::TemporaryDirectory;
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
@@ -31,7 +31,7 @@ impl Scratch {
     /// What follows the message of a failure to write there.
     pub(crate) fn advice(&self, failure: &Failure) -> &'static str {
         let is_there = self.0.get().is_some_and(|directory| failure.msg.contains(&*directory.path().to_string_lossy()));
-        let lacks_room = failure.shortage == Some(Shortage::Disk);
+        let lacks_room = failure.obstacle == Some(Obstacle::DiskFull);
         if is_there && lacks_room { "; or set TMPDIR to a directory that has room" } else { "" }
     }
 }

@@ -79,7 +79,7 @@ impl ClusterSource<'_> {
             if failure.kind == ErrorKind::Io {
                 failure.msg += &format!("; or set {} to a directory that has room for the database", Setting::UsageDir);
                 // The message has the way around it now.
-                failure.shortage = None;
+                failure.obstacle = None;
             }
             failure
         })?;

@@ -51,13 +51,21 @@ pub enum Fault {
 /// How the standard library shows `ENOSPC`, also within the errors of other libraries.
 const DISK_FULL: &str = "(os error 28)";
 
-/// A resource that has run out.
+/// A cause of a failure that some callers know a way around.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shortage {
-    /// The space in a file system.
-    Disk,
-    /// The quota of etcd's database.
-    Quota,
+pub enum Obstacle {
+    /// A file system has no space left.
+    DiskFull,
+    /// etcd's database has reached its quota.
+    QuotaExceeded,
+    /// The cluster has the alarm CORRUPT.
+    CorruptAlarm,
+    /// A compaction has removed the revision.
+    Compacted,
+    /// The member has not reached the revision.
+    FutureRevision,
+    /// Only the leader takes the request.
+    NotLeader,
 }
 
 impl From<Fault> for ErrorKind {
@@ -87,8 +95,8 @@ pub struct Failure {
     pub code: Option<Code>,
     /// Its problems alone, if the message also speaks of the run.
     pub cause: Option<String>,
-    /// What has run out, for callers that know a way around that.
-    pub shortage: Option<Shortage>,
+    /// Its cause, for callers that know a way around it.
+    pub obstacle: Option<Obstacle>,
     /// Further values of the result, such as the observed members.
     pub details: Box<Map<String, Value>>,
     /// Warnings from before the failure.
@@ -99,7 +107,7 @@ impl Failure {
     /// A failure of this kind with this message.
     pub fn new(fault: Fault, msg: impl Into<String>) -> Self {
         let (kind, msg) = (fault.into(), msg.into());
-        Self { kind, msg, code: None, cause: None, shortage: None, details: Box::default(), warnings: Vec::new() }
+        Self { kind, msg, code: None, cause: None, obstacle: None, details: Box::default(), warnings: Vec::new() }
     }
 
     /// One failure with the messages of all. Its kind and details are those of the first that `decides`, or else of the last.
@@ -119,8 +127,8 @@ impl Failure {
     /// An error of the host's files, processes or permissions: `cannot {what}: {error}`.
     pub fn io(what: impl std::fmt::Display, error: impl std::fmt::Display) -> Self {
         let error = error.to_string();
-        let shortage = error.contains(DISK_FULL).then_some(Shortage::Disk);
-        Self { shortage, ..Self::new(Fault::Io, format!("cannot {what}: {error}")) }
+        let obstacle = error.contains(DISK_FULL).then_some(Obstacle::DiskFull);
+        Self { obstacle, ..Self::new(Fault::Io, format!("cannot {what}: {error}")) }
     }
 
     /// Adds a value to the result.

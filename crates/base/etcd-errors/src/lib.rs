@@ -25,7 +25,7 @@ mod spelling;
 
 pub use code::Code;
 pub use command::{Command, Manual, Playbook, quoted};
-pub use failure::{ErrorKind, Failure, Fault, Shortage};
+pub use failure::{ErrorKind, Failure, Fault, Obstacle};
 pub use force::Force;
 pub use invocation::{Invocation, Wording};
 pub use listing::{grouped, listed};

@@ -116,7 +116,7 @@ impl From<Refusal> for Failure {
     fn from(refusal: Refusal) -> Self {
         let (kind, msg) = (refusal.code.kind(), refusal.to_string());
         let code = Some(refusal.code);
-        Self { kind, msg, code, cause: None, shortage: None, details: Box::default(), warnings: Vec::new() }
+        Self { kind, msg, code, cause: None, obstacle: None, details: Box::default(), warnings: Vec::new() }
             .with("refusals", [refusal])
     }
 }
@@ -190,7 +190,7 @@ impl Findings {
             msg,
             code,
             cause: None,
-            shortage: None,
+            obstacle: None,
             details: Box::default(),
             warnings: self.warnings.clone(),
         };

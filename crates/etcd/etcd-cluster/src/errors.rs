@@ -3,7 +3,7 @@
 use crate::password;
 use crate::tls::Tls;
 use etcd_client::Error;
-use etcd_errors::{Failure, Fault, Invocation, Playbook, Setting, Shortage, refused};
+use etcd_errors::{Failure, Fault, Invocation, Obstacle, Playbook, Setting, refused};
 use tonic::{Code, Status};
 
 /// Converts an etcd-client error to a status. Of etcd-client's own errors, only that of an expired lease gets a specific code.
@@ -51,8 +51,30 @@ pub(crate) fn is_wrong_login(status: &Status) -> bool {
     status.message().contains("invalid user ID or password")
 }
 
+/// Why etcd has rejected a call, if callers know a way around that. The messages are the same from 3.4 to 3.7.
+pub(crate) fn obstacle_of(status: &Status) -> Option<Obstacle> {
+    let obstacles = [
+        ("space exceeded", Obstacle::QuotaExceeded),
+        ("corrupt cluster", Obstacle::CorruptAlarm),
+        ("has been compacted", Obstacle::Compacted),
+        ("future revision", Obstacle::FutureRevision),
+        ("not leader", Obstacle::NotLeader),
+    ];
+    obstacles.into_iter().find(|(words, _)| status.message().contains(words)).map(|(_, obstacle)| obstacle)
+}
+
+/// Whether a compaction has removed the revision of a call.
+#[must_use]
+pub fn is_compacted(status: &Status) -> bool {
+    obstacle_of(status) == Some(Obstacle::Compacted)
+}
+
 /// The error for a rejected call: `cannot list the members on https://10.0.0.1:2379: …`, with the next step.
 pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failure {
+    Failure { obstacle: obstacle_of(status), ..with_next_step(endpoint, what, status) }
+}
+
+fn with_next_step(endpoint: &str, what: &str, status: &Status) -> Failure {
     let message = status.message();
     let has = |part: &str| message.contains(part);
     if has("no password user") {
@@ -83,9 +105,7 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
         // That is how a member that dies ends its connections, and no problem with certificates.
         let cause = "it closed the connection, and may have died";
         Failure::new(Fault::Unreachable, format!("cannot {what}: {endpoint} does not answer: {cause}"))
-    } else if has("space exceeded") {
-        Failure { shortage: Some(Shortage::Quota), ..refused!(RequestRejected; "{cause}") }
-    } else if is_transport(status) {
+    } else if is_transport(status) && obstacle_of(status) != Some(Obstacle::QuotaExceeded) {
         transport_failure(endpoint, None, status).context(format!("cannot {what}"))
     } else {
         refused!(RequestRejected; "{cause}")

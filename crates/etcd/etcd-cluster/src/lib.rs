@@ -43,6 +43,8 @@ mod tls;
 /// The view of a cluster, as reported by its members.
 pub mod view;
 
+pub use errors::is_compacted;
+
 use etcd_errors::{Failure, Fault};
 use std::time::Duration;
 use tokio::time::{Interval, MissedTickBehavior};

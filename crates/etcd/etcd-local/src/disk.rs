@@ -1,7 +1,7 @@
 //! Directories for large files, and their free space.
 
 use crate::space::{FileSystem, nearest};
-use etcd_errors::{Failure, Fault, Shortage};
+use etcd_errors::{Failure, Fault, Obstacle};
 use etcd_os::files::{parent, sync_dir};
 use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use std::fs::{DirBuilder, File};
@@ -59,7 +59,7 @@ pub fn check_room_with(
         "not enough space in {dir}: {what} takes {size} bytes, {spare} must stay free for etcd, and {free} are free; \
          free some space{next}"
     );
-    Err(Failure { shortage: Some(Shortage::Disk), ..Failure::new(Fault::Io, msg) })
+    Err(Failure { obstacle: Some(Obstacle::DiskFull), ..Failure::new(Fault::Io, msg) })
 }
 
 /// The names of the regular files in the directory.

@@ -9,7 +9,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::leader;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_config::version::Version;
-use etcd_errors::{Failure, Fault, Playbook, Shortage, refused};
+use etcd_errors::{Failure, Fault, Obstacle, Playbook, refused};
 use etcd_facts::backup::{Backup, Copied};
 use etcd_facts::{AlarmKind, clock, hex};
 use etcd_os::wait::Wait;
@@ -238,7 +238,7 @@ async fn next(config: &Config, client: &MemberClient, me: Me, memory: &mut Memor
             match keys::claim(config, client, &keys).await {
                 Ok(None) => Ok(None),
                 Ok(claim) => Ok(Some(Turn::Mine(Mine { cluster_id: memory.cluster_id, claim, warnings }))),
-                Err(failure) if failure.shortage == Some(Shortage::Quota) => {
+                Err(failure) if failure.obstacle == Some(Obstacle::QuotaExceeded) => {
                     memory.no_space = true;
                     Ok(None)
                 }

@@ -4,7 +4,7 @@ use etcd_client::{HashKvResponse, ResponseHeader};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::ClusterView;
-use etcd_errors::{Failure, Fault, Setting};
+use etcd_errors::{Failure, Fault, Obstacle, Setting};
 use etcd_facts::{Hashes, hex};
 use etcd_os::wait::Wait;
 use etcd_snapshots::digest::{SMALL, of_member};
@@ -36,7 +36,7 @@ pub(crate) async fn hashes(session: &Session, view: &ClusterView, scratch: &[Pat
         Ok(found) => found.is_some(),
         // A compaction may have removed the common revision. After a restore, etcd up to 3.5 also reports the first
         // revision as compacted.
-        Err(failure) => !failure.msg.contains("compacted") && !failure.msg.contains("future revision"),
+        Err(failure) => !matches!(failure.obstacle, Some(Obstacle::Compacted | Obstacle::FutureRevision)),
     });
     Ok(with_incomplete(found.await?.ok_or_else(compacting)?, &clients).await)
 }

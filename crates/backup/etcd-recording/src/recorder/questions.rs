@@ -133,5 +133,5 @@ pub(crate) async fn is_compacted(client: &MemberClient, revision: i64) -> Result
     let answer = patiently(client)
         .ask("read an earlier revision", async |mut etcd| etcd.get("health", Some(before.clone())).await)
         .await?;
-    Ok(answer.is_err_and(|status| status.message().contains("has been compacted")))
+    Ok(answer.is_err_and(|status| etcd_cluster::is_compacted(&status)))
 }

@@ -4,7 +4,7 @@ use super::holder::{Holder, KEY, LASTS, Purpose};
 use crate::claim;
 use crate::client::MemberClient;
 use crate::connection::Session;
-use etcd_errors::Failure;
+use etcd_errors::{Failure, Obstacle};
 use etcd_os::wait::Wait;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -137,5 +137,5 @@ async fn request_from(
 
 /// Whether the cluster rejects writes because of an alarm, but still serves reads.
 fn has_alarm(failure: &Failure) -> bool {
-    ["space exceeded", "corrupt cluster"].iter().any(|part| failure.msg.contains(part))
+    matches!(failure.obstacle, Some(Obstacle::QuotaExceeded | Obstacle::CorruptAlarm))
 }

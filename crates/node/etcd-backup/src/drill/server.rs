@@ -140,7 +140,7 @@ async fn ask(session: &Session, revision: i64) -> Result<Answer, Failure> {
     let hash = match client.ask(what, async |mut etcd| etcd.hash_kv(revision).await).await? {
         Ok(answer) => Some(answer.hash()),
         // 3.4 has no hash at the revision of a compaction.
-        Err(status) if status.message().contains("required revision has been compacted") => None,
+        Err(status) if etcd_cluster::is_compacted(&status) => None,
         Err(status) => return Err(client.refused(what, &status)),
     };
     let access = ask_access(&mut client).await?;

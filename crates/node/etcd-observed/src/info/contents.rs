@@ -3,7 +3,7 @@
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
-use etcd_errors::Failure;
+use etcd_errors::{Failure, Obstacle};
 use etcd_facts::Contents;
 
 /// Queries the leader. `None` if there is no leader. If the revision has been compacted, the number of keys is unknown,
@@ -17,7 +17,7 @@ pub(crate) async fn contents(
     let client = session.connect(url).await?;
     let keys = match client.count_keys(revision).await {
         Ok(keys) => Some(keys),
-        Err(failure) if failure.msg.contains("compacted") => None,
+        Err(failure) if failure.obstacle == Some(Obstacle::Compacted) => None,
         Err(failure) => return Err(failure),
     };
     let mut users = client.call("list the users", async |mut etcd| etcd.user_list().await).await?.users().to_vec();

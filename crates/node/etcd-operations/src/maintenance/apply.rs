@@ -163,7 +163,7 @@ impl<'a> Maintenance<'a> {
         match self.client.ask("compact", compact).await? {
             Ok(_) => self.done.compacted = Some(revision),
             // Another client has compacted meanwhile.
-            Err(status) if status.message().contains("has been compacted") => {}
+            Err(status) if etcd_cluster::is_compacted(&status) => {}
             Err(status) => return Err(self.client.refused("compact", &status)),
         }
         Ok(())

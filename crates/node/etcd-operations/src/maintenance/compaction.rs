@@ -66,7 +66,7 @@ async fn revision_of_read(client: &MemberClient, at: i64) -> Result<Option<i64>,
     let options = GetOptions::new().with_revision(at).with_count_only();
     match client.ask(what, async |mut etcd: Client| etcd.get("health", Some(options.clone())).await).await? {
         Ok(answer) => Ok(answer.header().map(etcd_client::ResponseHeader::revision)),
-        Err(status) if status.message().contains("has been compacted") => Ok(None),
+        Err(status) if etcd_cluster::is_compacted(&status) => Ok(None),
         Err(status) => Err(client.refused(what, &status)),
     }
 }

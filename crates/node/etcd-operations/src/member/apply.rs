@@ -10,7 +10,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::downgrade;
 use etcd_cluster::leader::{self, ViewWithLeader};
 use etcd_cluster::view::{self, ClusterView, Health, MemberView};
-use etcd_errors::{Failure, Fault, Setting};
+use etcd_errors::{Failure, Fault, Obstacle, Setting};
 use itertools::Itertools;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -138,7 +138,7 @@ impl<'a> Convergence<'a> {
             Ok(Ok(())) => Ok(Ok(())),
             Ok(Err(rejection)) => Ok(Err(Delay::Refused(rejection, client.endpoint().to_owned()))),
             // The leader has changed without our request.
-            Err(failure) if Rejection::of(&failure.msg) == Some(Rejection::NotLeader) => {
+            Err(failure) if failure.obstacle == Some(Obstacle::NotLeader) => {
                 Ok(Err(Delay::Refused(Rejection::NotLeader, client.endpoint().to_owned())))
             }
             Err(failure) if failure.is_passing() => Ok(Err(Delay::Lost(failure))),
