@@ -56,7 +56,7 @@ pub(crate) struct Base<'a> {
     pub(crate) has_lost_writes: bool,
     /// Whether it is a backup that is older, by the clocks, than the entry that the log has at its applied index.
     pub(crate) is_taken_before_its_entry: bool,
-    /// Whether it is a backup from before the restore with which the log starts, with an index that the log lacks.
+    /// Whether it is a copy from before the restore with which the log starts, with an index that the log lacks.
     pub(crate) precedes_restore: bool,
     pub(crate) buckets: Buckets,
 }

@@ -106,6 +106,18 @@ pub(crate) fn is_taken_before(base: &Base<'_>, log: &Log, indexes: impl Iterator
     Ok(request.is_some_and(|request| request.is_proposed_after(taken_by)))
 }
 
+/// Whether a member's database is a whole copy from before the restore with which an undamaged log starts: it is ahead of that log,
+/// and has none of its puts.
+pub(crate) fn was_put_back(base: &Base<'_>, log: &Log) -> io::Result<bool> {
+    if log.restored_at().is_none() || base.applied() <= log.last_entry() || log.damage().next().is_some() {
+        return Ok(false);
+    }
+
+    let puts = LoggedPuts::through(log, log.end())?;
+    let is_whole = base.buckets.holes.is_empty() && base.leaves(&mut |_| Ok(()))?.is_empty();
+    Ok(is_whole && !puts.is_empty() && !puts.shared_with(base)?.any)
+}
+
 /// The latest time at which a backup can have been taken, in milliseconds. A copy keeps only the time in its name.
 fn taken_by(backup: &Database) -> Option<u64> {
     let modified = backup.file.metadata().and_then(|metadata| metadata.modified()).ok();

@@ -340,9 +340,10 @@ fn is_detached(base: &Base<'_>, log: &Log) -> bool {
     is_copy && log.term(base.applied()).is_none() && log.reach(base.applied()) == base.applied()
 }
 
-/// Notes whether a backup is older than its index claims.
+/// Notes whether a base is older than its index claims.
 fn date(base: &mut Base<'_>, log: &Log) -> io::Result<()> {
     if base.database().is_none_or(|database| database.holder != Holder::Backup) {
+        base.precedes_restore = belonging::was_put_back(base, log)?;
         return Ok(());
     }
 

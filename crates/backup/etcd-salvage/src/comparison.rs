@@ -50,6 +50,8 @@ pub(crate) struct Comparison {
     pub(crate) equal: u64,
     /// Records that are other changes than the result has at their revision.
     pub(crate) different: u64,
+    /// Records of which a compaction has left nothing to compare with.
+    pub(crate) unknown: u64,
     /// Records that differ only in the bytes of their key or of their value. Damage can do that too.
     altered: u64,
     /// The altered records that no lost sector or page explains.
@@ -147,7 +149,7 @@ impl Comparison {
             Finding::Different => self.different += 1,
             Finding::Altered => self.altered += 1,
             Finding::Later => self.later_revision = self.later_revision.max(Some(record.name.revision)),
-            Finding::Unknown => {}
+            Finding::Unknown => self.unknown += 1,
         }
     }
 

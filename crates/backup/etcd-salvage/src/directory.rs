@@ -55,6 +55,15 @@ impl MemberFiles {
         self.wal_dir.clone().unwrap_or_else(|| self.member().join("wal"))
     }
 
+    /// The other directories with segments of a log, in `member` and beside it. None if the log is elsewhere on purpose.
+    pub(crate) fn other_logs(&self) -> Vec<PathBuf> {
+        let has_segments = |dir: &PathBuf| {
+            files::entries(dir).any(|file| file.path().extension().is_some_and(|ending| ending == "wal"))
+        };
+        let nearby = files::entries(self.member()).chain(files::entries(&self.data_dir)).map(|entry| entry.path());
+        nearby.filter(|dir| self.wal_dir.is_none() && *dir != self.wal()).filter(has_segments).collect()
+    }
+
     /// The name of one of its files in messages.
     pub(crate) fn name_of(&self, path: &Path) -> String {
         match &self.host {

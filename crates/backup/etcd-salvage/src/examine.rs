@@ -10,6 +10,7 @@ use crate::record::Record;
 use crate::report::counted;
 use etcd_errors::Failure;
 use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// How long to wait for an etcd to close the database. One that runs keeps it open.
@@ -60,6 +61,22 @@ impl MemberFiles {
         }
         let (_, writes) = Log::of_one(log).count_after(applied).map_err(|error| Failure::io("read the log", error))?;
         Ok((writes > 0).then(|| format!("the log has {} that the database lacks", counted(writes, "write", "writes"))))
+    }
+
+    /// A log that was moved aside within the data directory, and its last entry. etcd may be running. A copy of the member's own log
+    /// does not count.
+    #[must_use]
+    pub fn displaced_log(&self) -> Option<(PathBuf, u64)> {
+        let read = |wal: &Path| {
+            let files = Self { wal_dir: Some(wal.to_owned()), ..self.clone() };
+            MemberLog::read(0, &files, &BTreeSet::new()).ok().map(Log::of_one)
+        };
+        self.other_logs().into_iter().find_map(|path| {
+            let (own, other) = (read(&self.wal())?, read(&path)?);
+            let (last, common) = (other.last_entry(), other.last_entry().min(own.last_entry()));
+            let differs = own.entry(common).is_ok_and(|entry| other.entry(common).is_ok_and(|theirs| theirs != entry));
+            (last > common || differs).then_some((path, last))
+        })
     }
 
     /// The writes after the entry with this index. etcd may be running. `None` if there is no log.

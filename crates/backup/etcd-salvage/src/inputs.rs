@@ -70,7 +70,12 @@ impl Inputs {
         let own = self.databases.iter().filter(|database| database.holder == Holder::Member(number));
         let bases = own.flat_map(Base::all_of).flatten();
         let members = bases.flat_map(|base| base.buckets.tables.member_ids(MEMBERS)).collect();
-        self.logs.push(MemberLog::read(number, directory, &members).map_err(unreadable)?);
+        let mut log = MemberLog::read(number, directory, &members).map_err(unreadable)?;
+        log.contradictions.extend(directory.displaced_log().map(|(path, last)| {
+            let (other, own) = (directory.name_of(&path), &log.name);
+            format!("{other} has another log, up to entry {last}, which is not used: to use it, put it in the place of {own}")
+        }));
+        self.logs.push(log);
         Ok(())
     }
 

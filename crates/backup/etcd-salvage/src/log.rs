@@ -141,6 +141,11 @@ impl Log {
         self.merged.end().max(self.committed)
     }
 
+    /// The index of the last entry that is there.
+    pub(crate) fn last_entry(&self) -> u64 {
+        self.indexes_through(self.end()).next_back().unwrap_or(0)
+    }
+
     /// Whether no acknowledged write can be after [`Self::end`].
     pub(crate) fn is_closed(&self) -> bool {
         self.open_ends.is_empty()

@@ -8,6 +8,7 @@ use super::expected::DEPTH;
 use crate::base::Base;
 use crate::log::Log;
 use crate::record::{Record, hash, hash_put};
+use crate::report::counted;
 use crate::request::{Request, Write};
 use etcd_facts::key_names::shown;
 use std::collections::{HashMap, HashSet};
@@ -64,6 +65,10 @@ struct Earlier {
     older_key: Option<Vec<u8>>,
     /// The revision of the last put that none of these entries has made.
     last_unlogged: i64,
+    /// How many revisions have such a put.
+    unlogged_revisions: u64,
+    /// How many entries the log lacks, if its cluster started empty and all others were read.
+    lost_entries: Option<u64>,
     compacted: i64,
 }
 
@@ -80,6 +85,14 @@ pub(crate) fn contradiction(base: &Base<'_>, log: &Log) -> io::Result<Option<Str
         return Ok(Some(format!(
             "{base} has a put at revision {}, which the log has used itself",
             earlier.last_unlogged
+        )));
+    }
+    // An entry makes one revision at most.
+    if let Some(lost) = earlier.lost_entries.filter(|lost| *lost > 0 && earlier.unlogged_revisions > *lost) {
+        return Ok(Some(format!(
+            "{base} has puts at {} revisions that are not in the log, which lacks only {}",
+            earlier.unlogged_revisions,
+            counted(lost, "entry", "entries")
         )));
     }
 
@@ -100,8 +113,9 @@ pub(crate) fn contradiction(base: &Base<'_>, log: &Log) -> io::Result<Option<Str
 impl Earlier {
     fn read_claims(&mut self, base: &Base<'_>, log: &Log) -> io::Result<()> {
         let (mut admission, mut following) = (Admission::new(&base.buckets.tables), base.applied());
-        let has_all = log.starts_empty() && log.reach(0) >= following && following <= DEPTH as u64;
-        self.all_puts = has_all.then(HashMap::new);
+        let reads_from_empty = log.starts_empty() && following <= DEPTH as u64;
+        self.all_puts = (reads_from_empty && log.reach(0) >= following).then(HashMap::new);
+        self.lost_entries = reads_from_empty.then(|| following - log.indexes_through(following).count() as u64);
 
         for index in log.indexes_through(base.applied()).rev().take(DEPTH) {
             if index < following {
@@ -162,6 +176,7 @@ impl Earlier {
                     self.older_key.get_or_insert_with(|| record.fields.key.to_vec());
                 }
                 if put.is_some_and(|put| !self.requested.contains_key(&put)) && !self.touched.contains(&key) {
+                    self.unlogged_revisions += u64::from(revision != self.last_unlogged);
                     self.last_unlogged = revision;
                 }
             }

@@ -6,6 +6,7 @@ use crate::base::{Base, Database, Holder};
 use crate::belonging::{self, LoggedPuts};
 use crate::check;
 use crate::comparison::{Comparison, Records};
+use crate::log::Log;
 use crate::report::{Doubts, counted};
 use etcd_errors::Failure;
 use itertools::Itertools;
@@ -50,20 +51,31 @@ impl<'a> Choice<'a> {
                 "the member may have gone on with a database that had other writes than its log, and that is lost";
             made.doubt(Doubts::noting(note.to_owned()));
         }
-        if let Some(base) = made.used.first().map(|position| &self.bases[*position])
-            && belonging::is_older_than_log(base, self.log).map_err(unreadable)?
-        {
-            self.missing.push(format!(
-                "{base} has keys from before the start of the log, so an earlier log is gone, perhaps with acknowledged writes"
-            ));
-        } else if let Some(base) = self.furthest(made).filter(|_| !self.log.is_overruled())
-            && let Some(contradiction) = check::contradiction(base, self.log).map_err(unreadable)?
-        {
-            self.missing.push(format!(
-                "{contradiction}: etcd may have been started with a database that did not fit the log, and have lost writes"
-            ));
+        if let Some(mismatch) = self.mismatch_with_log(made).map_err(unreadable)? {
+            // Where one start had a database that did not fit, a later one may have had yet another.
+            let seen = self.furthest(made).map_or(made.applied, Base::applied);
+            match self.writes_after_a_start(seen).map_err(unreadable)? {
+                true => made.doubt(Doubts::noting(mismatch)),
+                false => self.missing.push(mismatch),
+            }
         }
         Ok(None)
+    }
+
+    /// Says what shows that the base of the result has not always run with this log.
+    fn mismatch_with_log(&self, made: &Made) -> io::Result<Option<String>> {
+        if let Some(base) = made.used.first().map(|position| &self.bases[*position])
+            && belonging::is_older_than_log(base, self.log)?
+        {
+            return Ok(Some(format!(
+                "{base} has keys from before the start of the log, so an earlier log is gone, perhaps with acknowledged writes"
+            )));
+        }
+
+        let Some(base) = self.furthest(made).filter(|_| !self.log.is_overruled()) else { return Ok(None) };
+        Ok(check::contradiction(base, self.log)?.map(|contradiction| {
+            format!("{contradiction}: etcd may have been started with a database that did not fit the log, and have lost writes")
+        }))
     }
 
     /// The records of the result.
@@ -87,7 +99,7 @@ impl<'a> Choice<'a> {
     ) -> io::Result<Option<Conflict>> {
         let (log, base) = (self.log, &self.bases[position]);
         let comparison = records.compare(base)?;
-        if !self.contradicts(made, base, &comparison) {
+        if !self.contradicts(made, base, &comparison) && !is_unexplained(base, log, &comparison)? {
             return Ok(None);
         }
 
@@ -189,10 +201,13 @@ impl<'a> Choice<'a> {
     fn was_served(&self, made: &Made) -> io::Result<bool> {
         let members = made.used.iter().map(|position| &self.bases[*position]).filter(|base| base.is_current());
         let Some(applied) = members.map(Base::applied).max() else { return Ok(false) };
+        Ok(!self.writes_after_a_start(applied)?)
+    }
 
+    /// Whether etcd was started after this entry, and has then taken writes.
+    fn writes_after_a_start(&self, applied: u64) -> io::Result<bool> {
         let requests = (applied + 1..=self.log.reach(applied)).map(|index| self.log.request(index));
-        requests
-            .process_results(|all| !all.skip_while(|request| !request.announces_start()).any(|later| later.writes()))
+        requests.process_results(|all| all.skip_while(|request| !request.announces_start()).any(|later| later.writes()))
     }
 
     /// Whether a member's database gives the result.
@@ -208,4 +223,13 @@ impl<'a> Choice<'a> {
         };
         Ok(LoggedPuts::through(self.log, backup.applied())?.shared_with(backup)?.any)
     }
+}
+
+/// Whether nothing shows that a database belongs to the history of the result, although it claims to have applied puts of the log.
+fn is_unexplained(base: &Base<'_>, log: &Log, comparison: &Comparison) -> io::Result<bool> {
+    if comparison.equal > 0 || comparison.unknown == 0 {
+        return Ok(false);
+    }
+    let puts = LoggedPuts::through(log, base.applied())?;
+    Ok(!puts.is_empty() && !puts.shared_with(base)?.any)
 }

@@ -44,7 +44,7 @@ impl<'a> Choice<'a> {
         Ok(Remains::gather(databases, base, self.log)?.map(|remains| (first, remains)))
     }
 
-    /// The latest backup from before the restore with which the log starts, and the index that this restore has set.
+    /// The latest copy from before the restore with which the log starts, and the index that this restore has set.
     fn restored_backup(&self) -> io::Result<Option<(&Base<'a>, u64)>> {
         let Some(restored_at) = self.log.restored_at() else { return Ok(None) };
         let puts = LoggedPuts::through(self.log, self.log.end())?;
@@ -53,7 +53,8 @@ impl<'a> Choice<'a> {
         for base in self.bases.iter().chain(&self.foreign) {
             let is_backup = base.database().is_some_and(|database| database.holder == Holder::Backup);
             let is_earlier = base.precedes_restore || base.is_taken_before_its_entry;
-            if is_backup && (is_earlier || !puts.shared_with(base)?.last) && base.fault_of_backup().is_none() {
+            let is_candidate = !base.is_older && (is_earlier || is_backup && !puts.shared_with(base)?.last);
+            if is_candidate && base.fault_of_backup().is_none() {
                 candidates.push((base.last_revision()?, base));
             }
         }

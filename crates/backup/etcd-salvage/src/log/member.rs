@@ -89,7 +89,7 @@ pub(crate) struct MemberLog {
     /// A sentence for each damaged segment.
     pub(crate) damage: Vec<String>,
     /// A sentence for each file in the directory that belongs to another history, which may be the member's.
-    pub(super) contradictions: Vec<String>,
+    pub(crate) contradictions: Vec<String>,
     pub(super) repairs: Vec<Repair>,
     /// Whether a `.snap` file shows that the member was restored before it started this log.
     was_restored_earlier: bool,

@@ -5,7 +5,7 @@ use super::{is, log, offsets};
 use etcd_salvage::{Salvage, SalvageBackup, SalvageReport, SalvageVerdict};
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use etcd_trial::salvage::damage::{SECTOR, frames};
-use etcd_trial::salvage::image::{DB, Image};
+use etcd_trial::salvage::image::{Content, DB, Image};
 use etcd_trial::salvage::judge::restore;
 use etcd_trial::salvage::{Outcomes, history};
 use std::path::{Path, PathBuf};
@@ -243,10 +243,7 @@ fn a_transaction_that_has_met_another_database_is_named() {
 #[test]
 fn a_put_that_etcd_has_skipped_is_missed_although_its_key_was_put_again() {
     let cluster = single();
-    put_all(&cluster, "/same /same");
-    let other = stopped(&cluster);
-    std::fs::remove_dir_all(cluster.member(0).data_dir()).unwrap();
-    cluster.member(0).start();
+    let other = former_cluster(&cluster, "/same /same");
     cluster.etcdctl(&["put", "/same", "skipped"]);
     put_all(&cluster, "/same /same /same");
 
@@ -324,10 +321,7 @@ fn a_backup_of_other_members_that_has_run_with_the_log_is_not_passed_over() {
 #[test]
 fn a_database_of_another_history_is_kept_although_the_log_has_compacted_its_revisions() {
     let cluster = single();
-    put(&cluster, "/old");
-    let own = stopped(&cluster);
-    std::fs::remove_dir_all(cluster.member(0).data_dir()).unwrap();
-    cluster.member(0).start();
+    let own = former_cluster(&cluster, "/old");
     put_all(&cluster, "/new /new /new");
     cluster.etcdctl(&["compact", "4", "--physical"]);
     gives(
@@ -362,4 +356,113 @@ fn a_swap_of_a_key_that_the_whole_log_never_made_is_named_after_a_compaction() {
     assert!(!swap(&cluster, "/unknown", 2) && swap(&cluster, "/b", 3));
     cluster.etcdctl(&["compact", "3", "--physical"]);
     gives(&without(&stopped(&cluster), DB), &[], (SalvageVerdict::Partial, "/a /b"), &["the keys /unknown"]);
+}
+
+/// The files of a cluster with these keys. The member then starts again without data, and with the same IDs.
+fn former_cluster(cluster: &Cluster, keys: &str) -> Image {
+    put_all(cluster, keys);
+    let former = stopped(cluster);
+    std::fs::remove_dir_all(cluster.member(0).data_dir()).unwrap();
+    cluster.member(0).start();
+    former
+}
+
+fn start_with_database_of(cluster: &Cluster, other: &Image) {
+    cluster.member(0).stop();
+    damage(cluster.member(0), |image| *image = with_part_of(image, DB, other));
+    cluster.member(0).start();
+}
+
+#[test]
+fn a_gap_in_the_log_explains_one_revision_for_each_lost_entry() {
+    let cluster = single();
+    let former = former_cluster(&cluster, "/b1 /b2 /b3");
+    put_all(&cluster, "/a1 /a2 /a3");
+    start_with_database_of(&cluster, &former);
+    cluster.etcdctl(&["put", "/torn", &"t".repeat(4 * SECTOR)]);
+    put(&cluster, "/new");
+    cluster.etcdctl(&["compact", "6", "--physical"]);
+
+    let mut image = stopped(&cluster);
+    let sector = offsets(log(&mut image), b"/torn")[0].next_multiple_of(SECTOR) + SECTOR;
+    log(&mut image).set(sector, &[0; SECTOR]);
+    gives(
+        &image,
+        &[],
+        (SalvageVerdict::Consistent, "/b1 /b2 /b3 /new /torn"),
+        &["puts at 4 revisions", "only 1 entry"],
+    );
+}
+
+#[test]
+fn a_backup_that_has_not_always_run_with_the_log_proves_nothing_about_a_later_start() {
+    let cluster = single();
+    let former = former_cluster(&cluster, "/b /same");
+    put_all(&cluster, "/same /same");
+    let own = stopped(&cluster);
+    cluster.member(0).start();
+    start_with_database_of(&cluster, &former);
+    put(&cluster, "/same");
+    let backup = back_up(&cluster, "backup.db");
+    let cause = "has keys from before the start of the log";
+    gives(&without(&stopped(&cluster), DB), &[&backup], (SalvageVerdict::Consistent, "/b /same"), &[cause]);
+
+    cluster.member(0).start();
+    start_with_database_of(&cluster, &own);
+    put(&cluster, "/new");
+    gives(&without(&stopped(&cluster), DB), &[&backup], (SalvageVerdict::Partial, "/b /new /same"), &[cause]);
+}
+
+#[test]
+fn a_database_of_which_a_compaction_leaves_nothing_to_compare_is_not_passed_over() {
+    let cluster = single();
+    put(&cluster, "/x");
+    let before = back_up(&cluster, "before.db");
+    let former = former_cluster(&cluster, "/y");
+    put(&cluster, "/z");
+    restore_and_start(&cluster, &before);
+    put_all(&cluster, "/x /x /x /x");
+    let backup = back_up(&cluster, "backup.db");
+    put(&cluster, "/x");
+    cluster.etcdctl(&["compact", "7", "--physical"]);
+
+    gives(
+        &with_part_of(&stopped(&cluster), DB, &former),
+        &[&backup],
+        (SalvageVerdict::Partial, "/x"),
+        &["is not used"],
+    );
+}
+
+#[test]
+fn a_snapshot_that_was_put_back_after_its_restore_gets_the_later_writes() {
+    let cluster = single();
+    (0..12).for_each(|_| put(&cluster, "/old"));
+    let backup = back_up(&cluster, "backup.db");
+    restore_and_start(&cluster, &backup);
+    put_all(&cluster, "/b1 /b2");
+
+    let mut image = stopped(&cluster);
+    *image.file(DB) = Content::read(&backup).unwrap();
+    for backups in [&[][..], &[backup.as_path()]] {
+        gives(&image, backups, (SalvageVerdict::Partial, "/b1 /b2 /old"), &["the log starts with a restore"]);
+    }
+}
+
+#[test]
+fn a_log_that_was_moved_aside_is_named_and_a_copy_is_not() {
+    let cluster = single();
+    put(&cluster, "/a1");
+    let with_copy = |image: &Image, mut of: Image| {
+        let mut image = image.clone();
+        *image.file("member/wal.bak/0000000000000000-0000000000000000.wal") = log(&mut of).clone();
+        image
+    };
+    let older = stopped(&cluster);
+    cluster.member(0).start();
+    put_all(&cluster, "/a2 /a3 /a4 /a5");
+    let newer = stopped(&cluster);
+    gives(&with_copy(&newer, older.clone()), &[], (SalvageVerdict::Complete, "/a1 /a2 /a3 /a4 /a5"), &[]);
+
+    gives(&with_copy(&older, newer), &[], (SalvageVerdict::Consistent, "/a1"), &["wal.bak has another log"]);
 }
