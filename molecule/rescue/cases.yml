@@ -187,7 +187,8 @@ without_quorum:
     playbook: etcd-recover.yml
     fails: true
     recap: 0
-    says: [have started again without it, "run on {{ addresses[1] }}, {{ addresses[2] }}", "etcd_recover_from={{ addresses[0] }}"]
+    refuses: [split_cluster]
+    says: ["run on {{ addresses[1] }}, {{ addresses[2] }}", "etcd_recover_from={{ addresses[0] }}"]
     proves: |
       steps=$(printed | sed -n 's/.*{{ addresses[2] }}: \(mkdir .*\.old\); and then.*/\1/p' | head -1)
       for n in 2 3; do on etcd-$n sh -ec "${steps:?}"; done

@@ -170,6 +170,12 @@ impl Hashes {
         Some((*self.members.get(id)?, last_revision.copied()))
     }
 
+    /// Whether this member lacks revisions that the other one has, although it has applied the whole log.
+    #[must_use]
+    pub fn lacks_revisions_of(&self, id: &str, other: &str) -> bool {
+        self.incomplete.contains(id) && self.revisions.get(id) < self.revisions.get(other)
+    }
+
     /// Whether all compared members have the same data.
     #[must_use]
     pub fn agree(&self) -> bool {

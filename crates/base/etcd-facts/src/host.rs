@@ -15,7 +15,10 @@ pub const DEFAULT_PEER_URL: &str = "http://localhost:2380";
 pub struct DisplacedData {
     /// The directory with `snap` and `wal`, which etcd names `member`.
     pub path: PathBuf,
-    /// The last entry of the log that its database has applied.
+    /// Whether it is only a log, which etcd names `wal`. Its database is the one that the member uses.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_log: bool,
+    /// The last entry of the log that its database has applied, or the last entry of a log.
     pub applied: u64,
     /// When its database was last written, in RFC 3339.
     pub written_at: String,

@@ -81,6 +81,12 @@ fn members_whose_data_differs_are_critical() {
         (hashes["revisions"], hashes["incomplete"]) = (json!({ "1": 6, "2": 6, "3": 5 }), json!(["3"]));
     });
     assert_critical(&shorter, "data", "the data of etcd-3 (3) differs");
+
+    let outvoted = edited(|_, facts| {
+        let hashes = &mut facts["cluster"]["hashes"];
+        (hashes["revisions"], hashes["incomplete"]) = (json!({ "1": 6, "2": 5, "3": 5 }), json!(["2", "3"]));
+    });
+    assert_critical(&outvoted, "data", "lack revisions that etcd-1 (1) has");
 }
 
 #[test]

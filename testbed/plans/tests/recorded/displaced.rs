@@ -53,3 +53,14 @@ fn the_data_of_another_instance_is_not_named() {
 fn a_copy_on_one_host_does_not_hold_up_a_quorum() {
     with_data_beside(&situation("healthy"), &[FIRST], 2380).recover().accepted();
 }
+
+#[test]
+fn a_log_that_was_moved_aside_is_put_back_beside_its_database() {
+    let run = with_data_beside(&situation("healthy"), &HOSTS, 2380).edit(|_, facts| {
+        let data = &mut facts["host"]["displaced"][0];
+        (data["path"], data["is_log"]) = (json!("/data/etcd/member/wal.bak"), json!(true));
+    });
+    let parts =
+        ["cp -a /data/etcd/member /data/etcd/member.2", "mv -T /data/etcd/member/wal.bak /data/etcd/member/wal"];
+    run.recover().refused(&[Code::DataDisplaced], &parts);
+}

@@ -56,6 +56,37 @@ fn a_member_that_serves_without_its_files_is_not_stopped() {
 }
 
 #[test]
+fn hosts_without_data_join_after_a_new_authority() {
+    let run = Run::on("data_lost");
+    let lost = run.set(json!({ "etcd_pki_dir": run.path("empty") }));
+    for run in [lost.force("new_ca"), lost] {
+        let steps =
+            ["take 192.0.2.13 out of the inventory", "back, and run ./etcd.yml -l 192.0.2.13 -e etcd_init=existing"];
+        run.converge().refused(&[Code::CaMissing, Code::DataLost], &steps);
+    }
+}
+
+#[test]
+fn the_only_member_is_salvaged_if_it_skips_all_writes() {
+    let with_applied = |applied: u64| {
+        let mut run = Run::on("healthy");
+        run.hosts.retain(|host, _| host == crate::FIRST);
+        run.edit(move |_, facts| {
+            facts["host"]["members"]["known"].as_array_mut().unwrap().truncate(1);
+            if facts["cluster"].is_null() {
+                return;
+            }
+            facts["cluster"]["members"].as_array_mut().unwrap().truncate(1);
+            (facts["serving"], facts["data"]["log"]["applied"]) = (json!(false), json!(applied));
+            let member = &mut facts["cluster"]["members"][0];
+            (member["healthy"], member["error"]) = (json!(false), json!({ "kind": "timeout", "reason": "x" }));
+        })
+    };
+    assert_eq!(with_applied(5000).recover().accepted()["recovery"]["salvage"], "192.0.2.11");
+    with_applied(1).recover().refused(&[Code::MemberDoesNotStart], &["completes no write"]);
+}
+
+#[test]
 fn a_member_that_could_not_join_again_is_not_removed() {
     let run = Run::on("data_lost");
     assert_ne!(run.recover().accepted()["recovery"]["leaving"], json!([]));
@@ -65,7 +96,7 @@ fn a_member_that_could_not_join_again_is_not_removed() {
         .refused(&[Code::CertificateFailed], &["could not join again (cannot read /etc/etcd/tls/server.crt)"]);
     run.set(json!({ "etcd_pki_dir": run.path("empty") }))
         .recover()
-        .refused(&[Code::CaMissing], &["could not join again"]);
+        .refused(&[Code::CaMissing], &["could not join again", "run ./etcd-rm.yml -l 192.0.2.13; take 192.0.2.13 out"]);
     let open = run.edit(|_, facts| {
         if let Some(configured) = facts["host"]["configured"].get_mut("known").filter(|known| known.is_object()) {
             configured["openings"] = json!([]);

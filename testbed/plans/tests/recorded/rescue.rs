@@ -73,8 +73,17 @@ fn a_reinstalled_host_keeps_its_member_until_its_installer_has_set_it_up() {
 fn a_cluster_that_has_started_again_without_data_replaces_no_member() {
     with_third(|facts| facts["data"]["log"]["commit"] = json!(5000)).recover().refused(
         &[Code::SplitCluster],
-        &["192.0.2.13 has committed more", "on 192.0.2.11, 192.0.2.12", "etcd_recover_from=192.0.2.13"],
+        &["that cluster etcd does not continue", "on 192.0.2.11, 192.0.2.12", "etcd_recover_from=192.0.2.13"],
     );
+}
+
+#[test]
+fn a_member_that_a_restore_by_hand_has_left_out_keeps_its_data() {
+    let left_out = with_third(|_| {}).edit(|_, facts| {
+        let members = facts["cluster"]["members"].as_array_mut().into_iter().flatten();
+        members.filter(|listed| listed["healthy"] == false).for_each(|listed| listed["started"] = json!(false));
+    });
+    left_out.recover().refused(&[Code::SplitCluster], &["etcd_recover_from=192.0.2.13", "put-back --all"]);
 }
 
 #[test]

@@ -174,6 +174,18 @@ fn later_writes_in_the_logs_are_named(situation: &str, continue_it: bool, way: &
 }
 
 #[test]
+fn no_rollback_is_promised_for_later_writes_if_most_hosts_are_empty() {
+    let run = Run::on("stopped").edit(|host, facts| {
+        let data = &mut facts["data"];
+        data["later_writes"] = json!({ "count": 4, "continue_it": true });
+        if host != THIRD {
+            (data["state"], data["member_id"], data["later_writes"]) = (json!("absent"), json!(null), json!(null));
+        }
+    });
+    says(&run.restore("good").accepted()["warnings"], &["has 4 writes after", "no rollback will be possible"]);
+}
+
+#[test]
 fn the_revisions_of_a_recording_are_not_later_writes() {
     let base = "etcd-0123abcd-0123abcd-20260102T091407Z-10-10-00000000.db";
     let options = json!({ "revision": 50, "rebuilt": { "timeline": "0123abcd", "base": base, "revision": 50 } });

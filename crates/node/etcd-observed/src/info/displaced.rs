@@ -4,14 +4,15 @@ use etcd_database::member;
 use etcd_facts::{DisplacedData, Listed, clock};
 use etcd_host::facts::installer::USUAL_DATA;
 use etcd_os::files;
+use etcd_salvage::MemberFiles;
 use itertools::Itertools;
 use std::fs::File;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-/// The databases near the data directory that have applied more entries than its own, or that were last written before it started empty.
-/// The one that has the most is first.
+/// The databases near the data directory that have applied more entries than its own, or that were last written before it started empty,
+/// and a log that was moved aside. The one that has the most is first.
 pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
     let own = member::applied(&data_dir.join("member/snap/db")).unwrap_or(0);
     let trees = places(data_dir).flat_map(|place| [place.join("member"), place]);
@@ -24,8 +25,16 @@ pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
     let is_earlier = |data: &DisplacedData| modified(&data.path.join("snap/db")).is_some_and(|at| Some(at) < started);
     found
         .filter(|data| data.applied > own || is_earlier(data))
+        .chain(displaced_log(data_dir))
         .sorted_by_key(|data| std::cmp::Reverse(data.applied))
         .collect()
+}
+
+fn displaced_log(data_dir: &Path) -> Option<DisplacedData> {
+    let (path, last) = MemberFiles { data_dir: data_dir.to_owned(), wal_dir: None, host: None }.displaced_log()?;
+    let written_at = files::entries(&path).filter_map(|segment| modified(&segment.path())).max()?;
+    let written_at = format!("{:.0}", jiff::Timestamp::try_from(written_at).ok()?);
+    Some(DisplacedData { path, is_log: true, applied: last, written_at, ..describe(data_dir.join("member"))? })
 }
 
 /// When etcd has created this directory, as long as its files show that no restore has.
@@ -65,6 +74,7 @@ fn describe(path: PathBuf) -> Option<DisplacedData> {
     let db = File::open(path.join("snap/db")).ok()?;
     let written_at = jiff::Timestamp::try_from(modified(&path.join("snap/db"))?).ok()?;
     Some(DisplacedData {
+        is_log: false,
         applied: etcd_database::read_applied(&db).ok()??,
         written_at: format!("{written_at:.0}"),
         members: etcd_database::read_members(&db).ok()?.iter().map(Listed::from).collect(),

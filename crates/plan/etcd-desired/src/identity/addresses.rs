@@ -142,7 +142,8 @@ impl Locator<'_> {
         let in_url = given.is_explicit();
         let question = Question { host, name, cluster, member: for_peers.then_some(member), listens, in_url };
         let address = resolved.address(&question).map_err(|why| {
-            refusal!(InvalidAddress, host; "{host} has no usable address, because {why}: correct the name on the hosts, or set {variable} to the IP address")
+            let first = if resolved.has_answer_of(host) { "correct the name on the hosts" } else { "bring it back" };
+            refusal!(InvalidAddress, host; "{host} has no usable address, because {why}: {first}, or set {variable} to the IP address")
         })?;
         Ok(Endpoint { host: if in_url { name.to_ascii_lowercase() } else { address.to_string() }, address })
     }

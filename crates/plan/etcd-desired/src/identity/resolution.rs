@@ -63,6 +63,10 @@ pub(super) struct Question<'a> {
 }
 
 impl Resolved {
+    pub(super) fn has_answer_of(&self, host: &str) -> bool {
+        self.lookups.contains_key(host)
+    }
+
     /// Whether these hosts were asked for these names.
     pub(crate) fn covers(&self, wanted: &Unresolved) -> bool {
         wanted.names.is_subset(&self.asked.names) && wanted.hosts.is_subset(&self.asked.hosts)

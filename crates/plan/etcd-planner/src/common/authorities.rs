@@ -1,8 +1,10 @@
 //! Compares the certificate authorities of a cluster's members.
 
-use super::observed::{Observed, hosts_unseen, members_seen};
-use etcd_errors::{Findings, Force, Playbook, Refusal, grouped, listed, refusal};
-use etcd_facts::{Cluster, Fact, Installed, Issuer, Member};
+use super::live::Listing;
+use super::observed::{Live, Observed, hosts_unseen, members_seen};
+use etcd_errors::{Findings, Force, Manual, Playbook, Refusal, grouped, listed, refusal};
+use etcd_facts::{Cluster, DataState, Fact, Installed, Issuer, Member};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 
 /// `etcd_force=renew_ca` renews a CA that expires in fewer days than this.
@@ -63,6 +65,43 @@ impl<'a> ForeignCertificates<'a> {
                 listed(&hosts), self.issuers())
         })
     }
+}
+
+/// The hosts that cannot join before there is a CA: they have no data, or the running cluster does not list them.
+pub(crate) fn waiting<'a>(cluster: &'a Cluster, seen: &BTreeMap<&str, Observed>, live: &Live) -> Vec<&'a Member> {
+    let has_no_data =
+        |member: &Member| seen.get(member.host.as_str()).is_some_and(|seen| seen.data.state == DataState::Absent);
+    cluster.members.iter().filter(|member| has_no_data(member) || live.by_url(&member.peer_url).is_none()).collect()
+}
+
+/// Adds the way to a new CA. A run that changes what members trust needs all hosts to serve, so those in `waiting` join afterwards.
+pub(crate) fn or_new_authority(refusal: Refusal, dir: &str, waiting: &[&Member], live: Option<&Live>) -> Refusal {
+    let hosts = |members: &[&Member]| members.iter().map(|member| &member.host).join(",");
+    let is_listed = |member: &&Member| live.is_some_and(|live| live.by_url(&member.peer_url).is_some());
+    let (mut message, mut commands) = (format!("{refusal}; if its key is lost for good: "), Vec::new());
+    let mut new_ca = Playbook::Etcd.run().force(Force::NewCa);
+
+    let members = waiting.iter().copied().filter(is_listed).collect_vec();
+    if !members.is_empty() {
+        commands.push(Playbook::Remove.run().limit(hosts(&members)));
+        message += &format!("run {}; ", commands[0]);
+    }
+    if !waiting.is_empty() {
+        message += &format!("take {} out of the inventory; ", hosts(waiting));
+        new_ca = new_ca.after(Manual::EditInventory);
+    }
+    message += &format!(
+        "run {new_ca} twice for all hosts: the first run creates a CA that members trust beside the old one, and restarts them one by \
+         one, and the second one replaces their certificates; then delete the old one's certificate, the last in {dir}/ca.crt, and run \
+         once more, so that members no longer trust it"
+    );
+    commands.push(new_ca);
+    if !waiting.is_empty() {
+        let join = Playbook::Etcd.run().limit(hosts(waiting)).set("etcd_init", "existing").after(Manual::EditInventory);
+        message += &format!("; at last, put {} back, and run {join}", hosts(waiting));
+        commands.push(join);
+    }
+    Refusal { message, ..refusal }.suggesting(commands)
 }
 
 /// Refuses to certify clients with another CA than that of the members that serve, as with an old copy of the controller's files. Runs that

@@ -34,17 +34,17 @@ pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Opt
     let places = found.iter().map(|(member, facts, data)| describe(member, facts, data)).join("; ");
     let moves =
         found.iter().map(|(member, facts, data)| format!("on {}: {}", member.host, moving_back(member, facts, data)));
-    let used = found.iter().find(|(_, facts, _)| facts.data.state != DataState::Absent);
-    let put_back = used.map(|(member, facts, _)| {
+    let used = found.iter().filter(|(_, facts, _)| facts.data.state != DataState::Absent);
+    let put_back = used.rev().max_by_key(|(_, facts, _)| facts.data.log.map(|log| log.newness())).map(|(member, facts, _)| {
         format!(
-            "; to add the keys that were written since, then copy the program quorum-etcd to {} if it lacks that, and run there: quorum-etcd put-back --all --from {}",
+            "; to add the keys that were written since, then copy the program quorum-etcd to {} if it lacks that, and run there: quorum-etcd put-back --all --from {} (with --overwrite, their values also replace older ones)",
             member.host,
             aside(member, facts)
         )
     });
     Some(refusal!(DataDisplaced, cluster.name, recover = Playbook::Recover.run().after(Manual::RepairHost);
         "cluster {} has data that its members do not use, as after a directory was renamed or a path was changed: {places}; to use \
-         it, stop etcd on these hosts, and run {}; then {recover}{}; if it is not needed, move it to a place for backups",
+         it, stop etcd on these hosts at the same time, and run {}; then {recover}{}; if it is not needed, move it to a place for backups",
         cluster.name, moves.format("; "), put_back.unwrap_or_default()))
 }
 
@@ -57,7 +57,11 @@ fn of_member<'a>(member: &Member, facts: &'a Observed) -> Option<&'a DisplacedDa
 }
 
 fn describe(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
-    let used = if facts.data.state == DataState::Absent { "has no data" } else { "has a cluster that started empty" };
+    let used = match facts.data.state {
+        _ if data.is_log => "lacks that log",
+        DataState::Absent => "has no data",
+        _ => "has a cluster that started empty",
+    };
     format!(
         "{} on {} has {} entries, written until {}, and {} {used}",
         data.path.display(),
@@ -71,6 +75,11 @@ fn describe(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
 /// The commands that put the data into the data directory, and keep what is there.
 fn moving_back(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
     let (dir, found) = (quoted(&member.data_dir), quoted(&data.path.to_string_lossy()));
+    if data.is_log {
+        let copy = aside(member, facts);
+        return format!("cp -a {dir}/member {copy} && rm -rf {dir}/member/wal && mv -T {found} {dir}/member/wal");
+    }
+
     let make_room = if facts.data.state == DataState::Absent {
         format!("mkdir -p -m 700 {dir} && chown --reference={found} {dir}")
     } else {

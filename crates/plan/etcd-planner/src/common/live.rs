@@ -27,12 +27,17 @@ pub(crate) trait Listing {
     fn accuses(&self, listed: &LiveMember) -> bool;
 }
 
-/// The only member, if it reports its status as the leader, and lets other requests time out.
+/// The only member, if it leads, and lets requests time out.
 pub(crate) fn stalled(live: &Live) -> Option<&LiveMember> {
     let [only] = live.members.as_slice() else { return None };
-    let leads = only.status.as_ref().is_some_and(|status| status.leader != 0);
     let is_late = only.error.as_ref().is_some_and(|error| error.kind == ErrorKind::Timeout);
-    (leads && is_late).then_some(only)
+    (live.leader.is_some() && is_late).then_some(only)
+}
+
+/// Whether the host's member is the only one, and skips all writes, because its database has applied entries that its log has yet to get.
+pub(crate) fn skips_writes(seen: &Observed) -> bool {
+    let is_ahead_of_log = seen.data.log.is_some_and(|log| log.applied > Some(log.index));
+    is_ahead_of_log && seen.cluster.as_ref().and_then(stalled).is_some()
 }
 
 impl Listing for Live {

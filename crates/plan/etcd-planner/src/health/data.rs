@@ -44,6 +44,14 @@ impl Checks<'_> {
             );
         }
         let differing = others.concat();
+        if let Some(ahead) = differing.iter().find(|other| hashes.lacks_revisions_of(&majority[0][0].id, &other.id)) {
+            return format!(
+                "{} of cluster {name} lack revisions that {} has, as after older databases were put back: {}",
+                labels(&majority[0]),
+                ahead.label(),
+                self.next_step(Remedy::ChooseData)
+            );
+        }
         format!(
             "the data of {} differs from that of the other members of cluster {name} at revision {revision}, so clients get wrong answers there: {}",
             labels(&differing),

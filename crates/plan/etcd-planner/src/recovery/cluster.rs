@@ -4,7 +4,7 @@ use super::request::RecoveryRequest;
 use super::tasks::DataOwner;
 use crate::common::answers::read;
 use crate::common::displaced;
-use crate::common::live::{Listing, leading, together};
+use crate::common::live::{Listing, leading, skips_writes, together};
 use crate::common::observed::{Live, LiveMember, Observed, hosts_unseen};
 use etcd_errors::{Command, Findings, Playbook, Refusal};
 use etcd_facts::{Cluster, DataState, Member, Tried};
@@ -31,7 +31,7 @@ impl<'a> ClusterRecovery<'a> {
         findings: &mut Findings,
     ) -> Result<Self, Refusal> {
         let seen = read(cluster, &request.observed, findings);
-        let leading = leading(cluster, &seen)?;
+        let leading = leading(cluster, &seen)?.filter(|host| !skips_writes(&seen[host]));
         let view = leading.and_then(|host| request.observed.found.get(host)?.cluster.as_ref());
         let live = leading.and_then(|host| together(&seen, host));
         Ok(Self { cluster, request, seen, live, view })

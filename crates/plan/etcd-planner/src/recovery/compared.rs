@@ -101,7 +101,23 @@ impl ClusterRecovery<'_> {
                 }
             }
         }
+        if let Some(refusal) = self.outvoted(&sameness, &hashes) {
+            return Compared::Unclear(refusal);
+        }
         if away { Compared::Wait } else { Compared::Known(sameness) }
+    }
+
+    /// Refuses to replace a member that has revisions which the majority lacks. It may be the only one with acknowledged writes.
+    fn outvoted(&self, sameness: &Sameness<'_>, hashes: &Hashes) -> Option<Refusal> {
+        let is_ahead = |listed: &LiveMember| sameness.right.iter().all(|id| hashes.lacks_revisions_of(id, &listed.id));
+        let ahead = sameness.odd.iter().filter(|(_, listed)| is_ahead(listed));
+        let (member, _) = ahead.max_by_key(|(_, listed)| hashes.revisions.get(&listed.id))?;
+
+        let cause = format!(
+            "{} has revisions that the other members of cluster {} lack ({}), as after older databases were put back there",
+            member.host, self.cluster.name, sameness.hashes
+        );
+        self.choice_against_serving(&cause, member)
     }
 
     pub(super) fn report_differing(sameness: &Sameness<'_>, recovery: &mut Recovery) {

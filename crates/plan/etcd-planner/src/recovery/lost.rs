@@ -192,18 +192,21 @@ impl ClusterRecovery<'_> {
             let refusal = refusal!(QuorumOfData, name, recover = Playbook::Recover.run().after(Manual::RepairHost);
                 "cluster {name} does not serve, although {} of its {voters} members have their data, which is a quorum, and no log reports damaged data: correct what keeps them from starting ({reasons}), then run {recover} again",
                 voting.len());
-            if startup::blames_host(&reasons) { refusal } else { self.or_without_them(refusal) }
+            if startup::blames_host(&reasons) { refusal } else { self.or_without_them(refusal, voters) }
         })
     }
 
     /// Adds the ways to give up a quorum of data.
-    fn or_without_them(&self, refusal: Refusal) -> Refusal {
+    fn or_without_them(&self, refusal: Refusal, voters: usize) -> Refusal {
         let refusal = refusal.or("to make a new cluster from their data:", self.salvaging());
         let replace = Command::again().force(Force::Replace);
-        if self.request.snapshot.is_empty() {
+        if !self.request.snapshot.is_empty() {
+            refusal.or("to restore the snapshot anyway:", replace)
+        } else if voters > 1 {
             refusal.or("to continue with the data of one of them anyway:", replace.set("etcd_recover_from", "HOST"))
         } else {
-            refusal.or("to restore the snapshot anyway:", replace)
+            // force-new-cluster would start the only voter with the same data.
+            refusal
         }
     }
 

@@ -158,7 +158,7 @@ impl ClusterRecovery<'_> {
         if crate::common::live::stalled(live).is_some() {
             return Need::Left(
                 refusal!(MemberDoesNotStart, host, recover = Playbook::Recover.run().after(Manual::RepairHost);
-                "{label} on {host} completes no write: unless its disk hangs, it was started with a log that was deleted or cut; \
+                "{label} on {host} completes no write: unless its disk hangs, its database does not fit its log; \
                  stop etcd there, so that its data can be examined, and run {recover}"),
             );
         }

@@ -1,7 +1,7 @@
 //! Finds the remaining data of a cluster, and compares how new it is.
 
 use super::cluster::ClusterRecovery;
-use crate::common::live::Listing;
+use crate::common::live::{Listing, skips_writes};
 use crate::common::observed::{Live, LiveMember, Log, Observed, members_seen};
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Command, Playbook, Refusal, grouped, refusal};
@@ -50,7 +50,8 @@ impl ClusterRecovery<'_> {
     /// What is wrong with a member's data, by its files or by the log of a failed start.
     pub(super) fn damage<'b>(&'b self, (member, seen): Found<'b>) -> Option<&'b str> {
         let failed = self.tried(member).filter(|tried| tried.damaged).map(|tried| tried.msg.trim_end_matches('.'));
-        seen.data.damage.as_deref().or(failed).or(seen.data.reason.as_deref())
+        let skipping = skips_writes(seen).then_some("its database is ahead of its log, so it completes no write");
+        seen.data.damage.as_deref().or(skipping).or(failed).or(seen.data.reason.as_deref())
     }
 
     pub(super) fn members_seen(&self) -> impl Iterator<Item = Found<'_>> {

@@ -3,10 +3,12 @@
 
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, with_logs};
-use crate::common::observed::Live;
+use crate::common::live::Listing;
+use crate::common::observed::{Live, Observed};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, refusal};
+use etcd_facts::Member;
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
@@ -29,6 +31,52 @@ impl ClusterRecovery<'_> {
              {with_theirs}; if it does, {}; then run {recover}",
             with_logs(&others), live.id, with_logs(&serving), moving(&serving), moving(&others)))
     }
+
+    /// Refuses a cluster that has begun again without a member which is down. The units of other installers create a new cluster if
+    /// most lose their data, with the old IDs, and so does a restore by hand.
+    pub(super) fn started_afresh(&self, live: &Live) -> Option<Refusal> {
+        let left_out = self.members_seen().filter(|(_, seen)| is_left_out(seen, live));
+        let (member, seen) = left_out.max_by_key(|(_, seen)| seen.newness())?;
+        let cause = format!(
+            "{} has data ({}) that cluster {} does not continue, so the other members have lost theirs, or were restored without it",
+            member.host,
+            seen.log(),
+            self.cluster.name
+        );
+        self.choice_against_serving(&cause, member)
+    }
+
+    /// Lets the user choose between the data of this member, and that of the others which serve.
+    pub(super) fn choice_against_serving(&self, cause: &str, member: &Member) -> Option<Refusal> {
+        let others = self.members_seen().filter(|(other, seen)| other.host != member.host && seen.is_active());
+        let hosts = Vec::from_iter(others.map(|(other, _)| other.host.as_str()));
+        let stop = self.seen(member)?.supervised().map_or("systemctl stop etcd", |own| &own.stop_command);
+
+        let recover = Playbook::Recover.run().set("etcd_recover_from", &member.host).after(Manual::RepairHost);
+        Some(refusal!(SplitCluster, self.cluster.name, recover = recover;
+            "{cause}: to continue with the data of {0}, run on {1}: {stop}; mv {2} {2}.old; and then {recover}; to keep the data of \
+             the others, run the same on {0} instead, and repeat this command; afterwards, the program quorum-etcd adds the keys that \
+             only the moved data has, on its host: quorum-etcd put-back --all --from {2}.old",
+            member.host, listed(&hosts), member.data_dir))
+    }
+}
+
+/// Whether a member that is down has a history which the running cluster lacks.
+fn is_left_out(seen: &Observed, live: &Live) -> bool {
+    let is_down = seen.foreign_unit().is_some() && !seen.serving && !seen.may_be_own_cluster();
+    let listed = live.by_id(seen.data.member_id.as_deref());
+    let is_unknown = seen.data.had_leader && listed.is_some_and(|listed| !listed.started && !listed.is_learner);
+    is_down && seen.data.cluster_id.as_ref() == Some(&live.id) && (is_unknown || is_ahead_of_leader(seen))
+}
+
+/// The host has read its log before it asked the leader, so a member of the same history cannot be ahead.
+fn is_ahead_of_leader(seen: &Observed) -> bool {
+    let of_leader = || {
+        let live = seen.cluster.as_ref().filter(|live| seen.data.cluster_id.as_ref() == Some(&live.id))?;
+        Some(live.by_id(live.leader.as_deref())?.status.as_ref()?.raft_index)
+    };
+    let committed = seen.data.log.and_then(|log| log.commit);
+    committed.zip(of_leader()).is_some_and(|(committed, index)| committed > index)
 }
 
 /// Only members of another installer start a cluster by themselves.

@@ -8,7 +8,7 @@ use crate::common::hosts::paths;
 use crate::common::live::Listing;
 use crate::common::observed::{Live, LiveMember, Observed};
 use crate::common::steps::Delegation;
-use crate::common::{disk_space, openings, releases};
+use crate::common::{authorities, disk_space, openings, releases};
 use etcd_errors::{Force, Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Member, Part};
 
@@ -119,9 +119,26 @@ impl ClusterRecovery<'_> {
         let is_protected = !member.is_forced(Force::Foreign);
         releases::other_series(self.cluster, live, releases::from_archives(self.seen.values()), (member, seen))
             .or_else(no_space)
-            .or_else(|| without_certificate(member, seen))
+            .or_else(|| self.without_certificate(live, member, seen))
             .or_else(|| paths::unwritable(member, seen, &parts).into_iter().find(|_| is_protected))
             .or_else(|| openings::wider(&self.cluster.name, &[member], staying, &self.seen).filter(|_| !seen.serving))
+    }
+
+    /// Why a member that joins again would get no certificate.
+    fn without_certificate(&self, live: &Live, member: &Member, seen: &Observed) -> Option<Refusal> {
+        let (host, recover) = (&member.host, Playbook::Recover);
+        if member.security.issues() && member.authority.is_none() {
+            let mut waiting = authorities::waiting(self.cluster, &self.seen, live);
+            waiting.extend(waiting.iter().all(|other| other.host != *host).then_some(member));
+            let refusal = refusal!(CaMissing, host, recover = recover;
+                "{host} could not join again, because the CA is not in {}: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them, and run {recover} again",
+                member.ca_dir);
+            return Some(authorities::or_new_authority(refusal, &member.ca_dir, &waiting, Some(live)));
+        }
+
+        let error = seen.certificate_request.as_ref()?.error.as_ref()?;
+        Some(refusal!(CertificateFailed, host, recover = recover;
+            "{host} could not join again ({error}): provide its files, or have a certificate issued with etcd_cert_method, and run {recover} again"))
     }
 
     fn start(&self, start: &[(&Member, String)], recovery: &mut Recovery) {
@@ -240,18 +257,4 @@ impl ClusterRecovery<'_> {
 
 fn joins(need: &Need<'_>) -> bool {
     matches!(need, Need::Replace(..) | Need::Join(_) | Need::ClearAndJoin(_))
-}
-
-/// Why a member that joins again would get no certificate.
-fn without_certificate(member: &Member, seen: &Observed) -> Option<Refusal> {
-    let (host, recover) = (&member.host, Playbook::Recover);
-    if member.security.issues() && member.authority.is_none() {
-        return Some(refusal!(CaMissing, host, recover = recover, remove = Playbook::Remove.run().limit(host),
-            new_ca = Playbook::Etcd.run().force(Force::NewCa), join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing");
-            "{host} could not join again, because the CA is not in {0}: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them, and run {recover} again; if its key is lost for good: run {remove}, take {host} out of the inventory, run {new_ca} twice, delete the lost CA's certificate, the last in {0}/ca.crt, run that once more, put {host} back, and run {join}",
-            member.ca_dir));
-    }
-    let error = seen.certificate_request.as_ref()?.error.as_ref()?;
-    Some(refusal!(CertificateFailed, host, recover = recover;
-        "{host} could not join again ({error}): provide its files, or have a certificate issued with etcd_cert_method, and run {recover} again"))
 }

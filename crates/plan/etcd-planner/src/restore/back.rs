@@ -109,8 +109,14 @@ impl ClusterRestore<'_> {
         );
         // Repeating a complete restore would discard what was written since.
         Some(if note.phase == Phase::Restored {
-            refusal!(RollbackImpossible, empty.join(","), restore = Playbook::Restore.run().limit(self.name()).set("etcd_snapshot", "FILE");
-                "{cause}; that restore is complete, and the cluster can stay as it is; to replace its data: {restore}")
+            let restore = |file: &str| Playbook::Restore.run().limit(self.name()).set("etcd_snapshot", file);
+            let refusal = refusal!(RollbackImpossible, empty.join(","), restore = restore("FILE");
+                "{cause}; that restore is complete, and the cluster can stay as it is; to replace its data: {restore}");
+            let kept = self.notes.iter().filter(|(_, own)| own.former == DataState::Member);
+            kept.filter_map(|(host, own)| Some((host, own.asides.first()?))).fold(refusal, |refusal, (host, aside)| {
+                let previous = restore(&format!("{host}:{aside}/member/snap/db")).force(Force::Unhashed);
+                refusal.or(&format!("to give all members the previous data of {host}:"), previous)
+            })
         } else {
             refusal!(RollbackImpossible, empty.join(","), finish = self.same_again(note),
                 restore = Command::again().set("etcd_snapshot", "FILE").force(Force::Restore);

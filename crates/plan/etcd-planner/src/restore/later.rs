@@ -3,8 +3,9 @@
 use super::cluster::ClusterRestore;
 use crate::common::observed::Observed;
 use etcd_catalog::recording::TimelineFile;
+use etcd_cluster::guard::quorum;
 use etcd_errors::{Force, Playbook};
-use etcd_facts::Snapshot;
+use etcd_facts::{DataState, Snapshot};
 
 impl ClusterRestore<'_> {
     /// Says how many there are, and how to get them. Positions in a log mean something only for a snapshot of its own
@@ -27,16 +28,21 @@ impl ClusterRestore<'_> {
         };
         let rollback = Playbook::Restore.run().tag("etcd_rollback");
         let salvage = Playbook::Recover.run().force(Force::Salvage);
+        let empty = self.seen.values().filter(|seen| seen.data.state == DataState::Absent).count();
+        let afterwards = if empty == 0 || self.seen.len() >= empty + quorum(self.seen.len()) {
+            format!(", or after {rollback}")
+        } else {
+            "; no rollback will be possible, because most hosts have no data".to_owned()
+        };
         let way = match (self.live(), later.continue_it) {
             (Some(_), _) => format!("the cluster has them, and {rollback} brings it back"),
             // It finds the base itself.
-            (None, true) if rebuilt.is_some() => format!("to keep them, run {salvage} instead, or after {rollback}"),
-            (None, true) => format!(
-                "to keep them, run {} instead, or after {rollback}",
-                salvage.set("etcd_snapshot", &snapshot.path)
-            ),
+            (None, true) if rebuilt.is_some() => format!("to keep them, run {salvage} instead{afterwards}"),
+            (None, true) => {
+                format!("to keep them, run {} instead{afterwards}", salvage.set("etcd_snapshot", &snapshot.path))
+            }
             (None, false) => format!(
-                "earlier ones are no longer there; to take what the members' databases give, run {salvage} instead, or after {rollback}"
+                "earlier ones are no longer there; to take what the members' databases give, run {salvage} instead{afterwards}"
             ),
         };
         Some(format!(

@@ -6,7 +6,7 @@ use crate::common::jobs;
 use crate::common::logins::unknown_password;
 use crate::common::observed::{Contents, Live, Observed};
 use crate::common::supervision::are_supervised;
-use etcd_errors::{ErrorKind, Failure, Findings, Force, Playbook, refusal};
+use etcd_errors::{ErrorKind, Failure, Findings, Force, Playbook, listed, refusal};
 use etcd_facts::{AuthState, Cluster, Job, Member, Snapshot};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -109,8 +109,19 @@ impl<'a> RestoredCluster<'a> {
 
     /// A restore installs no jobs, so hosts that replace lost ones have none.
     fn without_backups(&self) -> Option<String> {
-        let has_none = self.seen.values().all(|seen| seen.backups.is_none()) && !self.cluster.turns_off(Job::Backup);
-        (has_none && !self.plan.rollback).then(|| jobs::without_backups(self.cluster))
+        if self.plan.rollback || self.cluster.turns_off(Job::Backup) {
+            return None;
+        }
+
+        let without = self.seen.iter().filter(|(_, seen)| seen.backups.is_none()).map(|(host, _)| *host).collect_vec();
+        if without.len() == self.seen.len() {
+            return Some(jobs::without_backups(self.cluster));
+        }
+        let prepared =
+            without.into_iter().filter(|host| self.plan.prepared.iter().any(|new| new == host)).collect_vec();
+        let converge = Playbook::Etcd.run().limit(&self.cluster.name);
+        (!prepared.is_empty())
+            .then(|| format!("{} take no backups yet: install their jobs with {converge}", listed(&prepared)))
     }
 
     /// Checks the facts of each host.

@@ -2,7 +2,7 @@
 //! one by one, because members with certificates of different CAs reject each other.
 
 use super::cluster::ClusterStart;
-use crate::common::authorities::{ForeignCertificates, issuers};
+use crate::common::authorities::{ForeignCertificates, issuers, or_new_authority, waiting};
 use crate::common::observed::Observed;
 use etcd_errors::{Command, Force, Playbook, Refusal, listed, refusal};
 use etcd_facts::{DataState, Member};
@@ -32,7 +32,8 @@ impl ClusterStart<'_> {
         if certified().next().is_none() && (self.migrates() || self.live.is_none() && !missing.iter().any(belongs)) {
             return None;
         }
-        let all_forced = missing.iter().all(|(member, _)| member.is_forced(Force::NewCa));
+        let waiting = self.live.as_ref().map(|live| waiting(self.cluster, &self.seen, live)).unwrap_or_default();
+        let all_forced = waiting.is_empty() && missing.iter().all(|(member, _)| member.is_forced(Force::NewCa));
         let absent: Vec<&str> = self.outside().collect();
         let dir = &first.ca_dir;
         if all_forced && absent.is_empty() {
@@ -46,9 +47,10 @@ impl ClusterStart<'_> {
         let issued = certified().filter_map(|(member, seen)| Some((member, seen.installed()?.issued_by.as_ref()?)));
         let issuers = issuers(issued.map(|(member, issuer)| (member.host.as_str(), issuer.description.as_str())));
         let owner = if issuers.is_empty() { "that its members trust".to_owned() } else { issuers };
-        Some(refusal!(CaMissing, self.cluster.name, converge = Playbook::Etcd.run().force(Force::NewCa);
-            "the CA of cluster {}, {owner}, is not in {dir}, and members would reject the certificates of a new one: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them; if its key is lost for good, run {converge} twice for all hosts: the first run creates a CA that members trust beside the old one, and restarts them one by one; the second one replaces their certificates; then delete the old one's certificate, the last in {dir}/ca.crt, and run once more, so that members no longer trust it",
-            self.cluster.name))
+        let refusal = refusal!(CaMissing, self.cluster.name;
+            "the CA of cluster {}, {owner}, is not in {dir}, and members would reject the certificates of a new one: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them",
+            self.cluster.name);
+        Some(or_new_authority(refusal, dir, &waiting, self.live.as_ref()))
     }
 
     /// Refuses if members have valid certificates of another CA than the one in the directory.

@@ -251,6 +251,18 @@ fn under_the_alarm_an_older_revision_differs() {
 }
 
 #[test]
+fn a_member_with_revisions_that_the_majority_lacks_is_not_replaced() {
+    for hash in [7, 8] {
+        let hashes = json!({ "revision": 5, "members": { "1": hash, "2": 7, "3": 7 },
+                             "revisions": { "1": 9, "2": 5, "3": 5 }, "incomplete": ["2", "3"] });
+        Scene::new(&[MEMBER; 3]).ask("hashes", json!({ "etcd": hashes })).refused(
+            &[Code::SplitCluster],
+            &["run on 10.0.0.2, 10.0.0.3: systemctl stop etcd", "etcd_recover_from=10.0.0.1"],
+        );
+    }
+}
+
+#[test]
 fn differing_members_are_replaced_one_at_a_time() {
     let odd = Member { hash: 8, ..MEMBER };
     let first = Scene::new(&[MEMBER, odd, odd, MEMBER, MEMBER]).alarm("CORRUPT", 2).plan();

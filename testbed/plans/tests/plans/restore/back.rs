@@ -37,11 +37,12 @@ fn lost_data_cannot_be_put_back() {
     let lost = |count: usize, phase: &str| {
         let absent = |scene: Scene, index: usize| scene.on(index, |seen| seen["data"] = json!({ "state": "absent" }));
         let lost = (3 - count..3).fold(Scene::new(), absent);
-        let notes = lost.plan().unwrap()["notes"].clone();
+        let notes = agreed(&lost.plan().unwrap(), [Some(1009); 3]).unwrap()["notes"].clone();
         let done = (0..3).fold(lost, |scene, index| scene.noted(index, &notes, phase, "new"));
         done.ask("rollback", json!(true))
     };
     lost(3, "restored").refused(&[Code::RollbackImpossible], &["none to put back; that restore is complete"]);
+    lost(2, "restored").refused(&[Code::RollbackImpossible], &["previous data of 10.0.0.1", "-e etcd_force=unhashed"]);
     lost(2, "restoring").refused(
         &[Code::RollbackImpossible],
         &["10.0.0.2, 10.0.0.3 had no data before", "have no quorum", "-e etcd_snapshot=/backups/it.db"],
