@@ -26,7 +26,7 @@ pub(super) const OPTIONS: &[Opt] = &[
     Opt::new("backup_status_dir", Kind::Path, &["Where C(etcd-backup) notes its last runs."]).default(Default::Str(BACKUP_STATUS_DIR)),
     Opt::new("log", Kind::Bool, &["Report how far the log of the data directory goes, by which the data of members that do not run can be compared. Reads a file of up to 64 MB."])
         .default(Default::Bool(false)),
-    Opt::new("examine", Kind::Bool, &["If the member is down, read its database and its whole log, and report damage with which it must not be started."])
+    Opt::new("examine", Kind::Bool, &["If the member is down, read its database and its whole log, and report damage with which it must not be started.", "Also look up its last changes in the cluster."])
         .default(Default::Bool(false)),
     Opt::new("writes_after", Kind::Int, &["Count the writes in the log after this entry, which M(quorum.etcd.etcd_snapshot) returns as C(applied_index)."]),
     Opt::new("usage", Kind::Bool, &[include_str!("docs/usage.txt")])

@@ -1,7 +1,9 @@
 ---
 bugfixes:
-  - etcd_recover - no longer replaces the only member that has acknowledged writes, after the others got older databases, or were
-    restored by hand without it. You choose whose data stays.
+  - etcd_recover - no longer replaces the only member that has acknowledged writes, after the others got older databases, or went
+    on without it after a restore by hand or force-new-cluster. You choose whose data stays.
   - etcd_recover - salvages a single member whose database is ahead of its log. It waited for that member, and offered to replace it.
   - etcd, etcd_recover - the steps after a lost CA also work if hosts have lost their data too.
   - etcd_restore - promises no rollback if most hosts have no data, and a refused rollback names the data that is left.
+  - etcd_recover - finds a renamed data directory also if its database is damaged. With ``etcd_force=salvage`` and a snapshot, it salvages
+    stopped members, and no longer starts them first.

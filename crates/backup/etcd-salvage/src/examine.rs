@@ -63,6 +63,13 @@ impl MemberFiles {
         Ok((writes > 0).then(|| format!("the log has {} that the database lacks", counted(writes, "write", "writes"))))
     }
 
+    /// The ID of the member that has written the log, and its last entry.
+    #[must_use]
+    pub fn end_of_log(&self) -> Option<(u64, u64)> {
+        let log = MemberLog::read(0, self, &BTreeSet::new()).ok()?;
+        Some((log.owner?.node_id, Log::of_one(log).last_entry()))
+    }
+
     /// A log that was moved aside within the data directory, and its last entry. etcd may be running. A copy of the member's own log
     /// does not count.
     #[must_use]

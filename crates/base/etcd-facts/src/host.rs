@@ -22,7 +22,7 @@ pub struct DisplacedData {
     pub applied: u64,
     /// When its database was last written, in RFC 3339.
     pub written_at: String,
-    /// The members of its cluster.
+    /// The members of its cluster. Without a readable database, it is only the ID of its own.
     pub members: Vec<crate::Listed>,
 }
 

@@ -186,6 +186,9 @@ pub struct Data {
     /// Only on request.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub later_writes: Option<crate::LaterWrites>,
+    /// Some of its keys that the running cluster never had. Only on request.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unshared_keys: Vec<String>,
 }
 
 /// The position of a member's raft log, to compare the data of members that are down. The member with the higher known

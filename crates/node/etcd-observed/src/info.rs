@@ -22,6 +22,8 @@ mod own;
 mod request;
 /// A member that another tool configures.
 mod supervised;
+/// The keys that only the host's member has.
+mod unshared;
 /// The clients of a cluster.
 mod usage;
 
@@ -97,6 +99,10 @@ pub fn observe(params: &mut InfoRequest) -> Result<Facts, Failure> {
     })?;
     let mut facts = host.facts(params, said);
     examined::add(&mut facts, params);
+    if params.examine {
+        let keys = async { Ok(Box::pin(unshared::keys(&facts, &params.data_dir, &params.connection)).await) };
+        facts.data.unshared_keys = block_on(keys)?.unwrap_or_default();
+    }
     if !facts.serving && facts.host.unmanaged().is_some() {
         facts.connection_error = block_on(connect(&params.own_connection(&facts.client_urls))).err().map(trouble);
     }

@@ -64,3 +64,15 @@ fn a_log_that_was_moved_aside_is_put_back_beside_its_database() {
         ["cp -a /data/etcd/member /data/etcd/member.2", "mv -T /data/etcd/member/wal.bak /data/etcd/member/wal"];
     run.recover().refused(&[Code::DataDisplaced], &parts);
 }
+
+#[test]
+fn data_with_a_damaged_database_is_recognized_by_its_member() {
+    let with_owner = |is_own: bool| {
+        with_data_beside(&situation("healthy"), &HOSTS, 2380).edit(move |_, facts| {
+            let id = if is_own { facts["data"]["member_id"].clone() } else { json!("7") };
+            facts["host"]["displaced"][0]["members"] = json!([{ "id": id, "name": "", "peer_urls": [] }]);
+        })
+    };
+    with_owner(true).recover().refused(&[Code::DataDisplaced], &["mv -T /data/before/member /data/etcd/member"]);
+    with_owner(false).recover().accepted();
+}

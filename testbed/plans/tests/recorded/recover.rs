@@ -56,6 +56,20 @@ fn a_member_that_serves_without_its_files_is_not_stopped() {
 }
 
 #[test]
+fn a_former_member_with_keys_that_the_cluster_never_had_keeps_them() {
+    let run = Run::on("removed").edit(|_, facts| facts["data"]["unshared_keys"] = json!(["/later"]));
+    run.recover().refused(&[Code::SplitCluster], &["192.0.2.13 has keys", "such as /later", "put-back --all"]);
+    run.force("replace").recover().accepted();
+}
+
+#[test]
+fn a_salvage_with_a_named_backup_starts_no_member() {
+    let run = Run::on("stopped").set(json!({ "etcd_snapshot": "/b.db" })).force("salvage");
+    let recovery = &run.recover().accepted()["recovery"];
+    assert!(recovery["salvage"] != "" && recovery["start"] == json!([]), "{recovery}");
+}
+
+#[test]
 fn hosts_without_data_join_after_a_new_authority() {
     let run = Run::on("data_lost");
     let lost = run.set(json!({ "etcd_pki_dir": run.path("empty") }));

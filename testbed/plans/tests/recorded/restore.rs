@@ -182,7 +182,7 @@ fn no_rollback_is_promised_for_later_writes_if_most_hosts_are_empty() {
             (data["state"], data["member_id"], data["later_writes"]) = (json!("absent"), json!(null), json!(null));
         }
     });
-    says(&run.restore("good").accepted()["warnings"], &["has 4 writes after", "no rollback will be possible"]);
+    says(&run.restore("good").accepted()["warnings"], &["has 4 writes after", "only names the steps that salvage"]);
 }
 
 #[test]

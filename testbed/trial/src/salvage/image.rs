@@ -139,6 +139,7 @@ impl Image {
             fs::create_dir_all(data_dir.join(dir))?;
         }
         for (path, content) in &self.0 {
+            fs::create_dir_all(etcd_os::files::parent(&data_dir.join(path)))?;
             let mut file = File::create_new(data_dir.join(path))?;
             file.write_all(&content.bytes)?;
             file.set_len(content.length)?;

@@ -1,7 +1,7 @@
 //! Finds a member's data after its directory was renamed, or its unit has got another path. etcd then starts an empty cluster.
 
 use etcd_database::member;
-use etcd_facts::{DisplacedData, Listed, clock};
+use etcd_facts::{DisplacedData, Listed, clock, hex};
 use etcd_host::facts::installer::USUAL_DATA;
 use etcd_os::files;
 use etcd_salvage::MemberFiles;
@@ -16,8 +16,7 @@ use std::time::SystemTime;
 pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
     let own = member::applied(&data_dir.join("member/snap/db")).unwrap_or(0);
     let trees = places(data_dir).flat_map(|place| [place.join("member"), place]);
-    let trees =
-        trees.filter(|tree| tree.join("snap/db").is_file()).filter_map(|tree| tree.canonicalize().ok()).unique();
+    let trees = trees.filter(|tree| tree.join("snap").is_dir()).filter_map(|tree| tree.canonicalize().ok()).unique();
 
     let used = data_dir.join("member").canonicalize().ok();
     let found = trees.filter(|tree| Some(tree) != used.as_ref()).filter_map(describe);
@@ -32,8 +31,7 @@ pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
 
 fn displaced_log(data_dir: &Path) -> Option<DisplacedData> {
     let (path, last) = MemberFiles { data_dir: data_dir.to_owned(), wal_dir: None, host: None }.displaced_log()?;
-    let written_at = files::entries(&path).filter_map(|segment| modified(&segment.path())).max()?;
-    let written_at = format!("{:.0}", jiff::Timestamp::try_from(written_at).ok()?);
+    let written_at = shown_time(files::entries(&path).filter_map(|segment| modified(&segment.path())).max()?)?;
     Some(DisplacedData { path, is_log: true, applied: last, written_at, ..describe(data_dir.join("member"))? })
 }
 
@@ -70,16 +68,26 @@ fn is_ours(name: &str) -> bool {
     name.starts_with('.') || name.rsplit('.').next().and_then(clock::read_compact).is_some()
 }
 
+/// Without a readable database, only the log shows whose data it is.
 fn describe(path: PathBuf) -> Option<DisplacedData> {
-    let db = File::open(path.join("snap/db")).ok()?;
-    let written_at = jiff::Timestamp::try_from(modified(&path.join("snap/db"))?).ok()?;
-    Some(DisplacedData {
-        is_log: false,
-        applied: etcd_database::read_applied(&db).ok()??,
-        written_at: format!("{written_at:.0}"),
-        members: etcd_database::read_members(&db).ok()?.iter().map(Listed::from).collect(),
-        path,
-    })
+    let by_database = || {
+        let db = File::open(path.join("snap/db")).ok()?;
+        let members = etcd_database::read_members(&db).ok()?.iter().map(Listed::from).collect();
+        Some((etcd_database::read_applied(&db).ok()??, members))
+    };
+    let by_log = || {
+        let files = MemberFiles { data_dir: path.clone(), wal_dir: Some(path.join("wal")), host: None };
+        let (owner, last) = files.end_of_log()?;
+        Some((last, vec![Listed { id: hex(owner), name: String::new(), peer_urls: Vec::new() }]))
+    };
+
+    let (applied, members) = by_database().or_else(by_log)?;
+    let written_at = modified(&path.join("snap/db")).or_else(|| modified(&path.join("wal")))?;
+    Some(DisplacedData { is_log: false, applied, written_at: shown_time(written_at)?, members, path })
+}
+
+fn shown_time(time: SystemTime) -> Option<String> {
+    Some(format!("{:.0}", jiff::Timestamp::try_from(time).ok()?))
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use super::observed::{Observed, members_seen};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Manual, Playbook, Refusal, quoted, refusal};
-use etcd_facts::{Cluster, DataState, DisplacedData, Member, clock};
+use etcd_facts::{Cluster, DataState, DisplacedData, Listed, Member, clock};
 use itertools::{Either, Itertools};
 use std::collections::BTreeMap;
 
@@ -53,7 +53,12 @@ fn of_member<'a>(member: &Member, facts: &'a Observed) -> Option<&'a DisplacedDa
     let own = facts.listed_itself().into_iter().flat_map(|listed| &listed.peer_urls).chain([&member.peer_url]);
     let is_own = |url: &String| own.clone().any(|own| same_url(own, url));
     let mut all = facts.host.displaced.iter().filter(|_| facts.data.unmounted.is_none());
-    all.find(|data| data.members.iter().flat_map(|listed| &listed.peer_urls).any(is_own))
+    // The same peer URL and token give the same ID.
+    let may_be_own = |id: &String| facts.data.member_id.as_ref().is_none_or(|own| own == id);
+    all.find(|data| match data.members.as_slice() {
+        [Listed { id, peer_urls, .. }] if peer_urls.is_empty() => may_be_own(id),
+        members => members.iter().flat_map(|listed| &listed.peer_urls).any(is_own),
+    })
 }
 
 fn describe(member: &Member, facts: &Observed, data: &DisplacedData) -> String {

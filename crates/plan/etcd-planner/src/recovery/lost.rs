@@ -50,8 +50,9 @@ impl ClusterRecovery<'_> {
         // Start all members with data before the quorum counts as lost, because the inventory may have hosts that never were members.
         let idle: Vec<&Found<'_>> = remains.whole.iter().filter(|found| !finishes && self.is_idle(**found)).collect();
         let hopeless = remains.whole.len() + self.alive_elsewhere().len() < quorum(self.voters(&remains));
-        // A salvage takes the data as it is.
-        if !(idle.is_empty() || hopeless && self.wants_salvage(&remains)) {
+        // A salvage takes the data as it is. The user who names a backup for it has seen what a start gives.
+        let is_salvage_due = self.wants_salvage(&remains) && (hopeless || !self.request.snapshot.is_empty());
+        if !idle.is_empty() && !is_salvage_due {
             return self.start_idle(&remains, &idle, hopeless, recovery);
         }
 

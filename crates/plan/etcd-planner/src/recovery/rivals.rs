@@ -7,7 +7,7 @@ use crate::common::live::Listing;
 use crate::common::observed::{Live, Observed};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
-use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, refusal};
+use etcd_errors::{Force, Manual, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::Member;
 use itertools::Itertools;
 
@@ -44,6 +44,19 @@ impl ClusterRecovery<'_> {
             self.cluster.name
         );
         self.choice_against_serving(&cause, member)
+    }
+
+    /// Refuses to give this member the data of the others, if it has keys that they never had.
+    pub(super) fn has_unshared_keys(&self, member: &Member) -> Option<Refusal> {
+        let keys = &self.seen(member).filter(|_| !member.is_forced(Force::Replace))?.data.unshared_keys;
+        let cause = format!(
+            "{} has keys that the members of cluster {} which serve never had, such as {}, as after a restore or \
+             force-new-cluster without it",
+            member.host,
+            self.cluster.name,
+            keys.join(", ")
+        );
+        self.choice_against_serving(&cause, member).filter(|_| !keys.is_empty())
     }
 
     /// Lets the user choose between the data of this member, and that of the others which serve.

@@ -25,6 +25,13 @@ struct Needs<'a> {
     joins: Vec<(&'a Member, bool, String)>,
 }
 
+impl<'a> Needs<'a> {
+    /// The members that get the data of the others.
+    fn losing_data(&self) -> impl Iterator<Item = &'a Member> {
+        self.replaced.iter().map(|(member, _)| *member).chain(self.joins.iter().map(|(member, ..)| *member))
+    }
+}
+
 impl ClusterRecovery<'_> {
     /// Fails with the problem that prevents any action.
     pub(super) fn running(&self, live: &Live, recovery: &mut Recovery) -> Result<(), Refusal> {
@@ -54,6 +61,9 @@ impl ClusterRecovery<'_> {
                     // Replace one differing member at a time. The others continue to serve, and members may be
                     // recreated from them until then.
                     needs.replaced.extend(sameness.odd.first());
+                    if let Some(problem) = needs.losing_data().find_map(|member| self.has_unshared_keys(member)) {
+                        return Err(problem);
+                    }
                     acts = !(needs.replaced.is_empty() && needs.joins.is_empty());
                     recovery.found.extend(needs.why_replaced);
                     Self::report_differing(&sameness, recovery);

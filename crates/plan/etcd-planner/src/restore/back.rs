@@ -3,7 +3,7 @@
 use super::cluster::ClusterRestore;
 use super::plan::Plan;
 use crate::common::restore_record::RestoreRecord;
-use etcd_errors::{Command, Findings, Force, Playbook, Refusal, refusal};
+use etcd_errors::{Command, Findings, Force, Manual, Playbook, Refusal, quoted, refusal};
 use etcd_facts::{DataState, Phase};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
@@ -114,8 +114,14 @@ impl ClusterRestore<'_> {
                 "{cause}; that restore is complete, and the cluster can stay as it is; to replace its data: {restore}");
             let kept = self.notes.iter().filter(|(_, own)| own.former == DataState::Member);
             kept.filter_map(|(host, own)| Some((host, own.asides.first()?))).fold(refusal, |refusal, (host, aside)| {
-                let previous = restore(&format!("{host}:{aside}/member/snap/db")).force(Force::Unhashed);
-                refusal.or(&format!("to give all members the previous data of {host}:"), previous)
+                // Its database alone may lack the last writes of its log.
+                let file = format!("{aside}.db");
+                let salvage = format!("quorum-etcd salvage {} {}", quoted(aside), quoted(&file));
+                let purpose = format!(
+                    "to give all members the previous data of {host}, copy the program quorum-etcd there if it lacks that, run \
+                     {salvage}, which says what that data lacks, and then:"
+                );
+                refusal.or(&purpose, restore(&format!("{host}:{file}")).after(Manual::RepairHost))
             })
         } else {
             refusal!(RollbackImpossible, empty.join(","), finish = self.same_again(note),

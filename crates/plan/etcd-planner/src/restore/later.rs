@@ -32,7 +32,9 @@ impl ClusterRestore<'_> {
         let afterwards = if empty == 0 || self.seen.len() >= empty + quorum(self.seen.len()) {
             format!(", or after {rollback}")
         } else {
-            "; no rollback will be possible, because most hosts have no data".to_owned()
+            format!(
+                "; most hosts have no data, so afterwards {rollback} only names the steps that salvage what is kept"
+            )
         };
         let way = match (self.live(), later.continue_it) {
             (Some(_), _) => format!("the cluster has them, and {rollback} brings it back"),

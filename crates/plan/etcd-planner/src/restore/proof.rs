@@ -117,11 +117,9 @@ impl<'a> RestoredCluster<'a> {
         if without.len() == self.seen.len() {
             return Some(jobs::without_backups(self.cluster));
         }
-        let prepared =
-            without.into_iter().filter(|host| self.plan.prepared.iter().any(|new| new == host)).collect_vec();
         let converge = Playbook::Etcd.run().limit(&self.cluster.name);
-        (!prepared.is_empty())
-            .then(|| format!("{} take no backups yet: install their jobs with {converge}", listed(&prepared)))
+        (!without.is_empty() && self.plan.supervised.is_empty())
+            .then(|| format!("{} take no backups yet: install their jobs with {converge}", listed(&without)))
     }
 
     /// Checks the facts of each host.

@@ -416,12 +416,14 @@ fn a_backup_that_has_not_always_run_with_the_log_proves_nothing_about_a_later_st
 #[test]
 fn a_database_of_which_a_compaction_leaves_nothing_to_compare_is_not_passed_over() {
     let cluster = single();
-    put(&cluster, "/x");
-    let before = back_up(&cluster, "before.db");
-    let former = former_cluster(&cluster, "/y");
-    put(&cluster, "/z");
-    restore_and_start(&cluster, &before);
-    put_all(&cluster, "/x /x /x /x");
+    let empty = back_up(&cluster, "empty.db");
+    restore_and_start(&cluster, &empty);
+    put(&cluster, "/y");
+    let former = stopped(&cluster);
+    cluster.member(0).start();
+
+    restore_and_start(&cluster, &empty);
+    put_all(&cluster, "/x /x /x /x /x");
     let backup = back_up(&cluster, "backup.db");
     put(&cluster, "/x");
     cluster.etcdctl(&["compact", "7", "--physical"]);
@@ -437,6 +439,7 @@ fn a_database_of_which_a_compaction_leaves_nothing_to_compare_is_not_passed_over
 #[test]
 fn a_snapshot_that_was_put_back_after_its_restore_gets_the_later_writes() {
     let cluster = single();
+    restore_and_start(&cluster, &back_up(&cluster, "empty.db"));
     (0..12).for_each(|_| put(&cluster, "/old"));
     let backup = back_up(&cluster, "backup.db");
     restore_and_start(&cluster, &backup);

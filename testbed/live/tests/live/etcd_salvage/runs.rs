@@ -138,6 +138,52 @@ fn the_writes_after_a_snapshot_are_counted() {
 }
 
 #[test]
+fn keys_that_the_cluster_never_had_are_named_and_deleted_ones_are_not() {
+    let cluster = Cluster::start(Version::Debian, 3, Options::default());
+    let write = |member: usize, command: &str| {
+        let endpoints = format!("--endpoints={}", cluster.member(member).client_url());
+        let etcdctl =
+            || Command::new(Version::Debian.executable("etcdctl")).arg(&endpoints).args(command.split(' ')).output();
+        wait_for("a write", || etcdctl().unwrap().status.success());
+    };
+    let unshared = |member: usize| {
+        let options = json!({ "data_dir": cluster.member(member).data_dir(), "cluster": true, "examine": true,
+                              "endpoints": [cluster.member(0).client_url()] });
+        run::<etcd_modules::EtcdInfo>(options).unwrap().values["etcd"]["data"]["unshared_keys"].clone()
+    };
+
+    write(0, "put /deleted x");
+    cluster.member(0).stop();
+    write(1, "put /later x");
+    [1, 2].into_iter().for_each(|member| cluster.member(member).stop());
+    cluster.member(0).configure("force-new-cluster", "true");
+    cluster.member(0).start();
+    assert_eq!(unshared(1), json!(["/later"]));
+
+    write(0, "del /deleted");
+    assert_eq!(unshared(1), json!(["/later"]));
+    write(0, "put /later y");
+    assert_eq!(unshared(1), json!(null));
+}
+
+#[test]
+fn a_renamed_directory_is_found_without_its_database() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    let (member, data_dir) = (cluster.member(0), cluster.member(0).data_dir());
+    (0..5).for_each(|_| put(&cluster, "/old"));
+    member.stop();
+    let owner = etcd_local::datadir::observe(&data_dir, None).identity().unwrap().member_id;
+    std::fs::remove_file(data_dir.join(DB)).unwrap();
+    std::fs::rename(data_dir.join("member"), data_dir.join("member.bak")).unwrap();
+
+    let facts =
+        run::<etcd_modules::EtcdInfo>(json!({ "data_dir": data_dir, "endpoints": cluster.endpoints() })).unwrap();
+    let found = &facts.values["etcd"]["host"]["displaced"];
+    let found = found.as_array().unwrap().iter().find(|found| found["path"] == json!(data_dir.join("member.bak")));
+    assert_eq!(found.unwrap()["members"][0]["id"], etcd_facts::hex(owner));
+}
+
+#[test]
 fn the_data_and_the_backup_of_other_hosts_are_used_and_no_peer_is_called() {
     let cluster = Cluster::start(Version::Debian, 3, Options::default());
     let (dir, backups) = (cluster.directory(), cluster.directory().join("backups"));

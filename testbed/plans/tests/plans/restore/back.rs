@@ -42,7 +42,8 @@ fn lost_data_cannot_be_put_back() {
         done.ask("rollback", json!(true))
     };
     lost(3, "restored").refused(&[Code::RollbackImpossible], &["none to put back; that restore is complete"]);
-    lost(2, "restored").refused(&[Code::RollbackImpossible], &["previous data of 10.0.0.1", "-e etcd_force=unhashed"]);
+    lost(2, "restored")
+        .refused(&[Code::RollbackImpossible], &["previous data of 10.0.0.1", "quorum-etcd salvage /data/etcd."]);
     lost(2, "restoring").refused(
         &[Code::RollbackImpossible],
         &["10.0.0.2, 10.0.0.3 had no data before", "have no quorum", "-e etcd_snapshot=/backups/it.db"],

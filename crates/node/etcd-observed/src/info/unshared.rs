@@ -1,0 +1,94 @@
+//! Finds the keys of a member that its cluster never had. A restore by hand or force-new-cluster keeps the cluster's ID, so a member
+//! that was left out looks as if it were only behind.
+
+use etcd_client::GetOptions;
+use etcd_cluster::claim;
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::connection::{Connection, Session};
+use etcd_errors::{Failure, Obstacle};
+use etcd_facts::Facts;
+use etcd_facts::key_names::shown;
+use itertools::Itertools;
+use std::collections::VecDeque;
+use std::fs::File;
+use std::path::Path;
+
+/// How many of the member's last changes are looked up in the cluster.
+const CHECKED_CHANGES: usize = 1000;
+/// How many keys the facts name.
+const NAMED_KEYS: usize = 3;
+
+/// A put of a key, with a checksum of its value.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Put {
+    revision: i64,
+    checksum: u32,
+}
+
+/// What the cluster says about a put of the member.
+enum Lookup {
+    /// It has that put, so the earlier history is the same.
+    Shared,
+    /// It has neither that put nor a later one of the key.
+    Missing,
+    /// The key has changed since, or a compaction has removed the revision.
+    Unknown,
+}
+
+/// Some of these keys, the last written first. None if there is no other member to ask, or the database cannot be read.
+pub(super) async fn keys(facts: &Facts, data_dir: &Path, connection: &Connection) -> Option<Vec<String>> {
+    let live = facts.cluster.as_ref().filter(|live| facts.data.cluster_id.as_ref() == Some(&live.id))?;
+    let mut voters = live.members.iter().filter(|listed| listed.healthy && !listed.is_learner);
+    let other = voters.find(|listed| facts.data.member_id.as_ref() != Some(&listed.id))?;
+    let client = Session::new(connection).ok()?.connect(other.client_urls.first()?).await.ok()?;
+
+    let mut missing = Vec::new();
+    for (key, put) in last_puts(&data_dir.join("member/snap/db"))? {
+        match look_up(&client, &key, put).await {
+            Ok(Lookup::Missing) if missing.len() < NAMED_KEYS => missing.push(shown(&key)),
+            Ok(Lookup::Unknown) => {}
+            Ok(Lookup::Shared | Lookup::Missing) | Err(_) => break,
+        }
+    }
+    Some(missing)
+}
+
+/// The keys that the last changes have left, the newest first. Those with a lease belong to clients that put them again.
+fn last_puts(database: &Path) -> Option<Vec<(Vec<u8>, Put)>> {
+    let mut changes = VecDeque::new();
+    let walked = etcd_database::walk_changes(&File::open(database).ok()?, |revision, key, put| {
+        let put = put.filter(|put| put.lease == 0 && !key.starts_with(claim::PREFIX.as_bytes()));
+        changes.push_front((key.to_vec(), put.map(|put| Put { revision, checksum: crc_fast::crc32_iscsi(put.value) })));
+        changes.truncate(CHECKED_CHANGES);
+    });
+    walked.ok()?;
+
+    let last_of_each = changes.into_iter().unique_by(|(key, _)| key.clone());
+    Some(last_of_each.filter_map(|(key, put)| Some((key, put?))).collect())
+}
+
+async fn look_up(client: &MemberClient, key: &[u8], own: Put) -> Result<Lookup, Failure> {
+    match read(client, key, 0).await? {
+        Some(current) if current == own => return Ok(Lookup::Shared),
+        Some(current) if current.revision < own.revision && current.checksum != own.checksum => {
+            return Ok(Lookup::Missing);
+        }
+        Some(_) => return Ok(Lookup::Unknown),
+        None => {}
+    }
+
+    match read(client, key, own.revision).await {
+        Ok(Some(earlier)) if earlier == own => Ok(Lookup::Shared),
+        Ok(_) | Err(Failure { obstacle: Some(Obstacle::FutureRevision), .. }) => Ok(Lookup::Missing),
+        Err(Failure { obstacle: Some(Obstacle::Compacted), .. }) => Ok(Lookup::Unknown),
+        Err(failure) => Err(failure),
+    }
+}
+
+/// The last put of a key at a revision, or now if that is 0.
+async fn read(client: &MemberClient, key: &[u8], revision: i64) -> Result<Option<Put>, Failure> {
+    let options = GetOptions::new().with_revision(revision);
+    let answer = client.call("read a key", async |mut etcd| etcd.get(key, Some(options.clone())).await).await?;
+    let found = answer.kvs().first();
+    Ok(found.map(|found| Put { revision: found.mod_revision(), checksum: crc_fast::crc32_iscsi(found.value()) }))
+}
