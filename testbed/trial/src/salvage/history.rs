@@ -17,7 +17,7 @@ use etcd_errors::Code;
 use etcd_salvage::{MemberFiles, Salvage, SalvageBackup, SalvageReport, SalvageVerdict};
 use etcd_testbed::Version;
 use fastrand::Rng;
-use ledger::{Ledger, State};
+use ledger::Ledger;
 use stage::Stage;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -109,10 +109,7 @@ impl History {
 
     fn judge(&self, report: &SalvageReport, snapshot: &Path) -> Result<&'static str> {
         etcd_database::verify(snapshot, false).map_err(|failure| anyhow::anyhow!(failure.msg))?;
-        let keys = etcd_database::read_file(snapshot, |file| etcd_database::read_keys(file, ledger::PREFIX.as_bytes()))
-            .map_err(|failure| anyhow::anyhow!(failure.msg))?;
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        let found: State = keys.iter().map(|(key, stored)| (text(key), text(&stored.value))).collect();
+        let found = ledger::read(snapshot)?;
 
         match report.verdict {
             SalvageVerdict::Complete if found == self.ledger.acknowledged() => Ok("complete"),

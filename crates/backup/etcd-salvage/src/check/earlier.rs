@@ -63,10 +63,10 @@ struct Earlier {
     all_puts: Option<HashMap<u64, u64>>,
     /// A key that has had more versions than that.
     older_key: Option<Vec<u8>>,
-    /// The revision of the last put that none of these entries has made.
-    last_unlogged: i64,
-    /// How many revisions have such a put.
-    unlogged_revisions: u64,
+    /// The revisions with a put that none of these entries has made, in order.
+    unlogged: Vec<i64>,
+    /// Whether one of these entries has made a put of the base.
+    has_logged_put: bool,
     /// How many entries the log lacks, if its cluster started empty and all others were read.
     lost_entries: Option<u64>,
     compacted: i64,
@@ -81,19 +81,11 @@ pub(crate) fn contradiction(base: &Base<'_>, log: &Log) -> io::Result<Option<Str
     if let Some(key) = &earlier.older_key {
         return Ok(Some(format!("{} has had more versions in {base} than the whole log has put", shown(key))));
     }
-    if earlier.last_unlogged >= earlier.latest_start() {
-        return Ok(Some(format!(
-            "{base} has a put at revision {}, which the log has used itself",
-            earlier.last_unlogged
-        )));
+    if let Some(revision) = earlier.unlogged_among_logged() {
+        return Ok(Some(format!("{base} has a put at revision {revision}, which the log has used itself")));
     }
-    // An entry makes one revision at most.
-    if let Some(lost) = earlier.lost_entries.filter(|lost| *lost > 0 && earlier.unlogged_revisions > *lost) {
-        return Ok(Some(format!(
-            "{base} has puts at {} revisions that are not in the log, which lacks only {}",
-            earlier.unlogged_revisions,
-            counted(lost, "entry", "entries")
-        )));
+    if let Some(excess) = earlier.beyond_gaps() {
+        return Ok(Some(format!("{base} has {excess}")));
     }
 
     let Some((index, claim)) = earlier.first_contradicted() else { return Ok(None) };
@@ -175,14 +167,53 @@ impl Earlier {
                 {
                     self.older_key.get_or_insert_with(|| record.fields.key.to_vec());
                 }
-                if put.is_some_and(|put| !self.requested.contains_key(&put)) && !self.touched.contains(&key) {
-                    self.unlogged_revisions += u64::from(revision != self.last_unlogged);
-                    self.last_unlogged = revision;
+                let is_logged = put.is_some_and(|put| self.requested.contains_key(&put)) || self.touched.contains(&key);
+                self.has_logged_put |= is_logged;
+                if put.is_some() && !is_logged && self.unlogged.last() != Some(&revision) {
+                    self.unlogged.push(revision);
                 }
             }
             Ok(())
         })
         .map(drop)
+    }
+
+    /// A revision that the log has used for another put: after its last gap, or before its first one if the cluster started empty.
+    fn unlogged_among_logged(&self) -> Option<i64> {
+        let last = self.unlogged.last().filter(|last| **last >= self.latest_start());
+        let first = self.unlogged.first().filter(|first| self.lost_entries > Some(0) && **first < self.earliest_end());
+        last.or(first).copied()
+    }
+
+    /// What a base has that the gaps of the log do not explain. An entry makes one revision at most.
+    fn beyond_gaps(&self) -> Option<String> {
+        let revisions = self.unlogged.len() as u64;
+        let has_gap = self.claims.iter().any(|(_, claim)| matches!(claim, Claim::Gap));
+        match self.lost_entries.filter(|lost| (1..revisions).contains(lost)) {
+            Some(lost) => Some(format!(
+                "puts at {revisions} revisions that are not in the log, which lacks only {}",
+                counted(lost, "entry", "entries")
+            )),
+            None => (has_gap && revisions > 0 && !self.has_logged_put)
+                .then(|| "no put that shows that it has run with this log, which has a gap".to_owned()),
+        }
+    }
+
+    /// The lowest revision that the log can have reached before its first gap.
+    fn earliest_end(&self) -> i64 {
+        let oldest = self.oldest_revisions();
+        let claims = self.claims.iter().rev().map(|(_, claim)| claim).take_while(|claim| !matches!(claim, Claim::Gap));
+        let made = claims.filter_map(|claim| match claim {
+            Claim::Put { put, .. } if self.requested[put] == 1 => oldest.get(put).copied(),
+            _ => None,
+        });
+        made.max().unwrap_or(0)
+    }
+
+    /// The revision of the first record of each put.
+    fn oldest_revisions(&self) -> HashMap<u64, i64> {
+        let oldest_last = self.changes.values().flat_map(|changes| changes.iter().rev());
+        oldest_last.filter_map(|change| Some((change.put?, change.revision))).collect()
     }
 
     /// The highest revision that the first put after the last gap can have made. Each put makes one, and the log has all later writes.
@@ -197,9 +228,7 @@ impl Earlier {
     }
 
     fn first_contradicted(&self) -> Option<(u64, Claim)> {
-        let oldest_last = self.changes.values().flat_map(|changes| changes.iter().rev());
-        let revisions: HashMap<u64, i64> =
-            oldest_last.filter_map(|change| Some((change.put?, change.revision))).collect();
+        let revisions = self.oldest_revisions();
         // A compaction removes the records of a key from its oldest on. So one that the log has not made must not be left before a later one.
         let oldest_unlogged = |changes: &Vec<Change>| {
             let is_unlogged = |change: &&Change| change.put.is_some_and(|put| !self.requested.contains_key(&put));

@@ -373,21 +373,60 @@ fn start_with_database_of(cluster: &Cluster, other: &Image) {
     cluster.member(0).start();
 }
 
+fn put_for_gap(cluster: &Cluster) {
+    cluster.etcdctl(&["put", "/torn", &"t".repeat(4 * SECTOR)]);
+}
+
+/// Makes the log lose the first entry of [`put_for_gap`].
+fn with_gap(mut image: Image) -> Image {
+    let sector = offsets(log(&mut image), b"/torn")[0].next_multiple_of(SECTOR) + SECTOR;
+    log(&mut image).set(sector, &[0; SECTOR]);
+    image
+}
+
+#[test]
+fn a_gap_in_the_log_explains_no_put_before_it() {
+    let cluster = single();
+    let former = former_cluster(&cluster, "/b");
+    put(&cluster, "/a");
+    start_with_database_of(&cluster, &former);
+    put(&cluster, "/before");
+    put_for_gap(&cluster);
+    put_all(&cluster, "/after /after");
+    cluster.etcdctl(&["compact", "5", "--physical"]);
+
+    let keys = "/after /b /before /torn";
+    gives(&with_gap(stopped(&cluster)), &[], (SalvageVerdict::Consistent, keys), &["has a put at revision 2"]);
+}
+
+#[test]
+fn a_database_without_a_put_of_the_log_does_not_bridge_its_gap() {
+    let cluster = single();
+    let empty = back_up(&cluster, "empty.db");
+    restore_and_start(&cluster, &empty);
+    put(&cluster, "/former");
+    let former = stopped(&cluster);
+    cluster.member(0).start();
+
+    restore_and_start(&cluster, &empty);
+    put_for_gap(&cluster);
+    put(&cluster, "/new");
+    let mixed = with_gap(with_part_of(&stopped(&cluster), DB, &former));
+    gives(&mixed, &[], (SalvageVerdict::Consistent, "/former /new"), &["no put that shows"]);
+}
+
 #[test]
 fn a_gap_in_the_log_explains_one_revision_for_each_lost_entry() {
     let cluster = single();
     let former = former_cluster(&cluster, "/b1 /b2 /b3");
     put_all(&cluster, "/a1 /a2 /a3");
     start_with_database_of(&cluster, &former);
-    cluster.etcdctl(&["put", "/torn", &"t".repeat(4 * SECTOR)]);
+    put_for_gap(&cluster);
     put(&cluster, "/new");
     cluster.etcdctl(&["compact", "6", "--physical"]);
 
-    let mut image = stopped(&cluster);
-    let sector = offsets(log(&mut image), b"/torn")[0].next_multiple_of(SECTOR) + SECTOR;
-    log(&mut image).set(sector, &[0; SECTOR]);
     gives(
-        &image,
+        &with_gap(stopped(&cluster)),
         &[],
         (SalvageVerdict::Consistent, "/b1 /b2 /b3 /new /torn"),
         &["puts at 4 revisions", "only 1 entry"],

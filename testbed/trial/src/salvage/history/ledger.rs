@@ -3,6 +3,7 @@
 
 use anyhow::{Result, bail, ensure};
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 use std::rc::Rc;
 
 /// The start of the keys that are judged.
@@ -13,6 +14,14 @@ const DIGITS: usize = 16;
 
 /// Keys with their values.
 pub(super) type State = BTreeMap<String, String>;
+
+/// The keys of a database that are judged.
+pub(super) fn read(database: &Path) -> Result<State> {
+    let keys = etcd_database::read_file(database, |file| etcd_database::read_keys(file, PREFIX.as_bytes()))
+        .map_err(|failure| anyhow::anyhow!(failure.msg))?;
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    Ok(keys.iter().map(|(key, stored)| (text(key), text(&stored.value))).collect())
+}
 
 /// The value for a random number.
 pub(super) fn value(number: u64) -> String {

@@ -3,7 +3,7 @@
 use super::ledger::{self, PREFIX, State};
 use super::{History, Saved};
 use crate::endpoint::{Access, connect};
-use crate::salvage::image::Image;
+use crate::salvage::image::{DB, Image};
 use crate::salvage::judge::restore_with;
 use anyhow::{Context as _, Result};
 use etcd_client::{Client, Compare, CompareOp, GetOptions, Txn, TxnOp};
@@ -77,6 +77,7 @@ impl Stage {
 
         member.configure("initial-cluster-token", &history.token);
         member.configure("snapshot-count", if rng.u32(..3) == 0 { "12" } else { "10000" });
+        let before = ledger::read(&data_dir.join(DB)).ok();
         member.spawn();
         let did = self.runtime.block_on(self.serve(history, rng)).inspect_err(|_| member.kill())?;
         let is_stopped = did.is_some() && rng.bool();
@@ -84,6 +85,13 @@ impl Stage {
             member.stop();
         }
         member.kill();
+
+        // A server may apply entries, and end before it answers the client.
+        if let Some(state) =
+            ledger::read(&data_dir.join(DB)).ok().filter(|state| did.is_none() && Some(state) != before.as_ref())
+        {
+            history.ledger.start(state);
+        }
 
         std::fs::create_dir_all(data_dir.join("member/wal"))?;
         history.image = Image::read(&data_dir)?;
