@@ -7,3 +7,4 @@ bugfixes:
   - etcd_restore - promises no rollback if most hosts have no data, and a refused rollback names the data that is left.
   - etcd_recover - finds a renamed data directory also if its database is damaged. With ``etcd_force=salvage`` and a snapshot, it salvages
     stopped members, and no longer starts them first.
+  - quorum-etcd - the printed steps of a restore have a line for each member, also for one whose name etcd has not saved.

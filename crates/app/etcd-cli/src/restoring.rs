@@ -2,6 +2,7 @@
 
 use etcd_database::{SavedMember, read_file, read_members};
 use etcd_errors::quoted;
+use etcd_facts::hex;
 use itertools::Itertools;
 use std::path::Path;
 
@@ -29,10 +30,15 @@ pub(crate) fn steps(file: &Path, is_bumped: bool) -> Vec<String> {
 
 /// A command for each member. Without their names and URLs, etcdutl makes a member that only listens on localhost.
 fn for_each_member(restore: &str, mut members: Vec<SavedMember>) -> Vec<String> {
-    members.retain(|member| !member.name.is_empty() && !member.peer_urls.is_empty());
-    members.sort_by(|one, other| one.name.cmp(&other.name));
+    members.retain(|member| !member.peer_urls.is_empty());
     // A database that has run with the log of another cluster has the members of both.
-    members.dedup_by(|one, other| one.name == other.name && one.peer_urls == other.peer_urls);
+    members.sort_by_key(|member| member.name.is_empty());
+    let mut members = members.into_iter().unique_by(|member| member.peer_urls.clone()).collect_vec();
+    // A restore takes any name, and the member's own replaces it at the start.
+    for member in members.iter_mut().filter(|member| member.name.is_empty()) {
+        member.name = format!("member-{}", hex(member.id));
+    }
+    members.sort_by(|one, other| one.name.cmp(&other.name));
 
     let peers = |member: &SavedMember| member.peer_urls.iter().map(|url| format!("{}={url}", member.name)).join(",");
     let cluster = quoted(&members.iter().map(peers).join(","));
@@ -46,4 +52,24 @@ fn for_each_member(restore: &str, mut members: Vec<SavedMember>) -> Vec<String> 
     }
     let heading = "to restore it, stop all members, and start each one with the directory that its line makes, which must belong to etcd's user:";
     [heading.to_owned()].into_iter().chain(commands).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_peer_url_gets_one_line_also_without_a_name() {
+        let member = |id, name: &str, url: &str| SavedMember { id, name: name.into(), peer_urls: vec![url.into()] };
+        let members = vec![member(1, "", "http://a:1"), member(2, "a", "http://a:1"), member(11, "", "http://b:1")];
+
+        let cluster = "--initial-cluster a=http://a:1,member-b=http://b:1";
+        assert_eq!(
+            for_each_member("restore", members)[1..],
+            [
+                format!("  restore --name a --initial-advertise-peer-urls http://a:1 {cluster}"),
+                format!("  restore --name member-b --initial-advertise-peer-urls http://b:1 {cluster}"),
+            ]
+        );
+    }
 }

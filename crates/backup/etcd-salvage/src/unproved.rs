@@ -10,7 +10,7 @@ use crate::record::{Record, hash, hash_put};
 use crate::report::{Doubts, counted};
 use crate::request::{Operation, Range, Request, Txn, Write};
 use etcd_facts::key_names::shown;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::io;
 use std::ops::Bound;
 
@@ -20,8 +20,24 @@ struct Expected {
     /// The value by [`hash_put`]. `None` for a deletion.
     put: Option<u64>,
     lease: i64,
-    /// How many starts precede it.
+    moment: Moment,
+}
+
+/// A place among the entries after the base.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Moment {
+    /// How many starts of etcd precede it.
     starts: u32,
+    entries: u64,
+}
+
+impl Moment {
+    /// Whether revisions were counted as in the result, both before it and after it in the same run of etcd. Another outcome of a
+    /// transaction at this moment would have shifted the later ones.
+    fn is_between(self, proofs: &BTreeSet<Self>) -> bool {
+        let (before, after) = (proofs.range(..self).next_back(), proofs.range(self..).next());
+        before.is_some_and(|proof| proof.starts == self.starts) && after.is_some()
+    }
 }
 
 /// A key, and the write that it lacks.
@@ -31,12 +47,12 @@ type Failed<'a> = (&'a [u8], Expected);
 #[derive(Debug, Default)]
 struct LastTransactions {
     expected: BTreeMap<Vec<u8>, Expected>,
-    starts: u32,
+    now: Moment,
     /// The keys that exist whatever the database was, by [`hash`], because a request has put them since the last start.
     created: HashSet<u64>,
-    /// The puts that require a revision which was made since their start, each with the number of that start. If a database has one,
+    /// The puts that require a revision which was made since their start, each with its moment. If a database has one,
     /// it has counted revisions as the database of that time did.
-    proofs: HashMap<u64, u32>,
+    proofs: HashMap<u64, Moment>,
 }
 
 /// The doubts about the entries after this one. No base has seen with which database etcd has applied them, if they follow a
@@ -47,13 +63,12 @@ pub(crate) fn doubts_after(applied: u64, log: &Log, result: &Base<'_>) -> io::Re
         last.add(&log.request(index)?);
     }
 
-    let (mut failed, proved_starts) = last.failed_in(result)?;
+    let (mut failed, proofs) = last.failed_in(result)?;
     let contradiction = if failed.is_empty() { None } else { check::contradiction(result, log)? };
     let cause = if contradiction.is_some() {
         "the log names puts or revisions that the result never had"
     } else {
-        // Another outcome would have shifted all later revisions.
-        failed.retain(|(_, expected)| expected.starts > proved_starts);
+        failed.retain(|(_, expected)| expected.moment.starts > 0 && !expected.moment.is_between(&proofs));
         "follows a start of etcd that no database or backup has seen"
     };
 
@@ -71,8 +86,9 @@ pub(crate) fn doubts_after(applied: u64, log: &Log, result: &Base<'_>) -> io::Re
 
 impl LastTransactions {
     fn add(&mut self, request: &Request) {
+        self.now.entries += 1;
         if request.announces_start() {
-            self.starts += 1;
+            self.now.starts += 1;
             self.created.clear();
         }
         let Some(txn) = &request.txn else {
@@ -93,9 +109,9 @@ impl LastTransactions {
                 Write::Put(put) => (&put.key, Some(hash_put(&put.key, &put.value)), put.lease),
                 Write::Delete(range) => (&range.key, None, 0),
             };
-            self.proofs.extend(put.filter(|_| is_proof).map(|put| (put, self.starts)));
+            self.proofs.extend(put.filter(|_| is_proof).map(|put| (put, self.now)));
             if !txn.compare.is_empty() {
-                self.expected.insert(key.clone(), Expected { put, lease, starts: self.starts });
+                self.expected.insert(key.clone(), Expected { put, lease, moment: self.now });
             }
         }
     }
@@ -129,18 +145,18 @@ impl LastTransactions {
         }
     }
 
-    /// The keys that a database does not have as their transactions would have left them, and the last start from which it has a proof.
-    fn failed_in(&self, base: &Base<'_>) -> io::Result<(Vec<Failed<'_>>, u32)> {
+    /// The keys that a database does not have as their transactions would have left them, and the moments of the proofs that it has.
+    fn failed_in(&self, base: &Base<'_>) -> io::Result<(Vec<Failed<'_>>, BTreeSet<Moment>)> {
         if self.expected.is_empty() {
-            return Ok((Vec::new(), 0));
+            return Ok(Default::default());
         }
 
         let mut found: HashMap<&[u8], Option<u64>> = self.expected.keys().map(|key| (&key[..], None)).collect();
-        let mut proved = None;
+        let mut proved = BTreeSet::new();
         base.leaves(&mut |leaf| {
             for record in leaf.iter().filter_map(Record::of) {
                 let put = record.is_put().then(|| hash_put(record.fields.key, record.fields.value));
-                proved = proved.max(put.and_then(|put| self.proofs.get(&put).copied()));
+                proved.extend(put.and_then(|put| self.proofs.get(&put)));
                 found.get_mut(record.fields.key).into_iter().for_each(|found| *found = put);
             }
             Ok(())
@@ -151,6 +167,6 @@ impl LastTransactions {
             found[key] != expected.put && !has_expired
         };
         let failed = self.expected.iter().map(|(key, expected)| (&key[..], *expected)).filter(has_failed);
-        Ok((failed.collect(), proved.unwrap_or(0)))
+        Ok((failed.collect(), proved))
     }
 }

@@ -62,7 +62,7 @@ forces! {
         "stopping or removing a cluster, or `etcd_recover_from`, without an unreachable host; removing members while a host of an application is down; a restore while that of an API server is",
         "the host may still serve, have newer data, or form a second cluster; the application may know no member";
     Replace = "replace",
-        "replacing a member that does not start and reports no damaged data, or that has keys which the others never had; `etcd_recover_from` although other members have data for a quorum, or damaged data",
+        "replacing a member that does not start and reports no damaged data; `etcd_recover_from` although other members have data for a quorum, or damaged data",
         "data that may be good is renamed, and no longer used";
     Damaged = "damaged",
         "`etcd_recover_from` although damaged data may be newer",

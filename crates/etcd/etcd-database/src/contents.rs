@@ -43,7 +43,7 @@ pub struct DatabaseContents {
 pub struct SavedMember {
     /// The member ID.
     pub id: u64,
-    /// The member name. Empty if the member had never started.
+    /// The member name. Empty if the member had never started. etcd 3.5 may also save none for a member that has joined later.
     pub name: String,
     /// The advertised peer URLs.
     pub peer_urls: Vec<String>,

@@ -56,10 +56,13 @@ fn a_member_that_serves_without_its_files_is_not_stopped() {
 }
 
 #[test]
-fn a_former_member_with_keys_that_the_cluster_never_had_keeps_them() {
-    let run = Run::on("removed").edit(|_, facts| facts["data"]["unshared_keys"] = json!(["/later"]));
-    run.recover().refused(&[Code::SplitCluster], &["192.0.2.13 has keys", "such as /later", "put-back --all"]);
-    run.force("replace").recover().accepted();
+fn a_member_with_keys_that_the_cluster_never_had_keeps_them() {
+    for situation in ["removed", "member_down"] {
+        let run = Run::on(situation).edit(|_, facts| facts["data"]["unshared_keys"] = json!(["/later"]));
+        for run in [run.force("replace"), run] {
+            run.recover().refused(&[Code::SplitCluster], &["data of 192.0.2.13", "such as /later", "put-back --all"]);
+        }
+    }
 }
 
 #[test]

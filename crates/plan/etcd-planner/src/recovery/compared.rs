@@ -117,7 +117,7 @@ impl ClusterRecovery<'_> {
             "{} has revisions that the other members of cluster {} lack ({}), as after older databases were put back there",
             member.host, self.cluster.name, sameness.hashes
         );
-        self.choice_against_serving(&cause, member)
+        self.choice_against_others(&cause, &[member])
     }
 
     pub(super) fn report_differing(sameness: &Sameness<'_>, recovery: &mut Recovery) {

@@ -7,9 +7,10 @@ use crate::common::live::Listing;
 use crate::common::observed::{Live, Observed};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
-use etcd_errors::{Force, Manual, Playbook, Refusal, grouped, listed, refusal};
+use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::Member;
 use itertools::Itertools;
+use std::cmp::Reverse;
 
 impl ClusterRecovery<'_> {
     /// Lets the user choose, if the other data is on more hosts, or has the serving hosts among its members.
@@ -32,46 +33,54 @@ impl ClusterRecovery<'_> {
             with_logs(&others), live.id, with_logs(&serving), moving(&serving), moving(&others)))
     }
 
-    /// Refuses a cluster that has begun again without a member which is down. The units of other installers create a new cluster if
-    /// most lose their data, with the old IDs, and so does a restore by hand.
+    /// Refuses a cluster that has begun again without members which do not serve. The units of other installers create a new cluster
+    /// if most lose their data, with the old IDs, and so do a restore by hand and force-new-cluster.
     pub(super) fn started_afresh(&self, live: &Live) -> Option<Refusal> {
-        let left_out = self.members_seen().filter(|(_, seen)| is_left_out(seen, live));
-        let (member, seen) = left_out.max_by_key(|(_, seen)| seen.newness())?;
+        let has_own_keys = |seen: &Observed| !seen.serving && !seen.data.unshared_keys.is_empty();
+        let left_out = self.members_seen().filter(|(_, seen)| is_left_out(seen, live) || has_own_keys(seen));
+        let left_out = left_out.sorted_by_key(|(_, seen)| Reverse(seen.newness())).collect_vec();
+
         let cause = format!(
-            "{} has data ({}) that cluster {} does not continue, so the other members have lost theirs, or were restored without it",
-            member.host,
-            seen.log(),
-            self.cluster.name
+            "{} has data that cluster {} does not continue{}, so the other members have lost theirs, or have gone on without it",
+            with_logs(&left_out),
+            self.cluster.name,
+            examples(left_out.first()?.1)
         );
-        self.choice_against_serving(&cause, member)
+        self.choice_against_others(&cause, &left_out.iter().map(|(member, _)| *member).collect_vec())
     }
 
     /// Refuses to give this member the data of the others, if it has keys that they never had.
     pub(super) fn has_unshared_keys(&self, member: &Member) -> Option<Refusal> {
-        let keys = &self.seen(member).filter(|_| !member.is_forced(Force::Replace))?.data.unshared_keys;
+        let seen = self.seen(member).filter(|seen| !seen.data.unshared_keys.is_empty())?;
         let cause = format!(
-            "{} has keys that the members of cluster {} which serve never had, such as {}, as after a restore or \
-             force-new-cluster without it",
+            "{} has keys that the other members of cluster {} never had{}, as after a restore without it",
             member.host,
             self.cluster.name,
-            keys.join(", ")
+            examples(seen)
         );
-        self.choice_against_serving(&cause, member).filter(|_| !keys.is_empty())
+        self.choice_against_others(&cause, &[member])
     }
 
-    /// Lets the user choose between the data of this member, and that of the others which serve.
-    pub(super) fn choice_against_serving(&self, cause: &str, member: &Member) -> Option<Refusal> {
-        let others = self.members_seen().filter(|(other, seen)| other.host != member.host && seen.is_active());
-        let hosts = Vec::from_iter(others.map(|(other, _)| other.host.as_str()));
-        let stop = self.seen(member)?.supervised().map_or("systemctl stop etcd", |own| &own.stop_command);
+    /// Lets the user choose between the data of these members, of which the first has the newest, and that of the others which run.
+    pub(super) fn choice_against_others(&self, cause: &str, members: &[&Member]) -> Option<Refusal> {
+        let (newest, own) = (members.first()?, members.iter().map(|member| member.host.as_str()).collect_vec());
+        let running = self.members_seen().filter(|(_, seen)| seen.is_active()).map(|(other, _)| other.host.as_str());
+        let others = running.filter(|host| !own.contains(host)).collect_vec();
+        let stop = self.seen(newest)?.supervised().map_or("systemctl stop etcd", |own| &own.stop_command);
 
-        let recover = Playbook::Recover.run().set("etcd_recover_from", &member.host).after(Manual::RepairHost);
+        let recover = Playbook::Recover.run().set("etcd_recover_from", &newest.host).after(Manual::RepairHost);
         Some(refusal!(SplitCluster, self.cluster.name, recover = recover;
             "{cause}: to continue with the data of {0}, run on {1}: {stop}; mv {2} {2}.old; and then {recover}; to keep the data of \
-             the others, run the same on {0} instead, and repeat this command; afterwards, the program quorum-etcd adds the keys that \
+             the others, run the same on {3} instead, and repeat this command; afterwards, the program quorum-etcd adds the keys that \
              only the moved data has, on its host: quorum-etcd put-back --all --from {2}.old",
-            member.host, listed(&hosts), member.data_dir))
+            newest.host, listed(&others), newest.data_dir, listed(&own)))
     }
+}
+
+/// The keys that only this member has, as an insertion in a message.
+fn examples(seen: &Observed) -> String {
+    let keys = &seen.data.unshared_keys;
+    if keys.is_empty() { String::new() } else { format!(", such as {}", keys.join(", ")) }
 }
 
 /// Whether a member that is down has a history which the running cluster lacks.

@@ -508,3 +508,20 @@ fn a_log_that_was_moved_aside_is_named_and_a_copy_is_not() {
 
     gives(&with_copy(&older, newer), &[], (SalvageVerdict::Consistent, "/a1"), &["wal.bak has another log"]);
 }
+
+#[test_case(false, SalvageVerdict::Partial; "a swap after it")]
+#[test_case(true, SalvageVerdict::Complete; "swaps around it")]
+fn a_transaction_that_fails_after_an_unseen_start_needs(has_earlier_swap: bool, verdict: SalvageVerdict) {
+    let cluster = single();
+    put(&cluster, "/taken");
+    let backup = back_up(&cluster, "backup.db");
+    cluster.member(0).stop();
+    cluster.member(0).start();
+
+    put(&cluster, "/counted");
+    assert!(!has_earlier_swap || swap(&cluster, "/counted", 3));
+    assert!(!swap(&cluster, "/taken", 0));
+    put(&cluster, "/later");
+    assert!(swap(&cluster, "/later", 4 + i64::from(has_earlier_swap)));
+    gives(&without(&stopped(&cluster), DB), &[&backup], (verdict, "/counted /later /taken"), &[]);
+}
