@@ -190,7 +190,7 @@ without_quorum:
     refuses: [split_cluster]
     says: ["run on {{ addresses[1] }}, {{ addresses[2] }}", "etcd_recover_from={{ addresses[0] }}"]
     proves: |
-      steps=$(printed | sed -n 's/.*{{ addresses[2] }}: \(mkdir .*\.old\); and then.*/\1/p' | head -1)
+      steps=$(printed | sed -n 's/.*{{ addresses[2] }}: \(mkdir .*\.old\.[0-9TZ]*\); and then.*/\1/p' | head -1)
       for n in 2 3; do on etcd-$n sh -ec "${steps:?}"; done
 
   - name: The cluster continues with the data of that member

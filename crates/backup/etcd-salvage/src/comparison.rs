@@ -50,8 +50,8 @@ pub(crate) struct Comparison {
     pub(crate) equal: u64,
     /// Records that are other changes than the result has at their revision.
     pub(crate) different: u64,
-    /// Records of which a compaction has left nothing to compare with.
-    pub(crate) unknown: u64,
+    /// Whether a compaction has left nothing to compare the last put with.
+    pub(crate) ends_unknown: bool,
     /// Records that differ only in the bytes of their key or of their value. Damage can do that too.
     altered: u64,
     /// The altered records that no lost sector or page explains.
@@ -143,13 +143,16 @@ impl Comparison {
         let value = record.fields.value;
         self.ends_altered = finding == Finding::Altered && value.len() < SECTOR && !value.ends_with(&[0]);
         self.altered_within_sector += u64::from(self.ends_altered);
+        if record.is_put() {
+            self.ends_unknown = finding == Finding::Unknown;
+        }
 
         match finding {
             Finding::Equal => self.equal += 1,
             Finding::Different => self.different += 1,
             Finding::Altered => self.altered += 1,
             Finding::Later => self.later_revision = self.later_revision.max(Some(record.name.revision)),
-            Finding::Unknown => self.unknown += 1,
+            Finding::Unknown => {}
         }
     }
 

@@ -6,11 +6,11 @@
 use crate::base::Base;
 use crate::check::{self, Ranges};
 use crate::log::Log;
-use crate::record::{Record, hash, hash_put};
+use crate::record::{Record, hash_put};
 use crate::report::{Doubts, counted};
 use crate::request::{Operation, Range, Request, Txn, Write};
 use etcd_facts::key_names::shown;
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io;
 use std::ops::Bound;
 
@@ -20,6 +20,8 @@ struct Expected {
     /// The value by [`hash_put`]. `None` for a deletion.
     put: Option<u64>,
     lease: i64,
+    /// Whether it requires that the key does not exist.
+    creates: bool,
     moment: Moment,
 }
 
@@ -31,12 +33,13 @@ struct Moment {
     entries: u64,
 }
 
-impl Moment {
-    /// Whether revisions were counted as in the result, both before it and after it in the same run of etcd. Another outcome of a
-    /// transaction at this moment would have shifted the later ones.
-    fn is_between(self, proofs: &BTreeSet<Self>) -> bool {
-        let (before, after) = (proofs.range(..self).next_back(), proofs.range(self..).next());
-        before.is_some_and(|proof| proof.starts == self.starts) && after.is_some()
+impl Expected {
+    /// Whether the transaction has met the database of the result. For a creation, the proof has to come first: on a database that
+    /// lacks the key and its revision, the creation succeeds, and all later revisions fit again.
+    fn is_proved(&self, proofs: &BTreeSet<Moment>) -> bool {
+        let starts = self.moment.starts;
+        let nearest = if self.creates { proofs.range(..self.moment).next_back() } else { proofs.last() };
+        starts == 0 || nearest.is_some_and(|proof| proof.starts >= starts)
     }
 }
 
@@ -48,8 +51,8 @@ type Failed<'a> = (&'a [u8], Expected);
 struct LastTransactions {
     expected: BTreeMap<Vec<u8>, Expected>,
     now: Moment,
-    /// The keys that exist whatever the database was, by [`hash`], because a request has put them since the last start.
-    created: HashSet<u64>,
+    /// The keys that exist whatever the database was, because a request has put them since the last start. Each has its lease, or 0.
+    created: BTreeMap<Vec<u8>, i64>,
     /// The puts that require a revision which was made since their start, each with its moment. If a database has one,
     /// it has counted revisions as the database of that time did.
     proofs: HashMap<u64, Moment>,
@@ -68,7 +71,7 @@ pub(crate) fn doubts_after(applied: u64, log: &Log, result: &Base<'_>) -> io::Re
     let cause = if contradiction.is_some() {
         "the log names puts or revisions that the result never had"
     } else {
-        failed.retain(|(_, expected)| expected.moment.starts > 0 && !expected.moment.is_between(&proofs));
+        failed.retain(|(_, expected)| !expected.is_proved(&proofs));
         "follows a start of etcd that no database or backup has seen"
     };
 
@@ -91,6 +94,9 @@ impl LastTransactions {
             self.now.starts += 1;
             self.created.clear();
         }
+        if request.lease_revoke.is_some() {
+            self.created.retain(|_, lease| *lease == 0);
+        }
         let Some(txn) = &request.txn else {
             return request.operations().into_iter().for_each(|write| self.settle(write));
         };
@@ -99,9 +105,9 @@ impl LastTransactions {
         }
 
         let is_proof = txn.compare.iter().any(|compare| {
-            compare.requires_revision().is_some_and(|revision| revision > 0)
-                && self.created.contains(&hash(&compare.key))
+            compare.requires_revision().is_some_and(|revision| revision > 0) && self.created.contains_key(&compare.key)
         });
+        let creates = txn.compare.iter().any(|compare| compare.requires_revision() == Some(0));
         for write in txn.success.iter().filter_map(Operation::write) {
             self.settle(write);
             let (key, put, lease) = match write {
@@ -111,7 +117,7 @@ impl LastTransactions {
             };
             self.proofs.extend(put.filter(|_| is_proof).map(|put| (put, self.now)));
             if !txn.compare.is_empty() {
-                self.expected.insert(key.clone(), Expected { put, lease, moment: self.now });
+                self.expected.insert(key.clone(), Expected { put, lease, creates, moment: self.now });
             }
         }
     }
@@ -119,7 +125,7 @@ impl LastTransactions {
     /// Whether it requires the absence of a key that exists in any case, as when two clients race to create it.
     fn must_fail(&self, txn: &Txn) -> bool {
         let mut absent = txn.compare.iter().filter(|compare| compare.requires_revision() == Some(0));
-        absent.any(|compare| self.created.contains(&hash(&compare.key)))
+        absent.any(|compare| self.created.contains_key(&compare.key))
     }
 
     /// Notes a write, after which earlier transactions of its keys no longer matter.
@@ -127,20 +133,28 @@ impl LastTransactions {
         match write {
             Write::Put(put) => {
                 self.expected.remove(&put.key);
-                self.created.extend((put.lease == 0).then(|| hash(&put.key)));
+                self.created.insert(put.key.clone(), put.lease);
             }
             Write::Delete(Range { key, end, .. }) if end.is_empty() => {
                 self.expected.remove(key);
-                self.created.remove(&hash(key));
+                self.created.remove(key);
             }
             Write::Delete(Range { key, end, .. }) => {
                 let mut deleted = Ranges::default();
                 deleted.add(key, end);
-                let from_start = self.expected.range::<[u8], _>((Bound::Included(&key[..]), Bound::Unbounded));
-                let keys =
-                    Vec::from_iter(from_start.map(|(key, _)| key.clone()).take_while(|key| deleted.contains(key)));
-                keys.iter().for_each(|key| _ = self.expected.remove(key));
-                self.created.clear();
+                let from_start = (Bound::Included(&key[..]), Bound::Unbounded);
+                let within = |keys: &mut dyn Iterator<Item = &Vec<u8>>| {
+                    Vec::from_iter(keys.take_while(|key| deleted.contains(key)).cloned())
+                };
+
+                let settled = within(&mut self.expected.range::<[u8], _>(from_start).map(|(key, _)| key));
+                for key in settled
+                    .into_iter()
+                    .chain(within(&mut self.created.range::<[u8], _>(from_start).map(|(key, _)| key)))
+                {
+                    self.expected.remove(&key);
+                    self.created.remove(&key);
+                }
             }
         }
     }

@@ -110,8 +110,8 @@ fn describe(
         let Some(member) = place.map(|place| missing.remove(place)) else {
             let why = Some(observed[*host].msg.trim()).filter(|msg| !msg.is_empty()).unwrap_or("it has none");
             findings.problems.push(refusal!(NothingToAdopt, host;
-                "the inventory only names hosts, and no member was found on {host} ({why}): bring it back, name it by the \
-                 address of its member, or leave it out"));
+                "the inventory only names hosts, and no member was found on {host} ({why}): bring it back, enable its unit \
+                 if that is disabled, name it by the address of its member, or leave it out"));
             continue;
         };
         report.push(format!("found: {host} stands for member {} at {}", member.name, member.peer_urls.join(",")));

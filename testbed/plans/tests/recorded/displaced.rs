@@ -36,8 +36,8 @@ fn a_cluster_that_started_empty_names_the_data_beside_it() {
     let run = with_data_beside(&situation("healthy"), &HOSTS, 2380);
     let parts = [
         "has a cluster that started empty",
-        "mv -T /data/etcd/member /data/etcd/member.2",
-        "put-back --all --from /data/etcd/member.2",
+        "mv -T /data/etcd/member /data/etcd/member.old.2",
+        "put-back --all --from /data/etcd/member.old.2",
     ];
 
     run.recover().refused(&[Code::DataDisplaced], &parts);
@@ -61,7 +61,7 @@ fn a_log_that_was_moved_aside_is_put_back_beside_its_database() {
         (data["path"], data["is_log"]) = (json!("/data/etcd/member/wal.bak"), json!(true));
     });
     let parts =
-        ["cp -a /data/etcd/member /data/etcd/member.2", "mv -T /data/etcd/member/wal.bak /data/etcd/member/wal"];
+        ["cp -a /data/etcd/member /data/etcd/member.old.2", "mv -T /data/etcd/member/wal.bak /data/etcd/member/wal"];
     run.recover().refused(&[Code::DataDisplaced], &parts);
 }
 
@@ -75,4 +75,20 @@ fn data_with_a_damaged_database_is_recognized_by_its_member() {
     };
     with_owner(true).recover().refused(&[Code::DataDisplaced], &["mv -T /data/before/member /data/etcd/member"]);
     with_owner(false).recover().accepted();
+}
+
+#[test]
+fn renamed_data_with_keys_of_its_own_is_named_beside_a_member_that_serves() {
+    let emptied = with_data_beside(&situation("healthy"), &HOSTS[1..], 2380).edit(|host, facts| {
+        if host != FIRST {
+            facts["serving"] = json!(false);
+            (facts["data"]["state"], facts["data"]["member_id"]) = (json!("absent"), Value::Null);
+        }
+    });
+    let unique = emptied.edit(|host, facts| {
+        facts["data"]["unshared_keys"] = json!(Vec::from_iter((host != FIRST).then_some("/later")))
+    });
+
+    unique.recover().refused(&[Code::DataDisplaced], &["/data/before/member on 192.0.2.12"]);
+    assert!(emptied.recover().err().is_none_or(|failure| failure.code != Some(Code::DataDisplaced)));
 }

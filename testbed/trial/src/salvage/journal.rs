@@ -15,6 +15,7 @@ use std::rc::Rc;
 pub const PASSWORD: &str = "root's password";
 /// A user who may write only the keys with this prefix.
 const LIMITED: (&str, &str) = ("limited", "/k/1");
+const LOCK: &str = "/lock";
 /// A lease that is never granted.
 const NO_LEASE: i64 = 77;
 
@@ -125,6 +126,20 @@ impl Writer {
         if self.now.auth {
             self.limited = Some(log_in(url, Some(LIMITED.0)).await?);
         }
+        self.take_and_renew_lock().await
+    }
+
+    /// As a client with a leader election does first. Without a swap before it, a creation that fails after a start is in doubt.
+    async fn take_and_renew_lock(&mut self) -> Result<()> {
+        let (taken, renewed) = (self.value(16), self.value(16));
+        self.put(LOCK, &taken, 0).await?;
+        self.note();
+
+        let txn = Txn::new().when([Compare::mod_revision(LOCK, CompareOp::Equal, self.now.revision)]);
+        let answer = self.root.txn(txn.and_then([TxnOp::put(LOCK, renewed.clone(), None)])).await?;
+        ensure!(answer.succeeded(), "the lock has changed");
+        self.now.put(LOCK, &renewed, 0, answer.header());
+        self.note();
         Ok(())
     }
 

@@ -225,11 +225,11 @@ impl<'a> Choice<'a> {
     }
 }
 
-/// Whether nothing shows that a database belongs to the history of the result, although it claims to have applied puts of the log.
+/// Whether neither the result nor the log has the last put of a whole database, although it claims to have applied puts of the log.
 fn is_unexplained(base: &Base<'_>, log: &Log, comparison: &Comparison) -> io::Result<bool> {
-    if comparison.equal > 0 || comparison.unknown == 0 {
+    if !comparison.ends_unknown || !base.leaves(&mut |_| Ok(()))?.is_empty() {
         return Ok(false);
     }
     let puts = LoggedPuts::through(log, base.applied())?;
-    Ok(!puts.is_empty() && !puts.shared_with(base)?.any)
+    Ok(!puts.is_empty() && !puts.shared_with(base)?.last)
 }

@@ -89,8 +89,9 @@ pub(crate) fn observe(params: &InfoRequest) -> Host {
         facts.describable =
             directories.filter(|path| etcd_host::supervisor::of_data(path).supervised().is_some()).collect();
     }
-    // Our unit does not start without its data, but that of another installer creates a cluster.
-    let is_created = facts.has_other_installer() && data.identity().is_some_and(|identity| identity.by_etcd);
+    // Our unit does not start without its data, but that of another installer creates a cluster, or starts a restore by hand.
+    let is_created =
+        facts.has_other_installer() && data.identity().is_some_and(|identity| identity.by_etcd || !identity.had_leader);
     if is_created || matches!(data, DataDir::Absent) {
         facts.displaced = super::displaced::observe(&params.data_dir);
     }

@@ -6,8 +6,8 @@ use etcd_cluster::claim;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_errors::{Failure, Obstacle};
-use etcd_facts::Facts;
 use etcd_facts::key_names::shown;
+use etcd_facts::{DataState, DisplacedData, Facts, Live};
 use itertools::Itertools;
 use std::collections::VecDeque;
 use std::fs::File;
@@ -35,15 +35,20 @@ enum Lookup {
     Unknown,
 }
 
-/// Some of these keys, the last written first. None if there is no other member to ask, or the database cannot be read.
+/// Some of these keys, the last written first. Without data, they are those of a renamed directory. `None` if there is no other member to ask, or the database cannot be read.
 pub(super) async fn keys(facts: &Facts, data_dir: &Path, connection: &Connection) -> Option<Vec<String>> {
-    let live = facts.cluster.as_ref().filter(|live| facts.data.cluster_id.as_ref() == Some(&live.id))?;
+    let live = facts.cluster.as_ref()?;
+    let member = match facts.host.displaced.first().filter(|_| facts.data.state == DataState::Absent) {
+        Some(renamed) => knows_any(renamed, live).then(|| renamed.path.clone())?,
+        None => (facts.data.cluster_id.as_ref() == Some(&live.id)).then(|| data_dir.join("member"))?,
+    };
+
     let mut voters = live.members.iter().filter(|listed| listed.healthy && !listed.is_learner);
     let other = voters.find(|listed| facts.data.member_id.as_ref() != Some(&listed.id))?;
     let client = Session::new(connection).ok()?.connect(other.client_urls.first()?).await.ok()?;
 
     let mut missing = Vec::new();
-    for (key, put) in last_puts(&data_dir.join("member/snap/db"))? {
+    for (key, put) in last_puts(&member.join("snap/db"))? {
         match look_up(&client, &key, put).await {
             Ok(Lookup::Missing) if missing.len() < NAMED_KEYS => missing.push(shown(&key)),
             Ok(Lookup::Unknown) => {}
@@ -51,6 +56,10 @@ pub(super) async fn keys(facts: &Facts, data_dir: &Path, connection: &Connection
         }
     }
     Some(missing)
+}
+
+fn knows_any(data: &DisplacedData, live: &Live) -> bool {
+    data.members.iter().any(|known| live.members.iter().any(|listed| listed.id == known.id))
 }
 
 /// The keys that the last changes have left, the newest first. Those with a lease belong to clients that put them again.

@@ -4,7 +4,7 @@ use super::observed::{Observed, members_seen};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Manual, Playbook, Refusal, quoted, refusal};
-use etcd_facts::{Cluster, DataState, DisplacedData, Listed, Member, clock};
+use etcd_facts::{Cluster, DataState, DisplacedData, Listed, Member};
 use itertools::{Either, Itertools};
 use std::collections::BTreeMap;
 
@@ -20,14 +20,15 @@ pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Opt
         return None;
     }
 
-    // A person has moved the data of another cluster away, or that of members which are to join again.
+    // A person has moved the data of another cluster away, or that of members which are to join again and have no keys of their own.
     let knows = |data: &DisplacedData, other: &Observed| {
         data.members.iter().any(|listed| other.data.member_id.as_ref() == Some(&listed.id))
     };
     let is_all_absent = found.iter().all(|(_, facts, _)| facts.data.state == DataState::Absent);
     let is_rejected =
         |other: &&Observed| is_all_absent && other.serving || !found.iter().any(|(.., data)| knows(data, other));
-    if others.iter().any(is_rejected) {
+    let is_unique = found.iter().any(|(_, facts, _)| !facts.data.unshared_keys.is_empty());
+    if others.iter().any(is_rejected) && !is_unique {
         return None;
     }
 
@@ -65,7 +66,7 @@ fn describe(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
     let used = match facts.data.state {
         _ if data.is_log => "lacks that log",
         DataState::Absent => "has no data",
-        _ => "has a cluster that started empty",
+        _ => "has a cluster that started empty, or from an older copy",
     };
     format!(
         "{} on {} has {} entries, written until {}, and {} {used}",
@@ -93,8 +94,7 @@ fn moving_back(member: &Member, facts: &Observed, data: &DisplacedData) -> Strin
     format!("{make_room} && mv -T {found} {dir}/member")
 }
 
-/// The place for the data that the member uses now. Its name has a time, so later runs take it for data that was replaced on purpose.
+/// The place for the data that the member uses now.
 fn aside(member: &Member, facts: &Observed) -> String {
-    let now = jiff::Timestamp::from_second(facts.clock).unwrap_or_default();
-    quoted(&format!("{}/member.{}", member.data_dir, clock::compact(now)))
+    quoted(&facts.aside(&format!("{}/member", member.data_dir)))
 }

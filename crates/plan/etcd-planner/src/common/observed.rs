@@ -99,17 +99,24 @@ impl Observed {
         self
     }
 
+    /// The name to advise for a directory that makes room. It ends with a time, so later runs know that it was replaced on purpose.
+    pub(crate) fn aside(&self, directory: &str) -> String {
+        let now = jiff::Timestamp::from_second(self.clock).unwrap_or_default();
+        format!("{directory}.old.{}", etcd_facts::clock::compact(now))
+    }
+
     /// The instruction for moving a data directory, which includes stopping a process that uses it.
     pub(crate) fn moving(&self, data_dir: &str) -> String {
+        let aside = self.aside(data_dir);
         let mut processes = self.host.processes.known().into_iter().flatten();
         if processes.any(|process| process.place != ProcessPlace::Elsewhere) || self.is_active() || self.is_supervised()
         {
             let stop = self.supervised().map_or("systemctl stop etcd", |own| &own.stop_command);
             return format!(
-                "if its data is not needed, stop the etcd that uses it ({stop}), then move it: mv {data_dir} {data_dir}.old"
+                "if its data is not needed, stop the etcd that uses it ({stop}), then move it: mv {data_dir} {aside}"
             );
         }
-        format!("move it if its data is not needed: mv {data_dir} {data_dir}.old")
+        format!("move it if its data is not needed: mv {data_dir} {aside}")
     }
 
     /// Whether the job is installed, even if a file is lost or masked.

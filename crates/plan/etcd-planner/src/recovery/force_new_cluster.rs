@@ -147,6 +147,7 @@ impl ClusterRecovery<'_> {
     pub(super) fn retiring(&self, member: &Member) -> String {
         let supervised = self.seen.values().find_map(|seen| seen.supervised());
         let stop = supervised.map_or("systemctl disable --now etcd", |own| &own.stop_command);
-        format!("stop etcd there and rename its data directory ({stop}; mv {0} {0}.old)", member.data_dir)
+        let aside = self.seen.values().next().map(|seen| seen.aside(&member.data_dir)).unwrap_or_default();
+        format!("stop etcd there and rename its data directory ({stop}; mv {} {aside})", member.data_dir)
     }
 }

@@ -224,8 +224,8 @@ impl ClusterRecovery<'_> {
             return vec![refusal!(NoData, name, converge = Playbook::Etcd,
                 prepare = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config"),
                 restore = self.restore("latest").after(Manual::RepairHost);
-                "cluster {name} does not exist yet on these hosts, so there is nothing to recover: if they replace lost \
-                 ones, prepare them: {prepare}; then restore your backup, which may be a file: {restore}; to create it, \
+                "cluster {name} does not exist yet on these hosts, as far as their enabled units show: if another installer's \
+                 unit is disabled there, enable it without starting it, and repeat this command; if they replace lost ones, prepare them: {prepare}; then restore your backup, which may be a file: {restore}; to create it, \
                  empty: {converge}")];
         }
         let mut found = match &away {

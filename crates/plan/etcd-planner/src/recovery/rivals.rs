@@ -8,7 +8,7 @@ use crate::common::observed::{Live, Observed};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, refusal};
-use etcd_facts::Member;
+use etcd_facts::{DataState, Member};
 use itertools::Itertools;
 use std::cmp::Reverse;
 
@@ -36,7 +36,9 @@ impl ClusterRecovery<'_> {
     /// Refuses a cluster that has begun again without members which do not serve. The units of other installers create a new cluster
     /// if most lose their data, with the old IDs, and so do a restore by hand and force-new-cluster.
     pub(super) fn started_afresh(&self, live: &Live) -> Option<Refusal> {
-        let has_own_keys = |seen: &Observed| !seen.serving && !seen.data.unshared_keys.is_empty();
+        let has_own_keys = |seen: &Observed| {
+            !seen.serving && seen.data.state == DataState::Member && !seen.data.unshared_keys.is_empty()
+        };
         let left_out = self.members_seen().filter(|(_, seen)| is_left_out(seen, live) || has_own_keys(seen));
         let left_out = left_out.sorted_by_key(|(_, seen)| Reverse(seen.newness())).collect_vec();
 
@@ -51,7 +53,9 @@ impl ClusterRecovery<'_> {
 
     /// Refuses to give this member the data of the others, if it has keys that they never had.
     pub(super) fn has_unshared_keys(&self, member: &Member) -> Option<Refusal> {
-        let seen = self.seen(member).filter(|seen| !seen.data.unshared_keys.is_empty())?;
+        let seen = self
+            .seen(member)
+            .filter(|seen| seen.data.state == DataState::Member && !seen.data.unshared_keys.is_empty())?;
         let cause = format!(
             "{} has keys that the other members of cluster {} never had{}, as after a restore without it",
             member.host,
@@ -66,13 +70,14 @@ impl ClusterRecovery<'_> {
         let (newest, own) = (members.first()?, members.iter().map(|member| member.host.as_str()).collect_vec());
         let running = self.members_seen().filter(|(_, seen)| seen.is_active()).map(|(other, _)| other.host.as_str());
         let others = running.filter(|host| !own.contains(host)).collect_vec();
+        let aside = self.seen(newest)?.aside(&newest.data_dir);
         let stop = self.seen(newest)?.supervised().map_or("systemctl stop etcd", |own| &own.stop_command);
 
         let recover = Playbook::Recover.run().set("etcd_recover_from", &newest.host).after(Manual::RepairHost);
         Some(refusal!(SplitCluster, self.cluster.name, recover = recover;
-            "{cause}: to continue with the data of {0}, run on {1}: {stop}; mv {2} {2}.old; and then {recover}; to keep the data of \
+            "{cause}: to continue with the data of {0}, run on {1}: {stop}; mv {2} {aside}; and then {recover}; to keep the data of \
              the others, run the same on {3} instead, and repeat this command; afterwards, the program quorum-etcd adds the keys that \
-             only the moved data has, on its host: quorum-etcd put-back --all --from {2}.old",
+             only the moved data has, on its host: quorum-etcd put-back --all --from {aside}",
             newest.host, listed(&others), newest.data_dir, listed(&own)))
     }
 }

@@ -510,8 +510,8 @@ fn a_log_that_was_moved_aside_is_named_and_a_copy_is_not() {
 }
 
 #[test_case(false, SalvageVerdict::Partial; "a swap after it")]
-#[test_case(true, SalvageVerdict::Complete; "swaps around it")]
-fn a_transaction_that_fails_after_an_unseen_start_needs(has_earlier_swap: bool, verdict: SalvageVerdict) {
+#[test_case(true, SalvageVerdict::Complete; "a swap before it")]
+fn a_creation_that_fails_after_an_unseen_start_needs(has_earlier_swap: bool, verdict: SalvageVerdict) {
     let cluster = single();
     put(&cluster, "/taken");
     let backup = back_up(&cluster, "backup.db");
