@@ -231,6 +231,25 @@ without_quorum:
     unaudited: "{{ by_names }}"
     proves: "{{ is_audited }}"
 
+  - name: A restore by hand is not started beside newer data
+    prepare: |
+      {{ tools }}
+      for n in 1 2 3; do halt $n; done
+      for n in 1 2 3; do
+        on etcd-$n sh -c 'cat >/root/alone.db' <{{ bed_dir }}/alone.db
+        on etcd-$n sh -ec 'mv $0 $0.newer; /proc/self/fd/3 snapshot restore /root/alone.db --data-dir $0' \
+          {{ data }} 3<"$("{{ root }}/testbed/etcd/build" 3.5)/etcdutl"
+      done
+    playbook: etcd-recover.yml
+    fails: true
+    recap: 0
+    refuses: [data_displaced]
+    says: ["mv -T {{ data }}.newer/member {{ data }}/member"]
+    proves: |
+      {{ tools }}
+      for n in 1 2 3; do on etcd-$n sh -ec 'rm -r $0; mv $0.newer $0' {{ data }}; launch $n; done
+      await ask 1 endpoint health
+
   - name: While all crash, their data is salvaged
     prepare: |
       {{ tools }}

@@ -378,7 +378,7 @@ codes! {
             "you decide what is lost; the message names the survivor with the newest data";
         QuorumOfData: Conflict, "a cluster that does not serve although a quorum of its members has its data",
             "the cause is elsewhere; unless those members run, `-e etcd_force=salvage` makes a new cluster from their data, and `-e etcd_force=replace` continues with that of one";
-        DataDisplaced: Conflict, "a cluster whose data lies beside empty or missing data directories, as after they were renamed",
+        DataDisplaced: Conflict, "a cluster whose data lies beside empty, older or missing data directories, as after they were renamed",
             "the message has the commands that put it back; a recovery with `etcd_snapshot` or `etcd_recover_from` leaves it where it is";
         NoData: Conflict, "a cluster of which no inspected host has usable data, without `etcd_snapshot` or on new hosts",
             "restore a snapshot, or create the cluster";

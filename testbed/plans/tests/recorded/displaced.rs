@@ -86,7 +86,7 @@ fn renamed_data_with_keys_of_its_own_is_named_beside_a_member_that_serves() {
         }
     });
     let unique = emptied.edit(|host, facts| {
-        facts["data"]["unshared_keys"] = json!(Vec::from_iter((host != FIRST).then_some("/later")))
+        facts["data"]["unshared_keys"] = json!(Vec::from_iter((host != FIRST).then_some("/later")));
     });
 
     unique.recover().refused(&[Code::DataDisplaced], &["/data/before/member on 192.0.2.12"]);

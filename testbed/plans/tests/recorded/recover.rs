@@ -56,13 +56,16 @@ fn a_member_that_serves_without_its_files_is_not_stopped() {
 }
 
 #[test]
-fn a_member_with_keys_that_the_cluster_never_had_keeps_them() {
-    for situation in ["removed", "member_down"] {
-        let run = Run::on(situation).edit(|_, facts| facts["data"]["unshared_keys"] = json!(["/later"]));
-        for run in [run.force("replace"), run] {
-            run.recover().refused(&[Code::SplitCluster], &["data of 192.0.2.13", "such as /later", "put-back --all"]);
+fn a_differing_member_with_keys_that_the_cluster_never_had_keeps_them() {
+    let differing = Run::on("healthy").edit(|_, facts| {
+        let members = facts["cluster"]["members"].as_array().into_iter().flatten();
+        let third = members.filter(|listed| listed["name"] == "etcd-3").find_map(|listed| listed["id"].as_str());
+        if let Some(id) = third.map(str::to_owned).filter(|_| facts["cluster"]["hashes"].is_object()) {
+            facts["cluster"]["hashes"]["members"][id] = json!(2);
         }
-    }
+    });
+    let run = differing.edit(|_, facts| facts["data"]["unshared_keys"] = json!(["/later"]));
+    run.recover().refused(&[Code::SplitCluster], &["192.0.2.13 has keys", "such as /later", "put-back --all"]);
 }
 
 #[test]

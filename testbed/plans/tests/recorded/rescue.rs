@@ -78,6 +78,14 @@ fn a_cluster_that_has_started_again_without_data_replaces_no_member() {
 }
 
 #[test]
+fn a_member_with_keys_of_its_own_is_not_started() {
+    let run = with_third(|facts| facts["data"]["unshared_keys"] = json!(["/later"]));
+    for run in [run.force("replace"), run] {
+        run.recover().refused(&[Code::SplitCluster], &["such as /later", "etcd_recover_from=192.0.2.13"]);
+    }
+}
+
+#[test]
 fn a_member_that_a_restore_by_hand_has_left_out_keeps_its_data() {
     let left_out = with_third(|_| {}).edit(|_, facts| {
         let members = facts["cluster"]["members"].as_array_mut().into_iter().flatten();

@@ -1,6 +1,5 @@
 //! Finds a member's data after its directory was renamed, or its unit has got another path. etcd then starts an empty cluster.
 
-use etcd_database::member;
 use etcd_facts::{DisplacedData, Listed, clock, hex};
 use etcd_host::facts::installer::USUAL_DATA;
 use etcd_os::files;
@@ -14,7 +13,7 @@ use std::time::SystemTime;
 /// The databases near the data directory that have applied more entries than its own, or that were last written before it started empty,
 /// and a log that was moved aside. The one that has the most is first.
 pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
-    let own = member::applied(&data_dir.join("member/snap/db")).unwrap_or(0);
+    let own = describe(data_dir.join("member")).map_or(0, |own| own.applied);
     let trees = places(data_dir).flat_map(|place| [place.join("member"), place]);
     let trees = trees.filter(|tree| tree.join("snap").is_dir()).filter_map(|tree| tree.canonicalize().ok()).unique();
 

@@ -7,7 +7,9 @@ use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_database::member;
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, JobStatus};
-use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log, StoppedMember, clock, hex};
+use etcd_facts::{
+    AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log, ProcessPlace, StoppedMember, clock, hex,
+};
 use etcd_host::facts::{MemberPaths, installer};
 use etcd_host::patching::unattended;
 use etcd_host::release::{self, Releases};
@@ -89,10 +91,11 @@ pub(crate) fn observe(params: &InfoRequest) -> Host {
         facts.describable =
             directories.filter(|path| etcd_host::supervisor::of_data(path).supervised().is_some()).collect();
     }
-    // Our unit does not start without its data, but that of another installer creates a cluster, or starts a restore by hand.
-    let is_created =
-        facts.has_other_installer() && data.identity().is_some_and(|identity| identity.by_etcd || !identity.had_leader);
-    if is_created || matches!(data, DataDir::Absent) {
+    // Our unit does not start without its data, but that of another installer creates a cluster. Data that was restored by hand counts
+    // as chosen once it runs.
+    let runs = facts.processes.known().into_iter().flatten().any(|process| process.place == ProcessPlace::Here);
+    let is_in_doubt = facts.has_other_installer() && data.identity().is_some_and(|identity| identity.by_etcd || !runs);
+    if is_in_doubt || matches!(data, DataDir::Absent) {
         facts.displaced = super::displaced::observe(&params.data_dir);
     }
     let unmounted = unmounted.or_else(|| own.unmounted(params, &data));

@@ -34,7 +34,7 @@ pub(super) fn first(cluster: &Cluster, request: &RecoveryRequest, recovery: &mut
         return Some(problems);
     }
     let Some((kept, _)) = single.iter().find(|(member, _)| member.host == request.from) else {
-        return Some(vec![planner.choices(&single)]);
+        return Some(vec![planner.displaced().unwrap_or_else(|| planner.choices(&single))]);
     };
 
     recovery.found.push(cause(&single));

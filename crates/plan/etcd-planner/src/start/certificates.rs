@@ -48,7 +48,7 @@ impl ClusterStart<'_> {
         let issuers = issuers(issued.map(|(member, issuer)| (member.host.as_str(), issuer.description.as_str())));
         let owner = if issuers.is_empty() { "that its members trust".to_owned() } else { issuers };
         let refusal = refusal!(CaMissing, self.cluster.name;
-            "the CA of cluster {}, {owner}, is not in {dir}, and members would reject the certificates of a new one: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them",
+            "the CA of cluster {}, {owner}, is not in {dir}, and members would reject the certificates of a new one: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them (git ignores them, so a clone gets them from the first checkout)",
             self.cluster.name);
         Some(or_new_authority(refusal, dir, &waiting, self.live.as_ref()))
     }
