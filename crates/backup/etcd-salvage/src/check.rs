@@ -3,6 +3,8 @@
 
 /// Whether etcd has carried out a request.
 mod admission;
+/// The revisions between two puts of the log.
+mod anchors;
 /// The writes before each key's last one.
 mod earlier;
 /// What the log says that a database contains.

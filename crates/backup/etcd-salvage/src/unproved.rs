@@ -41,6 +41,13 @@ impl Expected {
         let nearest = if self.creates { proofs.range(..self.moment).next_back() } else { proofs.last() };
         starts == 0 || nearest.is_some_and(|proof| proof.starts >= starts)
     }
+
+    /// Whether the result has counted revisions as the clients saw them, before the next start could bring another database.
+    fn is_proved_since_restore(&self, proofs: &BTreeSet<Moment>) -> bool {
+        let is_in_time =
+            |proof: &Moment| if self.creates { *proof < self.moment } else { proof.starts <= self.moment.starts };
+        proofs.first().is_some_and(is_in_time)
+    }
 }
 
 /// A key, and the write that it lacks.
@@ -84,6 +91,29 @@ pub(crate) fn doubts_after(applied: u64, log: &Log, result: &Base<'_>) -> io::Re
             counted(failed.len() as u64, "key", "keys")
         )],
         ..Doubts::default()
+    }))
+}
+
+/// Names a transaction that has failed in the result, although it may have succeeded for its client. A log that starts with a restore
+/// does not say with which database. If a start had another one, etcd has applied the whole log to that. Only the starts up to
+/// `last_start` count.
+pub(crate) fn applied_again(last_start: u64, log: &Log, result: &Base<'_>) -> io::Result<Option<String>> {
+    let (mut last, mut starts) = (LastTransactions::default(), 0);
+    for index in log.indexes_after(0) {
+        last.add(&log.request(index)?);
+        if index <= last_start {
+            starts = last.now.starts;
+        }
+    }
+    last.expected.retain(|_, expected| expected.moment.starts < starts);
+
+    let (failed, proofs) = last.failed_in(result)?;
+    let unproved = failed.iter().find(|(_, expected)| !expected.is_proved_since_restore(&proofs));
+    Ok(unproved.map(|(key, _)| {
+        format!(
+            "the last transaction of {} has failed, and nothing shows that it did so before etcd was started again",
+            shown(key)
+        )
     }))
 }
 

@@ -4,11 +4,11 @@
 //! fit. What still shows it is a put without its record, a record without its put, or a client that has seen a revision which the key never had.
 
 use super::admission::Admission;
+use super::anchors::{self, Anchor};
 use super::expected::DEPTH;
 use crate::base::Base;
 use crate::log::Log;
 use crate::record::{Record, hash, hash_put};
-use crate::report::counted;
 use crate::request::{Request, Write};
 use etcd_facts::key_names::shown;
 use std::collections::{HashMap, HashSet};
@@ -25,8 +25,8 @@ enum Claim {
     Changed { key: u64 },
     /// Any key may have been deleted.
     RangeDeleted,
-    /// Entries are lost here, so any key may have been put or deleted.
-    Gap,
+    /// So many entries are lost here, so any key may have been put or deleted.
+    Gap { lost: u64 },
 }
 
 /// What the entries after one of them show, up to the end of the base.
@@ -67,8 +67,8 @@ struct Earlier {
     unlogged: Vec<i64>,
     /// Whether one of these entries has made a put of the base.
     has_logged_put: bool,
-    /// How many entries the log lacks, if its cluster started empty and all others were read.
-    lost_entries: Option<u64>,
+    /// Whether its cluster started empty, and the claims go back to that start.
+    reads_from_empty: bool,
     compacted: i64,
 }
 
@@ -81,10 +81,7 @@ pub(crate) fn contradiction(base: &Base<'_>, log: &Log) -> io::Result<Option<Str
     if let Some(key) = &earlier.older_key {
         return Ok(Some(format!("{} has had more versions in {base} than the whole log has put", shown(key))));
     }
-    if let Some(revision) = earlier.unlogged_among_logged() {
-        return Ok(Some(format!("{base} has a put at revision {revision}, which the log has used itself")));
-    }
-    if let Some(excess) = earlier.beyond_gaps() {
+    if let Some(excess) = earlier.excess(base.applied()) {
         return Ok(Some(format!("{base} has {excess}")));
     }
 
@@ -105,13 +102,12 @@ pub(crate) fn contradiction(base: &Base<'_>, log: &Log) -> io::Result<Option<Str
 impl Earlier {
     fn read_claims(&mut self, base: &Base<'_>, log: &Log) -> io::Result<()> {
         let (mut admission, mut following) = (Admission::new(&base.buckets.tables), base.applied());
-        let reads_from_empty = log.starts_empty() && following <= DEPTH as u64;
-        self.all_puts = (reads_from_empty && log.reach(0) >= following).then(HashMap::new);
-        self.lost_entries = reads_from_empty.then(|| following - log.indexes_through(following).count() as u64);
+        self.reads_from_empty = log.starts_empty() && following <= DEPTH as u64;
+        self.all_puts = (self.reads_from_empty && log.reach(0) >= following).then(HashMap::new);
 
         for index in log.indexes_through(base.applied()).rev().take(DEPTH) {
             if index < following {
-                self.claims.push((index, Claim::Gap));
+                self.claims.push((index, Claim::Gap { lost: following - index }));
                 self.deleted = None;
             }
             following = index - 1;
@@ -178,36 +174,40 @@ impl Earlier {
         .map(drop)
     }
 
-    /// A revision that the log has used for another put: after its last gap, or before its first one if the cluster started empty.
-    fn unlogged_among_logged(&self) -> Option<i64> {
-        let last = self.unlogged.last().filter(|last| **last >= self.latest_start());
-        let first = self.unlogged.first().filter(|first| self.lost_entries > Some(0) && **first < self.earliest_end());
-        last.or(first).copied()
-    }
-
-    /// What a base has that the gaps of the log do not explain. An entry makes one revision at most.
-    fn beyond_gaps(&self) -> Option<String> {
-        let revisions = self.unlogged.len() as u64;
-        let has_gap = self.claims.iter().any(|(_, claim)| matches!(claim, Claim::Gap));
-        match self.lost_entries.filter(|lost| (1..revisions).contains(lost)) {
-            Some(lost) => Some(format!(
-                "puts at {revisions} revisions that are not in the log, which lacks only {}",
-                counted(lost, "entry", "entries")
-            )),
-            None => (has_gap && revisions > 0 && !self.has_logged_put)
-                .then(|| "no put that shows that it has run with this log, which has a gap".to_owned()),
+    /// What the base has that neither the log nor its gaps explain.
+    fn excess(&self, applied: u64) -> Option<String> {
+        let newest = self.newest_revisions();
+        if let Some(revision) = self.unlogged.last().filter(|last| **last >= self.latest_start(&newest)) {
+            return Some(anchors::used_by_log(*revision));
         }
+
+        let has_gap = self.claims.iter().any(|(_, claim)| matches!(claim, Claim::Gap { .. }));
+        let is_unrelated = has_gap && !self.unlogged.is_empty() && !self.has_logged_put;
+        anchors::excess(&self.anchors(applied, &newest), &self.unlogged)
+            .or_else(|| is_unrelated.then(|| "no put that shows that it has run with this log, which has a gap".into()))
     }
 
-    /// The lowest revision that the log can have reached before its first gap.
-    fn earliest_end(&self) -> i64 {
-        let oldest = self.oldest_revisions();
-        let claims = self.claims.iter().rev().map(|(_, claim)| claim).take_while(|claim| !matches!(claim, Claim::Gap));
-        let made = claims.filter_map(|claim| match claim {
-            Claim::Put { put, .. } if self.requested[put] == 1 => oldest.get(put).copied(),
-            _ => None,
-        });
-        made.max().unwrap_or(0)
+    /// The entries whose revisions are known, the latest one first.
+    fn anchors(&self, applied: u64, newest: &HashMap<u64, i64>) -> Vec<Anchor> {
+        let mut anchors = vec![Anchor { index: applied + 1, revision: None, lost_after: 0 }];
+        let mut lost_after = 0;
+        for (index, claim) in self.claims.iter().copied() {
+            match claim {
+                Claim::Gap { lost } => lost_after += lost,
+                // A value that was put several times, or kept by a later put, does not show which record is this one's.
+                Claim::Put { key, put } if self.requested[&put] == 1 && !self.touched.contains(&key) => {
+                    anchors.extend(newest.get(&put).map(|found| Anchor { index, revision: Some(*found), lost_after }));
+                }
+                _ => {}
+            }
+        }
+        anchors.extend(self.reads_from_empty.then_some(Anchor { index: 0, revision: Some(1), lost_after }));
+        anchors
+    }
+
+    /// The revision of the last record of each put.
+    fn newest_revisions(&self) -> HashMap<u64, i64> {
+        self.changes.values().flatten().filter_map(|change| Some((change.put?, change.revision))).collect()
     }
 
     /// The revision of the first record of each put.
@@ -217,10 +217,8 @@ impl Earlier {
     }
 
     /// The highest revision that the first put after the last gap can have made. Each put makes one, and the log has all later writes.
-    fn latest_start(&self) -> i64 {
-        let changes = self.changes.values().flatten();
-        let newest: HashMap<u64, i64> = changes.filter_map(|change| Some((change.put?, change.revision))).collect();
-        let claims = self.claims.iter().map(|(_, claim)| claim).take_while(|claim| !matches!(claim, Claim::Gap));
+    fn latest_start(&self, newest: &HashMap<u64, i64>) -> i64 {
+        let claims = self.claims.iter().map(|(_, claim)| claim).take_while(|claim| !matches!(claim, Claim::Gap { .. }));
         claims.fold(i64::MAX, |next, claim| match claim {
             Claim::Put { put, .. } => newest.get(put).map_or(next - 1, |revision| (next - 1).min(*revision)),
             _ => next,
@@ -262,7 +260,7 @@ impl Earlier {
             }
             Claim::Changed { key } => later.superseded.iter_mut().for_each(|keys| _ = keys.insert(key)),
             Claim::RangeDeleted => later.superseded = None,
-            Claim::Gap => *later = Later { known_until: 0, superseded: None },
+            Claim::Gap { .. } => *later = Later { known_until: 0, superseded: None },
             Claim::Put { .. } | Claim::Read { .. } => {}
         }
     }

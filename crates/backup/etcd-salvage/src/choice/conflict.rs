@@ -8,6 +8,7 @@ use crate::check;
 use crate::comparison::{Comparison, Records};
 use crate::log::Log;
 use crate::report::{Doubts, counted};
+use crate::unproved;
 use etcd_errors::Failure;
 use itertools::Itertools;
 use std::io;
@@ -51,7 +52,7 @@ impl<'a> Choice<'a> {
                 "the member may have gone on with a database that had other writes than its log, and that is lost";
             made.doubt(Doubts::noting(note.to_owned()));
         }
-        if let Some(mismatch) = self.mismatch_with_log(made).map_err(unreadable)? {
+        if let Some(mismatch) = self.mismatch_with_log(made)? {
             // Where one start had a database that did not fit, a later one may have had yet another.
             let seen = self.furthest(made).map_or(made.applied, Base::applied);
             match self.writes_after_a_start(seen).map_err(unreadable)? {
@@ -63,9 +64,9 @@ impl<'a> Choice<'a> {
     }
 
     /// Says what shows that the base of the result has not always run with this log.
-    fn mismatch_with_log(&self, made: &Made) -> io::Result<Option<String>> {
+    fn mismatch_with_log(&self, made: &Made) -> Result<Option<String>, Failure> {
         if let Some(base) = made.used.first().map(|position| &self.bases[*position])
-            && belonging::is_older_than_log(base, self.log)?
+            && belonging::is_older_than_log(base, self.log).map_err(unreadable)?
         {
             return Ok(Some(format!(
                 "{base} has keys from before the start of the log, so an earlier log is gone, perhaps with acknowledged writes"
@@ -73,9 +74,25 @@ impl<'a> Choice<'a> {
         }
 
         let Some(base) = self.furthest(made).filter(|_| !self.log.is_overruled()) else { return Ok(None) };
-        Ok(check::contradiction(base, self.log)?.map(|contradiction| {
-            format!("{contradiction}: etcd may have been started with a database that did not fit the log, and have lost writes")
+        let sign = match check::contradiction(base, self.log).map_err(unreadable)? {
+            None => self.transaction_applied_again(made)?,
+            contradiction => contradiction,
+        };
+        Ok(sign.map(|sign| {
+            format!("{sign}: etcd may have been started with a database that did not fit the log, and have lost writes")
         }))
+    }
+
+    /// A second member's database rules that out, and so does a backup for the starts after it.
+    fn transaction_applied_again(&self, made: &Made) -> Result<Option<String>, Failure> {
+        let (members, backups): (Vec<_>, Vec<_>) =
+            made.used.iter().map(|position| &self.bases[*position]).partition(|base| base.is_current());
+        if self.log.restored_at().is_none() || members.len() > 1 {
+            return Ok(None);
+        }
+
+        let last_start = backups.into_iter().map(Base::applied).min().unwrap_or(u64::MAX);
+        self.read_result(|result| unproved::applied_again(last_start, self.log, result))
     }
 
     /// The records of the result.

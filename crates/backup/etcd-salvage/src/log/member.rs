@@ -176,8 +176,10 @@ impl MemberLog {
                 run.is_some_and(|run| term == 1 || (index <= run.commit && run.term(index) != term));
             let has_other_voters =
                 found.conf_state.iter().flat_map(|state| &state.voters).all(|id| !members.contains(id));
+            // A restore writes its record before the first election.
+            let may_be_lost = self.has_lost && !(term == 1 && self.has_first_election());
 
-            if self.has_lost || self.owner.is_none() || is_recorded || !(has_other_voters || contradicts_entry) {
+            if may_be_lost || self.owner.is_none() || is_recorded || !(has_other_voters || contradicts_entry) {
                 // The member has got further than its log shows.
                 self.hidden = self.hidden.filter(|_| index <= self.last());
                 self.snapshots.push(found);
@@ -225,7 +227,12 @@ impl MemberLog {
     /// Whether it shows that the cluster started without data.
     pub(super) fn starts_empty(&self) -> bool {
         let is_restored = self.was_restored_earlier || self.restored_at().is_some();
-        !is_restored && self.runs.first().is_some_and(|run| run.first == 1 && run.end().0 > 1)
+        !is_restored && self.has_first_election()
+    }
+
+    /// Whether it is whole from its first entry up to an election.
+    fn has_first_election(&self) -> bool {
+        self.runs.first().is_some_and(|run| run.first == 1 && run.end().0 > 1)
     }
 
     pub(super) fn entry(&self, place: Place) -> io::Result<RaftEntry> {

@@ -525,3 +525,46 @@ fn a_creation_that_fails_after_an_unseen_start_needs(has_earlier_swap: bool, ver
     assert!(swap(&cluster, "/later", 4 + i64::from(has_earlier_swap)));
     gives(&without(&stopped(&cluster), DB), &[&backup], (verdict, "/counted /later /taken"), &[]);
 }
+
+#[test]
+fn a_creation_that_etcd_has_applied_again_to_another_restore_is_named() {
+    let cluster = single();
+    let empty = back_up(&cluster, "empty.db");
+    put(&cluster, "/taken");
+    let backup = back_up(&cluster, "backup.db");
+    cluster.member(0).kill();
+    restore(&backup, cluster.member(0), &cluster).unwrap();
+    let other = Image::read(&cluster.member(0).data_dir()).unwrap();
+
+    restore_and_start(&cluster, &empty);
+    assert!(swap(&cluster, "/taken", 0));
+    start_with_database_of(&cluster, &other);
+    gives(&stopped(&cluster), &[], (SalvageVerdict::Consistent, "/taken"), &["the last transaction of /taken"]);
+}
+
+#[test]
+fn a_creation_that_has_failed_after_a_restore_is_proved_by_an_earlier_swap() {
+    let cluster = single();
+    put(&cluster, "/taken");
+    restore_and_start(&cluster, &back_up(&cluster, "backup.db"));
+    put(&cluster, "/counted");
+    assert!(swap(&cluster, "/counted", 3) && !swap(&cluster, "/taken", 0));
+    cluster.member(0).stop();
+    cluster.member(0).start();
+    gives(&stopped(&cluster), &[], (SalvageVerdict::Complete, "/counted /taken"), &[]);
+}
+
+#[test]
+fn the_raft_snapshot_of_a_restore_contradicts_a_log_that_starts_empty_and_has_a_gap() {
+    let cluster = single();
+    restore_and_start(&cluster, &back_up(&cluster, "empty.db"));
+    let mut restored = former_cluster(&cluster, "/a");
+    put(&cluster, "/a");
+    put_for_gap(&cluster);
+    put(&cluster, "/b");
+
+    let mut mixed = with_gap(stopped(&cluster));
+    let snap = restored.paths("snap").remove(0);
+    *mixed.file(&snap) = restored.file(&snap).clone();
+    gives(&mixed, &[], (SalvageVerdict::Consistent, "/a /b /torn"), &["belongs to another log"]);
+}
