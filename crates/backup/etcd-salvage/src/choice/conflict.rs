@@ -54,8 +54,8 @@ impl<'a> Choice<'a> {
         }
         if let Some(mismatch) = self.mismatch_with_log(made)? {
             // Where one start had a database that did not fit, a later one may have had yet another.
-            let seen = self.furthest(made).map_or(made.applied, Base::applied);
-            match self.writes_after_a_start(seen).map_err(unreadable)? {
+            let seen = self.furthest(made).map(|base| self.has_unseen_writes(base));
+            match seen.unwrap_or_else(|| self.writes_after_a_start(made.applied)).map_err(unreadable)? {
                 true => made.doubt(Doubts::noting(mismatch)),
                 false => self.missing.push(mismatch),
             }
@@ -213,12 +213,22 @@ impl<'a> Choice<'a> {
         Ok(())
     }
 
-    /// Whether clients have seen the state of the result: a member's database gives it, and no later write follows a start, which may have
-    /// been one with another database.
+    /// Whether clients have seen the state of the result: a member's database gives it, and has got all later writes.
     fn was_served(&self, made: &Made) -> io::Result<bool> {
         let members = made.used.iter().map(|position| &self.bases[*position]).filter(|base| base.is_current());
-        let Some(applied) = members.map(Base::applied).max() else { return Ok(false) };
-        Ok(!self.writes_after_a_start(applied)?)
+        let Some(furthest) = members.max_by_key(|base| base.applied()) else { return Ok(false) };
+        Ok(!self.has_unseen_writes(furthest)?)
+    }
+
+    /// Whether etcd may have applied the writes after a base to another database: they follow a start, or the base does not end with a put
+    /// of this log.
+    fn has_unseen_writes(&self, base: &Base<'_>) -> io::Result<bool> {
+        let (log, applied) = (self.log, base.applied());
+        let has_later_writes = log.count_after(applied)?.1 > log.count_after(log.reach(applied))?.1;
+        let is_unrelated = has_later_writes
+            && base.last_revision()?.is_some()
+            && !LoggedPuts::through(log, applied)?.shared_with(base)?.last;
+        Ok(is_unrelated || self.writes_after_a_start(applied)?)
     }
 
     /// Whether etcd was started after this entry, and has then taken writes.

@@ -412,7 +412,7 @@ fn a_database_without_a_put_of_the_log_does_not_bridge_its_gap() {
     put_for_gap(&cluster);
     put(&cluster, "/new");
     let mixed = with_gap(with_part_of(&stopped(&cluster), DB, &former));
-    gives(&mixed, &[], (SalvageVerdict::Consistent, "/former /new"), &["no put that shows"]);
+    gives(&mixed, &[], (SalvageVerdict::Partial, "/former /new"), &["no put that shows"]);
 }
 
 #[test]
@@ -567,4 +567,18 @@ fn the_raft_snapshot_of_a_restore_contradicts_a_log_that_starts_empty_and_has_a_
     let snap = restored.paths("snap").remove(0);
     *mixed.file(&snap) = restored.file(&snap).clone();
     gives(&mixed, &[], (SalvageVerdict::Consistent, "/a /b /torn"), &["belongs to another log"]);
+}
+
+#[test]
+fn writes_of_another_log_on_a_restored_database_were_never_served() {
+    let cluster = single();
+    put(&cluster, "/restored");
+    restore_and_start(&cluster, &back_up(&cluster, "backup.db"));
+    let restored = stopped(&cluster);
+    std::fs::remove_dir_all(cluster.member(0).data_dir()).unwrap();
+    cluster.member(0).start();
+    put_all(&cluster, "/b1 /b2 /b3 /b4");
+
+    let (report, _) = salvage(&with_part_of(&restored, "member/wal", &stopped(&cluster)), &[], Version::Debian);
+    assert_eq!(report.verdict, SalvageVerdict::Partial, "{report}");
 }
