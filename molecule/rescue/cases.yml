@@ -269,6 +269,32 @@ without_quorum:
       {{ is_audited }}
       [[ $(ask 1 get --print-value-only /app/later) == salvaged ]]
 
+  - name: An older copy of restored data serves, and the newer one is named
+    prepare: |
+      {{ tools }}
+      for n in 1 2 3; do halt $n; done
+      for n in 1 2 3; do on etcd-$n cp -a {{ data }} /root/older; launch $n; done
+      await ask 1 put /app/newer aside
+      for n in 1 2 3; do halt $n; done
+      damage 1 && damage 2
+      for n in 1 2 3; do on etcd-$n sh -ec 'mv $0 $0.newer; mv /root/older $0' {{ data }}; done
+      for n in 1 2 3; do launch $n; done
+      for n in 1 2 3; do await ask $n endpoint health; done
+    playbook: etcd-recover.yml
+    inventory: "{{ names }}"
+    alone: true
+    fails: true
+    recap: 0
+    refuses: [data_displaced]
+    says:
+      - "on {{ addresses[0] }} has"
+      - "on {{ addresses[2] }} has"
+      - with writes of /app/newer
+      - "mv -T {{ data }}.newer/member {{ data }}/member"
+    proves: |
+      {{ tools }}
+      all rm -r {{ data }}.newer
+
   - name: A snapshot is restored under their own units
     prepare: |
       {{ tools }}

@@ -5,7 +5,6 @@ bugfixes:
   - etcd_recover - salvages a single member whose database is ahead of its log. It waited for that member, and offered to replace it.
   - etcd, etcd_recover - the steps after a lost CA also work if hosts have lost their data too.
   - etcd_restore - promises no rollback if most hosts have no data, and a refused rollback names the data that is left.
-  - etcd_recover - finds a renamed data directory also if its database is damaged, or if a restore
-    by hand does not run yet. With ``etcd_force=salvage`` and a snapshot, it salvages
-    stopped members, and no longer starts them first.
+  - etcd_recover - finds a renamed data directory also if its database is damaged, or beside data that was restored by hand.
+  - etcd_recover - with ``etcd_force=salvage`` and a snapshot, it salvages stopped members, and no longer starts them first.
   - quorum-etcd - the printed steps of a restore have a line for each member, also for one whose name etcd has not saved.

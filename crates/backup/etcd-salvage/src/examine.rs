@@ -8,7 +8,9 @@ use crate::inputs::Inputs;
 use crate::log::{Log, MemberLog};
 use crate::record::Record;
 use crate::report::counted;
+use crate::request::Write;
 use etcd_errors::Failure;
+use etcd_facts::{Listed, hex};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -63,11 +65,26 @@ impl MemberFiles {
         Ok((writes > 0).then(|| format!("the log has {} that the database lacks", counted(writes, "write", "writes"))))
     }
 
-    /// The ID of the member that has written the log, and its last entry.
+    /// The member that has written the log, and its last entry.
     #[must_use]
-    pub fn end_of_log(&self) -> Option<(u64, u64)> {
+    pub fn end_of_log(&self) -> Option<(Listed, u64)> {
         let log = MemberLog::read(0, self, &BTreeSet::new()).ok()?;
-        Some((log.owner?.node_id, Log::of_one(log).last_entry()))
+        let id = log.owner?.node_id;
+        let owner = Listed { id: hex(id), name: String::new(), peer_urls: log.peer_urls(id).unwrap_or_default() };
+        Some((owner, Log::of_one(log).last_entry()))
+    }
+
+    /// The key and the value that the log puts last without a lease, if that is after the entry with this index.
+    #[must_use]
+    pub fn last_put_after(&self, applied: u64) -> Option<(Vec<u8>, Vec<u8>)> {
+        let log = Log::of_one(MemberLog::read(0, self, &BTreeSet::new()).ok()?);
+        let mut later = log.indexes_through(log.end()).rev().take_while(|index| *index > applied);
+        later.find_map(|index| {
+            log.request(index).ok()?.operations().into_iter().find_map(|write| match write {
+                Write::Put(put) if put.lease == 0 && !put.ignore_value => Some((put.key.clone(), put.value.clone())),
+                _ => None,
+            })
+        })
     }
 
     /// A log that was moved aside within the data directory, and its last entry. etcd may be running. A copy of the member's own log

@@ -22,8 +22,11 @@ pub struct DisplacedData {
     pub applied: u64,
     /// When its database was last written, in RFC 3339.
     pub written_at: String,
-    /// The members of its cluster. Without a readable database, it is only the ID of its own.
+    /// The members of its cluster. Without a readable database, it is only its own, perhaps without peer URLs.
     pub members: Vec<crate::Listed>,
+    /// Some keys with writes that the running cluster lacks. Only on request.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unshared_keys: Vec<String>,
 }
 
 /// The facts of a host.

@@ -100,8 +100,10 @@ pub fn observe(params: &mut InfoRequest) -> Result<Facts, Failure> {
     let mut facts = host.facts(params, said);
     examined::add(&mut facts, params);
     if params.examine {
-        let keys = async { Ok(Box::pin(unshared::keys(&facts, &params.data_dir, &params.connection)).await) };
-        facts.data.unshared_keys = block_on(keys)?.unwrap_or_default();
+        block_on(async {
+            Box::pin(unshared::add(&mut facts, &params.data_dir, &params.connection)).await;
+            Ok(())
+        })?;
     }
     if !facts.serving && facts.host.unmanaged().is_some() {
         facts.connection_error = block_on(connect(&params.own_connection(&facts.client_urls))).err().map(trouble);

@@ -19,6 +19,14 @@ fn with_data_beside(run: &Run, hosts: &[&str], port: u16) -> Run {
     })
 }
 
+fn with_unshared_keys(run: &Run) -> Run {
+    run.edit(|_, facts| {
+        if let Some(data) = facts.pointer_mut("/host/displaced/0") {
+            data["unshared_keys"] = json!(["/later"]);
+        }
+    })
+}
+
 #[test]
 fn renamed_data_is_named_before_a_restore_or_an_empty_cluster() {
     let run = with_data_beside(&situation("all_data_lost"), &HOSTS, 2380);
@@ -50,8 +58,10 @@ fn the_data_of_another_instance_is_not_named() {
 }
 
 #[test]
-fn a_copy_on_one_host_does_not_hold_up_a_quorum() {
-    with_data_beside(&situation("healthy"), &[FIRST], 2380).recover().accepted();
+fn a_copy_on_one_host_holds_up_a_quorum_only_with_keys_of_its_own() {
+    let run = with_data_beside(&situation("healthy"), &[FIRST], 2380);
+    run.recover().accepted();
+    with_unshared_keys(&run).recover().refused(&[Code::DataDisplaced], &["with writes of /later"]);
 }
 
 #[test]
@@ -85,10 +95,6 @@ fn renamed_data_with_keys_of_its_own_is_named_beside_a_member_that_serves() {
             (facts["data"]["state"], facts["data"]["member_id"]) = (json!("absent"), Value::Null);
         }
     });
-    let unique = emptied.edit(|host, facts| {
-        facts["data"]["unshared_keys"] = json!(Vec::from_iter((host != FIRST).then_some("/later")));
-    });
-
-    unique.recover().refused(&[Code::DataDisplaced], &["/data/before/member on 192.0.2.12"]);
+    with_unshared_keys(&emptied).recover().refused(&[Code::DataDisplaced], &["/data/before/member on 192.0.2.12"]);
     assert!(emptied.recover().err().is_none_or(|failure| failure.code != Some(Code::DataDisplaced)));
 }

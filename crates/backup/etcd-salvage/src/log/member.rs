@@ -157,6 +157,13 @@ impl MemberLog {
         self.owner.map(|owner| owner.node_id).into_iter().chain(voters).chain(changed).collect()
     }
 
+    /// The peer URLs with which a member was added, if the log goes back that far.
+    pub(crate) fn peer_urls(&self, id: u64) -> Option<Vec<String>> {
+        let added = self.runs.iter().flat_map(|run| run.changes.values()).find(|change| change.node_id == id)?;
+        let mut member: serde_json::Value = serde_json::from_slice(&added.context).ok()?;
+        serde_json::from_value(member.get_mut("peerURLs")?.take()).ok()
+    }
+
     /// The index of the snapshot that a restore writes before the first election.
     pub(crate) fn restored_at(&self) -> Option<u64> {
         self.snapshots.iter().find(|snapshot| snapshot.index > 0 && snapshot.term == 1).map(|snapshot| snapshot.index)

@@ -1,6 +1,6 @@
 //! Finds a member's data after its directory was renamed, or its unit has got another path. etcd then starts an empty cluster.
 
-use etcd_facts::{DisplacedData, Listed, clock, hex};
+use etcd_facts::{DisplacedData, Listed, clock};
 use etcd_host::facts::installer::USUAL_DATA;
 use etcd_os::files;
 use etcd_salvage::MemberFiles;
@@ -14,18 +14,21 @@ use std::time::SystemTime;
 /// and a log that was moved aside. The one that has the most is first.
 pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
     let own = describe(data_dir.join("member")).map_or(0, |own| own.applied);
-    let trees = places(data_dir).flat_map(|place| [place.join("member"), place]);
-    let trees = trees.filter(|tree| tree.join("snap").is_dir()).filter_map(|tree| tree.canonicalize().ok()).unique();
-
-    let used = data_dir.join("member").canonicalize().ok();
-    let found = trees.filter(|tree| Some(tree) != used.as_ref()).filter_map(describe);
     let started = started_empty(&data_dir.join("member"));
     let is_earlier = |data: &DisplacedData| modified(&data.path.join("snap/db")).is_some_and(|at| Some(at) < started);
-    found
+    near(data_dir)
         .filter(|data| data.applied > own || is_earlier(data))
         .chain(displaced_log(data_dir))
         .sorted_by_key(|data| std::cmp::Reverse(data.applied))
         .collect()
+}
+
+/// All other databases near the data directory.
+pub(super) fn near(data_dir: &Path) -> impl Iterator<Item = DisplacedData> {
+    let trees = places(data_dir).flat_map(|place| [place.join("member"), place]);
+    let trees = trees.filter(|tree| tree.join("snap").is_dir()).filter_map(|tree| tree.canonicalize().ok()).unique();
+    let used = data_dir.join("member").canonicalize().ok();
+    trees.filter(move |tree| Some(tree) != used.as_ref()).filter_map(describe)
 }
 
 fn displaced_log(data_dir: &Path) -> Option<DisplacedData> {
@@ -67,6 +70,11 @@ fn is_ours(name: &str) -> bool {
     name.starts_with('.') || name.rsplit('.').next().and_then(clock::read_compact).is_some()
 }
 
+/// The files of a directory that was named `member`.
+pub(super) fn files_of(path: &Path) -> MemberFiles {
+    MemberFiles { data_dir: path.to_owned(), wal_dir: Some(path.join("wal")), host: None }
+}
+
 /// Without a readable database, only the log shows whose data it is.
 fn describe(path: PathBuf) -> Option<DisplacedData> {
     let by_database = || {
@@ -75,14 +83,14 @@ fn describe(path: PathBuf) -> Option<DisplacedData> {
         Some((etcd_database::read_applied(&db).ok()??, members))
     };
     let by_log = || {
-        let files = MemberFiles { data_dir: path.clone(), wal_dir: Some(path.join("wal")), host: None };
-        let (owner, last) = files.end_of_log()?;
-        Some((last, vec![Listed { id: hex(owner), name: String::new(), peer_urls: Vec::new() }]))
+        let (owner, last) = files_of(&path).end_of_log()?;
+        Some((last, vec![owner]))
     };
 
     let (applied, members) = by_database().or_else(by_log)?;
     let written_at = modified(&path.join("snap/db")).or_else(|| modified(&path.join("wal")))?;
-    Some(DisplacedData { is_log: false, applied, written_at: shown_time(written_at)?, members, path })
+    let written_at = shown_time(written_at)?;
+    Some(DisplacedData { is_log: false, applied, written_at, members, path, unshared_keys: Vec::new() })
 }
 
 fn shown_time(time: SystemTime) -> Option<String> {

@@ -1,13 +1,14 @@
 //! Finds the keys of a member that its cluster never had. A restore by hand or force-new-cluster keeps the cluster's ID, so a member
 //! that was left out looks as if it were only behind.
 
+use super::displaced;
 use etcd_client::GetOptions;
 use etcd_cluster::claim;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_errors::{Failure, Obstacle};
 use etcd_facts::key_names::shown;
-use etcd_facts::{DataState, DisplacedData, Facts, Live};
+use etcd_facts::{DisplacedData, Facts, Live};
 use itertools::Itertools;
 use std::collections::VecDeque;
 use std::fs::File;
@@ -35,18 +36,53 @@ enum Lookup {
     Unknown,
 }
 
-/// Some of these keys, the last written first. Without data, they are those of a renamed directory. `None` if there is no other member to ask, or the database cannot be read.
-pub(super) async fn keys(facts: &Facts, data_dir: &Path, connection: &Connection) -> Option<Vec<String>> {
-    let live = facts.cluster.as_ref()?;
-    let member = match facts.host.displaced.first().filter(|_| facts.data.state == DataState::Absent) {
-        Some(renamed) => knows_any(renamed, live).then(|| renamed.path.clone())?,
-        None => (facts.data.cluster_id.as_ref() == Some(&live.id)).then(|| data_dir.join("member"))?,
+/// Adds these keys to the member's data, and to the directories near it. Beside a member that serves, such keys are all that shows a
+/// directory to be newer, as after a restore by hand.
+pub(super) async fn add(facts: &mut Facts, data_dir: &Path, connection: &Connection) {
+    let Some(live) = &facts.cluster else { return };
+    let own_id = facts.data.member_id.as_ref();
+    if facts.data.cluster_id.as_ref() == Some(&live.id) {
+        facts.data.unshared_keys = keys(&data_dir.join("member"), live, own_id, connection).await.unwrap_or_default();
+    }
+
+    for data in facts.host.displaced.iter_mut().filter(|data| facts.serving || knows_any(data, live)) {
+        data.unshared_keys = keys(&data.path, live, None, connection).await.unwrap_or_default();
+    }
+
+    if facts.serving && facts.host.has_other_installer() && facts.host.displaced.is_empty() {
+        for data in displaced::near(data_dir) {
+            facts.host.displaced.extend(if_newer(data, live, connection).await);
+        }
+    }
+}
+
+/// A directory, if its database has writes that the cluster lacks, or if the cluster lacks the last put that only its log has.
+async fn if_newer(data: DisplacedData, live: &Live, connection: &Connection) -> Option<DisplacedData> {
+    let applied = match keys(&data.path, live, None, connection).await {
+        Some(unshared_keys) if !unshared_keys.is_empty() => return Some(DisplacedData { unshared_keys, ..data }),
+        Some(_) => data.applied,
+        None => 0,
     };
 
-    let mut voters = live.members.iter().filter(|listed| listed.healthy && !listed.is_learner);
-    let other = voters.find(|listed| facts.data.member_id.as_ref() != Some(&listed.id))?;
-    let client = Session::new(connection).ok()?.connect(other.client_urls.first()?).await.ok()?;
+    let (key, value) = displaced::files_of(&data.path).last_put_after(applied)?;
+    match read(&connect(live, None, connection).await?, &key, 0).await.ok()? {
+        None => Some(DisplacedData { unshared_keys: vec![shown(&key)], ..data }),
+        // A log has no revisions, so the cluster's value may be the later one.
+        Some(current) => (current.checksum != crc_fast::crc32_iscsi(&value)).then_some(data),
+    }
+}
 
+/// Connects to a voter that is not `owner`.
+async fn connect(live: &Live, owner: Option<&String>, connection: &Connection) -> Option<MemberClient> {
+    let mut voters = live.members.iter().filter(|listed| listed.healthy && !listed.is_learner);
+    let other = voters.find(|listed| owner != Some(&listed.id))?;
+    Session::new(connection).ok()?.connect(other.client_urls.first()?).await.ok()
+}
+
+/// Some of these keys of a `member` directory, the last written first. `None` if no voter but its `owner` can be asked, or the
+/// database cannot be read.
+async fn keys(member: &Path, live: &Live, owner: Option<&String>, connection: &Connection) -> Option<Vec<String>> {
+    let client = connect(live, owner, connection).await?;
     let mut missing = Vec::new();
     for (key, put) in last_puts(&member.join("snap/db"))? {
         match look_up(&client, &key, put).await {

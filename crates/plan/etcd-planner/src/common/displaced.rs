@@ -8,7 +8,7 @@ use etcd_facts::{Cluster, DataState, DisplacedData, Listed, Member};
 use itertools::{Either, Itertools};
 use std::collections::BTreeMap;
 
-/// Names that data, and says how to put it back. `None` if the other hosts have the cluster's data anyway.
+/// Names that data, and says how to put it back. `None` if the other hosts have all of the cluster's data anyway.
 pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     let (found, others): (Vec<_>, Vec<_>) =
         members_seen(cluster, seen).partition_map(|(member, facts)| match of_member(member, facts) {
@@ -16,9 +16,7 @@ pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Opt
             None => Either::Right(facts),
         });
     let others = others.into_iter().filter(|facts| facts.data.state == DataState::Member).collect_vec();
-    if found.is_empty() || others.len() >= quorum(cluster.members.len()) {
-        return None;
-    }
+    let has_quorum = others.len() >= quorum(cluster.members.len());
 
     // A person has moved the data of another cluster away, or that of members which are to join again and have no keys of their own.
     let knows = |data: &DisplacedData, other: &Observed| {
@@ -27,8 +25,8 @@ pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Opt
     let is_all_absent = found.iter().all(|(_, facts, _)| facts.data.state == DataState::Absent);
     let is_rejected =
         |other: &&Observed| is_all_absent && other.serving || !found.iter().any(|(.., data)| knows(data, other));
-    let is_unique = found.iter().any(|(_, facts, _)| !facts.data.unshared_keys.is_empty());
-    if others.iter().any(is_rejected) && !is_unique {
+    let is_unique = found.iter().any(|(.., data)| !data.unshared_keys.is_empty());
+    if found.is_empty() || (has_quorum || others.iter().any(is_rejected)) && !is_unique {
         return None;
     }
 
@@ -38,7 +36,7 @@ pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Opt
     let used = found.iter().filter(|(_, facts, _)| facts.data.state != DataState::Absent);
     let put_back = used.rev().max_by_key(|(_, facts, _)| facts.data.log.map(|log| log.newness())).map(|(member, facts, _)| {
         format!(
-            "; to add the keys that were written since, then copy the program quorum-etcd to {} if it lacks that, and run there: quorum-etcd put-back --all --from {} (with --overwrite, their values also replace older ones)",
+            "; then copy the program quorum-etcd to {} if it lacks that, and see there which keys only the replaced data has, which may include deleted ones from an old snapshot, before you add them: quorum-etcd put-back --all --from {}",
             member.host,
             aside(member, facts)
         )
@@ -68,8 +66,12 @@ fn describe(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
         DataState::Absent => "has no data",
         _ => "has a cluster that started empty, or from an older copy",
     };
+    let keys = match data.unshared_keys.as_slice() {
+        [] => String::new(),
+        keys => format!(", with writes of {} that the cluster lacks", keys.join(", ")),
+    };
     format!(
-        "{} on {} has {} entries, written until {}, and {} {used}",
+        "{} on {} has {} entries{keys}, written until {}, and {} {used}",
         data.path.display(),
         member.host,
         data.applied,

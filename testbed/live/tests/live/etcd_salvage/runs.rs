@@ -180,7 +180,8 @@ fn a_renamed_directory_is_found_without_its_database() {
         run::<etcd_modules::EtcdInfo>(json!({ "data_dir": data_dir, "endpoints": cluster.endpoints() })).unwrap();
     let found = &facts.values["etcd"]["host"]["displaced"];
     let found = found.as_array().unwrap().iter().find(|found| found["path"] == json!(data_dir.join("member.bak")));
-    assert_eq!(found.unwrap()["members"][0]["id"], etcd_facts::hex(owner));
+    let listed = &found.unwrap()["members"][0];
+    assert_eq!((&listed["id"], &listed["peer_urls"][0]), (&json!(etcd_facts::hex(owner)), &json!(member.peer_url())));
 }
 
 #[test]
