@@ -42,11 +42,9 @@ impl Expected {
         starts == 0 || nearest.is_some_and(|proof| proof.starts >= starts)
     }
 
-    /// Whether the result has counted revisions as the clients saw them, before the next start could bring another database.
-    fn is_proved_since_restore(&self, proofs: &BTreeSet<Moment>) -> bool {
-        let is_in_time =
-            |proof: &Moment| if self.creates { *proof < self.moment } else { proof.starts <= self.moment.starts };
-        proofs.first().is_some_and(is_in_time)
+    /// Whether a swap at this moment has shown how revisions were counted, before the next start could bring another database.
+    fn is_proved_since_restore(&self, swap: Moment) -> bool {
+        if self.creates { swap < self.moment } else { swap.starts <= self.moment.starts }
     }
 }
 
@@ -96,7 +94,7 @@ pub(crate) fn doubts_after(applied: u64, log: &Log, result: &Base<'_>) -> io::Re
 
 /// Names a transaction that has failed in the result, although it may have succeeded for its client. A log that starts with a restore
 /// does not say with which database. If a start had another one, etcd has applied the whole log to that. Only the starts up to
-/// `last_start` count.
+/// `last_start` count. The result must have no [`check::contradiction`].
 pub(crate) fn applied_again(last_start: u64, log: &Log, result: &Base<'_>) -> io::Result<Option<String>> {
     let (mut last, mut starts) = (LastTransactions::default(), 0);
     for index in log.indexes_after(0) {
@@ -106,10 +104,13 @@ pub(crate) fn applied_again(last_start: u64, log: &Log, result: &Base<'_>) -> io
         }
     }
     last.expected.retain(|_, expected| expected.moment.starts < starts);
+    // A compaction may have removed the record of a swap. It is enough that the result does not contradict its revision.
+    if let Some(swap) = last.proofs.values().min().copied() {
+        last.expected.retain(|_, expected| !expected.is_proved_since_restore(swap));
+    }
 
-    let (failed, proofs) = last.failed_in(result)?;
-    let unproved = failed.iter().find(|(_, expected)| !expected.is_proved_since_restore(&proofs));
-    Ok(unproved.map(|(key, _)| {
+    let (failed, _) = last.failed_in(result)?;
+    Ok(failed.first().map(|(key, _)| {
         format!(
             "the last transaction of {} has failed, and nothing shows that it did so before etcd was started again",
             shown(key)

@@ -137,8 +137,8 @@ fn check(request: &BackupPlanRequest, starts: bool, findings: &mut Findings) {
             continue;
         } else if !bare.is_empty() {
             let hosts: Vec<&str> = bare.into_keys().collect();
-            refusal!(BackupImpossible, name, converge = Playbook::Etcd;
-                "{cannot} it has no member on {}: run {converge} first", listed(&hosts))
+            refusal!(BackupImpossible, name, converge = Playbook::Etcd, recover = Playbook::Recover;
+                "{cannot} it has no member on {}: run {converge} first, or {recover} if a member's data is lost", listed(&hosts))
         } else if seen.len() == cluster.members.len() && !seen.values().any(|seen| runs(seen) || seen.serving) {
             refusal!(BackupImpossible, name, converge = Playbook::Etcd;
                 "{cannot} etcd.service runs on none of its hosts: start it with {converge}")

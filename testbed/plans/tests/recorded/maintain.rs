@@ -48,7 +48,9 @@ fn a_cluster_that_uses_http_is_not_reported_as_stopped() {
 #[test]
 fn no_timers_where_no_backup_can_succeed() {
     Run::on("http").backup().refused(&[Code::BackupImpossible], &["use http", "./etcd-adopt.yml"]);
-    Run::on("fresh").backup().refused(&[Code::BackupImpossible], &["it has no member on", "run ./etcd.yml first"]);
+    Run::on("fresh")
+        .backup()
+        .refused(&[Code::BackupImpossible], &["it has no member on", "run ./etcd.yml first, or ./etcd-recover.yml"]);
     Run::on("healthy").backup().accepted();
     let outdated = Run::on("healthy").set(json!({ "etcd_cluster": "former" }));
     outdated.backup().refused(&[Code::BackupImpossible], &["runs as etcd-1, but this inventory names it former-1"]);

@@ -107,7 +107,7 @@ impl<'a> Listing<'a> {
         let renamed: String = self.other_names().iter().flat_map(|sentence| ["; ", sentence]).collect();
         match undecided {
             Undecided::Nothing => refusal!(NoBackup, name;
-                "no snapshot of cluster {name} was found in etcd_backup_dir on its hosts, or in etcd_backup_copy_to: check these and etcd_cluster, or set etcd_snapshot to a file{renamed}"),
+                "no snapshot of cluster {name} was found in etcd_backup_dir on its hosts, or in etcd_backup_copy_to: check these and etcd_cluster, or set etcd_snapshot to a file, such as one that was fetched to files/backups{renamed}"),
             Undecided::TooEarly(oldest) => refusal!(NoBackup, name, list = self.list_command();
                 "the oldest snapshot that was found in the history of cluster {name} was taken at {}: choose a later time, or set {} to a file; this shows all with that name: {list}{renamed}",
                 oldest.entry.taken, Setting::Snapshot),

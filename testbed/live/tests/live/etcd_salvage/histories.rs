@@ -549,6 +549,8 @@ fn a_creation_that_has_failed_after_a_restore_is_proved_by_an_earlier_swap() {
     restore_and_start(&cluster, &back_up(&cluster, "backup.db"));
     put(&cluster, "/counted");
     assert!(swap(&cluster, "/counted", 3) && !swap(&cluster, "/taken", 0));
+    put(&cluster, "/counted");
+    cluster.etcdctl(&["compact", "5", "--physical"]);
     cluster.member(0).stop();
     cluster.member(0).start();
     gives(&stopped(&cluster), &[], (SalvageVerdict::Complete, "/counted /taken"), &[]);
