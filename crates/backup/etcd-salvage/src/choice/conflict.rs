@@ -74,13 +74,31 @@ impl<'a> Choice<'a> {
         }
 
         let Some(base) = self.furthest(made).filter(|_| !self.log.is_overruled()) else { return Ok(None) };
-        let sign = match check::contradiction(base, self.log).map_err(unreadable)? {
+        let sign = match self.contradiction_with(base).map_err(unreadable)? {
             None => self.transaction_applied_again(made)?,
             contradiction => contradiction,
         };
         Ok(sign.map(|sign| {
             format!("{sign}: etcd may have been started with a database that did not fit the log, and have lost writes")
         }))
+    }
+
+    /// How this base contradicts the log, or an earlier backup that has run with it. That has records which may be compacted since.
+    fn contradiction_with(&self, base: &Base<'_>) -> io::Result<Option<String>> {
+        if let Some(contradiction) = check::contradiction(base, self.log)? {
+            return Ok(Some(contradiction));
+        }
+
+        let is_earlier = |other: &&Base<'_>| other.applied() < base.applied() && !other.is_taken_before_its_entry;
+        for backup in self.bases.iter().filter(is_earlier).filter(|other| is_backup(other)) {
+            if backup.fault_of_backup().is_none()
+                && LoggedPuts::through(self.log, backup.applied())?.shared_with(backup)?.any
+                && let Some(contradiction) = check::contradiction(backup, self.log)?
+            {
+                return Ok(Some(contradiction));
+            }
+        }
+        Ok(None)
     }
 
     /// A second member's database rules that out, and so does a backup for the starts after it.
@@ -244,12 +262,15 @@ impl<'a> Choice<'a> {
 
     /// Whether a backup that has writes of this log gives the result.
     fn rests_on_backup_of_log(&self, made: &Made) -> io::Result<bool> {
-        let is_backup = |base: &&Base<'_>| base.database().is_some_and(|found| found.holder == Holder::Backup);
-        let Some(backup) = made.used.iter().map(|position| &self.bases[*position]).find(is_backup) else {
+        let Some(backup) = made.used.iter().map(|position| &self.bases[*position]).find(|base| is_backup(base)) else {
             return Ok(false);
         };
         Ok(LoggedPuts::through(self.log, backup.applied())?.shared_with(backup)?.any)
     }
+}
+
+fn is_backup(base: &Base<'_>) -> bool {
+    base.database().is_some_and(|found| found.holder == Holder::Backup)
 }
 
 /// Whether neither the result nor the log has the last put of a whole database, although it claims to have applied puts of the log.

@@ -584,3 +584,19 @@ fn writes_of_another_log_on_a_restored_database_were_never_served() {
     let (report, _) = salvage(&with_part_of(&restored, "member/wal", &stopped(&cluster)), &[], Version::Debian);
     assert_eq!(report.verdict, SalvageVerdict::Partial, "{report}");
 }
+
+#[test]
+fn a_backup_shows_another_start_of_the_database_that_a_gap_and_a_compaction_hide() {
+    let cluster = single();
+    let former = former_cluster(&cluster, "/same");
+    cluster.etcdctl(&["put", "/same", "skipped"]);
+    start_with_database_of(&cluster, &former);
+    put(&cluster, "/anchor");
+    let backup = back_up(&cluster, "backup.db");
+    put_for_gap(&cluster);
+    cluster.etcdctl(&["put", "/same", "last"]);
+    cluster.etcdctl(&["compact", "5", "--physical"]);
+
+    let keys = "/anchor /same /torn";
+    gives(&with_gap(stopped(&cluster)), &[&backup], (SalvageVerdict::Consistent, keys), &["backup.db has a put"]);
+}
