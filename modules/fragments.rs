@@ -24,7 +24,7 @@ pub(crate) static CONNECTION: Fragment = Fragment {
             "fallback_files",
             Kind::Dict,
             &[
-                "Other values for C(ca_cert), C(client_cert) and C(client_key), for a host on which O(ca_cert) does not exist.",
+                "Other values for C(ca_cert), C(client_cert) and C(client_key), for a host that lacks O(ca_cert) or O(client_cert).",
             ],
         ),
         Opt::new("login_user", Kind::Str, &["The etcd user to log in as, if the cluster requires one."]),

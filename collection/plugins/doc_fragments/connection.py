@@ -36,8 +36,8 @@ options:
   fallback_files:
     description:
       - >
-        Other values for C(ca_cert), C(client_cert) and C(client_key), for a host on which O(ca_cert) does
-        not exist.
+        Other values for C(ca_cert), C(client_cert) and C(client_key), for a host that lacks O(ca_cert) or
+        O(client_cert).
     type: dict
   login_user:
     description:

@@ -30,7 +30,7 @@ pub struct Connection {
     pub client_cert: Option<PathBuf>,
     /// The key of the client certificate.
     pub client_key: Option<PathBuf>,
-    /// The files for a host that does not have `ca_cert`, because another installer runs its member.
+    /// The files for a host that lacks `ca_cert` or `client_cert`, because another installer runs its member.
     pub fallback_files: Option<ClientFiles>,
     /// The user to log in as.
     pub login_user: Option<String>,
@@ -55,9 +55,9 @@ pub struct ConnectionPolicy {
 }
 
 impl Connection {
-    /// Reads the certificates, from `fallback_files` if this host does not have `ca_cert`.
+    /// Reads the certificates, from `fallback_files` if this host lacks `ca_cert` or `client_cert`.
     fn read_tls(&self) -> Result<Tls, Failure> {
-        let is_missing = self.ca_cert.as_ref().is_some_and(|path| !path.exists());
+        let is_missing = [&self.ca_cert, &self.client_cert].into_iter().flatten().any(|path| !path.exists());
         let [ca_cert, client_cert, client_key] = match self.fallback_files.as_ref().filter(|_| is_missing) {
             Some(files) => [&files.ca_cert, &files.client_cert, &files.client_key].map(|path| Some(Path::new(path))),
             None => [&self.ca_cert, &self.client_cert, &self.client_key].map(Option::as_deref),

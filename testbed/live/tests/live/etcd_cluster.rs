@@ -53,3 +53,15 @@ fn plain(msg: &str) -> String {
     }
     text + rest
 }
+
+#[test]
+fn the_other_files_are_used_on_a_host_that_has_only_the_ca() {
+    let cluster = Cluster::start(etcd_testbed::Version::Debian, 1, etcd_testbed::Options::tls());
+    let (own, absent) = (connection(&cluster), Some(cluster.directory().join("absent")));
+    let [ca_cert, client_cert, client_key] =
+        [&own.ca_cert, &own.client_cert, &own.client_key].map(|path| path.as_ref().unwrap().display().to_string());
+
+    let fallback_files = Some(etcd_facts::ClientFiles { ca_cert, client_cert, client_key });
+    let connection = Connection { client_cert: absent.clone(), client_key: absent, fallback_files, ..own };
+    run(async { Session::new(&connection)?.connect_any().await }).unwrap();
+}
