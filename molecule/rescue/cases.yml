@@ -119,6 +119,21 @@ with_quorum:
     foreign: true
     proves: "{{ is_repaired }}"
 
+  - name: A database that stays full is named, although no alarm is raised
+    prepare: |
+      {{ tools }}
+      variable 1 ETCD_QUOTA_BACKEND_BYTES=1
+      on etcd-1 systemctl restart {{ unit }}
+    playbook: etcd-recover.yml
+    args: "{{ quick }}"
+    fails: true
+    says: ["has reached its quota, although it was compacted"]
+    proves: |
+      {{ tools }}
+      variable 1
+      on etcd-1 systemctl restart {{ unit }}
+      await ask 1 put /app/more value
+
   - name: A member with other data is replaced, and the alarm CORRUPT ends
     prepare: |
       {{ tools }}

@@ -8,3 +8,5 @@ bugfixes:
   - etcd_recover - finds a renamed data directory also if its database is damaged, or beside data that was restored by hand.
   - etcd_recover - with ``etcd_force=salvage`` and a snapshot, it salvages stopped members, and no longer starts them first.
   - quorum-etcd - the printed steps of a restore have a line for each member, also for one whose name etcd has not saved.
+  - etcd_recover - makes room in a full database whose alarm was disarmed by hand. It reported no problems.
+  - etcd_recover - uses the certificate of another installer's member also if its CA is ``/etc/etcd/ca.crt``.

@@ -189,6 +189,9 @@ pub struct Data {
     /// Some of its keys that the running cluster never had. Only on request.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unshared_keys: Vec<String>,
+    /// Whether its database has reached the quota with which it serves. Only on request.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_full: bool,
 }
 
 /// The position of a member's raft log, to compare the data of members that are down. The member with the higher known

@@ -56,6 +56,12 @@ fn a_member_that_serves_without_its_files_is_not_stopped() {
 }
 
 #[test]
+fn a_full_database_gets_room_although_its_alarm_was_disarmed() {
+    let run = Run::on("single").edit(|_, facts| facts["data"]["is_full"] = json!(true));
+    says(&run.recover().accepted()["report"], &["has reached its quota", "defragment"]);
+}
+
+#[test]
 fn a_differing_member_with_keys_that_the_cluster_never_had_keeps_them() {
     let differing = Run::on("healthy").edit(|_, facts| {
         let members = facts["cluster"]["members"].as_array().into_iter().flatten();

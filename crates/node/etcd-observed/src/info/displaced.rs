@@ -50,14 +50,15 @@ fn modified(path: &Path) -> Option<SystemTime> {
     path.metadata().ok()?.modified().ok()
 }
 
-/// The directories inside, beside and above it, those with its name below another parent, and the usual ones.
+/// The directories inside, beside and above it, those beside its parent and in root's home, and the usual ones.
 fn places(data_dir: &Path) -> impl Iterator<Item = PathBuf> {
     let parent = files::parent(data_dir);
     let name = data_dir.file_name().unwrap_or_default();
-    let moved_with_parent = directories(files::parent(parent)).map(move |other| other.join(name));
+    let further = directories(files::parent(parent)).chain(directories(Path::new("/root")));
+    let further = further.flat_map(move |other| [other.join(name), other]);
     let usual = USUAL_DATA.into_iter().map(|path| Path::new("/").join(path));
 
-    directories(data_dir).chain(directories(parent)).chain([parent.to_owned()]).chain(moved_with_parent).chain(usual)
+    directories(data_dir).chain(directories(parent)).chain([parent.to_owned()]).chain(further).chain(usual)
 }
 
 fn directories(parent: &Path) -> impl Iterator<Item = PathBuf> {

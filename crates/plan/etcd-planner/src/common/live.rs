@@ -3,7 +3,7 @@
 use super::observed::Observed;
 use etcd_cluster::alarms;
 use etcd_cluster::membership::address;
-use etcd_errors::{ErrorKind, Playbook, Refusal, grouped, refusal};
+use etcd_errors::{ErrorKind, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::{AlarmKind, Cluster, Live, LiveMember, Member};
 use itertools::Itertools;
 use std::cmp::Reverse;
@@ -100,9 +100,17 @@ pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>)
         |other: &Live| live.by_id(other.leader.as_deref()).is_none() || other.by_id(live.leader.as_deref()).is_none();
     let other = largest.next().and_then(|views| views.first());
     let other = other.or_else(|| views.iter().find(|(_, other)| apart(other)));
-    let Some((other_host, other)) = other else { return Ok(Some(host)) };
+    let Some((_, other)) = other else { return Ok(Some(host)) };
+
+    let side = |side: &Live| {
+        let all = clusters.get(side.id.as_str()).into_iter().flatten();
+        listed(&Vec::from_iter(
+            all.filter(|(_, view)| side.by_id(view.leader.as_deref()).is_some()).map(|(host, _)| *host),
+        ))
+    };
+    let (hosts, other_hosts, aside) = (side(live), side(other), seen[host].aside("DIRECTORY"));
     Err(refusal!(SplitCluster, cluster.name, recover = Playbook::Recover;
-        "the hosts of cluster {} belong to two running clusters: {host} to one (ID {}, leader {}), {other_host} to the other (ID {}, leader {}): decide which one to keep; on the hosts of the other one, stop etcd and move its data directory; then run {recover} again",
+        "the hosts of cluster {} belong to two running clusters: {hosts} to one (ID {}, leader {}), {other_hosts} to the other (ID {}, leader {}): decide which one to keep; on all hosts of the other one, stop etcd and move its data directory: mv DIRECTORY {aside}; then run {recover} again",
         cluster.name, live.id, live.leader.as_deref().unwrap_or_default(), other.id,
         other.leader.as_deref().unwrap_or_default()))
 }

@@ -225,10 +225,21 @@ impl ClusterRecovery<'_> {
     /// Plans to free space, once all members serve and need no other repair.
     fn out_of_space(&self, live: &Live, acts: bool, waits: bool, recovery: &mut Recovery) {
         let name = &self.cluster.name;
-        let Some(delegate) = self.delegate(live, &|_| true).filter(|_| live.has_alarm(AlarmKind::NoSpace)) else {
-            return;
+        let full = self.members_seen().find(|(_, seen)| seen.data.is_full).map(|(member, _)| &member.host);
+        let found = match full {
+            _ if live.has_alarm(AlarmKind::NoSpace) => {
+                format!("cluster {name} rejects writes: it has the alarm NOSPACE")
+            }
+            Some(host) => format!("cluster {name} rejects writes: the database on {host} has reached its quota"),
+            None => return,
         };
-        let found = format!("cluster {name} rejects writes: it has the alarm NOSPACE");
+        if !live.has_alarm(AlarmKind::NoSpace) && recovery.space_freed.contains(name) {
+            recovery.left.push(refusal!(RepairIncomplete, name;
+                "{found}, although it was compacted: delete keys and repeat this command, or raise the quota (quota-backend-bytes)"));
+            return;
+        }
+
+        let Some(delegate) = self.delegate(live, &|_| true) else { return };
         let all_up = live.members.iter().all(|listed| listed.healthy);
         if acts {
             recovery.found.push(format!("{found}; space is freed once all members serve"));
@@ -246,6 +257,7 @@ impl ClusterRecovery<'_> {
         ));
         recovery.disks.insert(name.clone(), disk_space::spaces(self.cluster, &self.seen, live));
         recovery.add(Action::FreeSpace, delegate, "compact, defragment and disarm NOSPACE");
+        recovery.space_freed.insert(name.clone());
         recovery.space.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
     }
 

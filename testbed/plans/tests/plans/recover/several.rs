@@ -59,5 +59,9 @@ fn two_running_clusters_are_refused() {
     let lone = Scene::new(&[MEMBER]);
     // The facts of the first host contradict those of the other two.
     let failure = Scene::new(&[DOWN, MEMBER, MEMBER]).try_plan_split(&lone).unwrap_err();
-    etcd_plans::assert_refused(&failure, &[Code::SplitCluster], &["belong to two running clusters"]);
+    etcd_plans::assert_refused(
+        &failure,
+        &[Code::SplitCluster],
+        &["belong to two running clusters", "10.0.0.2 and 10.0.0.3 to"],
+    );
 }
