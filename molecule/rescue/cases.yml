@@ -127,11 +127,12 @@ with_quorum:
     playbook: etcd-recover.yml
     args: "{{ quick }}"
     fails: true
-    says: ["has reached its quota, although it was compacted"]
+    says: [has reached its, larger than the quota]
     proves: |
       {{ tools }}
       variable 1
       on etcd-1 systemctl restart {{ unit }}
+      await ask 1 alarm disarm
       await ask 1 put /app/more value
 
   - name: A member with other data is replaced, and the alarm CORRUPT ends

@@ -117,7 +117,6 @@ fn diagnose(request: &RecoveryRequest, findings: &mut Findings) -> Recovery {
     let mut recovery = Recovery {
         complete: clusters.values().flat_map(|cluster| &cluster.hosts).all(|host| observed.found.contains_key(host)),
         logins_tried: request.recovery.iter().flat_map(|last| last.logins_tried.clone()).collect(),
-        space_freed: request.recovery.iter().flat_map(|last| last.space_freed.clone()).collect(),
         ..Recovery::default()
     };
     findings.problems.extend(invalid(request));

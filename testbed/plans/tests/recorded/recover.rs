@@ -57,7 +57,7 @@ fn a_member_that_serves_without_its_files_is_not_stopped() {
 
 #[test]
 fn a_full_database_gets_room_although_its_alarm_was_disarmed() {
-    let run = Run::on("single").edit(|_, facts| facts["data"]["is_full"] = json!(true));
+    let run = Run::on("healthy").edit(|_, facts| facts["data"]["is_full"] = json!(true));
     says(&run.recover().accepted()["report"], &["has reached its quota", "defragment"]);
 }
 

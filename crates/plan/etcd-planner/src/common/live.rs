@@ -104,9 +104,7 @@ pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>)
 
     let side = |side: &Live| {
         let all = clusters.get(side.id.as_str()).into_iter().flatten();
-        listed(&Vec::from_iter(
-            all.filter(|(_, view)| side.by_id(view.leader.as_deref()).is_some()).map(|(host, _)| *host),
-        ))
+        listed(&Vec::from_iter(all.filter(|(_, view)| view.leader == side.leader).map(|(host, _)| *host)))
     };
     let (hosts, other_hosts, aside) = (side(live), side(other), seen[host].aside("DIRECTORY"));
     Err(refusal!(SplitCluster, cluster.name, recover = Playbook::Recover;

@@ -127,9 +127,6 @@ pub(super) struct Last {
     /// The clusters whose logins an earlier pass has tried to repair.
     #[serde(default)]
     pub(super) logins_tried: BTreeSet<String>,
-    /// The clusters in which an earlier pass has freed space.
-    #[serde(default)]
-    pub(super) space_freed: BTreeSet<String>,
     /// The summary of the earlier passes.
     #[serde(default)]
     pub(super) done: Vec<String>,

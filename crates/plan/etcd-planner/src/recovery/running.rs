@@ -233,12 +233,6 @@ impl ClusterRecovery<'_> {
             Some(host) => format!("cluster {name} rejects writes: the database on {host} has reached its quota"),
             None => return,
         };
-        if !live.has_alarm(AlarmKind::NoSpace) && recovery.space_freed.contains(name) {
-            recovery.left.push(refusal!(RepairIncomplete, name;
-                "{found}, although it was compacted: delete keys and repeat this command, or raise the quota (quota-backend-bytes)"));
-            return;
-        }
-
         let Some(delegate) = self.delegate(live, &|_| true) else { return };
         let all_up = live.members.iter().all(|listed| listed.healthy);
         if acts {
@@ -257,7 +251,6 @@ impl ClusterRecovery<'_> {
         ));
         recovery.disks.insert(name.clone(), disk_space::spaces(self.cluster, &self.seen, live));
         recovery.add(Action::FreeSpace, delegate, "compact, defragment and disarm NOSPACE");
-        recovery.space_freed.insert(name.clone());
         recovery.space.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
     }
 

@@ -75,9 +75,6 @@ pub(crate) struct Recovery {
     pub(super) tried: BTreeMap<String, Tried>,
     /// The clusters whose logins this pass or an earlier one tries to repair.
     pub(super) logins_tried: BTreeSet<String>,
-    /// The clusters in which this pass or an earlier one frees space.
-    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
-    pub(super) space_freed: BTreeSet<String>,
     /// Messages: the problems, the planned repairs, and the problems that only the user can solve.
     pub(super) found: Vec<String>,
     pub(super) intends: Vec<String>,

@@ -62,6 +62,6 @@ fn two_running_clusters_are_refused() {
     etcd_plans::assert_refused(
         &failure,
         &[Code::SplitCluster],
-        &["belong to two running clusters", "10.0.0.2 and 10.0.0.3 to"],
+        &["belong to two running clusters", ": 10.0.0.2, 10.0.0.3 to one"],
     );
 }
