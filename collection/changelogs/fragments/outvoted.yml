@@ -10,3 +10,5 @@ bugfixes:
   - quorum-etcd - the printed steps of a restore have a line for each member, also for one whose name etcd has not saved.
   - etcd_recover - makes room in a full database whose alarm was disarmed by hand. It reported no problems.
   - etcd_recover - uses the certificate of another installer's member also if its CA is ``/etc/etcd/ca.crt``.
+  - etcd_recover - finds a database that was moved aside by itself, and starts no log with the database of an empty start. etcd skipped
+    the first writes of that log.

@@ -288,9 +288,9 @@ etcd:
         O(wal_dir) holds a log although the data is absent. C(unmounted) is where F(/etc/fstab) or a mount unit
         wants a file system, at the directories or above them, or the data was when it was last served from,
         and none is mounted; null otherwise. With O(examine), C(damage) is there if the member must not be
-        started with this data, C(is_full) if it has reached its quota, and C(unshared_keys) names some of its
-        keys that the running cluster never had. With O(writes_after), C(later_writes) has their C(count),
-        and whether they C(continue_it) without a gap.
+        started with this data, C(is_full) if it has reached its quota, C(is_unused) if it has never had a key,
+        and C(unshared_keys) names some of its keys that the running cluster never had. With
+        O(writes_after), C(later_writes) has their C(count), and whether they C(continue_it) without a gap.
       type: dict
       returned: success
     client_urls:

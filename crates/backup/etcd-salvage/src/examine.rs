@@ -2,7 +2,7 @@
 
 use crate::MemberFiles;
 use crate::base::Base;
-use crate::belonging::{self, Evidence};
+use crate::belonging::{self, Evidence, LoggedPuts};
 use crate::check::Flaws;
 use crate::inputs::Inputs;
 use crate::log::{Log, MemberLog};
@@ -34,13 +34,16 @@ impl MemberFiles {
     /// It reads all files, and reports only certain damage. `None` also while an etcd has the database open.
     #[must_use]
     pub fn damage(&self) -> Option<String> {
-        let Inputs { databases, logs, damage } = Inputs::open(std::slice::from_ref(self), &[], PATIENCE).ok()?;
+        let Inputs { databases, mut logs, damage } = Inputs::open(std::slice::from_ref(self), &[], PATIENCE).ok()?;
         let Evidence { bases, damage, .. } = Evidence::read(&databases, damage);
         let Some(current) = bases.iter().find(|base| base.is_current()) else { return damage.into_iter().next() };
 
         // A start takes a database that the leader has sent, if its own is older.
         let applied = bases.iter().map(Base::applied).max().unwrap_or(0);
-        logs.first()?.obstacle(applied).or_else(|| Some(format!("in {current}: {}", broken_page(current)?)))
+        let log = logs.pop()?;
+        let obstacle = log.obstacle(applied);
+        let flaw = || broken_page(current).or_else(|| misfit(current, &Log::of_one(log)));
+        obstacle.or_else(|| Some(format!("in {current}: {}", flaw()?)))
     }
 
     /// Why the database alone may not be the state with which etcd would start. etcd writes its log first, and the database
@@ -110,6 +113,17 @@ impl MemberFiles {
         let (_, count) = log.count_after(applied).ok()?;
         Some(UnappliedWrites { count, continue_it: log.reach(applied) > applied })
     }
+}
+
+/// What a database lacks of the entries that it claims to have applied, if it has never run with this log. etcd would skip those entries.
+fn misfit(base: &Base<'_>, log: &Log) -> Option<String> {
+    let has_run_with_log = LoggedPuts::through(log, base.applied()).ok()?.shared_with(base).ok()?.any;
+    if has_run_with_log || base.applied() <= log.restored_at().unwrap_or(0) {
+        return None;
+    }
+    // What a database shows by itself, such as zeros in a value, is not certain.
+    let flaw_with = |log: &Log| base.check(log, None).ok()?.1.cause;
+    flaw_with(log).filter(|_| flaw_with(&Log::default()).is_none())
 }
 
 fn broken_page(base: &Base<'_>) -> Option<String> {

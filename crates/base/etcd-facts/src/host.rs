@@ -11,13 +11,16 @@ use std::path::{Path, PathBuf};
 pub const DEFAULT_PEER_URL: &str = "http://localhost:2380";
 
 /// The data of a member, in a directory that no member uses.
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct DisplacedData {
-    /// The directory with `snap` and `wal`, which etcd names `member`.
+    /// The directory with `snap` and `wal`, which etcd names `member`; or only a log, or only a database.
     pub path: PathBuf,
-    /// Whether it is only a log, which etcd names `wal`. Its database is the one that the member uses.
+    /// Whether it is only a log, which etcd names `wal`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_log: bool,
+    /// A database that was moved by itself. A log without one has the database that the member uses.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub database: Option<PathBuf>,
     /// The last entry of the log that its database has applied, or the last entry of a log.
     pub applied: u64,
     /// When its database was last written, in RFC 3339.

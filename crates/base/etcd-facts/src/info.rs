@@ -192,6 +192,9 @@ pub struct Data {
     /// Whether its database has reached the quota with which it serves. Only on request.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_full: bool,
+    /// Whether it serves, and has never had a key. Only on request.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unused: bool,
 }
 
 /// The position of a member's raft log, to compare the data of members that are down. The member with the higher known

@@ -102,7 +102,7 @@ pub fn observe(params: &mut InfoRequest) -> Result<Facts, Failure> {
     if params.examine {
         block_on(async {
             Box::pin(unshared::add(&mut facts, &params.data_dir, &params.connection)).await;
-            facts.data.is_full = facts.serving && Box::pin(examined::is_full(&facts, params)).await == Some(true);
+            Box::pin(examined::add_usage(&mut facts, params)).await;
             Ok(())
         })?;
     }

@@ -215,6 +215,7 @@ fn repair(
     };
     if problems.is_empty() {
         planner.complete_for_pods(recovery, findings);
+        findings.warnings.extend(planner.unused());
     }
     problems
 }

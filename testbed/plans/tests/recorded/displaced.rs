@@ -98,3 +98,18 @@ fn renamed_data_with_keys_of_its_own_is_named_beside_a_member_that_serves() {
     with_unshared_keys(&emptied).recover().refused(&[Code::DataDisplaced], &["/data/before/member on 192.0.2.12"]);
     assert!(emptied.recover().err().is_none_or(|failure| failure.code != Some(Code::DataDisplaced)));
 }
+
+#[test]
+fn a_database_that_was_moved_aside_is_put_back_with_its_log_or_alone() {
+    let with = |path: &'static str, database: &'static str| {
+        with_data_beside(&situation("healthy"), &HOSTS, 2380).edit(move |_, facts| {
+            let data = &mut facts["host"]["displaced"][0];
+            (data["path"], data["is_log"], data["database"]) = (json!(path), json!(path != database), json!(database));
+        })
+    };
+    let both = ["mv -T /d/wal.bak /data/etcd/member/wal", "mv -T /d/snap.bak /data/etcd/member/snap;"];
+    with("/d/wal.bak", "/d/snap.bak/db").recover().refused(&[Code::DataDisplaced], &both);
+
+    let alone = ["rm -rf /data/etcd/member/wal && ", "mv -T /root/etcd.db /data/etcd/member/snap/db"];
+    with("/root/etcd.db", "/root/etcd.db").recover().refused(&[Code::DataDisplaced], &alone);
+}

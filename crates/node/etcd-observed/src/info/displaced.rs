@@ -5,36 +5,69 @@ use etcd_host::facts::installer::USUAL_DATA;
 use etcd_os::files;
 use etcd_salvage::MemberFiles;
 use itertools::Itertools;
-use std::fs::File;
+use std::cmp::Reverse;
+use std::fs::{DirEntry, File};
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
+
+/// Where an operator is when something goes wrong.
+const HOME: &str = "/root";
 
 /// The databases near the data directory that have applied more entries than its own, or that were last written before it started empty,
 /// and a log that was moved aside. The one that has the most is first.
 pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
     let own = describe(data_dir.join("member")).map_or(0, |own| own.applied);
     let started = started_empty(&data_dir.join("member"));
-    let is_earlier = |data: &DisplacedData| modified(&data.path.join("snap/db")).is_some_and(|at| Some(at) < started);
-    near(data_dir)
-        .filter(|data| data.applied > own || is_earlier(data))
-        .chain(displaced_log(data_dir))
-        .sorted_by_key(|data| std::cmp::Reverse(data.applied))
-        .collect()
+    let is_earlier = |data: &DisplacedData| modified(&database_of(data)).is_some_and(|at| Some(at) < started);
+    let found = Vec::from_iter(near(data_dir).filter(|data| data.applied > own || is_earlier(data)));
+
+    let mut all = Vec::from_iter(displaced_log(data_dir, &found));
+    all.extend(found);
+    all.sort_by_key(|data| Reverse(data.applied));
+    all
 }
 
-/// All other databases near the data directory.
+/// All other databases near the data directory, with their logs or without.
 pub(super) fn near(data_dir: &Path) -> impl Iterator<Item = DisplacedData> {
+    let used = data_dir.join("member").canonicalize().ok();
     let trees = places(data_dir).flat_map(|place| [place.join("member"), place]);
     let trees = trees.filter(|tree| tree.join("snap").is_dir()).filter_map(|tree| tree.canonicalize().ok()).unique();
-    let used = data_dir.join("member").canonicalize().ok();
-    trees.filter(move |tree| Some(tree) != used.as_ref()).filter_map(describe)
+    let trees = trees.filter(move |tree| Some(tree) != used.as_ref());
+    trees.filter_map(describe).chain(loose_databases(data_dir).into_iter().filter_map(describe_database))
 }
 
-fn displaced_log(data_dir: &Path) -> Option<DisplacedData> {
+/// The file that has its keys.
+pub(super) fn database_of(data: &DisplacedData) -> PathBuf {
+    data.database.clone().unwrap_or_else(|| data.path.join("snap/db"))
+}
+
+/// The files that may be a member's database under another name or in another directory. A snapshot has a hash after its last page.
+fn loose_databases(data_dir: &Path) -> Vec<PathBuf> {
+    let member = data_dir.join("member");
+    let around = [&member, data_dir, files::parent(data_dir), Path::new(HOME)].map(Path::to_owned);
+    let dirs = directories(&member).chain(directories(data_dir)).chain(around).unique();
+    let is_database = |file: &DirEntry| {
+        let name = file.file_name().to_string_lossy().into_owned();
+        let is_temporary = is_ours(&name) || name.ends_with(".snap.db") || name.contains("tmp");
+        name.contains("db")
+            && !is_temporary
+            && file.metadata().is_ok_and(|found| found.is_file() && found.len() % 512 == 0)
+    };
+
+    let found = dirs.flat_map(|dir| Vec::from_iter(files::entries(dir))).filter(is_database).map(|file| file.path());
+    found.filter(|path| !path.ends_with("snap/db")).collect()
+}
+
+/// A log that was moved aside, with the furthest of these databases that it continues.
+fn displaced_log(data_dir: &Path, found: &[DisplacedData]) -> Option<DisplacedData> {
     let (path, last) = MemberFiles { data_dir: data_dir.to_owned(), wal_dir: None, host: None }.displaced_log()?;
     let written_at = shown_time(files::entries(&path).filter_map(|segment| modified(&segment.path())).max()?)?;
-    Some(DisplacedData { path, is_log: true, applied: last, written_at, ..describe(data_dir.join("member"))? })
+    let own = describe(data_dir.join("member"))?;
+
+    let loose = found.iter().filter(|data| data.database.is_some() && (own.applied + 1..=last).contains(&data.applied));
+    let database = loose.max_by_key(|data| data.applied).map(database_of);
+    Some(DisplacedData { path, is_log: true, database, applied: last, written_at, ..own })
 }
 
 /// When etcd has created this directory, as long as its files show that no restore has.
@@ -54,7 +87,7 @@ fn modified(path: &Path) -> Option<SystemTime> {
 fn places(data_dir: &Path) -> impl Iterator<Item = PathBuf> {
     let parent = files::parent(data_dir);
     let name = data_dir.file_name().unwrap_or_default();
-    let further = directories(files::parent(parent)).chain(directories(Path::new("/root")));
+    let further = directories(files::parent(parent)).chain(directories(Path::new(HOME)));
     let further = further.flat_map(move |other| [other.join(name), other]);
     let usual = USUAL_DATA.into_iter().map(|path| Path::new("/").join(path));
 
@@ -78,20 +111,25 @@ pub(super) fn files_of(path: &Path) -> MemberFiles {
 
 /// Without a readable database, only the log shows whose data it is.
 fn describe(path: PathBuf) -> Option<DisplacedData> {
-    let by_database = || {
-        let db = File::open(path.join("snap/db")).ok()?;
-        let members = etcd_database::read_members(&db).ok()?.iter().map(Listed::from).collect();
-        Some((etcd_database::read_applied(&db).ok()??, members))
-    };
     let by_log = || {
-        let (owner, last) = files_of(&path).end_of_log()?;
-        Some((last, vec![owner]))
+        let (owner, applied) = files_of(&path).end_of_log()?;
+        let written_at = shown_time(modified(&path.join("snap/db")).or_else(|| modified(&path.join("wal")))?)?;
+        Some(DisplacedData { applied, written_at, members: vec![owner], ..DisplacedData::default() })
     };
+    let found = describe_database(path.join("snap/db")).or_else(by_log)?;
+    Some(DisplacedData { path, database: None, ..found })
+}
 
-    let (applied, members) = by_database().or_else(by_log)?;
-    let written_at = modified(&path.join("snap/db")).or_else(|| modified(&path.join("wal")))?;
-    let written_at = shown_time(written_at)?;
-    Some(DisplacedData { is_log: false, applied, written_at, members, path, unshared_keys: Vec::new() })
+fn describe_database(path: PathBuf) -> Option<DisplacedData> {
+    let file = File::open(&path).ok()?;
+    Some(DisplacedData {
+        applied: etcd_database::read_applied(&file).ok()??,
+        members: etcd_database::read_members(&file).ok()?.iter().map(Listed::from).collect(),
+        written_at: shown_time(modified(&path)?)?,
+        database: Some(path.clone()),
+        path,
+        ..DisplacedData::default()
+    })
 }
 
 fn shown_time(time: SystemTime) -> Option<String> {

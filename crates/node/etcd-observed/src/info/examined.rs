@@ -21,13 +21,14 @@ pub(super) fn add(facts: &mut Facts, params: &InfoRequest) {
     facts.data.later_writes = later.map(|later| LaterWrites { count: later.count, continue_it: later.continue_it });
 }
 
-/// Whether the next write raises `NOSPACE`. A person may have disarmed that alarm without making room.
-pub(super) async fn is_full(facts: &Facts, params: &InfoRequest) -> Option<bool> {
-    let own =
-        facts.cluster.as_ref()?.members.iter().find(|listed| facts.data.member_id.as_ref() == Some(&listed.id))?;
-    let size = u64::try_from(own.status.as_ref()?.db_size).ok()?;
+/// Asks a member that serves whether it is full or unused. A person may have disarmed `NOSPACE` without making room.
+pub(super) async fn add_usage(facts: &mut Facts, params: &InfoRequest) -> Option<()> {
+    let live = facts.cluster.as_ref().filter(|_| facts.serving)?;
+    let own = live.members.iter().find(|listed| facts.data.member_id.as_ref() == Some(&listed.id))?;
+    let client = Session::new(&params.connection).ok()?.connect_briefly(own.client_urls.first()?).await.ok()?;
 
-    let session = Session::new(&params.connection).ok()?;
-    let quota = session.connect_briefly(own.client_urls.first()?).await.ok()?.quota().await.ok()?;
-    Some((1..=size).contains(&quota))
+    let status = client.call("ask for the status", async |mut etcd| etcd.status().await).await.ok()?;
+    facts.data.is_unused = status.header()?.revision() == 1;
+    facts.data.is_full = (1..=u64::try_from(status.db_size()).ok()?).contains(&client.quota().await.ok()?);
+    Some(())
 }

@@ -94,7 +94,8 @@ pub(crate) fn observe(params: &InfoRequest) -> Host {
     // Our unit does not start without its data, but that of another installer creates a cluster. Once data that was restored by hand
     // runs, its entries are counted anew, and only its keys can be compared.
     let runs = facts.processes.known().into_iter().flatten().any(|process| process.place == ProcessPlace::Here);
-    let is_in_doubt = facts.has_other_installer() && data.identity().is_some_and(|identity| identity.by_etcd || !runs);
+    let is_in_doubt =
+        facts.has_other_installer() && (!runs || data.identity().is_some_and(|identity| identity.by_etcd));
     if is_in_doubt || matches!(data, DataDir::Absent) {
         facts.displaced = super::displaced::observe(&params.data_dir);
     }

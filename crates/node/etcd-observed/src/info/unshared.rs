@@ -42,11 +42,12 @@ pub(super) async fn add(facts: &mut Facts, data_dir: &Path, connection: &Connect
     let Some(live) = &facts.cluster else { return };
     let own_id = facts.data.member_id.as_ref();
     if facts.data.cluster_id.as_ref() == Some(&live.id) {
-        facts.data.unshared_keys = keys(&data_dir.join("member"), live, own_id, connection).await.unwrap_or_default();
+        facts.data.unshared_keys =
+            keys(&data_dir.join("member/snap/db"), live, own_id, connection).await.unwrap_or_default();
     }
 
     for data in facts.host.displaced.iter_mut().filter(|data| facts.serving || knows_any(data, live)) {
-        data.unshared_keys = keys(&data.path, live, None, connection).await.unwrap_or_default();
+        data.unshared_keys = keys(&displaced::database_of(data), live, None, connection).await.unwrap_or_default();
     }
 
     if facts.serving && facts.host.has_other_installer() && facts.host.displaced.is_empty() {
@@ -58,7 +59,7 @@ pub(super) async fn add(facts: &mut Facts, data_dir: &Path, connection: &Connect
 
 /// A directory, if its database has writes that the cluster lacks, or if the cluster lacks the last put that only its log has.
 async fn if_newer(data: DisplacedData, live: &Live, connection: &Connection) -> Option<DisplacedData> {
-    let applied = match keys(&data.path, live, None, connection).await {
+    let applied = match keys(&displaced::database_of(&data), live, None, connection).await {
         Some(unshared_keys) if !unshared_keys.is_empty() => return Some(DisplacedData { unshared_keys, ..data }),
         Some(_) => data.applied,
         None => 0,
@@ -79,12 +80,12 @@ async fn connect(live: &Live, owner: Option<&String>, connection: &Connection) -
     Session::new(connection).ok()?.connect(other.client_urls.first()?).await.ok()
 }
 
-/// Some of these keys of a `member` directory, the last written first. `None` if no voter but its `owner` can be asked, or the
+/// Some of these keys of a database, the last written first. `None` if no voter but its `owner` can be asked, or the
 /// database cannot be read.
-async fn keys(member: &Path, live: &Live, owner: Option<&String>, connection: &Connection) -> Option<Vec<String>> {
+async fn keys(database: &Path, live: &Live, owner: Option<&String>, connection: &Connection) -> Option<Vec<String>> {
     let client = connect(live, owner, connection).await?;
     let mut missing = Vec::new();
-    for (key, put) in last_puts(&member.join("snap/db"))? {
+    for (key, put) in last_puts(database)? {
         match look_up(&client, &key, put).await {
             Ok(Lookup::Missing) if missing.len() < NAMED_KEYS => missing.push(shown(&key)),
             Ok(Lookup::Unknown) => {}

@@ -7,6 +7,7 @@ use etcd_errors::{Manual, Playbook, Refusal, quoted, refusal};
 use etcd_facts::{Cluster, DataState, DisplacedData, Listed, Member};
 use itertools::{Either, Itertools};
 use std::collections::BTreeMap;
+use std::path::Path;
 
 /// Names that data, and says how to put it back. `None` if the other hosts have all of the cluster's data anyway.
 pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
@@ -83,9 +84,14 @@ fn describe(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
 /// The commands that put the data into the data directory, and keep what is there.
 fn moving_back(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
     let (dir, found) = (quoted(&member.data_dir), quoted(&data.path.to_string_lossy()));
-    if data.is_log {
-        let copy = aside(member, facts);
-        return format!("cp -a {dir}/member {copy} && rm -rf {dir}/member/wal && mv -T {found} {dir}/member/wal");
+    if data.is_log || data.database.is_some() {
+        let keep = match facts.data.state {
+            DataState::Absent => format!("mkdir -p -m 700 {dir}/member"),
+            _ => format!("cp -a {dir}/member {} && rm -rf {dir}/member/wal", aside(member, facts)),
+        };
+        let log = data.is_log.then(|| format!("mv -T {found} {dir}/member/wal"));
+        let database = data.database.as_deref().map(|database| moving_database(database, &dir));
+        return [keep].into_iter().chain(log).chain(database).join(" && ");
     }
 
     let make_room = if facts.data.state == DataState::Absent {
@@ -94,6 +100,19 @@ fn moving_back(member: &Member, facts: &Observed, data: &DisplacedData) -> Strin
         format!("mv -T {dir}/member {}", aside(member, facts))
     };
     format!("{make_room} && mv -T {found} {dir}/member")
+}
+
+/// The command for a database. If its whole directory was renamed, that has the raft snapshots too.
+fn moving_database(database: &Path, dir: &str) -> String {
+    let is_snap = |parent: &&Path| parent.file_name().is_some_and(|name| name.to_string_lossy().starts_with("snap"));
+    match database.parent().filter(is_snap).filter(|_| database.ends_with("db")) {
+        Some(snap) => {
+            format!("rm -rf {dir}/member/snap && mv -T {} {dir}/member/snap", quoted(&snap.to_string_lossy()))
+        }
+        None => {
+            format!("mkdir -p {dir}/member/snap && mv -T {} {dir}/member/snap/db", quoted(&database.to_string_lossy()))
+        }
+    }
 }
 
 /// The place for the data that the member uses now.

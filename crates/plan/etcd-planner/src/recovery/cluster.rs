@@ -123,6 +123,18 @@ impl<'a> ClusterRecovery<'a> {
         Some(refusal.or("to restore a snapshot instead:", restore))
     }
 
+    /// The unit of another installer starts an empty cluster if its data is gone, and that data may be anywhere.
+    pub(super) fn unused(&self) -> Option<String> {
+        let (member, _) = self.members_seen().find(|(_, seen)| seen.data.is_unused && seen.is_supervised())?;
+        Some(format!(
+            "cluster {} has never had a key, and no other data of it was found near {}: if its data was moved, move it beside that \
+             directory and repeat this command; if it is lost, restore a snapshot: {}",
+            self.cluster.name,
+            member.data_dir,
+            self.restore("FILE")
+        ))
+    }
+
     /// The message about a missing mount, if the member's data may be on it.
     pub(super) fn unmounted(&self, member: &Member) -> Option<Refusal> {
         self.seen(member)?.unmounted(&member.host)

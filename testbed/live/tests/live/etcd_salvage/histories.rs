@@ -600,3 +600,18 @@ fn a_backup_shows_another_start_of_the_database_that_a_gap_and_a_compaction_hide
     let keys = "/anchor /same /torn";
     gives(&with_gap(stopped(&cluster)), &[&backup], (SalvageVerdict::Consistent, keys), &["backup.db has a put"]);
 }
+
+#[test]
+fn a_log_is_not_started_with_the_database_of_an_empty_start() {
+    let cluster = single();
+    let (former, data_dir) =
+        (former_cluster(&cluster, "/a1 /a2 /a3 /a4 /a5 /a6 /a7 /a8"), cluster.member(0).data_dir());
+    (0..3).for_each(|_| _ = cluster.etcdctl(&["del", "/absent"]));
+    cluster.member(0).stop();
+    let files = etcd_salvage::MemberFiles { data_dir, wal_dir: None, host: None };
+    assert_eq!(files.damage(), None);
+
+    damage(cluster.member(0), |image| *image = with_part_of(image, "member/wal", &former));
+    let found = files.damage().unwrap();
+    assert!(found.contains("is missing, although the log has put it"), "{found}");
+}

@@ -185,6 +185,21 @@ fn a_renamed_directory_is_found_without_its_database() {
 }
 
 #[test]
+fn a_database_that_was_moved_aside_is_found_without_a_log() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    let (member, data_dir) = (cluster.member(0), cluster.member(0).data_dir());
+    (0..5).for_each(|_| put(&cluster, "/old"));
+    member.stop();
+    std::fs::rename(data_dir.join("member/snap"), data_dir.join("snap.bak")).unwrap();
+    std::fs::remove_dir_all(data_dir.join("member")).unwrap();
+
+    let options = json!({ "data_dir": data_dir, "endpoints": cluster.endpoints() });
+    let facts = run::<etcd_modules::EtcdInfo>(options).unwrap().values;
+    let found = facts["etcd"]["host"]["displaced"].as_array().unwrap();
+    assert!(found.iter().any(|found| found["database"] == json!(data_dir.join("snap.bak/db"))), "{found:?}");
+}
+
+#[test]
 fn the_data_and_the_backup_of_other_hosts_are_used_and_no_peer_is_called() {
     let cluster = Cluster::start(Version::Debian, 3, Options::default());
     let (dir, backups) = (cluster.directory(), cluster.directory().join("backups"));

@@ -21,7 +21,7 @@ pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refus
     );
     let converge = Playbook::Etcd.run().limit(name);
     Some(if plain.iter().any(|check| check.facts.has_other_installer()) {
-        refusal!(PlainHttp, name, adopt = Playbook::Adopt.run().limit(name); "{found}: have an inventory written that describes them, with which they can be backed up, taken over, and then moved to TLS: {adopt}")
+        refusal!(PlainHttp, name, adopt = Playbook::Adopt.run().limit(name); "{found}: with TLS only for clients, no run repairs them, but the program quorum-etcd has status, usage and salvage; otherwise, have an inventory written that describes them, with which they can be backed up, taken over, and then moved to TLS: {adopt}")
     } else if first.member.security.plain_clients {
         refusal!(PlainHttp, name, converge = converge; "{found}: their move to TLS has to come first: {converge}")
     } else {
