@@ -21,6 +21,9 @@ pub struct DisplacedData {
     /// A database that was moved by itself. A log without one has the database that the member uses.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub database: Option<PathBuf>,
+    /// Whether it is such a database, and the log that the member uses continues it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub fits_log: bool,
     /// The last entry of the log that its database has applied, or the last entry of a log.
     pub applied: u64,
     /// When its database was last written, in RFC 3339.

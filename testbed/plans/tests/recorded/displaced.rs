@@ -111,5 +111,10 @@ fn a_database_that_was_moved_aside_is_put_back_with_its_log_or_alone() {
     with("/d/wal.bak", "/d/snap.bak/db").recover().refused(&[Code::DataDisplaced], &both);
 
     let alone = ["rm -rf /data/etcd/member/wal && ", "mv -T /root/etcd.db /data/etcd/member/snap/db"];
-    with("/root/etcd.db", "/root/etcd.db").recover().refused(&[Code::DataDisplaced], &alone);
+    let run = with("/root/etcd.db", "/root/etcd.db");
+    run.recover().refused(&[Code::DataDisplaced], &alone);
+
+    let continued = run.edit(|_, facts| facts["host"]["displaced"][0]["fits_log"] = json!(true));
+    let failure = continued.recover().unwrap_err();
+    assert!(failure.msg.contains(alone[1]) && !failure.msg.contains("rm -rf"), "{}", failure.msg);
 }

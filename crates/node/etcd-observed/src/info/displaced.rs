@@ -5,6 +5,7 @@ use etcd_host::facts::installer::USUAL_DATA;
 use etcd_os::files;
 use etcd_salvage::MemberFiles;
 use itertools::Itertools;
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::fs::{DirEntry, File};
 use std::os::unix::ffi::OsStrExt;
@@ -17,10 +18,21 @@ const HOME: &str = "/root";
 /// The databases near the data directory that have applied more entries than its own, or that were last written before it started empty,
 /// and a log that was moved aside. The one that has the most is first.
 pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
-    let own = describe(data_dir.join("member")).map_or(0, |own| own.applied);
-    let started = started_empty(&data_dir.join("member"));
+    let member = data_dir.join("member");
+    let applied = describe_database(member.join("snap/db")).map_or(0, |own| own.applied);
+    // A start that fails leaves an empty database beside the whole log.
+    let logged = LazyCell::new(|| files_of(&member).end_of_log().map_or(0, |(_, last)| last));
+    let is_continued =
+        |index: u64| index == *logged || files_of(&member).later_writes(index).is_some_and(|later| later.continue_it);
+
+    let started = started_empty(&member);
     let is_earlier = |data: &DisplacedData| modified(&database_of(data)).is_some_and(|at| Some(at) < started);
-    let found = Vec::from_iter(near(data_dir).filter(|data| data.applied > own || is_earlier(data)));
+    let found = near(data_dir).map(|data| {
+        let fits_log = data.database.is_some() && data.applied > applied && is_continued(data.applied);
+        DisplacedData { fits_log, ..data }
+    });
+    let is_ahead = |data: &DisplacedData| data.applied > applied && data.applied > *logged;
+    let found = Vec::from_iter(found.filter(|data| data.fits_log || is_ahead(data) || is_earlier(data)));
 
     let mut all = Vec::from_iter(displaced_log(data_dir, &found));
     all.extend(found);

@@ -64,6 +64,7 @@ fn of_member<'a>(member: &Member, facts: &'a Observed) -> Option<&'a DisplacedDa
 fn describe(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
     let used = match facts.data.state {
         _ if data.is_log => "lacks that log",
+        _ if data.fits_log => "has a log that continues it, but an older database or none",
         DataState::Absent => "has no data",
         _ => "has a cluster that started empty, or from an older copy",
     };
@@ -87,6 +88,7 @@ fn moving_back(member: &Member, facts: &Observed, data: &DisplacedData) -> Strin
     if data.is_log || data.database.is_some() {
         let keep = match facts.data.state {
             DataState::Absent => format!("mkdir -p -m 700 {dir}/member"),
+            _ if data.fits_log => format!("cp -a {dir}/member {}", aside(member, facts)),
             _ => format!("cp -a {dir}/member {} && rm -rf {dir}/member/wal", aside(member, facts)),
         };
         let log = data.is_log.then(|| format!("mv -T {found} {dir}/member/wal"));
@@ -95,7 +97,9 @@ fn moving_back(member: &Member, facts: &Observed, data: &DisplacedData) -> Strin
     }
 
     let make_room = if facts.data.state == DataState::Absent {
-        format!("mkdir -p -m 700 {dir} && chown --reference={found} {dir}")
+        // A start that has failed leaves a directory without data.
+        let stub = format!("(test ! -e {dir}/member || mv -T {dir}/member {})", aside(member, facts));
+        format!("mkdir -p -m 700 {dir} && chown --reference={found} {dir} && {stub}")
     } else {
         format!("mv -T {dir}/member {}", aside(member, facts))
     };
