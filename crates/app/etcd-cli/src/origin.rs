@@ -7,7 +7,7 @@ use crate::scratch::Scratch;
 use etcd_catalog::recording::RestorePoint;
 use etcd_errors::{Failure, quoted, refused};
 use etcd_facts::KeySelection;
-use etcd_facts::backup::Form;
+use etcd_facts::backup::{Form, is_in_bucket};
 use etcd_facts::location::Location;
 use etcd_salvage::MemberFiles;
 use etcd_sources::{ClusterSource, KeyScope, SnapshotSource, Source, SourceSettings};
@@ -38,7 +38,7 @@ impl<'a> Origin<'a> {
     pub(crate) fn find(run: &'a Run, flags: &SourceFlags) -> Result<Self, Failure> {
         let Some(from) = &flags.from else { return Ok(Self::Cluster) };
         let mut settings = settings(run, flags)?;
-        if etcd_stores::has_scheme(from) || from.contains(":/") && !Path::new(from).exists() {
+        if is_in_bucket(from) || from.contains(":/") && !Path::new(from).exists() {
             return Self::remote(run, flags, from, settings);
         }
 

@@ -1,7 +1,7 @@
 //! The option `copy_to`.
 
 use crate::destination::Destination;
-use crate::kinds::has_scheme;
+use crate::kinds;
 use crate::place::StorePlace;
 use etcd_errors::Failure;
 use itertools::Itertools;
@@ -69,7 +69,7 @@ pub fn place_of(address: &str, copy_to: &[Value]) -> Result<StorePlace, Failure>
     if address.starts_with('/') {
         return Ok(StorePlace::local(address));
     }
-    if !has_scheme(address) {
+    if kinds::of(address).options.is_empty() {
         let read = Destination::read(&address.into());
         return Ok(read.map_err(|problem| Failure::invalid_option(format!("the address {problem}")))?.place);
     }

@@ -1,4 +1,8 @@
 //! The kinds of stores. A further one is a module with a [`Kind`], and an entry in [`ALL`].
+//!
+//! Other crates tell by an address who reaches it. `/DIR` is a directory of the member, which they read directly. The controller reaches
+//! a bucket: a new kind of those also adds its scheme to `BUCKET_SCHEMES` in `etcd-facts`. From any other store, a member fetches
+//! the object, as it does over SSH.
 
 /// A directory of this host.
 pub(crate) mod directory;
@@ -13,15 +17,9 @@ use etcd_errors::Failure;
 
 pub(crate) const ALL: &[Kind] = &[directory::KIND, ssh::KIND, s3::KIND];
 
-/// The kind with the longest start that the address has.
+/// The kind with the longest start that the address has. An unknown word before `://` is the name of a host.
 pub(crate) fn of(address: &str) -> &'static Kind {
     ALL.iter().filter(|kind| address.starts_with(kind.start)).max_by_key(|kind| kind.start.len()).unwrap_or(&ssh::KIND)
-}
-
-/// Whether a user's text begins with the scheme of a kind. Any other word before `://` is the name of a host.
-#[must_use]
-pub fn has_scheme(text: &str) -> bool {
-    of(text).start.ends_with("://")
 }
 
 /// The store in a place. Connects to nothing yet.

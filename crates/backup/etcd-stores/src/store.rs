@@ -15,7 +15,7 @@ pub type Objects = BTreeMap<String, u64>;
 
 /// A kind of store: how its places are written, and how one is opened.
 pub(crate) struct Kind {
-    /// What its addresses begin with. With `SCHEME://`, they are [buckets](Place::is_bucket), whose name follows.
+    /// What its addresses begin with. In those of a [bucket](StorePlace::is_bucket), its name follows.
     pub(crate) start: &'static str,
     /// How they are written, for messages.
     pub(crate) notation: &'static str,

@@ -150,10 +150,13 @@ pub enum Form {
     Recorded,
 }
 
+/// How the addresses of buckets begin. Any other kind of store is reached only by the members.
+const BUCKET_SCHEMES: [&str; 1] = ["s3://"];
+
 /// Whether an address is that of an object which the controller reaches itself, with keys.
 #[must_use]
 pub fn is_in_bucket(address: &str) -> bool {
-    address.split_once("://").is_some_and(|(scheme, _)| !scheme.contains('/'))
+    BUCKET_SCHEMES.iter().any(|scheme| address.starts_with(scheme))
 }
 
 impl Form {

@@ -1,7 +1,7 @@
 //! The location of a snapshot, from the user's `HOST:/FILE`, path on this machine, address in a bucket, or time.
 
 use etcd_errors::{Command, Refusal, refusal};
-use etcd_facts::backup::Form;
+use etcd_facts::backup::{Form, is_in_bucket};
 use etcd_facts::{NamedLocation, clock};
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -113,7 +113,7 @@ impl Named {
             }
             None => {}
         }
-        if etcd_stores::has_scheme(named) {
+        if is_in_bucket(named) {
             return Ok(NamedLocation { host: String::new(), path: named.into(), form });
         }
         match named.split_once(":/") {

@@ -3,6 +3,7 @@
 use clap::Args;
 use etcd_backup_program::Config;
 use etcd_errors::Failure;
+use etcd_facts::backup::is_in_bucket;
 use etcd_stores::Credentials;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -33,7 +34,7 @@ impl BucketFlags {
         address: &str,
         own: Option<&Config>,
     ) -> Result<(Value, Vec<Credentials>), Failure> {
-        if !etcd_stores::has_scheme(address) {
+        if !is_in_bucket(address) {
             return Ok((json!({ "path": address }), Vec::new()));
         }
         let endpoint = variable("AWS_ENDPOINT_URL_S3")
