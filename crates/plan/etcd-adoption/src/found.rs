@@ -6,6 +6,7 @@ use crate::unsupervised;
 use etcd_cluster::membership::address::parts;
 use etcd_errors::{Failure, Findings, Playbook, Progress, Refusal, listed, refusal};
 use etcd_facts::{DEFAULT_PEER_URL, Instance, Listed, Object, Outcome};
+use etcd_variables::config_keys;
 use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -125,11 +126,11 @@ fn describe(
 
 /// Drops the settings that no repair reads. The checks of an inventory could refuse them, such as timeouts that differ between members.
 fn keep_for_repair(variables: &mut Object) {
-    const UNUSED: [&str; 4] =
-        ["etcd_heartbeat_interval", "etcd_election_timeout", "etcd_listen_address", "etcd_plain_clients"];
     let is_tiny = |quota: &Value| quota.as_u64().is_some_and(|bytes| bytes < 1 << 20);
-    variables.retain(|name, value| {
-        !(UNUSED.contains(&name.as_str()) || name == "etcd_quota_backend_bytes" && is_tiny(value))
+    variables.retain(|name, value| match name.as_str() {
+        "etcd_quota_backend_bytes" => !is_tiny(value),
+        "etcd_listen_address" | "etcd_plain_clients" => false,
+        name => config_keys().all(|(_, variable)| variable != name),
     });
 
     let wal_dir = variables.shift_remove(EXTRA).and_then(|extra| extra.get("wal-dir").cloned());

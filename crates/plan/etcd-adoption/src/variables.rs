@@ -3,17 +3,11 @@
 use etcd_cluster::membership::address::{join, parts};
 use etcd_config::flags::{self, SECTIONS};
 use etcd_facts::{DEFAULT_PEER_URL, Instance, Object, Opening};
+use etcd_variables::config_keys;
 use itertools::Itertools;
 use serde_json::{Value, json};
 use std::net::IpAddr;
 
-/// Keys that have a variable.
-const VARIABLES: [(&str, &str); 4] = [
-    ("name", "etcd_name"),
-    ("heartbeat-interval", "etcd_heartbeat_interval"),
-    ("election-timeout", "etcd_election_timeout"),
-    ("quota-backend-bytes", "etcd_quota_backend_bytes"),
-];
 /// The keys of a TLS section that name files, and the ends of their variables.
 const FILES: [(&str, &str); 3] = [("cert-file", "cert_file"), ("key-file", "key_file"), ("trusted-ca-file", "ca_file")];
 
@@ -49,7 +43,7 @@ impl Place {
 pub(crate) fn of(instance: &Instance) -> (Object, Vec<String>) {
     let mut extra = flags::effective(&instance.config);
     let mut variables = json!({});
-    for (key, name) in VARIABLES {
+    for (key, name) in [("name", "etcd_name")].into_iter().chain(config_keys()) {
         variables[name] = extra.shift_remove(key).unwrap_or_default();
     }
     variables["etcd_data"] = json!(instance.data_dir);

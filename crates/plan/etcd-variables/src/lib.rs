@@ -80,6 +80,8 @@ pub struct Variable {
     pub unit: Option<VariableUnit>,
     /// How module `etcd_inventory` reads it.
     pub read: Read,
+    /// The key of etcd's configuration that gets its value, if that is all that it does to a member.
+    pub config_key: Option<&'static str>,
 }
 
 /// Valid values of a type.
@@ -122,7 +124,14 @@ pub enum Read {
 
 impl Variable {
     const fn new(name: &'static str, kind: VariableType, doc: &'static [&'static str]) -> Self {
-        Self { name, kind, doc, default: None, choices: &[], values: Values::All, unit: None, read: Read::Role }
+        let (values, read) = (Values::All, Read::Role);
+        Self { name, kind, doc, default: None, choices: &[], values, unit: None, read, config_key: None }
+    }
+
+    /// Makes it the value of a key in etcd's configuration. The role writes that key, and adoption reads it.
+    const fn sets(mut self, config_key: &'static str) -> Self {
+        self.config_key = Some(config_key);
+        self.read(Read::Play)
     }
 
     const fn default(mut self, default: DefaultValue) -> Self {
@@ -184,6 +193,11 @@ pub fn read_as(read: &[Read]) -> Vec<&'static Variable> {
     found.sort_by_key(|variable| variable.name);
     found.dedup_by_key(|variable| variable.name);
     found
+}
+
+/// The keys of etcd's configuration that have a variable, each with the name of that.
+pub fn config_keys() -> impl Iterator<Item = (&'static str, &'static str)> {
+    etcd::ROLE.variables.iter().filter_map(|variable| Some((variable.config_key?, variable.name)))
 }
 
 /// The variable with this name.

@@ -1,6 +1,6 @@
 //! Which role reads a variable, and with which tags.
 
-use crate::{ROLES, tags};
+use crate::{ROLES, config_keys, tags};
 
 /// The runs of one role that read a variable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,7 +84,7 @@ const REQUESTS: &[Row] = &[
     (&["etcd_usage_since"], &[USAGE]),
 ];
 
-/// The first row that has a variable counts. Every role reads those without a row.
+/// The first row that has a variable counts. Without a row, every role reads it, unless it sets a key of etcd's configuration.
 const SETTINGS: &[Row] = &[
     (&["etcd_backup_dir"], EVERY_ROLE),
     (
@@ -104,10 +104,7 @@ const SETTINGS: &[Row] = &[
     ),
     (&["etcd_defrag_", "etcd_leader_prefer"], &[MAINTAIN, ETCD, STATUS, RECOVER, ADOPT]),
     (&["etcd_diagnose_dir"], &[tagged("etcd_status", "etcd_diagnose")]),
-    (
-        &["etcd_election_timeout", "etcd_heartbeat_interval", "etcd_hold_packages", "etcd_preflight", "etcd_sandbox"],
-        &[ETCD, STATUS, RECOVER, ADOPT, UPGRADE],
-    ),
+    (&["etcd_hold_packages", "etcd_preflight", "etcd_sandbox"], CONFIGURING_ROLES),
     (&["etcd_fetch_dir"], &[FETCH, UPGRADE]),
     (&["etcd_maintain_", "etcd_reboot_"], &[tagged("etcd_maintain", "etcd_reboot")]),
     (
@@ -123,6 +120,9 @@ const SETTINGS: &[Row] = &[
     (&["etcd_upgrade_"], &[UPGRADE]),
     (&["etcd_usage_"], &[USAGE]),
 ];
+
+/// The roles that write or compare the configuration of members.
+const CONFIGURING_ROLES: &[VariableReader] = &[ETCD, STATUS, RECOVER, ADOPT, UPGRADE];
 
 const EVERY_ROLE: &[VariableReader] = &[
     ETCD,
@@ -167,7 +167,9 @@ fn find(rows: &[Row], name: &str) -> Option<&'static [VariableReader]> {
 /// The readers of a variable, the most likely one first.
 #[must_use]
 pub fn of(name: &str) -> &'static [VariableReader] {
-    find(REQUESTS, name).or_else(|| find(SETTINGS, name)).unwrap_or(EVERY_ROLE)
+    let sets_config_key = config_keys().any(|(_, variable)| variable == name);
+    let usual = if sets_config_key { CONFIGURING_ROLES } else { EVERY_ROLE };
+    find(REQUESTS, name).or_else(|| find(SETTINGS, name)).unwrap_or(usual)
 }
 
 /// The variables that say what one run is to do. Those of several roles are repeated.

@@ -7,7 +7,7 @@ use etcd_facts::desired::{CertificateSettings, CertificateUsage, Configuration};
 use etcd_facts::{CertMethod, Cluster, Directory, File, Member, Object, Opening, PASSWORD_FILE, Steps};
 use etcd_host::patching::drop_ins;
 use etcd_pki::ca::Authority;
-use etcd_variables::{flag, text, text_or_default, value_or_default};
+use etcd_variables::{config_keys, flag, text, text_or_default, value_or_default};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -91,7 +91,7 @@ fn rendered(directory: &str, name: &str, values: &Value) -> File {
 
 /// etcd's configuration file. A member that does not serve yet needs other `initial-` keys, which the plan has.
 fn config(variables: &Object, cluster: &Cluster, member: &Member) -> Value {
-    let of = |name| value_or_default(variables, name);
+    let of = |name: &str| value_or_default(variables, name);
     let tls = json!({
         "cert-file": "/etc/etcd/server.crt",
         "key-file": "/etc/etcd/server.key",
@@ -108,9 +108,13 @@ fn config(variables: &Object, cluster: &Cluster, member: &Member) -> Value {
         "initial-cluster-state": "existing",
         // `etcd_conf` keeps that of the existing file.
         "initial-cluster-token": null,
-        "heartbeat-interval": of("etcd_heartbeat_interval"),
-        "election-timeout": of("etcd_election_timeout"),
-        "quota-backend-bytes": of("etcd_quota_backend_bytes"),
+    });
+
+    for (key, variable) in config_keys().filter(|(_, variable)| !of(variable).is_null()) {
+        config[key] = of(variable);
+    }
+
+    let fixed = json!({
         "auto-compaction-mode": "periodic",
         "auto-compaction-retention": "24h",
         // With trusted-ca-file, every client needs a certificate already. client-cert-auth would also use the certificate's common name
@@ -121,6 +125,8 @@ fn config(variables: &Object, cluster: &Cluster, member: &Member) -> Value {
         // Patroni needs it. In etcd 3.4 it is on by default only as a flag, and not with a configuration file.
         "enable-grpc-gateway": true,
     });
+    overlay(&mut config, &fixed);
+
     if member.security.peer_files {
         let [cert, key, ca] = PEER_FILES;
         config["peer-transport-security"] = json!({ "cert-file": cert, "key-file": key, "trusted-ca-file": ca });
