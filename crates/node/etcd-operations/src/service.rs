@@ -55,7 +55,7 @@ use etcd_host::supervisor::{ProcessPhase, SupervisedState, Supervisor};
 use etcd_host::{mask, unit_file};
 use etcd_local::datadir::DataDir;
 use etcd_os::systemd::Unit;
-use params::Desired;
+use params::{Desired, Service};
 use plan::{Plan, plan};
 use std::path::Path;
 
@@ -83,94 +83,78 @@ pub fn converge(
     supervisor: &dyn Supervisor,
     context: &Context,
 ) -> Result<Outcome<ServiceReport>, Failure> {
-    let observe = || observe(params, supervisor, context);
+    let service = &Service { params, supervisor, check_mode: context.check_mode };
     match params.state {
-        Desired::Started => start(params, supervisor, observe()?, context),
+        Desired::Started => start(service, observe(service)?),
         Desired::Restarted => {
-            let state = observe()?;
+            let state = observe(service)?;
             state.configurable()?;
-            block_on(launch(params, supervisor, state, context))
+            block_on(launch(service, state))
         }
-        Desired::Stopped => block_on(async {
-            apply::stop(params, supervisor, &plan(params, observe()?, context).await?, context).await
-        }),
-        Desired::ForceNewCluster => force_new_cluster::run(params, supervisor, &observe()?, context),
-        Desired::PasswordReset => password_reset::run(params, supervisor, &observe()?, context),
+        Desired::Stopped => block_on(apply::stop(service, observe(service)?)),
+        Desired::ForceNewCluster => force_new_cluster::run(service, &observe(service)?),
+        Desired::PasswordReset => password_reset::run(service, &observe(service)?),
         Desired::Upgraded => {
-            observe()?.configurable()?;
-            change_release(params, supervisor, context)
+            observe(service)?.configurable()?;
+            change_release(service)
         }
         Desired::TakeoverPrepared | Desired::TakenOver | Desired::TakeoverSettled => takeover::run(params, context),
     }
 }
 
 /// The member's state. In check mode, it is the one that the earlier tasks would have left.
-fn observe(params: &ServiceParams, supervisor: &dyn Supervisor, context: &Context) -> Result<SupervisedState, Failure> {
-    let state = supervisor.state()?;
-    if context.check_mode {
-        let is_stopped = params.predicted.iter().any(predicted::EarlierResult::stops);
-        return Ok(if is_stopped {
-            SupervisedState { phase: ProcessPhase::Stopped, pid: None, ..state }
-        } else {
-            state
-        });
+fn observe(service: &Service<'_>) -> Result<SupervisedState, Failure> {
+    let state = service.supervisor.state()?;
+    if service.is_predicted_to_stop() {
+        return Ok(SupervisedState { phase: ProcessPhase::Stopped, pid: None, ..state });
     }
 
     // systemd may not have read the newest unit file yet, or the unit may have been unmasked.
-    if state.configurable().is_ok_and(|unit| unit.need_daemon_reload || unit.load_state != "loaded") {
-        supervisor.reload()?;
-        return supervisor.state();
+    let is_outdated = state.configurable().is_ok_and(|unit| unit.need_daemon_reload || unit.load_state != "loaded");
+    if is_outdated && !service.check_mode {
+        service.supervisor.reload()?;
+        return service.supervisor.state();
     }
     Ok(state)
 }
 
 /// Starts the member, with the settings that only its first start needs.
-fn start(
-    params: &ServiceParams,
-    supervisor: &dyn Supervisor,
-    state: SupervisedState,
-    context: &Context,
-) -> Result<Outcome<ServiceReport>, Failure> {
-    if context.check_mode || state.configurable().is_err() {
-        if !context.check_mode && params.data() == DataDir::Absent {
-            block_on(Box::pin(join::run(params, supervisor, &state)))?;
+fn start(service: &Service<'_>, state: SupervisedState) -> Result<Outcome<ServiceReport>, Failure> {
+    if service.check_mode || state.configurable().is_err() {
+        if !service.check_mode && service.data() == DataDir::Absent {
+            block_on(Box::pin(join::run(service, &state)))?;
         }
-        return block_on(launch(params, supervisor, state, context));
+        return block_on(launch(service, state));
     }
 
     let mut listed = Outcome::default();
-    if let Some(members) = params.initial_cluster.as_deref() {
+    if let Some(members) = service.initial_cluster.as_deref() {
         let keys = [("initial-cluster".into(), members.into())];
-        listed = etcd_files::set_keys(&params.files.config_file, keys.into_iter().collect(), &params.binary)?;
+        listed = etcd_files::set_keys(&service.files.config_file, keys.into_iter().collect(), &service.binary)?;
     }
 
-    let mut outcome = block_on(launch(params, supervisor, state, context))?;
+    let mut outcome = block_on(launch(service, state))?;
     outcome.add(listed);
 
-    if let Some(keys) = params.serving_config.clone().filter(|keys| params.wait && !keys.is_empty()) {
-        let written = etcd_files::set_keys(&params.files.config_file, keys, &params.binary);
+    if let Some(keys) = service.serving_config.clone().filter(|keys| service.wait && !keys.is_empty()) {
+        let written = etcd_files::set_keys(&service.files.config_file, keys, &service.binary);
         outcome.add(written.map_err(|failure| failure.with("changed", outcome.changed))?);
     }
     Ok(outcome)
 }
 
-async fn launch(
-    params: &ServiceParams,
-    supervisor: &dyn Supervisor,
-    state: SupervisedState,
-    context: &Context,
-) -> Result<Outcome<ServiceReport>, Failure> {
-    let plan = Box::pin(plan(params, state, context)).await?;
+async fn launch(service: &Service<'_>, state: SupervisedState) -> Result<Outcome<ServiceReport>, Failure> {
+    let plan = Box::pin(plan(service, state)).await?;
     match plan.state.configurable() {
-        Ok(unit) if unit.load_state != "loaded" => missing_unit(unit, &plan, context),
-        _ => Box::pin(apply::start(params, supervisor, plan, context)).await,
+        Ok(unit) if unit.load_state != "loaded" => missing_unit(service, unit, &plan),
+        _ => Box::pin(apply::start(service, plan)).await,
     }
 }
 
 /// Fails because the unit is missing, unless in check mode an earlier task would write it.
-fn missing_unit(unit: &Unit, plan: &Plan, context: &Context) -> Result<Outcome<ServiceReport>, Failure> {
+fn missing_unit(service: &Service<'_>, unit: &Unit, plan: &Plan) -> Result<Outcome<ServiceReport>, Failure> {
     // Our unit overrides the mask in /run with which the packages were installed.
-    if context.check_mode && (unit.load_state == "not-found" || unit.unit_file_state == "masked-runtime") {
+    if service.check_mode && (unit.load_state == "not-found" || unit.unit_file_state == "masked-runtime") {
         return Ok(plan.outcome());
     }
     let msg = format!(
@@ -182,24 +166,22 @@ fn missing_unit(unit: &Unit, plan: &Plan, context: &Context) -> Result<Outcome<S
     Err(Failure::new(Fault::Io, msg))
 }
 
-fn change_release(
-    params: &ServiceParams,
-    supervisor: &dyn Supervisor,
-    context: &Context,
-) -> Result<Outcome<ServiceReport>, Failure> {
-    let mut result = block_on(upgrade::run(params, supervisor, context));
-    if context.check_mode {
+fn change_release(service: &Service<'_>) -> Result<Outcome<ServiceReport>, Failure> {
+    let mut result = block_on(upgrade::run(service));
+    if service.check_mode {
         let mut outcome = result?;
         if outcome.changed {
-            outcome.warnings.extend(supervisor.stop_warning(&params.host)?);
+            outcome.warnings.extend(service.supervisor.stop_warning(&service.host)?);
         }
         return Ok(outcome);
     }
 
     // After a failure, the member may serve too, with its former release.
-    if result.is_ok() && params.wait || supervisor.state().is_ok_and(|state| state.phase == ProcessPhase::Ready) {
+    if result.is_ok() && service.wait
+        || service.supervisor.state().is_ok_and(|state| state.phase == ProcessPhase::Ready)
+    {
         let (Ok(Outcome { warnings, .. }) | Err(Failure { warnings, .. })) = &mut result;
-        warnings.extend(supervisor.resume_dependents(&params.host));
+        warnings.extend(service.supervisor.resume_dependents(&service.host));
     }
     result
 }

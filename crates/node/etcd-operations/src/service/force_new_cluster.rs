@@ -8,16 +8,15 @@
 /// Checks whether `force-new-cluster` would lose data.
 mod checks;
 
-use crate::service::params::ServiceParams;
-use crate::service::predicted;
+use crate::service::params::Service;
 use crate::service::report::{ServiceReport, outcome_of};
 use crate::service::transient::{self, TemporaryEtcd};
 use etcd_client::{AlarmAction, AlarmType, Client, Member};
 use etcd_cluster::connection::Session;
 use etcd_cluster::{block_on, view};
 use etcd_errors::{ErrorKind, Failure, Fault, Playbook, refused};
-use etcd_facts::{Context, Diff, Object, Outcome, hex};
-use etcd_host::supervisor::{SupervisedState, Supervisor};
+use etcd_facts::{Diff, Object, Outcome, hex};
+use etcd_host::supervisor::SupervisedState;
 use etcd_local::datadir::{self, DataDir, Identity};
 use serde_json::json;
 
@@ -27,46 +26,40 @@ use serde_json::json;
 ///
 /// Kind `conflict` if it runs, has no data, a restore is in progress, or etcd would lose data; otherwise etcd's own
 /// message if it does not start.
-pub(crate) fn run(
-    params: &ServiceParams,
-    supervisor: &dyn Supervisor,
-    state: &SupervisedState,
-    context: &Context,
-) -> Result<Outcome<ServiceReport>, Failure> {
-    let DataDir::Member(identity) = params.data() else {
+pub(super) fn run(service: &Service<'_>, state: &SupervisedState) -> Result<Outcome<ServiceReport>, Failure> {
+    let DataDir::Member(identity) = service.data() else {
         return Err(refused!(SurvivorUnusable;
             "{} contains no data of a member: choose another host with -e etcd_recover_from",
-            params.data_dir.display()));
+            service.data_dir.display()));
     };
-    checks::no_restore(&params.name)?;
-    let etcd = params.etcd(supervisor)?;
+    checks::no_restore(&service.name)?;
+    let etcd = service.etcd()?;
     // Of a running process, the log on disk is always behind, so the check is possible only after it was stopped.
-    let to_be_stopped = context.check_mode && params.predicted.iter().any(predicted::EarlierResult::stops);
-    if !state.may_run() && !to_be_stopped {
-        checks::no_loss(params, &etcd)?;
+    if !state.may_run() && !service.is_predicted_to_stop() {
+        checks::no_loss(service, &etcd)?;
     }
     let mut outcome = outcome_of(Some("alone"));
     let (before, after) = ("one of several members\n", "the only member of its cluster\n");
-    outcome.diff.push(Diff::of(params.data_dir.to_string_lossy(), before, after));
-    if context.check_mode {
+    outcome.diff.push(Diff::of(service.data_dir.to_string_lossy(), before, after));
+    if service.check_mode {
         return Ok(outcome);
     }
 
     transient::refuse_running(state)?;
-    let marking = |error| Failure::io(format!("mark {}", params.data_dir.display()), error);
-    datadir::mark_force_new_cluster(&params.data_dir).map_err(marking)?;
-    let mut member = TemporaryEtcd::start(params, supervisor, &etcd, "alone", isolate)?;
-    block_on(until_only_member(&mut member, params, &identity))?;
+    let marking = |error| Failure::io(format!("mark {}", service.data_dir.display()), error);
+    datadir::mark_force_new_cluster(&service.data_dir).map_err(marking)?;
+    let mut member = TemporaryEtcd::start(service, &etcd, "alone", isolate)?;
+    block_on(until_only_member(&mut member, service, &identity))?;
     outcome.values.cluster_id = Some(hex(identity.cluster_id));
     Ok(outcome)
 }
 
 async fn until_only_member(
     member: &mut TemporaryEtcd,
-    params: &ServiceParams,
+    service: &Service<'_>,
     identity: &Identity,
 ) -> Result<(), Failure> {
-    let session = Session::new(&member.connection(params))?;
+    let session = Session::new(&member.connection(service))?;
     let checked = member.until_ok(&session, async || match attempt(&session, identity).await {
         Ok(true) => Ok(Ok(())),
         Ok(false) => Err(Failure::new(Fault::Timeout, "it still has other members")),
@@ -79,7 +72,10 @@ async fn until_only_member(
         Ok(Err(failure)) => (Fault::Auth, "cannot check the result of force-new-cluster", failure.msg),
         Err(failure) => (Fault::Io, "force-new-cluster failed", failure.msg),
     };
-    Err(Failure::new(fault, format!("{what} on {}: {cause}; {}", params.data_dir.display(), next_steps(&params.host))))
+    Err(Failure::new(
+        fault,
+        format!("{what} on {}: {cause}; {}", service.data_dir.display(), next_steps(&service.host)),
+    ))
 }
 
 /// Whether the member is the leader, is the only one in the member list, and commits writes. A request for alarms proves
@@ -106,7 +102,8 @@ async fn attempt(session: &Session, identity: &Identity) -> Result<bool, Failure
 
 /// Makes etcd remove all other members, and listen for them only on loopback.
 fn isolate(config: &mut Object, peer: u16) {
-    let scheme = transient::scheme(config, "listen-peer-urls");
+    let urls = config.get("listen-peer-urls").and_then(|urls| urls.as_str()).unwrap_or_default();
+    let scheme = if urls.contains("https://") { "https" } else { "http" };
     config.insert("listen-peer-urls".into(), json!(format!("{scheme}://127.0.0.1:{peer}")));
     config.insert("force-new-cluster".into(), json!(true));
 }

@@ -107,11 +107,7 @@ impl Clearance {
             match leader::hand_over(&session.with_deadline(deadline), view, id).await {
                 Ok(_) => {}
                 Err(failure) if self.is_forced => {
-                    self.warnings.push(format!(
-                        "{} went down while it was the leader: {}",
-                        view.label(id),
-                        failure.msg
-                    ));
+                    self.warnings.push(format!("{} went down while it was the leader: {failure}", view.label(id)));
                 }
                 Err(failure) => return Err(failure),
             }

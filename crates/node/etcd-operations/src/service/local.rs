@@ -2,11 +2,10 @@
 
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view;
-use etcd_errors::{Failure, Fault};
+use etcd_errors::Failure;
 use etcd_facts::Host;
 use etcd_host::facts::{self, MemberPaths};
 use etcd_host::running::{StartedSettings, StartupFiles};
-use etcd_host::supervisor::Supervisor;
 use etcd_local::datadir::{self, DataDir};
 use etcd_os::systemd::Unit;
 use serde::Deserialize;
@@ -68,11 +67,5 @@ impl LocalMember {
         let Self { data_dir, wal_dir, files: StartupFiles { config_file, runtime_dir, .. }, .. } = self;
         let wanted = MemberPaths { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir };
         facts::observe(&wanted, unit, etcd_host::supervisor::of_host().supervised())
-    }
-
-    /// The executable for a run outside of its supervisor.
-    pub(super) fn etcd(&self, supervisor: &dyn Supervisor) -> Result<PathBuf, Failure> {
-        let msg = format!("{} is not installed: install it, then run the same command again", self.binary);
-        supervisor.etcd(&self.binary)?.ok_or_else(|| Failure::new(Fault::Io, msg))
     }
 }

@@ -1,8 +1,10 @@
-//! The options.
+//! The options, and the call that they belong to.
 
 use super::local::LocalMember;
 use super::predicted;
+use etcd_errors::{Failure, Fault};
 use etcd_facts::Object;
+use etcd_host::supervisor::Supervisor;
 use serde::Deserialize;
 use std::path::PathBuf;
 
@@ -52,6 +54,28 @@ pub struct ServiceParams {
     pub(super) check_v2_store: bool,
     pub(super) delete_v2_store: bool,
     pub(super) downgrade: bool,
+}
+
+/// The service of a member in one call: the options, and the supervisor that carries them out.
+#[derive(derive_more::Deref)]
+pub(super) struct Service<'a> {
+    #[deref]
+    pub(super) params: &'a ServiceParams,
+    pub(super) supervisor: &'a dyn Supervisor,
+    pub(super) check_mode: bool,
+}
+
+impl Service<'_> {
+    /// The executable for a run outside of the supervisor.
+    pub(super) fn etcd(&self) -> Result<PathBuf, Failure> {
+        let msg = format!("{} is not installed: install it, then run the same command again", self.binary);
+        self.supervisor.etcd(&self.binary)?.ok_or_else(|| Failure::new(Fault::Io, msg))
+    }
+
+    /// Whether an earlier task would have stopped the member. Only in check mode.
+    pub(super) fn is_predicted_to_stop(&self) -> bool {
+        self.check_mode && self.predicted.iter().any(predicted::EarlierResult::stops)
+    }
 }
 
 #[cfg(test)]

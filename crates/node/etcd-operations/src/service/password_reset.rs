@@ -4,7 +4,7 @@
 //! once with a temporary configuration: it takes part in its cluster as usual, but serves clients only on loopback, and
 //! only with a certificate for root that this module has just created. Authentication stays enabled on all members.
 
-use crate::service::params::ServiceParams;
+use crate::service::params::Service;
 use crate::service::report::{ServiceReport, outcome_of};
 use crate::service::transient::{self, TemporaryEtcd};
 use etcd_client::Client;
@@ -12,8 +12,8 @@ use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, password, series};
 use etcd_errors::{Failure, refused};
-use etcd_facts::{Context, Outcome};
-use etcd_host::supervisor::{SupervisedState, Supervisor};
+use etcd_facts::Outcome;
+use etcd_host::supervisor::SupervisedState;
 use etcd_local::datadir::DataDir;
 use secrecy::{ExposeSecret, SecretString};
 
@@ -24,33 +24,28 @@ const ROOT: &str = "root";
 /// # Errors
 ///
 /// Kind `conflict` if the member runs or has no data; otherwise etcd's own message if it does not serve.
-pub(crate) fn run(
-    params: &ServiceParams,
-    supervisor: &dyn Supervisor,
-    state: &SupervisedState,
-    context: &Context,
-) -> Result<Outcome<ServiceReport>, Failure> {
-    let password = params.connection.login_password.as_ref().filter(|password| !password.expose_secret().is_empty());
+pub(super) fn run(service: &Service<'_>, state: &SupervisedState) -> Result<Outcome<ServiceReport>, Failure> {
+    let password = service.connection.login_password.as_ref().filter(|password| !password.expose_secret().is_empty());
     let password = password.ok_or_else(|| Failure::invalid_option("state password_reset needs login_password"))?;
     if let Some(problem) = password::problem(password.expose_secret()) {
         return Err(Failure::invalid_option(format!("root's new password {problem}")));
     }
-    let DataDir::Member(_) = params.data() else {
-        return Err(refused!(MemberNotSetUp; "{} contains no data of a member", params.data_dir.display()));
+    let DataDir::Member(_) = service.data() else {
+        return Err(refused!(MemberNotSetUp; "{} contains no data of a member", service.data_dir.display()));
     };
-    let etcd = params.etcd(supervisor)?;
+    let etcd = service.etcd()?;
     let outcome = outcome_of(Some("password_reset"));
-    if context.check_mode {
+    if service.check_mode {
         return Ok(outcome);
     }
 
     transient::refuse_running(state)?;
-    let mut transient = TemporaryEtcd::start(params, supervisor, &etcd, "reset", |_, _| ())?;
+    let mut transient = TemporaryEtcd::start(service, &etcd, "reset", |_, _| ())?;
     block_on(async {
         let session =
-            Session::new(&Connection { login_user: None, login_password: None, ..transient.connection(params) })?;
+            Session::new(&Connection { login_user: None, login_password: None, ..transient.connection(service) })?;
         let client = connect(&mut transient, &session).await?;
-        set_password(params, &client, password).await
+        set_password(service, &client, password).await
     })?;
     Ok(outcome)
 }
@@ -64,9 +59,9 @@ async fn connect(transient: &mut TemporaryEtcd, session: &Session) -> Result<Mem
     served.await.map_err(|failure| failure.context("root's password was not reset, because the member does not serve"))
 }
 
-async fn set_password(params: &ServiceParams, client: &MemberClient, password: &SecretString) -> Result<(), Failure> {
+async fn set_password(service: &Service<'_>, client: &MemberClient, password: &SecretString) -> Result<(), Failure> {
     // A member with 3.4 sends the password in a form that all releases understand.
-    if let Some(mixed) = series::mixed(&params.session()?, client).await?
+    if let Some(mixed) = series::mixed(&service.session()?, client).await?
         && !client.version().await?.parse().is_ok_and(series::loses_passwords)
     {
         return Err(mixed.failure);

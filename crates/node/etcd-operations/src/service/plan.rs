@@ -1,12 +1,12 @@
 //! Plans the states `started`, `restarted` and `stopped`.
 
-use super::params::{Desired, RestartWhen, ServiceParams};
+use super::params::{Desired, RestartWhen, Service};
 use super::quorum::{self, QuorumRole};
 use super::record;
 use super::report::ServiceReport;
 use super::step::{self, Request, Step};
 use etcd_errors::Failure;
-use etcd_facts::{Context, Diff, Outcome, Restart};
+use etcd_facts::{Diff, Outcome, Restart};
 use etcd_host::running;
 use etcd_host::supervisor::SupervisedState;
 use etcd_local::datadir;
@@ -52,36 +52,36 @@ impl Plan {
 
 /// Plans the steps. It compares the configuration files with those that the process was started with, and if they
 /// differ, checks whether the member has a leader.
-pub(super) async fn plan(params: &ServiceParams, state: SupervisedState, context: &Context) -> Result<Plan, Failure> {
-    let pending = pending(params, &state, context);
-    if params.state == Desired::Stopped {
-        let steps = step::to_stop(params.enabled, params.force, &state);
+pub(super) async fn plan(service: &Service<'_>, state: SupervisedState) -> Result<Plan, Failure> {
+    let pending = pending(service, &state);
+    if service.state == Desired::Stopped {
+        let steps = step::to_stop(service.enabled, service.force, &state);
         return Ok(Plan { state, pending, steps, quorum_role: QuorumRole::Needed });
     }
 
     let quorum_role = if pending.is_empty() {
         QuorumRole::Needed
     } else {
-        quorum::quorum_role(params, &state, &params.session()?).await?
+        quorum::quorum_role(service, &state, &service.session()?).await?
     };
     let request = Request {
-        restarts: params.state == Desired::Restarted,
-        always: params.restart_when == RestartWhen::Always,
-        enabled: params.enabled,
+        restarts: service.state == Desired::Restarted,
+        always: service.restart_when == RestartWhen::Always,
+        enabled: service.enabled,
     };
 
     let mut steps = step::to_start(request, &state, !pending.is_empty(), quorum_role);
     // Once the member serves, the mark of force-new-cluster is no longer needed.
-    steps.extend((params.wait && datadir::is_marked_force_new_cluster(&params.data_dir)).then_some(Step::Unmark));
-    steps.extend((params.wait && record::is_due(params, &state)).then_some(Step::Note));
+    steps.extend((service.wait && datadir::is_marked_force_new_cluster(&service.data_dir)).then_some(Step::Unmark));
+    steps.extend((service.wait && record::is_due(service, &state)).then_some(Step::Note));
     Ok(Plan { state, pending, steps, quorum_role })
 }
 
 /// The changes that a restart would apply.
-fn pending(params: &ServiceParams, state: &SupervisedState, context: &Context) -> Vec<String> {
+fn pending(service: &Service<'_>, state: &SupervisedState) -> Vec<String> {
     let Some(unit) = state.configurable().ok().filter(|_| state.may_run()) else { return Vec::new() };
-    let predicted = params.predicted.iter().filter(|_| context.check_mode).flat_map(|written| written.pending(unit));
-    running::pending(&params.files, unit).into_iter().chain(predicted).unique().collect()
+    let predicted = service.predicted.iter().filter(|_| service.check_mode).flat_map(|written| written.pending(unit));
+    running::pending(&service.files, unit).into_iter().chain(predicted).unique().collect()
 }
 
 fn diff(plan: &Plan) -> Option<Diff> {

@@ -40,12 +40,8 @@ impl EarlierResult {
         if self.files.iter().any(|file| file.changed && file.path == unit.fragment_path) {
             pending.push("unit".into());
         }
-        if self
-            .needed
-            .iter()
-            .chain(self.results.iter().flat_map(|result| &result.needed))
-            .any(|needed| needed == "authority")
-        {
+        let mut needed = self.needed.iter().chain(self.results.iter().flat_map(|result| &result.needed));
+        if needed.any(|needed| needed == "authority") {
             pending.push("certificate authority".into());
         }
         pending

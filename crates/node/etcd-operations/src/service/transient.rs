@@ -1,11 +1,11 @@
 //! A run of etcd with the member's data and a temporary copy of its configuration, while the member is stopped.
 
-use crate::service::params::ServiceParams;
+use crate::service::params::Service;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_config::{file, flags};
 use etcd_errors::{Failure, Fault, refused};
 use etcd_facts::Object;
-use etcd_host::supervisor::{SupervisedState, Supervisor};
+use etcd_host::supervisor::SupervisedState;
 use etcd_local::beside::{self, ScratchServer};
 use etcd_os::log::Logged;
 use etcd_os::wait::Wait;
@@ -20,7 +20,7 @@ use std::time::Duration;
 
 /// etcd, which listens for clients only on loopback, and only for a new certificate of root.
 /// When this is dropped, etcd is stopped, and that certificate and the copy are deleted.
-pub(crate) struct TemporaryEtcd {
+pub(super) struct TemporaryEtcd {
     directory: PathBuf,
     etcd: ScratchServer,
     /// Its client URL.
@@ -30,20 +30,19 @@ pub(crate) struct TemporaryEtcd {
 impl TemporaryEtcd {
     /// Starts `etcd` as the owner of the data. `purpose` distinguishes the directory of the copy. `change` changes the
     /// configuration in it, and may use the port, which is free on loopback.
-    pub(crate) fn start(
-        params: &ServiceParams,
-        supervisor: &dyn Supervisor,
+    pub(super) fn start(
+        service: &Service<'_>,
         etcd: &Path,
         purpose: &str,
         change: impl FnOnce(&mut Object, u16),
     ) -> Result<Self, Failure> {
-        let directory = params.files.runtime_dir.with_extension(purpose);
+        let directory = service.files.runtime_dir.with_extension(purpose);
         let io = |what: String| move |error: std::io::Error| Failure::io(&what, error);
         // The directory of an interrupted run.
         if directory.exists() {
             std::fs::remove_dir_all(&directory).map_err(io(format!("remove {}", directory.display())))?;
         }
-        let mut config = configuration(params, supervisor, etcd)?;
+        let mut config = configuration(service, etcd)?;
         let [client, other] = beside::free_ports().map_err(io("find a free port".into()))?;
         let url = listen_locally(&mut config, client);
         let (certificate, key) = (directory.join(CERTIFICATE), directory.join(KEY));
@@ -51,10 +50,10 @@ impl TemporaryEtcd {
         config.insert("client-transport-security".into(), security);
         change(&mut config, other);
 
-        let of_data = std::fs::metadata(params.data_dir.join("member"))
-            .or_else(|_| params.data_dir.metadata())
-            .map_err(io(format!("read {}", params.data_dir.display())))?;
-        let user = supervisor.owner();
+        let of_data = std::fs::metadata(service.data_dir.join("member"))
+            .or_else(|_| service.data_dir.metadata())
+            .map_err(io(format!("read {}", service.data_dir.display())))?;
+        let user = service.supervisor.owner();
         let owner = user.unwrap_or((of_data.uid(), of_data.gid()));
         let copies = user.map(|user| peer_files(&mut config, &directory, user)).unwrap_or_default();
         let text = file::to_yaml(&config)
@@ -68,7 +67,7 @@ impl TemporaryEtcd {
     }
 
     /// Repeats an attempt until it succeeds. If etcd exits or the time is over, returns the last failure with etcd's log.
-    pub(crate) async fn until_ok<T>(
+    pub(super) async fn until_ok<T>(
         &mut self,
         session: &Session,
         attempt: impl AsyncFnMut() -> Result<T, Failure>,
@@ -83,8 +82,8 @@ impl TemporaryEtcd {
     }
 
     /// A connection with this process as its only endpoint.
-    pub(crate) fn connection(&self, params: &ServiceParams) -> Connection {
-        params.connection.for_scratch_server(&self.url, self.directory.join(CERTIFICATE), self.directory.join(KEY))
+    pub(super) fn connection(&self, service: &Service<'_>) -> Connection {
+        service.connection.for_scratch_server(&self.url, self.directory.join(CERTIFICATE), self.directory.join(KEY))
     }
 }
 
@@ -106,16 +105,16 @@ pub(super) fn refuse_running(state: &SupervisedState) -> Result<(), Failure> {
 }
 
 /// The member's settings, as keys of a configuration file for this etcd.
-fn configuration(params: &ServiceParams, supervisor: &dyn Supervisor, etcd: &Path) -> Result<Object, Failure> {
-    if let Some(settings) = supervisor.settings(&params.data_dir)? {
+fn configuration(service: &Service<'_>, etcd: &Path) -> Result<Object, Failure> {
+    if let Some(settings) = service.supervisor.settings(&service.data_dir)? {
         let mut config = flags::split(etcd_local::executable::etcd_version(etcd), &settings).0;
         // A failure quotes what it has written to stderr.
         config.remove("log-outputs");
         return Ok(config);
     }
 
-    let path = params.files.config_file.display();
-    let text = std::fs::read_to_string(&params.files.config_file)
+    let path = service.files.config_file.display();
+    let text = std::fs::read_to_string(&service.files.config_file)
         .map_err(|error| Failure::io(format_args!("read {path}"), error))?;
     file::parse(&text).map_err(|error| refused!(MemberNotSetUp; "{path}: {error}"))
 }
@@ -144,12 +143,6 @@ fn read_as((user, group): (u32, u32), path: &str) -> Option<Vec<u8>> {
     let output =
         programs::command("setpriv").args(ids).args(["--init-groups", "cat", "--", path]).logged().output().ok()?;
     output.status.success().then_some(output.stdout)
-}
-
-/// The scheme of the URLs under a key.
-pub(crate) fn scheme(config: &Object, key: &str) -> &'static str {
-    let secure = config.get(key).and_then(|urls| urls.as_str()).is_some_and(|urls| urls.contains("https://"));
-    if secure { "https" } else { "http" }
 }
 
 /// Lets etcd listen for clients only on loopback, and returns the URL.

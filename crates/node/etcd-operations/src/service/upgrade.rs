@@ -16,23 +16,24 @@ mod older;
 /// Content of the v2 store.
 mod v2store;
 
-use super::guard::{self, Clearance};
-use super::params::ServiceParams;
+use super::guard;
+use super::params::{Service, ServiceParams};
 use super::report::{ServiceReport, outcome_of};
 use crate::service::wait::{self, AwaitedRun, StartFailure};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
 use etcd_errors::{Command, Failure, Playbook, Setting, refused};
-use etcd_facts::{Context, Diff, Outcome};
+use etcd_facts::{Diff, Outcome};
 use etcd_host::etcdutl;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
-use etcd_host::supervisor::{Exit, SupervisedState, Supervisor};
+use etcd_host::supervisor::{Exit, SupervisedState};
 use etcd_os::wait::Wait;
 use files::{Configuration, UnitFile};
 use nix::fcntl::Flock;
 use std::fs::File;
 use std::path::PathBuf;
+use v2store::OldRelease;
 
 /// The member before the upgrade.
 struct BeforeUpgrade {
@@ -45,8 +46,8 @@ struct BeforeUpgrade {
 }
 
 impl BeforeUpgrade {
-    async fn observe(supervisor: &dyn Supervisor, session: &Session) -> Result<Self, Failure> {
-        let state = supervisor.state()?;
+    async fn observe(service: &Service<'_>, session: &Session) -> Result<Self, Failure> {
+        let state = service.supervisor.state()?;
         let file = UnitFile::read(state.configurable()?)?;
         let installed = etcd_local::executable::etcd_version(&file.etcd);
         Ok(Self { state, file, installed, serves: own_version(session).await })
@@ -57,9 +58,9 @@ impl BeforeUpgrade {
     }
 
     /// Refuses a step that was not planned. Another run may have changed the member's release since then.
-    fn refuse_unplanned(&self, params: &ServiceParams, to: Version) -> Result<(), Failure> {
-        let host = &params.host;
-        let newest = self.serves.max(self.installed).filter(|_| !params.downgrade);
+    fn refuse_unplanned(&self, service: &Service<'_>, to: Version) -> Result<(), Failure> {
+        let host = &service.host;
+        let newest = self.serves.max(self.installed).filter(|_| !service.downgrade);
         if let Some(newer) = newest.filter(|found| *found > to) {
             return Err(refused!(AlreadyNewer;
                 "{host} has etcd {newer}, which is newer than {to}: set {} to {newer} or a newer version, then run the \
@@ -77,24 +78,24 @@ impl BeforeUpgrade {
     }
 
     /// Refuses in check mode what a real run would refuse.
-    async fn preview(&self, params: &ServiceParams, session: &Session, to: Version) -> Result<(), Failure> {
-        self.refuse_unplanned(params, to)?;
+    async fn preview(&self, service: &Service<'_>, session: &Session, to: Version) -> Result<(), Failure> {
+        self.refuse_unplanned(service, to)?;
         if self.is_at(to) {
             return Ok(());
         }
         if self.installed != Some(to) {
-            params.followed()?;
+            service.followed()?;
         }
-        if params.check_v2_store {
-            v2store::refuse_server(params, to)?;
+        if service.check_v2_store {
+            v2store::refuse_server(service, to)?;
         }
-        if params.wait {
-            guard::check(params, session).await?;
-        } else if params.check_v2_store && !self.state.may_run() {
+        if service.wait {
+            guard::check(service, session).await?;
+        } else if service.check_v2_store && !self.state.may_run() {
             // Later, some members of the cluster may have started with the new release.
-            let etcdutl = self.etcdutl(&params.releases());
-            v2store::has_tool(params, etcdutl.as_deref(), to)?;
-            etcdutl.map_or(Ok(()), |etcdutl| v2store::check(params, &etcdutl, to))?;
+            let etcdutl = self.etcdutl(&service.releases());
+            v2store::has_tool(service, etcdutl.as_deref(), to)?;
+            etcdutl.map_or(Ok(()), |etcdutl| v2store::check(service, &etcdutl, to))?;
         }
         Ok(())
     }
@@ -121,46 +122,46 @@ impl BeforeUpgrade {
 ///
 /// Returns the refusal of the guard, before anything is changed. If the member does not serve with the new release, the
 /// message has the cause, and which release it has now.
-pub(super) async fn run(
-    params: &ServiceParams,
-    supervisor: &dyn Supervisor,
-    context: &Context,
-) -> Result<Outcome<ServiceReport>, Failure> {
-    let to = params.release()?;
-    let mut session = params.member_session()?;
-    let mut found = BeforeUpgrade::observe(supervisor, &session).await?;
-    if context.check_mode {
-        found.preview(params, &session, to).await?;
+pub(super) async fn run(service: &Service<'_>) -> Result<Outcome<ServiceReport>, Failure> {
+    let to = service.release()?;
+    let mut session = service.member_session()?;
+    let mut found = BeforeUpgrade::observe(service, &session).await?;
+    if service.check_mode {
+        found.preview(service, &session, to).await?;
         return Ok(found.outcome(to));
     }
-    let _lock = lock(params, &session).await?;
+    let _lock = lock(service, &session).await?;
     // When this is dropped, at the end of the function, other runs can take a member down.
     let mut clearance = None;
-    if params.wait && !found.is_at(to) {
-        clearance = Some(guard::lock_and_check(params, "upgrade", &mut session).await?);
+    if service.wait && !found.is_at(to) {
+        clearance = Some(guard::lock_and_check(service, "upgrade", &mut session).await?);
         // Another run may have upgraded it while this one waited.
-        found = BeforeUpgrade::observe(supervisor, &session).await?;
+        found = BeforeUpgrade::observe(service, &session).await?;
     }
-    found.refuse_unplanned(params, to)?;
+    found.refuse_unplanned(service, to)?;
     if found.is_at(to) {
         // An interrupted run may have left the record of the old release.
-        let _ = params.releases().record(None);
-        return finish_downgrade(&session, found.outcome(to), to).await;
+        let _ = service.releases().record(None);
+        return finish_downgrade(&session, to).await;
     }
     // Without a view, the old release is put back if the cluster is too new for this one.
-    if let Some(view) = clearance.as_ref().and_then(|clearance| clearance.view.as_ref()).filter(|_| params.downgrade) {
+    if let Some(view) = clearance.as_ref().and_then(|clearance| clearance.view.as_ref()).filter(|_| service.downgrade) {
         older::prepare(&session, view, to).await?;
     }
-    let upgrade = Upgrade::prepare(params, supervisor, &found, to)?;
-    let mut outcome = found.outcome(to);
-    let served = upgrade.carry_out(&found, clearance.as_mut(), &session, &mut outcome.warnings).await;
-    let served = served.map_err(|failure| Failure { warnings: outcome.warnings.clone(), ..failure })?;
+    let mut upgrade = Upgrade::prepare(service, &found, to)?;
+    if let Some(clearance) = clearance.as_mut().filter(|_| !found.is_starting(to)) {
+        clearance.hand_over(&session).await?;
+    }
+    let before = clearance.as_ref().and_then(|clearance| clearance.view.as_ref());
+    let served = upgrade.carry_out(before).await;
+    let served = served.map_err(|failure| Failure { warnings: upgrade.warnings.clone(), ..failure })?;
+    let mut outcome = Outcome { warnings: upgrade.warnings, ..found.outcome(to) };
     outcome.warnings.extend(clearance.iter().flat_map(|clearance| clearance.warnings.clone()));
     let Some((view, id)) = served else { return Ok(outcome) };
-    let before = clearance.as_ref().and_then(|clearance| clearance.view.as_ref());
+
     // Another leader would need longer to end a downgrade.
-    let led = before.is_some_and(|before| before.leader == Some(id)) && !params.downgrade;
-    agreed::until_agreed(&params.member_session()?, &view, to, led.then_some(id)).await?;
+    let led = before.is_some_and(|before| before.leader == Some(id)) && !service.downgrade;
+    agreed::until_agreed(&service.member_session()?, &view, to, led.then_some(id)).await?;
     outcome.values.add_serving(&view, id);
     Ok(outcome)
 }
@@ -172,39 +173,32 @@ async fn own_version(session: &Session) -> Option<Version> {
 }
 
 /// Waits for another run on this host, which continues if its controller was killed. `None` if there are no releases yet.
-async fn lock(params: &ServiceParams, session: &Session) -> Result<Option<Flock<File>>, Failure> {
-    match Wait::deadline(session.deadline())
-        .until(async || params.releases().lock(), |lock| !matches!(lock, Ok(None)))
-        .await
-    {
+async fn lock(service: &Service<'_>, session: &Session) -> Result<Option<Flock<File>>, Failure> {
+    let wait = Wait::deadline(session.deadline());
+    match wait.until(async || service.releases().lock(), |lock| !matches!(lock, Ok(None))).await {
         Ok(None) => Err(refused!(OtherRun, longer = Command::wait_longer();
             "another run still changes the release of {}, and may continue after its controller was killed: \
-             run the same command again; to wait longer: {longer}", params.host)),
+             run the same command again; to wait longer: {longer}", service.host)),
         Ok(lock) => Ok(lock),
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(Failure::io(format_args!("lock {}", params.release_dir.display()), error)),
+        Err(error) => Err(Failure::io(format_args!("lock {}", service.release_dir.display()), error)),
     }
 }
 
 /// Ends a downgrade that was not carried out, or waits until etcd ends one.
-async fn finish_downgrade(
-    session: &Session,
-    mut outcome: Outcome<ServiceReport>,
-    to: Version,
-) -> Result<Outcome<ServiceReport>, Failure> {
+async fn finish_downgrade(session: &Session, to: Version) -> Result<Outcome<ServiceReport>, Failure> {
     let view = ClusterView::observe(session).await?;
     if view.members.iter().all(|member| member.status.as_ref().is_none_or(|status| status.downgrade_to.is_none())) {
-        return Ok(outcome);
+        return Ok(outcome_of(None));
     }
     agreed::until_agreed(session, &view, to, None).await?;
-    outcome.values.actions = vec!["end the downgrade"];
-    Ok(Outcome { changed: true, ..outcome })
+    Ok(outcome_of(Some("end the downgrade")))
 }
 
 /// Removes the record of an unfinished upgrade, if the member serves with the current release. A record that stays does
 /// little harm, because a cluster does not get a release back that it has outgrown.
-pub(crate) fn finish(params: &ServiceParams, served: Option<&MemberView>) {
-    let releases = params.releases();
+pub(super) fn finish(service: &Service<'_>, served: Option<&MemberView>) {
+    let releases = service.releases();
     if releases.previous().is_some() && releases.current() == served.and_then(MemberView::version) {
         let _ = releases.record(None);
     }
@@ -212,46 +206,40 @@ pub(crate) fn finish(params: &ServiceParams, served: Option<&MemberView>) {
 
 /// An upgrade whose files are ready.
 struct Upgrade<'a> {
-    params: &'a ServiceParams,
-    supervisor: &'a dyn Supervisor,
+    service: &'a Service<'a>,
+    found: &'a BeforeUpgrade,
     releases: Releases,
     /// The release to go back to. `None` if it is unknown.
     from: Option<Version>,
     to: Version,
     /// The etcd that the unit started before, if that was none of the releases.
     package: Option<PathBuf>,
+    /// They name the copy of deleted keys of the v2 store.
+    warnings: Vec<String>,
 }
 
 impl<'a> Upgrade<'a> {
     /// Makes the unit follow the link to the current release, which stays the installed one. The member still runs.
-    fn prepare(
-        params: &'a ServiceParams,
-        supervisor: &'a dyn Supervisor,
-        found: &BeforeUpgrade,
-        to: Version,
-    ) -> Result<Self, Failure> {
-        let releases = params.releases();
-        let directory = params.release_dir.display();
-        let failed = |error| Failure::io(format_args!("write to {directory} or {}", params.bin_dir.display()), error);
+    fn prepare(service: &'a Service<'a>, found: &'a BeforeUpgrade, to: Version) -> Result<Self, Failure> {
+        let releases = service.releases();
+        let directory = service.release_dir.display();
+        let failed = |error| Failure::io(format_args!("write to {directory} or {}", service.bin_dir.display()), error);
         let mut package = None;
         let from = if found.installed == Some(to) {
             // An interrupted upgrade.
             found.serves.or_else(|| releases.previous()).filter(|from| *from != to && releases.has(*from))
         } else if releases.has(to) {
-            let (followed, etcd) = (params.followed()?, &found.file.etcd);
+            let (followed, etcd) = (service.followed()?, &found.file.etcd);
             // A refusal leaves no link behind.
-            if params.check_v2_store {
-                v2store::has_tool(params, found.etcdutl(&releases).as_deref(), to)?;
-                v2store::refuse_server(params, to)?;
+            if service.check_v2_store {
+                v2store::has_tool(service, found.etcdutl(&releases).as_deref(), to)?;
+                v2store::refuse_server(service, to)?;
             }
-            let from = releases.adopt(etcd);
-            let from = from.map_err(|error| {
-                let what = format!("keep {} in {directory}, to go back to it", etcd.display());
-                Failure::io(what, error)
-            })?;
+            let keeping = format!("keep {} in {directory}, to go back to it", etcd.display());
+            let from = releases.adopt(etcd).map_err(|error| Failure::io(keeping, error))?;
             releases.link_programs(to).map_err(failed)?;
             if found.file.start_with(&followed)? {
-                supervisor.reload()?;
+                service.supervisor.reload()?;
                 package = Some(etcd.clone());
             }
             Some(from)
@@ -259,30 +247,20 @@ impl<'a> Upgrade<'a> {
             return Err(refused!(ReleaseMissing, upgrade = Playbook::Upgrade;
                 "{directory} has no etcd {to}: run {upgrade}, which installs it there first"));
         };
-        let upgrade = Self { params, supervisor, releases, from, to, package };
-        if params.check_v2_store {
-            v2store::has_tool(params, upgrade.etcdutl().as_deref(), to)?;
-            v2store::refuse_server(params, to)?;
+        let upgrade = Self { service, found, releases, from, to, package, warnings: Vec::new() };
+        if service.check_v2_store {
+            v2store::has_tool(service, upgrade.etcdutl().as_deref(), to)?;
+            v2store::refuse_server(service, to)?;
         }
         upgrade.releases.record(from).map_err(failed)?;
         Ok(upgrade)
     }
 
     /// Stops the member, and starts it with the new release. Returns the cluster, unless it does not wait.
-    async fn carry_out(
-        &self,
-        found: &BeforeUpgrade,
-        mut clearance: Option<&mut Clearance>,
-        session: &Session,
-        warnings: &mut Vec<String>,
-    ) -> Result<Option<(ClusterView, u64)>, Failure> {
-        if let Some(clearance) = clearance.as_mut().filter(|_| !found.is_starting(self.to)) {
-            clearance.hand_over(session).await?;
-        }
-        let view = clearance.and_then(|clearance| clearance.view.as_ref());
-        let served = match self.attempt(found, view, warnings).await {
+    async fn carry_out(&mut self, view: Option<&ClusterView>) -> Result<Option<(ClusterView, u64)>, Failure> {
+        let served = match self.attempt(view).await {
             Err(StartFailure::Loading(cause)) => return Err(cause),
-            Err(cause) if self.params.wait => return Err(self.put_back(cause.into()).await),
+            Err(cause) if self.service.wait => return Err(self.put_back(cause.into()).await),
             served => served?,
         };
         if served.is_some() {
@@ -292,33 +270,29 @@ impl<'a> Upgrade<'a> {
         Ok(served)
     }
 
-    async fn attempt(
-        &self,
-        found: &BeforeUpgrade,
-        view: Option<&ClusterView>,
-        warnings: &mut Vec<String>,
-    ) -> Result<Option<(ClusterView, u64)>, StartFailure> {
-        let starting = found.is_starting(self.to);
+    async fn attempt(&mut self, view: Option<&ClusterView>) -> Result<Option<(ClusterView, u64)>, StartFailure> {
+        let starting = self.found.is_starting(self.to);
         if !starting {
-            self.supervisor.stop(Exit::Rolling).await?;
-            if let Some(from) = self.from.filter(|_| self.params.check_v2_store) {
+            self.service.supervisor.stop(Exit::Rolling).await?;
+            if let Some(from) = self.from.filter(|_| self.service.check_v2_store) {
                 let [etcd, etcdctl, etcdutl] = PROGRAMS.map(|name| self.releases.program(from, name));
-                let old = v2store::Programs { etcd, etcdctl, etcdutl: self.etcdutl().unwrap_or(etcdutl) };
-                v2store::clear(self.params, self.supervisor, &old, self.to, view, warnings).await?;
+                let etcdutl = self.etcdutl().unwrap_or(etcdutl);
+                let old = OldRelease { service: self.service, etcd, etcdctl, etcdutl, warnings: &mut self.warnings };
+                old.clear(self.to, view).await?;
             }
             self.switch(self.to)?;
-            self.supervisor.start(&self.supervisor.state()?).await?;
+            self.service.supervisor.start(&self.service.supervisor.state()?).await?;
         }
-        if !self.params.wait {
+        if !self.service.wait {
             return Ok(None);
         }
-        let run = if starting { AwaitedRun::Any } else { AwaitedRun::Replaced(&found.state.run) };
+        let run = if starting { AwaitedRun::Any } else { AwaitedRun::Replaced(&self.found.state.run) };
         self.await_release(run, self.to).await.map(Some)
     }
 
     /// Switches to a release and its configuration. In between, a reboot starts a release that knows the configuration.
     fn switch(&self, to: Version) -> Result<(), Failure> {
-        let config = Configuration::of(&self.params.files.config_file, to)?;
+        let config = Configuration::of(&self.service.files.config_file, to)?;
         let first = self.releases.current().is_some_and(|current| config.suits(current));
         if first {
             config.write()?;
@@ -332,13 +306,14 @@ impl<'a> Upgrade<'a> {
     }
 
     async fn await_release(&self, run: AwaitedRun<'_>, version: Version) -> Result<(ClusterView, u64), StartFailure> {
-        let (view, id) = wait::until_serving(self.params, self.supervisor, &self.params.session()?, run).await?;
+        let session = self.service.session()?;
+        let (view, id) = wait::until_serving(self.service, self.service.supervisor, &session, run).await?;
         let found = view.member(id).and_then(MemberView::version);
         if found == Some(version) {
             return Ok((view, id));
         }
         let found = found.map_or_else(|| "an unknown version".to_owned(), |found| format!("etcd {found}"));
-        Err(refused!(VerificationFailed; "{} starts {found} instead of etcd {version}", self.params.name).into())
+        Err(refused!(VerificationFailed; "{} starts {found} instead of etcd {version}", self.service.name).into())
     }
 
     /// The program of the old release that checks the data.

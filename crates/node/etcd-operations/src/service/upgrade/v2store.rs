@@ -1,7 +1,7 @@
 //! Content of the v2 store, with which etcd 3.6 does not start. Only `etcdutl` of the release before finds it, and only
 //! while the member is stopped.
 
-use crate::service::params::ServiceParams;
+use crate::service::params::Service;
 use crate::service::transient::TemporaryEtcd;
 use etcd_client::{AlarmAction, AlarmType, Client};
 use etcd_cluster::connection::{Connection, Session};
@@ -9,7 +9,6 @@ use etcd_cluster::view::{ClusterView, status};
 use etcd_config::version::Version;
 use etcd_errors::{Failure, Fault, Force, Playbook, refused};
 use etcd_facts::clock;
-use etcd_host::supervisor::Supervisor;
 use etcd_local::{datadir, space};
 use etcd_os::{files, programs};
 use serde_json::json;
@@ -17,52 +16,30 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Refuses a release without the program that finds such content.
-pub(super) fn has_tool(params: &ServiceParams, etcdutl: Option<&Path>, to: Version) -> Result<(), Failure> {
+pub(super) fn has_tool(service: &Service<'_>, etcdutl: Option<&Path>, to: Version) -> Result<(), Failure> {
     if etcdutl.is_some_and(Path::is_file) {
         return Ok(());
     }
     Err(refused!(V2Store as Conflict, upgrade = Playbook::Upgrade;
         "cannot check whether {} has data of the v2 store, with which etcd {to} does not start: its etcd has no \
-         etcdutl; {upgrade} takes it from a release archive of etcd 3.5, which must have it", params.host))
+         etcdutl; {upgrade} takes it from a release archive of etcd 3.5, which must have it", service.host))
 }
 
 /// Refuses a member that still serves the v2 API. What its clients write stops members with etcd 3.6 for good.
-pub(super) fn refuse_server(params: &ServiceParams, to: Version) -> Result<(), Failure> {
+pub(super) fn refuse_server(service: &Service<'_>, to: Version) -> Result<(), Failure> {
     // The copy is what the process was started with.
-    let copy = params.files.copy_of(&params.files.config_file).and_then(|copy| space::configured(&copy));
-    if !copy.or_else(|| space::configured(&params.files.config_file)).is_some_and(|settings| settings.enables_v2) {
+    let copy = service.files.copy_of(&service.files.config_file).and_then(|copy| space::configured(&copy));
+    if !copy.or_else(|| space::configured(&service.files.config_file)).is_some_and(|settings| settings.enables_v2) {
         return Ok(());
     }
     Err(refused!(V2Store as Conflict, apply = Playbook::Etcd;
         "{} still serves the v2 API, and members with etcd {to} would stop at what its clients write: remove \
-         enable-v2 from etcd_config_extra, run {apply}, then upgrade", params.host))
+         enable-v2 from etcd_config_extra, run {apply}, then upgrade", service.host))
 }
 
 /// Refuses data with such content. The member must be stopped.
-pub(super) fn check(params: &ServiceParams, etcdutl: &Path, to: Version) -> Result<(), Failure> {
-    find(params, etcdutl)?.map_or(Ok(()), |content| Err(refusal(&content, Obstacle::of(params, None), to)))
-}
-
-/// Removes such content, as far as that is possible without a loss or allowed, and refuses what remains. The member must
-/// be stopped. `view` is the cluster before that. The warnings name the copy of deleted keys.
-pub(super) async fn clear(
-    params: &ServiceParams,
-    supervisor: &dyn Supervisor,
-    programs: &Programs,
-    to: Version,
-    view: Option<&ClusterView>,
-    warnings: &mut Vec<String>,
-) -> Result<(), Failure> {
-    let Some(content) = find(params, &programs.etcdutl)? else { return Ok(()) };
-    let obstacle = Obstacle::of(params, view);
-    match obstacle {
-        None => {}
-        Some(Obstacle::Newer | Obstacle::NotAllowed) if !content.stored => {}
-        _ => return Err(refusal(&content, obstacle, to)),
-    }
-    rewrite(params, supervisor, programs, obstacle.is_none(), warnings).await?;
-    // What was only in the log may be in the store now.
-    find(params, &programs.etcdutl)?.map_or(Ok(()), |content| Err(refusal(&content, obstacle, to)))
+pub(super) fn check(service: &Service<'_>, etcdutl: &Path, to: Version) -> Result<(), Failure> {
+    find(service, etcdutl)?.map_or(Ok(()), |content| Err(refusal(&content, Obstacle::of(service, None), to)))
 }
 
 /// Why content is not removed.
@@ -79,10 +56,10 @@ enum Obstacle {
 }
 
 impl Obstacle {
-    fn of(params: &ServiceParams, view: Option<&ClusterView>) -> Option<Self> {
+    fn of(service: &Service<'_>, view: Option<&ClusterView>) -> Option<Self> {
         let members = view.map_or(&[][..], |view| &view.members);
-        let own = params.stored_id();
-        if !params.wait {
+        let own = service.stored_id();
+        if !service.wait {
             Some(Self::Stopped)
         } else if members.iter().any(|member| Some(member.id) == own && member.is_learner) {
             Some(Self::Learner)
@@ -90,16 +67,109 @@ impl Obstacle {
         {
             Some(Self::Newer)
         } else {
-            (!params.delete_v2_store).then_some(Self::NotAllowed)
+            (!service.delete_v2_store).then_some(Self::NotAllowed)
         }
     }
 }
 
-/// The programs of the old release.
-pub(super) struct Programs {
+/// The programs of the member's old release, which remove such content.
+pub(super) struct OldRelease<'a> {
+    pub(super) service: &'a Service<'a>,
     pub(super) etcd: PathBuf,
     pub(super) etcdctl: PathBuf,
     pub(super) etcdutl: PathBuf,
+    /// They get the name of the copy of deleted keys.
+    pub(super) warnings: &'a mut Vec<String>,
+}
+
+impl OldRelease<'_> {
+    /// Removes such content, as far as that is possible without a loss or allowed, and refuses what remains. The member must
+    /// be stopped. `view` is the cluster before that.
+    pub(super) async fn clear(mut self, to: Version, view: Option<&ClusterView>) -> Result<(), Failure> {
+        let Some(content) = find(self.service, &self.etcdutl)? else { return Ok(()) };
+        let obstacle = Obstacle::of(self.service, view);
+        match obstacle {
+            None => {}
+            Some(Obstacle::Newer | Obstacle::NotAllowed) if !content.stored => {}
+            _ => return Err(refusal(&content, obstacle, to)),
+        }
+        self.rewrite(obstacle.is_none()).await?;
+        // What was only in the log may be in the store now.
+        find(self.service, &self.etcdutl)?.map_or(Ok(()), |content| Err(refusal(&content, obstacle, to)))
+    }
+
+    /// Runs the old release until it has saved a raft snapshot, after which etcd does not read the earlier log. Deletes the
+    /// keys before, if `deletes`.
+    async fn rewrite(&mut self, deletes: bool) -> Result<(), Failure> {
+        let mut etcd = TemporaryEtcd::start(self.service, &self.etcd, "v2store", |config, _| {
+            config.insert("snapshot-count".into(), json!(1));
+            config.insert("enable-v2".into(), json!(deletes));
+        })?;
+        let connection = etcd.connection(self.service);
+        let session = Session::new(&connection)?;
+        // The last entry of the v2 store, which may be the deletion of its keys.
+        let mut last = None;
+        let saved = etcd.until_ok(&session, async || {
+            let client = session.connect_any().await?;
+            client.read_linearizable().await?;
+            if last.is_none() {
+                if deletes {
+                    self.delete_keys(&connection)?;
+                }
+                last = Some(status(&client).await?.1.raft_applied_index);
+            }
+            // etcd appends an entry to the log for this request, and saves a snapshot after every second one.
+            let alarms = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
+            client.call("commit a write", alarms).await?;
+            if newest_snapshot(&self.service.data_dir) < last {
+                return Err(Failure::new(Fault::Timeout, "etcd has saved no snapshot"));
+            }
+            Ok(())
+        });
+        saved.await.map_err(|failure| {
+            refused!(V2Store, longer = etcd_errors::Command::wait_longer();
+                "its data has content of the v2 store, which could not be removed: {}; if the data takes long to load: \
+                 {longer}", failure.msg)
+        })
+    }
+
+    /// Copies the v2 store, and deletes all its keys in the whole cluster.
+    fn delete_keys(&mut self, connection: &Connection) -> Result<(), Failure> {
+        let Connection { endpoints, ca_cert, client_cert, client_key, .. } = connection;
+        let command = |name: &str| {
+            let mut command = v2(&self.etcdctl);
+            // Members that have etcd 3.6 already do not know the v2 API.
+            command.args(["--no-sync", "--endpoints", &endpoints.join(",")]);
+            for (option, file) in [("--ca-file", ca_cert), ("--cert-file", client_cert), ("--key-file", client_key)] {
+                if let Some(file) = file {
+                    command.arg(option).arg(file);
+                }
+            }
+            command.arg(name);
+            command
+        };
+        let keys = run(&mut command("ls"), "list the keys of the v2 store")?;
+        if !keys.is_empty() {
+            let (copy, host) = (self.back_up()?, &self.service.host);
+            let warning =
+                format!("{} on {host} has a copy of the keys of the v2 store, which are deleted", copy.display());
+            self.warnings.push(warning);
+        }
+        for key in keys.lines() {
+            run(command("rm").args(["--recursive", "--", key]), "delete keys of the v2 store")?;
+        }
+        Ok(())
+    }
+
+    /// Copies the v2 store and the log to a new directory beside the data. An etcd 3.5 can start with them.
+    fn back_up(&self) -> Result<PathBuf, Failure> {
+        let data_dir = &self.service.data_dir;
+        let copy = PathBuf::from(format!("{}.v2store.{}", data_dir.display(), clock::compact(clock::now())));
+        let mut command = v2(&self.etcdctl);
+        command.arg("backup").arg("--data-dir").arg(data_dir).arg("--wal-dir").arg(wal_dir(self.service));
+        run(command.arg("--backup-dir").arg(&copy), "copy the v2 store")?;
+        Ok(copy)
+    }
 }
 
 /// Content of the v2 store.
@@ -110,15 +180,15 @@ struct Content {
     stored: bool,
 }
 
-fn find(params: &ServiceParams, etcdutl: &Path) -> Result<Option<Content>, Failure> {
+fn find(service: &Service<'_>, etcdutl: &Path) -> Result<Option<Content>, Failure> {
     let mut command = Command::new(etcdutl);
-    command.args(["check", "v2store", "--data-dir"]).arg(&params.data_dir).arg("--wal-dir").arg(wal_dir(params));
+    command.args(["check", "v2store", "--data-dir"]).arg(&service.data_dir).arg("--wal-dir").arg(wal_dir(service));
     let output = programs::run(&mut command).map_err(|error| Failure::io("run etcdutl", error))?;
     output.err().as_deref().map(content).transpose()
 }
 
-fn wal_dir(params: &ServiceParams) -> PathBuf {
-    datadir::wal(&params.data_dir, params.wal_dir.as_deref())
+fn wal_dir(service: &Service<'_>) -> PathBuf {
+    datadir::wal(&service.data_dir, service.wal_dir.as_deref())
 }
 
 fn content(said: &str) -> Result<Content, Failure> {
@@ -128,91 +198,6 @@ fn content(said: &str) -> Result<Content, Failure> {
         return Ok(Content { said, stored });
     }
     Err(refused!(V2Store; "its data could not be checked for content of the v2 store (etcdutl: {said})"))
-}
-
-/// Copies the v2 store and the log to a new directory beside the data. An etcd 3.5 can start with them.
-fn back_up(params: &ServiceParams, etcdctl: &Path) -> Result<PathBuf, Failure> {
-    let copy = PathBuf::from(format!("{}.v2store.{}", params.data_dir.display(), clock::compact(clock::now())));
-    let mut command = v2(etcdctl);
-    command.arg("backup").arg("--data-dir").arg(&params.data_dir).arg("--wal-dir").arg(wal_dir(params));
-    run(command.arg("--backup-dir").arg(&copy), "copy the v2 store")?;
-    Ok(copy)
-}
-
-/// Runs the old release until it has saved a raft snapshot, after which etcd does not read the earlier log. Deletes the
-/// keys before, if `deletes`.
-async fn rewrite(
-    params: &ServiceParams,
-    supervisor: &dyn Supervisor,
-    programs: &Programs,
-    deletes: bool,
-    warnings: &mut Vec<String>,
-) -> Result<(), Failure> {
-    let mut etcd = TemporaryEtcd::start(params, supervisor, &programs.etcd, "v2store", |config, _| {
-        config.insert("snapshot-count".into(), json!(1));
-        config.insert("enable-v2".into(), json!(deletes));
-    })?;
-    let connection = etcd.connection(params);
-    let session = Session::new(&connection)?;
-    // The last entry of the v2 store, which may be the deletion of its keys.
-    let mut last = None;
-    let saved = etcd.until_ok(&session, async || {
-        let client = session.connect_any().await?;
-        client.read_linearizable().await?;
-        if last.is_none() {
-            if deletes {
-                delete_keys(params, &programs.etcdctl, &connection, warnings)?;
-            }
-            last = Some(status(&client).await?.1.raft_applied_index);
-        }
-        // etcd appends an entry to the log for this request, and saves a snapshot after every second one.
-        let alarms = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
-        client.call("commit a write", alarms).await?;
-        if newest_snapshot(&params.data_dir) < last {
-            return Err(Failure::new(Fault::Timeout, "etcd has saved no snapshot"));
-        }
-        Ok(())
-    });
-    saved.await.map_err(|failure| {
-        refused!(V2Store, longer = etcd_errors::Command::wait_longer();
-            "its data has content of the v2 store, which could not be removed: {}; if the data takes long to load: \
-             {longer}", failure.msg)
-    })
-}
-
-/// Copies the v2 store, and deletes all its keys in the whole cluster.
-fn delete_keys(
-    params: &ServiceParams,
-    etcdctl: &Path,
-    connection: &Connection,
-    warnings: &mut Vec<String>,
-) -> Result<(), Failure> {
-    let Connection { endpoints, ca_cert, client_cert, client_key, .. } = connection;
-    let command = |name: &str| {
-        let mut command = v2(etcdctl);
-        // Members that have etcd 3.6 already do not know the v2 API.
-        command.args(["--no-sync", "--endpoints", &endpoints.join(",")]);
-        for (option, file) in [("--ca-file", ca_cert), ("--cert-file", client_cert), ("--key-file", client_key)] {
-            if let Some(file) = file {
-                command.arg(option).arg(file);
-            }
-        }
-        command.arg(name);
-        command
-    };
-    let keys = run(&mut command("ls"), "list the keys of the v2 store")?;
-    if !keys.is_empty() {
-        let copy = back_up(params, etcdctl)?;
-        warnings.push(format!(
-            "{} on {} has a copy of the keys of the v2 store, which are deleted",
-            copy.display(),
-            params.host
-        ));
-    }
-    for key in keys.lines() {
-        run(command("rm").args(["--recursive", "--", key]), "delete keys of the v2 store")?;
-    }
-    Ok(())
 }
 
 fn v2(etcdctl: &Path) -> Command {
