@@ -56,171 +56,37 @@ pub fn is_unannounced(lines: &[String]) -> bool {
     last.is_some_and(|line| line.contains(RECEIVED))
 }
 
-/// A known reason: the strings that identify it, and the message for a line of the log and the member's host.
-struct Reason {
-    marks: &'static [&'static str],
-    sentence: fn(&Value, &str) -> String,
-}
-
-/// Reasons for an exit come first, because they may cause the others.
-const REASONS: &[Reason] = &[
-    Reason { marks: &[own::MARK], sentence: not_its_data },
-    Reason {
-        marks: &["the member has been permanently removed", "data-dir used by this member must be removed"],
-        sentence: |_, host| {
-            format!(
-                "it was removed from its cluster, and its data is no longer used: clean up the host with {remove}, then let it join again with {join}",
-                remove = Playbook::Remove.run().limit(host),
-                join = join(host)
-            )
-        },
-    },
-    Reason {
-        marks: &["member count is unequal"],
-        sentence: |_, host| {
-            format!(
-                "its initial-cluster has other members than the cluster, because this host was not added, or the list is old: let it join with {}",
-                join(host)
-            )
-        },
-    },
-    Reason {
-        marks: &["no match found for existing member", "unmatched member while checking PeerURLs"],
-        sentence: |_, host| {
-            format!(
-                "the cluster has a member with other peer URLs than its initial-cluster: remove that member by its address, which etcdctl member list prints, with {remove}, then let this one join with {join}",
-                remove = Command::remove_member("ADDRESS"),
-                join = join(host)
-            )
-        },
-    },
-    Reason {
-        marks: &["has already been bootstrapped"],
-        sentence: |_, host| {
-            format!(
-                "the cluster has this member already, but its data is missing: remove the old member with {remove}, then let it join with {join}",
-                remove = Playbook::Remove.run().limit(host),
-                join = join(host)
-            )
-        },
-    },
-    Reason {
-        marks: &["cannot fetch cluster info from peer urls", "could not retrieve cluster information"],
-        sentence: |_, host| {
-            format!(
-                "none of the other members in its initial-cluster returns the member list: start them, or correct their peer URLs, then run {}",
-                join(host)
-            )
-        },
-    },
-    Reason {
-        marks: &["server version is lower than determined cluster version", "cluster cannot be downgraded"],
-        sentence: older,
-    },
-    Reason { marks: &["Failed to validate schema"], sentence: newer_data },
-    Reason {
-        marks: &["incompatible with current running cluster"],
-        sentence: |_, host| {
-            format!(
-                "its version of etcd is incompatible with the cluster: install the version that the other members run, {}",
-                Playbook::Etcd.run().limit(host).tag("etcd_install")
-            )
-        },
-    },
-    Reason {
-        marks: &["address already in use"],
-        sentence: |line, host| {
-            let address = between(line, "listen tcp ", ": bind").unwrap_or_else(|| "one of its addresses".into());
-            format!(
-                "{address} is in use by another process: find it with ss -ltnp, stop it, then run {}",
-                Playbook::Etcd.run().limit(host).tag("etcd_launch")
-            )
-        },
-    },
-    Reason {
-        marks: &["bind: permission denied"],
-        sentence: |line, _| {
-            let address = between(line, "listen tcp ", ": bind").unwrap_or_else(|| "one of its addresses".into());
-            format!(
-                "it may not listen on {address}, because ports below 1024 need root: use another port, then run {} again",
-                Playbook::Etcd
-            )
-        },
-    },
-    // etcd creates the WAL in a temporary directory, and renames it.
-    Reason {
-        marks: &[".tmp: permission denied"],
-        sentence: |line, _| {
-            let path = between(line, "mkdir ", ".tmp: permission denied").unwrap_or_else(|| "wal-dir".into());
-            format!(
-                "it cannot create {path} in a directory that it may not write to: set wal-dir to a subdirectory of one that belongs to etcd (install -d -o etcd -g etcd -m 700 DIRECTORY), then run {} again",
-                Playbook::Etcd
-            )
-        },
-    },
-    Reason {
-        marks: &["permission denied"],
-        sentence: |line, host| {
-            let path = between(line, "open ", ": permission denied")
-                .or_else(|| between(line, "mkdir ", ": permission denied"));
-            let path = path.unwrap_or_else(|| "one of its files".into());
-            format!(
-                "it has no access to {path}: correct owners and modes with {}",
-                Playbook::Etcd.run().limit(host).tag("etcd_dir").tag("etcd_config").tag("etcd_launch")
-            )
-        },
-    },
-    Reason {
-        marks: &["couldn't find local name"],
-        sentence: |_, host| {
-            format!(
-                "its initial-cluster lacks its own name: correct that with {}",
-                Playbook::Etcd.run().limit(host).tag("etcd_conf")
-            )
-        },
-    },
-    Reason {
-        marks: &["due to cluster ID mismatch", "cluster ID mismatch"],
-        sentence: |_, host| {
-            format!(
-                "it and its peers belong to different clusters, by their data or by initial-cluster-token: if this host is the wrong one, clean it up with {remove}, then let it join with {join}",
-                remove = Playbook::Remove.run().limit(host),
-                join = join(host)
-            )
-        },
-    },
-    Reason {
-        marks: &[LOCKED],
-        sentence: |_, _| {
-            "another process has its database open: find it with fuser -v DATA_DIR/member/snap/db, and stop it"
-                .to_owned()
-        },
-    },
-    Reason {
-        marks: &["found data inconsistency"],
-        sentence: |_, host| {
-            format!(
-                "its data differs from that of another member, and the check at its start (initial-corrupt-check) does not show whose is right: start it without that check, {apply}, then compare the members with {recover}",
-                apply = Playbook::Etcd.run().limit(host),
-                recover = Playbook::Recover
-            )
-        },
-    },
-    Reason { marks: MACHINE, sentence: machine },
-];
-
 /// Explains why the member with this log does not serve, and what to do next. `host` is the host's name in the
 /// inventory. Returns `None` if there is no known reason. Only the last start counts.
 #[must_use]
 pub fn explain<S: AsRef<str>>(lines: &[S], host: &str) -> Option<String> {
+    let log = GraveLines(last_start(lines).filter(|line| is_grave(line)).collect());
+    // Reasons for an exit come first, because they may cause the others.
+    let reasons = [not_its_data, membership, version, access, identity, machine];
+    reasons.iter().find_map(|reason| reason(&log, host))
+}
+
+/// The lines since the last start.
+fn last_start<S: AsRef<str>>(lines: &[S]) -> impl Iterator<Item = &str> {
     let begin = lines.iter().rposition(|line| line.as_ref().contains(START)).unwrap_or(0);
-    let lines: Vec<&str> = lines[begin..].iter().map(AsRef::as_ref).filter(|line| is_grave(line)).collect();
-    REASONS.iter().find_map(|reason| {
-        let named = |line: &&&str| reason.marks.iter().any(|mark| line.contains(mark));
+    lines[begin..].iter().map(AsRef::as_ref)
+}
+
+/// The lines of a start that may show why it has failed.
+struct GraveLines<'a>(Vec<&'a str>);
+
+impl GraveLines<'_> {
+    /// The last line with one of these strings: its fields, or its text if it is no JSON.
+    fn find(&self, marks: &[&str]) -> Option<Value> {
+        let marked = self.0.iter().rev().filter(|line| marks.iter().any(|mark| line.contains(mark)));
         // A panic repeats the message of the previous line without its fields, so JSON lines are preferred.
-        let line = lines.iter().rev().filter(named).min_by_key(|line| !line.starts_with('{'))?;
-        Some((reason.sentence)(&serde_json::from_str(line).unwrap_or_else(|_| Value::from(*line)), host))
-    })
+        let line = marked.min_by_key(|line| !line.starts_with('{'))?;
+        Some(serde_json::from_str(line).unwrap_or_else(|_| Value::from(*line)))
+    }
+
+    fn has(&self, marks: &[&str]) -> bool {
+        self.find(marks).is_some()
+    }
 }
 
 /// Whether a message about a failed start has an error of the host, with which no other data would start either.
@@ -246,49 +112,147 @@ fn join(host: &str) -> Command {
 }
 
 /// The complete message of the check before the start.
-fn not_its_data(line: &Value, host: &str) -> String {
+fn not_its_data(log: &GraveLines<'_>, host: &str) -> Option<String> {
+    let line = log.find(&[own::MARK])?;
     let said = line.as_str().and_then(|line| line.split_once(own::MARK));
     // The check does not know the host's name in the inventory.
     let limit = |hosts: &str| Command::again().limit(hosts).to_string();
-    said.map_or_else(String::new, |(_, problem)| {
-        format!("it does not start, because {}", problem.replace(&limit("HOST"), &limit(host)))
-    })
+    let problem = said.map(|(_, problem)| problem.replace(&limit("HOST"), &limit(host)));
+    Some(problem.map(|problem| format!("it does not start, because {problem}")).unwrap_or_default())
 }
 
-fn machine(line: &Value, host: &str) -> String {
+/// The cluster does not have the member that it expects.
+fn membership(log: &GraveLines<'_>, host: &str) -> Option<String> {
+    let (remove, join) = (Playbook::Remove.run().limit(host), join(host));
+    let remove_other = Command::remove_member("ADDRESS");
+    if log.has(&["the member has been permanently removed", "data-dir used by this member must be removed"]) {
+        return Some(format!(
+            "it was removed from its cluster, and its data is no longer used: clean up the host with {remove}, then let it join again with {join}"
+        ));
+    }
+    if log.has(&["member count is unequal"]) {
+        return Some(format!(
+            "its initial-cluster has other members than the cluster, because this host was not added, or the list is old: let it join with {join}"
+        ));
+    }
+    if log.has(&["no match found for existing member", "unmatched member while checking PeerURLs"]) {
+        return Some(format!(
+            "the cluster has a member with other peer URLs than its initial-cluster: remove that member by its address, which etcdctl member list prints, with {remove_other}, then let this one join with {join}"
+        ));
+    }
+    if log.has(&["has already been bootstrapped"]) {
+        return Some(format!(
+            "the cluster has this member already, but its data is missing: remove the old member with {remove}, then let it join with {join}"
+        ));
+    }
+    if log.has(&["cannot fetch cluster info from peer urls", "could not retrieve cluster information"]) {
+        return Some(format!(
+            "none of the other members in its initial-cluster returns the member list: start them, or correct their peer URLs, then run {join}"
+        ));
+    }
+    None
+}
+
+/// Its release does not fit its cluster or its data.
+fn version(log: &GraveLines<'_>, host: &str) -> Option<String> {
+    let install = Playbook::Etcd.run().limit(host).tag("etcd_install");
+    if let Some(line) =
+        log.find(&["server version is lower than determined cluster version", "cluster cannot be downgraded"])
+    {
+        let version = |name: &str| line[name].as_str().map(|version| format!(" {version}")).unwrap_or_default();
+        let (own, cluster) = (version("current-server-version"), version("determined-cluster-version"));
+        return Some(format!(
+            "etcd{own} is too old for its cluster, which has etcd{cluster}: install the version that the other members run, {install}"
+        ));
+    }
+    if let Some(line) = log.find(&["Failed to validate schema"]) {
+        let version = between(&line, "version \"", "\" is not supported");
+        let version = version.map(|version| format!(" {version}")).unwrap_or_default();
+        return Some(format!(
+            "its data was written by etcd{version}, which is newer than the installed version: install that version, {install}"
+        ));
+    }
+    if log.has(&["incompatible with current running cluster"]) {
+        return Some(format!(
+            "its version of etcd is incompatible with the cluster: install the version that the other members run, {install}"
+        ));
+    }
+    None
+}
+
+/// It cannot use a port or a file.
+fn access(log: &GraveLines<'_>, host: &str) -> Option<String> {
+    let address = |line: &Value| between(line, "listen tcp ", ": bind").unwrap_or("one of its addresses").to_owned();
+    let apply = Playbook::Etcd;
+    if let Some(line) = log.find(&["address already in use"]) {
+        let (address, launch) = (address(&line), Playbook::Etcd.run().limit(host).tag("etcd_launch"));
+        return Some(format!(
+            "{address} is in use by another process: find it with ss -ltnp, stop it, then run {launch}"
+        ));
+    }
+    if let Some(line) = log.find(&["bind: permission denied"]) {
+        let address = address(&line);
+        return Some(format!(
+            "it may not listen on {address}, because ports below 1024 need root: use another port, then run {apply} again"
+        ));
+    }
+    // etcd creates the WAL in a temporary directory, and renames it.
+    if let Some(line) = log.find(&[".tmp: permission denied"]) {
+        let path = between(&line, "mkdir ", ".tmp: permission denied").unwrap_or("wal-dir");
+        return Some(format!(
+            "it cannot create {path} in a directory that it may not write to: set wal-dir to a subdirectory of one that belongs to etcd (install -d -o etcd -g etcd -m 700 DIRECTORY), then run {apply} again"
+        ));
+    }
+
+    let line = log.find(&["permission denied"])?;
+    let path = ["open ", "mkdir "].iter().find_map(|call| between(&line, call, ": permission denied"));
+    let repair = Playbook::Etcd.run().limit(host).tag("etcd_dir").tag("etcd_config").tag("etcd_launch");
+    Some(format!("it has no access to {}: correct owners and modes with {repair}", path.unwrap_or("one of its files")))
+}
+
+/// Its name, its cluster or its data is not the one that it needs.
+fn identity(log: &GraveLines<'_>, host: &str) -> Option<String> {
+    let (remove, join) = (Playbook::Remove.run().limit(host), join(host));
+    let (apply, recover) = (Playbook::Etcd.run().limit(host), Playbook::Recover);
+    let configure = apply.clone().tag("etcd_conf");
+    if log.has(&["couldn't find local name"]) {
+        return Some(format!("its initial-cluster lacks its own name: correct that with {configure}"));
+    }
+    if log.has(&["due to cluster ID mismatch", "cluster ID mismatch"]) {
+        return Some(format!(
+            "it and its peers belong to different clusters, by their data or by initial-cluster-token: if this host is the wrong one, clean it up with {remove}, then let it join with {join}"
+        ));
+    }
+    if log.has(&[LOCKED]) {
+        return Some(
+            "another process has its database open: find it with fuser -v DATA_DIR/member/snap/db, and stop it"
+                .to_owned(),
+        );
+    }
+    if log.has(&["found data inconsistency"]) {
+        return Some(format!(
+            "its data differs from that of another member, and the check at its start (initial-corrupt-check) does not show whose is right: start it without that check, {apply}, then compare the members with {recover}"
+        ));
+    }
+    None
+}
+
+/// The kernel keeps it from its data.
+fn machine(log: &GraveLines<'_>, host: &str) -> Option<String> {
+    let line = log.find(MACHINE)?;
     let text = line.as_str().map_or_else(|| line.to_string(), ToOwned::to_owned);
     let cause = MACHINE.iter().find(|mark| text.contains(**mark)).copied().unwrap_or_default();
-    format!(
-        "its host prevents access to its data ({cause}), which may be undamaged: correct that first, then start it with {}",
-        Playbook::Etcd.run().limit(host).tag("etcd_launch")
-    )
-}
-
-fn older(line: &Value, host: &str) -> String {
-    let text = |name: &str| line[name].as_str().map(|version| format!(" {version}")).unwrap_or_default();
-    let cluster = text("determined-cluster-version");
-    format!(
-        "etcd{} is too old for its cluster, which has etcd{cluster}: install the version that the other members run, \
-         {install}",
-        text("current-server-version"),
-        install = Playbook::Etcd.run().limit(host).tag("etcd_install")
-    )
-}
-
-fn newer_data(line: &Value, host: &str) -> String {
-    let version = between(line, "version \"", "\" is not supported").map(|version| format!(" {version}"));
-    format!(
-        "its data was written by etcd{}, which is newer than the installed version: install that version, {install}",
-        version.unwrap_or_default(),
-        install = Playbook::Etcd.run().limit(host).tag("etcd_install")
-    )
+    let launch = Playbook::Etcd.run().limit(host).tag("etcd_launch");
+    Some(format!(
+        "its host prevents access to its data ({cause}), which may be undamaged: correct that first, then start it with {launch}"
+    ))
 }
 
 /// The part of the error between two strings.
-fn between(line: &Value, before: &str, after: &str) -> Option<String> {
+fn between<'a>(line: &'a Value, before: &str, after: &str) -> Option<&'a str> {
     let text = line["error"].as_str().or(line.as_str())?;
     let (head, _) = text.split_once(after)?;
-    head.rsplit_once(before).map(|(_, found)| found.to_owned())
+    head.rsplit_once(before).map(|(_, found)| found)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 //! confirmation, so this needs an explicit message. An exit or panic is not enough, because it also happens if the host
 //! prevents access to the data.
 
-use super::{START, explain};
+use super::{explain, last_start};
 
 /// Messages about damaged data in etcd 3.4 to 3.7, bbolt and raft: `server/storage/wal`, `walpb`,
 /// `etcdserver/api/snap`, `etcdserver/bootstrap.go`, raft's `log.go`, `bbolt/db.go`, `page.go` and `freelist.go`.
@@ -48,11 +48,9 @@ pub fn is_damaged<S: AsRef<str>>(lines: &[S]) -> bool {
     if explain(lines, "").is_some() {
         return false;
     }
-    let begin = lines.iter().rposition(|line| line.as_ref().contains(START)).unwrap_or(0);
     // Some builds of Go's protobuf use no-break spaces, so that programs do not rely on its messages.
     let plain = |line: &str| line.replace('\u{a0}', " ");
-    let grave: Vec<String> =
-        lines[begin..].iter().map(AsRef::as_ref).filter(|line| ends_etcd(line)).map(plain).collect();
+    let grave: Vec<String> = last_start(lines).filter(|line| ends_etcd(line)).map(plain).collect();
     let says = |mark: &str| grave.iter().any(|line| line.contains(mark));
     MARKS.iter().any(|mark| says(mark)) || (says("panic: runtime error") && says(READS_PAGES))
 }
