@@ -2,7 +2,7 @@
 
 use crate::{etcd_auth, etcd_cert, etcd_conf, etcd_perf};
 use etcd_access::auth;
-use etcd_cluster::connection::Connection;
+use etcd_cluster::connection::{Connection, Session};
 use etcd_errors::Failure;
 use etcd_facts::{CertificateRequest, Fact, Facts, Object, Preview, parse_id};
 use etcd_observed::info::InfoRequest;
@@ -47,7 +47,8 @@ impl Previews {
             // Its metrics need no login.
             let connection = Connection { login_user: None, ..request.own_connection(&facts.client_urls) };
             let (params, _) = etcd_perf::SPEC.parameters(options);
-            let measured = params.and_then(|params| perf::measured(&params, &connection, check_mode, &mut warnings));
+            let measured = params
+                .and_then(|params| perf::measure(&Session::new(&connection)?, &params, check_mode, &mut warnings));
             facts.perf = Some(measured.into());
         }
 

@@ -37,7 +37,7 @@ pub struct DisplacedData {
 
 /// The facts of a host.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Host {
     /// The user ID that the module ran as.
     pub uid: u32,
@@ -107,7 +107,7 @@ pub struct Host {
 
 /// The identity of a machine. Cloned machines share `id`, and containers share `boot` with their host. Two hosts are
 /// the same machine only if all three values are equal.
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Machine {
     /// `/etc/machine-id`.
     pub id: Fact<String>,

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 /// The facts of a host, its member and the member's cluster. IDs are in hexadecimal, as etcdctl prints them.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq)]
 pub struct Facts {
     /// The installed version of etcd. `None` if etcd is not installed.
     pub version: Option<String>,

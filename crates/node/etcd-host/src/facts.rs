@@ -18,7 +18,7 @@ pub use processes::{MemberPaths, RunningEtcd, running};
 
 use crate::kubernetes::MemberPod;
 use crate::patching::unattended;
-use etcd_facts::{Configured, Fact, Host, Installer, Machine, Paths, Supervised};
+use etcd_facts::{Configured, Fact, Host, Installer, Machine, Supervised};
 use etcd_local::settings;
 use etcd_os::systemd::Unit;
 use etcd_os::{files, mounts};
@@ -48,14 +48,7 @@ pub fn observe(wanted: &MemberPaths<'_>, unit: &Unit, supervised: Option<Supervi
     let of_supervisor = foreign_unit.map(|unit| Installer::Unit { name: unit.name.clone() });
 
     Host {
-        members: None,
-        stopped: Vec::new(),
-        describable: Vec::new(),
-        snapshot_room: Vec::new(),
         large_wal: etcd_local::space::large_wal(wanted.data_dir, wanted.wal_dir),
-        displaced: Vec::new(),
-        replaced_release: None,
-        old_systemd: None,
         uid: nix::unistd::geteuid().as_raw(),
         machine: machine(),
         addresses: addresses::observe().into(),
@@ -69,11 +62,8 @@ pub fn observe(wanted: &MemberPaths<'_>, unit: &Unit, supervised: Option<Supervi
         data_mount: mounts::holding(wanted.data_dir).into(),
         wal_mount: apart.map(|wal| mounts::holding(wal).into()),
         taken_over: crate::unit_file::is_taken_over(),
-        paths: Paths::default(),
-        firewall: None,
-        untrusted: None,
         scheduled_shutdown: unattended::scheduled_shutdown().map(|time| time.to_string()),
-        automatic_reboot: None,
+        ..Host::default()
     }
 }
 

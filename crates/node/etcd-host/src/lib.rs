@@ -4,8 +4,6 @@
 
 /// Who can pass or change the directories on the way to a path.
 pub mod access;
-/// The etcdutl that belongs to an etcd.
-pub mod etcdutl;
 /// The executable of etcd that a member runs.
 pub mod executable;
 /// The facts of a host.

@@ -9,7 +9,7 @@ mod adoption;
 use etcd_config::upgrade;
 use etcd_config::version::{KNOWN, Version};
 use etcd_errors::Command;
-use etcd_os::files::{existing, parent, remove, sync_dir};
+use etcd_os::files::{entries, existing, parent, remove, sync_dir};
 use nix::errno::Errno;
 use nix::fcntl::{Flock, FlockArg};
 use std::ffi::OsString;
@@ -69,6 +69,21 @@ impl Releases {
     #[must_use]
     pub fn has(&self, version: Version) -> bool {
         self.program(version, "etcd").is_file()
+    }
+
+    /// The versions that have a directory, which may be incomplete. They are in no order.
+    pub(crate) fn versions(&self) -> impl Iterator<Item = Version> {
+        entries(&self.directory).filter_map(|entry| entry.file_name().to_str()?.parse().ok())
+    }
+
+    /// The etcdutl for this etcd: that of its release, the one beside it, or else that of a newer release of its series. Some
+    /// installers copy only etcd and etcdctl.
+    #[must_use]
+    pub fn etcdutl(&self, etcd: &Path, version: Version) -> Option<PathBuf> {
+        let beside = etcd.canonicalize().ok().map(|etcd| etcd.with_file_name("etcdutl"));
+        let newer = self.versions().filter(|other| other.series() == version.series() && *other > version);
+        let candidates = std::iter::once(self.program(version, "etcdutl")).chain(beside);
+        candidates.chain(newer.map(|other| self.program(other, "etcdutl"))).find(|path| path.is_file())
     }
 
     /// The current release.

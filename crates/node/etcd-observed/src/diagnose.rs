@@ -120,19 +120,15 @@ fn collect(params: &DiagnoseRequest, passwords: &[&str]) -> Result<Outcome<Diagn
     add(log::BEFORE, &before)?;
     add(log::SINCE, &since)?;
     let findings = patterns::count(before.lines().chain(since.lines()));
-    let summary = match unit.error {
+    let mut summary = match unit.error {
         Some(error) => error,
         None if unit.load_state == "not-found" && !unit.is_running() => format!("there is no {}", unit.name),
         None => format!("{} is {} ({})", unit.name, unit.active_state, unit.sub_state),
     };
-    let summary = match state.filter(|_| supervisor.name() != name) {
-        Some(state) => format!(
-            "{summary}, and {} {}",
-            supervisor.name(),
-            if state.pid.is_some() { "runs" } else { "does not run" }
-        ),
-        None => summary,
-    };
+    if let Some(state) = state.filter(|_| supervisor.name() != name) {
+        let runs = if state.pid.is_some() { "runs" } else { "does not run" };
+        summary = format!("{summary}, and {} {runs}", supervisor.name());
+    }
     let archive = secrets.hide_from_masking(archive.encode().map_err(failed)?);
     Ok(Outcome::of(false, Diagnosis::Collected { summary, findings, archive }))
 }

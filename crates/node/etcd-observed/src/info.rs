@@ -10,8 +10,6 @@ mod examined;
 mod executable;
 /// The keys of other etcd processes on the host.
 mod foreign;
-/// The comparison of the members' data.
-mod hashes;
 /// The facts of the host.
 mod host;
 /// Whom the host's member lets in.
@@ -27,6 +25,7 @@ mod unshared;
 /// The clients of a cluster.
 mod usage;
 
+use crate::hashes;
 use etcd_client::ResponseHeader;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
@@ -34,9 +33,10 @@ use etcd_cluster::membership::address::parts;
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, lock};
 use etcd_errors::{ErrorKind, Failure, Fault};
-use etcd_facts::{AuthState, Facts, Live, ProcessPlace, Trouble};
+use etcd_facts::{AuthState, Facts, Live, Trouble};
 use etcd_local::datadir::DataDir;
 use etcd_os::wait::Wait;
+pub use foreign::count_foreign_keys;
 use host::Host;
 use itertools::Itertools;
 pub use request::{BACKUP_STATUS_DIR, BINARY, InfoRequest, UNIT};
@@ -45,14 +45,6 @@ use std::time::Duration;
 
 /// How long to wait for an election.
 const ELECTION: Duration = Duration::from_secs(4);
-
-/// Adds how many keys the other etcd processes on the host have. That holds up their writes.
-pub fn count_foreign_keys(facts: &mut Facts) -> Result<(), Failure> {
-    block_on(async {
-        foreign::ask(&mut facts.host, &facts.unit.name).await;
-        Ok(())
-    })
-}
 
 /// The metrics of the host's own member, and the hash of its keys.
 #[derive(Debug, Serialize)]
@@ -66,7 +58,8 @@ pub struct MemberDump {
 /// Asks the host's own member for its metrics and its hash.
 pub fn dump_member(params: &InfoRequest, facts: &Facts) -> Result<MemberDump, Failure> {
     let connection = params.own_connection(&facts.client_urls);
-    block_on(async { Ok(dump(&connection, facts.serving).await) })
+    let unreachable = |failure: Failure| MemberDump { metrics: failure.msg.clone(), hash: failure.msg };
+    block_on(async { Ok(dump(&connection, facts.serving).await.unwrap_or_else(unreachable)) })
 }
 
 /// The facts of the host and its cluster, without the keys of other processes.
@@ -90,14 +83,16 @@ pub fn observe(params: &mut InfoRequest) -> Result<Facts, Failure> {
         })?;
     }
     let mut host = host::observe(params);
-    let said = block_on(async {
+    block_on(async {
         if params.cluster || params.cluster_without_data && host.data == DataDir::Absent {
-            return Ok(ask_with_any_password(params, &mut host).await);
+            ask_with_any_password(params, &mut host).await;
+        } else if let Ok((version, is_learner)) = serving(params, &host).await {
+            (host.running, host.facts.learner) = (Some(version), is_learner);
         }
-        let (running, learner) = serving(params, &host).await.ok().unzip();
-        Ok(MemberAnswers { running, learner: learner.unwrap_or(false), ..MemberAnswers::default() })
+        Ok(())
     })?;
-    let mut facts = host.facts(params, said);
+
+    let mut facts = host.finish(params);
     examined::add(&mut facts, params);
     if params.examine {
         block_on(async {
@@ -126,55 +121,39 @@ fn trouble(failure: Failure) -> Trouble {
     Trouble { needs_certificate: etcd_cluster::password::is_none(&failure), kind: failure.kind, reason: failure.msg }
 }
 
-async fn dump(connection: &Connection, serving: bool) -> MemberDump {
-    let connected = async {
-        let session = Session::new(connection)?;
-        Ok((session.connect_any().await?, session))
-    };
-    let (client, session) = match connected.await {
-        Ok(connected) => connected,
-        Err(Failure { msg, .. }) => return MemberDump { metrics: msg.clone(), hash: msg },
-    };
-    let metrics = client.with_deadline(session.soon()).metrics().await;
+async fn dump(connection: &Connection, serving: bool) -> Result<MemberDump, Failure> {
+    let session = Session::new(connection)?;
+    let client = session.connect_any().await?;
+    let metrics = client.with_deadline(session.soon()).metrics().await.unwrap_or_else(|failure| failure.msg);
     // Without a leader, a member may not answer at all.
-    let hash = if serving {
-        hashes::hash_at(&client, 0).await.map_or_else(
-            |failure| failure.msg,
-            |hash| {
-                let revision = hash.header().map_or(0, ResponseHeader::revision);
-                format!("{} at revision {revision}, compacted at {}", hash.hash(), hash.compact_version())
-            },
-        )
-    } else {
-        "unknown, because the member does not serve".to_owned()
-    };
-    MemberDump { metrics: metrics.unwrap_or_else(|failure| failure.msg), hash }
-}
+    if !serving {
+        return Ok(MemberDump { metrics, hash: "unknown, because the member does not serve".to_owned() });
+    }
 
-/// The results of querying the member and its cluster.
-#[derive(Default)]
-struct MemberAnswers {
-    /// The version of the member. `None` if it does not serve.
-    running: Option<String>,
-    learner: bool,
-    cluster: Option<Live>,
-    cluster_error: Option<Trouble>,
-    answering: Vec<String>,
+    let hash = hashes::hash_at(&client, 0).await.map(|hash| {
+        let revision = hash.header().map_or(0, ResponseHeader::revision);
+        format!("{} at revision {revision}, compacted at {}", hash.hash(), hash.compact_version())
+    });
+    Ok(MemberDump { metrics, hash: hash.unwrap_or_else(|failure| failure.msg) })
 }
 
 /// With `logins`, a rejected password is reported there, so the previous one may show the cluster.
-async fn ask_with_any_password(params: &mut InfoRequest, host: &mut Host) -> MemberAnswers {
-    let said = Box::pin(ask_cluster(params, host)).await;
-    let is_rejected = params.logins && said.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Auth);
-    let Some(previous) = params.previous_password.clone().filter(|_| is_rejected) else { return said };
+async fn ask_with_any_password(params: &mut InfoRequest, host: &mut Host) {
+    Box::pin(ask_cluster(params, host)).await;
+    let tries_previous = params.logins && is_rejected(host.facts.cluster_error.as_ref());
+    let Some(previous) = params.previous_password.clone().filter(|_| tries_previous) else { return };
+
     let desired = params.connection.login_password.replace(previous);
-    let said = Box::pin(ask_cluster(params, host)).await;
+    Box::pin(ask_cluster(params, host)).await;
     params.connection.login_password = desired;
-    said
 }
 
-/// Queries the cluster, which includes the host's member.
-async fn ask_cluster(params: &InfoRequest, host: &mut Host) -> MemberAnswers {
+fn is_rejected(trouble: Option<&Trouble>) -> bool {
+    trouble.is_some_and(|trouble| trouble.kind == ErrorKind::Auth)
+}
+
+/// Queries the cluster, which includes the host's member. The answers replace any earlier ones.
+async fn ask_cluster(params: &InfoRequest, host: &mut Host) {
     let seen = observe_cluster(params, host).await;
     // An initial member may have created its data meanwhile.
     if host.data == DataDir::Absent {
@@ -190,41 +169,33 @@ async fn ask_cluster(params: &InfoRequest, host: &mut Host) -> MemberAnswers {
     };
     // Hosts with data do not need to probe other hosts.
     let urls = if host.data == DataDir::Absent { params.probe.as_slice() } else { &[] };
-    let answering = answering(urls, Duration::from_secs(params.connection.dial_timeout)).await;
+    host.facts.answering = answering(urls, Duration::from_secs(params.connection.dial_timeout)).await;
     let cluster_error = failure.map(trouble);
     let own = cluster.as_ref().and_then(|cluster| cluster.local_member.as_ref());
-    let mut running = own.filter(|own| own.healthy).and_then(|own| Some(own.status.as_ref()?.version.clone()));
-    let mut learner = own.is_some_and(|own| own.is_learner);
-    let is_rejected = |trouble: Option<&Trouble>| trouble.is_some_and(|trouble| trouble.kind == ErrorKind::Auth);
+    host.running = own.filter(|own| own.healthy).and_then(|own| Some(own.status.as_ref()?.version.clone()));
+    host.facts.learner = own.is_some_and(|own| own.is_learner);
     let rejected = is_rejected(cluster_error.as_ref());
     // A member that rejects the login may serve all the same.
-    if running.is_none()
+    if host.running.is_none()
         && (rejected || is_rejected(own.and_then(|own| own.error.as_ref())))
         && let Ok((version, is_learner)) = serving(params, host).await
     {
-        (running, learner) = (Some(version), is_learner);
+        (host.running, host.facts.learner) = (Some(version), is_learner);
     }
-    MemberAnswers {
-        running,
-        learner,
-        // Nothing may be planned for a cluster that would reject its steps, or whose data could not be compared.
-        cluster: cluster
-            .filter(|_| cluster_error.is_none() || !(rejected || params.hash || params.contents_at.is_some())),
-        cluster_error,
-        answering,
-    }
+    // Nothing may be planned for a cluster that would reject its steps, or whose data could not be compared.
+    let is_usable = cluster_error.is_none() || !(rejected || params.hash || params.contents_at.is_some());
+    host.facts.cluster = cluster.filter(|_| is_usable);
+    host.facts.cluster_error = cluster_error;
 }
 
 /// The version of the host's member, and whether it is a learner. Fails if the member is not healthy. Needs no login.
 async fn serving(params: &InfoRequest, host: &Host) -> Result<(String, bool), Failure> {
     // Without systemd, only the connection shows whether it runs.
     // Before a takeover, the member may have another unit, or none.
-    let has_process =
-        host.facts.processes.known().into_iter().flatten().any(|process| process.place == ProcessPlace::Here);
-    if host.unit.is_known() && !host.unit.is_running() && !has_process {
+    if host.facts.unit.is_known() && !host.facts.unit.is_running() && !host::has_process(&host.facts.host) {
         return Err(Failure::new(Fault::Unreachable, format!("{} does not run", params.unit)));
     }
-    let session = Session::new(&params.own_connection(&host.client_urls))?;
+    let session = Session::new(&params.own_connection(&host.facts.client_urls))?;
     let client = session.connect_any().await?;
     let client = client.with_deadline(session.soon());
     let (health, version, learner) = tokio::join!(client.health(), client.version(), client.is_learner());
@@ -234,7 +205,7 @@ async fn serving(params: &InfoRequest, host: &Host) -> Result<(String, bool), Fa
 
 /// Observes the cluster. If the member runs but has no leader, waits for a possible election.
 async fn observe_cluster(params: &InfoRequest, host: &Host) -> Result<(Session, ClusterView), Failure> {
-    let session = Session::new(&params.connection)?.beside(&host.client_urls);
+    let session = Session::new(&params.connection)?.beside(&host.facts.client_urls);
     let wait = Wait::timeout(if host.runs() { ELECTION } else { Duration::ZERO });
     let view = wait.until(
         async || ClusterView::observe(&session).await,
@@ -260,7 +231,7 @@ async fn describe(
         live.local_member = view.member_facts(identity.member_id);
     }
     if live.auth == Some(AuthState::On) && !session.has_logged_in() {
-        let writes_password = host.facts.unmanaged().is_none();
+        let writes_password = host.facts.host.unmanaged().is_none();
         logins::check_password(&params.connection, session, view, writes_password).await?;
     }
     live.v2_keys = contents::has_v2_keys(session, view).await;
@@ -274,9 +245,14 @@ async fn describe(
     if params.usage || params.usage_if_open && live.auth == Some(AuthState::Off) {
         live.usage = usage::usage(session, view).await?;
     }
-    if params.compare {
+    // Only the leader's host compares, so that each member is read once although all hosts are asked.
+    let leads = live.local_member.as_ref().is_some_and(|own| live.leader.as_ref() == Some(&own.id));
+    if params.compare && leads && live.hashes.is_none() {
         let scratch = [params.hash_dirs.as_slice(), &["/var/tmp".into(), params.data_dir.clone()]].concat();
-        Box::pin(hashes::add_if_leader(session, view, &scratch, live)).await;
+        match Box::pin(hashes::compare(session, view, &scratch)).await {
+            Ok(hashes) => live.hashes = Some(hashes),
+            Err(failure) => live.not_compared = Some(failure.msg),
+        }
     }
     Ok(())
 }

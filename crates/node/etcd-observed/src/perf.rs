@@ -61,22 +61,13 @@ pub fn run(params: MemberPerfRequest, context: &Context) -> Result<Outcome<Membe
     Ok(Outcome { warnings, ..outcome })
 }
 
-/// How fast the member at this connection's first endpoint is. It writes no keys.
+/// How fast the member at the session's first endpoint is, in comparison with the previous counters. Replaces those if there is
+/// enough to compare. It writes no keys.
 ///
 /// # Errors
 ///
 /// Fails if the member does not answer.
-pub fn measured(
-    params: &MemberPerfRequest,
-    connection: &Connection,
-    check_mode: bool,
-    warnings: &mut Vec<String>,
-) -> Result<Perf, Failure> {
-    measure(&Session::new(connection)?, params, check_mode, warnings)
-}
-
-/// How fast the member is in comparison with the previous counters. Replaces those if there is enough to compare.
-fn measure(
+pub fn measure(
     session: &Session,
     params: &MemberPerfRequest,
     check_mode: bool,

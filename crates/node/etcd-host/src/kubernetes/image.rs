@@ -5,7 +5,7 @@ use crate::release::{self, MODE, PROGRAMS, Releases};
 use etcd_config::version::Version;
 use etcd_errors::{Command, Failure, Fault};
 use etcd_local::space::FileSystem;
-use etcd_os::files::{self, entries};
+use etcd_os::files;
 use etcd_os::process::Process;
 use etcd_os::programs::{command, run};
 use nix::fcntl::{Flock, FlockArg};
@@ -49,7 +49,7 @@ pub fn advice(version: Option<Version>) -> String {
 /// The newest release of that series.
 fn unpacked(of: Option<Version>) -> Option<PathBuf> {
     let releases = Releases::of_members();
-    let all = entries(&releases.directory).filter_map(|entry| entry.file_name().to_str()?.parse::<Version>().ok());
+    let all = releases.versions();
     let fitting = all.filter(|version| releases.has(*version) && of.is_none_or(|of| of.series() == version.series()));
     fitting.max().map(|version| releases.program(version, "etcd"))
 }

@@ -5,6 +5,7 @@ use etcd_config::file::to_yaml;
 use etcd_host::supervisor::{SupervisedState, Supervisor};
 use etcd_os::log::Logged;
 use etcd_os::programs;
+use std::io;
 
 /// The file names with their contents, and with their sources. A source is a path, or a command. `{pid}` is the
 /// main process, and other words in braces are options.
@@ -84,24 +85,22 @@ pub(crate) fn read(
             let named =
                 |word: &str| words.iter().fold(word.to_owned(), |word, (name, value)| word.replace(name, value));
             let command: Vec<String> = source.split(' ').map(named).collect();
-            text.push_str(&format!("### {}\n{}\n", command.join(" "), output(&command)));
+            let output = output(&command).unwrap_or_else(|error| error.to_string().into_bytes());
+            text.push_str(&format!("### {}\n{}\n", command.join(" "), String::from_utf8_lossy(&output)));
         }
         (*file, text)
     })
 }
 
 /// The content of a file, or what a command prints.
-fn output(command: &[String]) -> String {
+fn output(command: &[String]) -> io::Result<Vec<u8>> {
     if let [path] = command
         && path.starts_with('/')
     {
-        return std::fs::read(path)
-            .map_or_else(|error| error.to_string(), |bytes| String::from_utf8_lossy(&bytes).into_owned());
+        return std::fs::read(path);
     }
+
     // A disk that hangs must not stop the rest.
-    let ran = programs::command("timeout").args(["--signal=KILL", "20"]).args(command).logged().output();
-    ran.map_or_else(
-        |error| error.to_string(),
-        |ran| String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned(),
-    )
+    let ran = programs::command("timeout").args(["--signal=KILL", "20"]).args(command).logged().output()?;
+    Ok([ran.stdout, ran.stderr].concat())
 }

@@ -8,7 +8,7 @@ use etcd_facts::Contents;
 
 /// Queries the leader. `None` if there is no leader. If the revision has been compacted, the number of keys is unknown,
 /// which is not an error.
-pub(crate) async fn contents(
+pub(super) async fn contents(
     session: &Session,
     view: &ClusterView,
     revision: i64,
@@ -28,7 +28,7 @@ pub(crate) async fn contents(
 }
 
 /// Whether the endpoint of the view serves keys of the v2 API, which etcd 3.6 has removed.
-pub(crate) async fn has_v2_keys(session: &Session, view: &ClusterView) -> bool {
+pub(super) async fn has_v2_keys(session: &Session, view: &ClusterView) -> bool {
     let mut versions = view.members.iter().filter_map(|member| member.status.as_ref()?.version.parse::<Version>().ok());
     if !versions.any(|version| version.series() < (3, 6)) {
         return false;

@@ -1,26 +1,28 @@
 //! Counts the keys of other etcd processes on the host, if they answer without TLS.
 
 use etcd_client::{Client, GetOptions};
+use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_errors::{Failure, Fault};
-use etcd_facts::{EtcdProcess, Fact, Host, ProcessPlace};
+use etcd_errors::Failure;
+use etcd_facts::{EtcdProcess, Fact, Facts, ProcessPlace};
 use std::time::Duration;
 
 /// The time limit for each process.
 const PATIENCE: Duration = Duration::from_secs(2);
 
-/// Counts the keys of each process, except that of the unit with its data in the member's data directory.
-pub(crate) async fn ask(host: &mut Host, unit: &str) {
-    let Fact::Known(processes) = &mut host.processes else { return };
-    for process in processes.iter_mut() {
-        let own = process.place != ProcessPlace::Elsewhere && process.unit.as_deref() == Some(unit);
+/// Adds how many keys each etcd process on the host has, except that of the unit with its data in the member's data directory. That
+/// holds up their writes.
+pub fn count_foreign_keys(facts: &mut Facts) -> Result<(), Failure> {
+    let Fact::Known(processes) = &mut facts.host.processes else { return Ok(()) };
+    for process in processes {
+        let own = process.place != ProcessPlace::Elsewhere && process.unit.as_ref() == Some(&facts.unit.name);
         if !own && let Some(url) = url(process) {
-            let answer = tokio::time::timeout(PATIENCE, count(url)).await;
-            let late =
-                |_| Err(Failure::new(Fault::Timeout, format!("it has not answered for {} s", PATIENCE.as_secs())));
-            process.keys = Some(answer.unwrap_or_else(late).map_err(|failure| failure.msg).into());
+            let answer = block_on(async { Ok(tokio::time::timeout(PATIENCE, count(url)).await) })?;
+            let late = Fact::Unknown(format!("it has not answered for {} s", PATIENCE.as_secs()));
+            process.keys = Some(answer.map_or(late, Fact::from));
         }
     }
+    Ok(())
 }
 
 /// The URL for local clients without a certificate, if there is one.

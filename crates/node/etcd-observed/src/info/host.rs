@@ -1,121 +1,111 @@
 //! Observes the host: installed version, unit, data directory and pending changes.
 
-use crate::info::own::Own;
-use crate::info::{InfoRequest, MemberAnswers, executable, supervised};
+use crate::info::{InfoRequest, displaced, executable, own, supervised};
 use etcd_catalog::Lineage;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_database::member;
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, JobStatus};
 use etcd_facts::{
-    AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log, ProcessPlace, StoppedMember, clock, hex,
+    Backups, Data, DataState, Fact, Facts, Installed, MemberRecord, ProcessPlace, StoppedMember, Supervised, clock, hex,
 };
 use etcd_host::facts::{MemberPaths, installer};
 use etcd_host::patching::unattended;
 use etcd_host::release::{self, Releases};
-use etcd_host::running::{self, StartedSettings};
+use etcd_host::running::{self, StartedSettings, StartupFiles};
 use etcd_host::supervisor::Supervisor;
 use etcd_host::{access, fapolicyd, firewall, instance, mark};
 use etcd_local::datadir::{self, DataDir};
+use etcd_local::space;
 use etcd_os::files::{read_parsed, recorded};
 use etcd_os::mounts;
 use etcd_os::process::file_id;
 use etcd_os::systemd::{self, Unit};
 use etcd_snapshots::origin;
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-/// The facts of the host.
+/// The facts of the host, while its member and its cluster are asked for theirs.
 pub(crate) struct Host {
-    binary: Option<PathBuf>,
-    pub(crate) unit: Unit,
+    pub(crate) facts: Facts,
     pub(crate) data: DataDir,
-    pending: Vec<String>,
-    certificate: Option<Fact<Installed>>,
-    restore: Option<Value>,
-    log: Option<Log>,
-    left_wal: bool,
-    force_new_cluster: bool,
-    unmounted: Option<PathBuf>,
-    own: Own,
-    pub(crate) facts: etcd_facts::Host,
-    /// The client URLs of the running process, which may differ from those in the configuration file.
-    pub(crate) client_urls: Vec<String>,
+    /// The version that the member reports. `None` if it does not serve.
+    pub(crate) running: Option<String>,
+    record: Result<Option<MemberRecord>, String>,
 }
 
 /// Observes the host. Missing files are no errors, and neither is a missing systemd.
 pub(crate) fn observe(params: &InfoRequest) -> Host {
+    let (data_dir, wal_dir) = (params.data_dir.as_path(), params.wal_dir.as_deref());
     let binary = etcd_host::executable::etcd(&params.binary);
     let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
-    let supervisor = etcd_host::supervisor::of_data(&params.data_dir);
+    let supervisor = etcd_host::supervisor::of_data(data_dir);
     let supervised = supervised::observe(supervisor.as_ref());
     let pending = if supervised.is_some() { Vec::new() } else { running::pending(&params.files, &unit) };
-    let restore = noted(&params.restore_file);
-    let log = params.log.then(|| member::log_end(&params.data_dir, params.wal_dir.as_deref())).flatten();
-    let left_wal = datadir::left_log(&params.data_dir, params.wal_dir.as_deref());
-    let force_new_cluster = datadir::is_marked_force_new_cluster(&params.data_dir);
-    let unmounted = [Some(&params.data_dir), params.wal_dir.as_ref()].into_iter().flatten();
-    let unmounted = unmounted.filter_map(|directory| mounts::unmounted(directory)).next();
-    let wanted = MemberPaths {
-        data_dir: &params.data_dir,
-        wal_dir: params.wal_dir.as_deref(),
-        config_file: &params.files.config_file,
-        runtime_dir: &params.files.runtime_dir,
-    };
-    // It takes long, and the timer for metrics asks each minute.
-    let firewall = if params.probe.is_empty() { None } else { firewall::observe() };
-    let mut facts = etcd_facts::Host {
-        members: member::listed(&params.data_dir, params.wal_dir.as_deref()),
-        firewall,
+    let mut facts = Facts { binary, unit, pending, restore: noted(&params.restore_file), ..Facts::default() };
+
+    facts.data.log = params.log.then(|| member::log_end(data_dir, wal_dir)).flatten();
+    facts.data.left_wal = datadir::left_log(data_dir, wal_dir);
+    facts.data.alone = datadir::is_marked_force_new_cluster(data_dir);
+    let unmounted = [data_dir].into_iter().chain(wal_dir).find_map(mounts::unmounted);
+
+    facts.host = machine(params, &facts, supervised);
+    facts.certificate = certificate(params, &facts.host, supervisor.as_ref());
+    let data = params.data();
+    facts.configured = read_parsed(&params.files.config_file, own::founding).transpose().map(Fact::from);
+    let record = etcd_host::own::read(&etcd_host::own::path(&params.files.config_file));
+    add_other_data(params, &data, &mut facts.host);
+
+    facts.data.unmounted = unmounted.or_else(|| own::unmounted(record.as_ref().ok()?.as_ref()?, params, &data));
+    facts.client_urls = StartedSettings::read(&params.files).client_urls;
+    Host { facts, data, running: None, record }
+}
+
+/// What is checked before anything is written on the host.
+fn machine(params: &InfoRequest, facts: &Facts, supervised: Option<Supervised>) -> etcd_facts::Host {
+    let (data_dir, wal_dir) = (params.data_dir.as_path(), params.wal_dir.as_deref());
+    let StartupFiles { config_file, runtime_dir, .. } = &params.files;
+    let wanted = MemberPaths { data_dir, wal_dir, config_file, runtime_dir };
+
+    let mut host = etcd_facts::Host {
+        // It takes long, and the timer for metrics asks each minute.
+        firewall: if params.probe.is_empty() { None } else { firewall::observe() },
+        members: member::listed(data_dir, wal_dir),
         old_systemd: systemd::version().filter(|version| *version < systemd::OLDEST),
-        paths: access::observe(&params.data_dir, params.wal_dir.as_deref(), binary.as_deref()),
-        untrusted: fapolicyd::observe(binary.as_deref()),
-        snapshot_room: params
-            .snapshot_dirs
-            .iter()
-            .filter_map(|dir| etcd_local::space::for_snapshot(dir, &params.data_dir))
-            .collect(),
+        paths: access::observe(data_dir, wal_dir, facts.binary.as_deref()),
+        untrusted: fapolicyd::observe(facts.binary.as_deref()),
+        snapshot_room: params.snapshot_dirs.iter().filter_map(|dir| space::for_snapshot(dir, data_dir)).collect(),
         automatic_reboot: params.timers.then(unattended::automatic_reboot).flatten(),
-        ..etcd_host::facts::observe(&wanted, &unit, supervised)
+        ..etcd_host::facts::observe(&wanted, &facts.unit, supervised)
     };
-    if let Some(pod) = &mut facts.pod {
-        pod.bootstrapped = member::is_bootstrapped(&params.data_dir, params.wal_dir.as_deref());
-        let status = params.backup_status_dir.join("status.json");
-        pod.contradicted_by = origin::contradiction(&params.data_dir, params.wal_dir.as_deref(), &status);
+    if let Some(pod) = &mut host.pod {
+        pod.bootstrapped = member::is_bootstrapped(data_dir, wal_dir);
+        pod.contradicted_by = origin::contradiction(data_dir, wal_dir, &params.backup_status_dir.join("status.json"));
     }
-    let certificate = certificate(params, &facts, supervisor.as_ref());
-    let (data, own) = (params.data(), Own::observe(params));
-    if matches!(data, DataDir::Absent) {
-        facts.stopped = stopped_members(params, &facts);
-        let directories = facts.stopped.iter().map(|stopped| stopped.data_dir.clone());
-        facts.describable =
+    host
+}
+
+/// Adds the data in other directories, if that may be the member's.
+fn add_other_data(params: &InfoRequest, data: &DataDir, host: &mut etcd_facts::Host) {
+    if *data == DataDir::Absent {
+        host.stopped = stopped_members(params, host);
+        let directories = host.stopped.iter().map(|stopped| stopped.data_dir.clone());
+        host.describable =
             directories.filter(|path| etcd_host::supervisor::of_data(path).supervised().is_some()).collect();
     }
+
     // Our unit does not start without its data, but that of another installer creates a cluster. Once data that was restored by hand
     // runs, its entries are counted anew, and only its keys can be compared.
-    let runs = facts.processes.known().into_iter().flatten().any(|process| process.place == ProcessPlace::Here);
-    let is_in_doubt =
-        facts.has_other_installer() && (!runs || data.identity().is_some_and(|identity| identity.by_etcd));
-    if is_in_doubt || matches!(data, DataDir::Absent) {
-        facts.displaced = super::displaced::observe(&params.data_dir);
+    let is_by_etcd = data.identity().is_some_and(|identity| identity.by_etcd);
+    let is_in_doubt = host.has_other_installer() && (!has_process(host) || is_by_etcd);
+    if is_in_doubt || *data == DataDir::Absent {
+        host.displaced = displaced::observe(&params.data_dir);
     }
-    let unmounted = unmounted.or_else(|| own.unmounted(params, &data));
-    let client_urls = StartedSettings::read(&params.files).client_urls;
-    Host {
-        binary,
-        unit,
-        data,
-        pending,
-        certificate,
-        restore,
-        log,
-        left_wal,
-        force_new_cluster,
-        unmounted,
-        own,
-        facts,
-        client_urls,
-    }
+}
+
+/// Whether an etcd runs with the member's data.
+pub(super) fn has_process(host: &etcd_facts::Host) -> bool {
+    host.processes.known().into_iter().flatten().any(|process| process.place == ProcessPlace::Here)
 }
 
 /// The member's certificate. That of another installer is not where runs put theirs.
@@ -136,111 +126,84 @@ fn stopped_members(params: &InfoRequest, facts: &etcd_facts::Host) -> Vec<Stoppe
 impl Host {
     /// Whether its supervisor has the member running.
     pub(crate) fn runs(&self) -> bool {
-        self.unit.is_running() || self.facts.supervised.as_ref().is_some_and(|member| member.runs)
+        self.facts.unit.is_running() || self.facts.host.supervised.as_ref().is_some_and(|member| member.runs)
     }
 
-    /// Converts the facts for the result, and adds those from querying the member and its cluster (`said`).
-    pub(crate) fn facts(mut self, params: &InfoRequest, said: MemberAnswers) -> Facts {
-        let version = self.version(said.running.as_deref());
+    /// Completes the facts, after the member and its cluster were asked.
+    pub(crate) fn finish(mut self, params: &InfoRequest) -> Facts {
+        self.add_release(params);
+        let reads_schedules = params.cluster || params.jobs.is_some();
+        Facts {
+            data: self.data(),
+            note: self.record.transpose().map(|read| read.map(|record| own::note(record, params, &self.data)).into()),
+            architecture: release::ARCHITECTURE.to_owned(),
+            serving: self.running.is_some(),
+            upgrading: Releases::of_members().previous().is_some(),
+            space: space::observe(&params.data_dir, params.wal_dir.as_deref()),
+            timers: params.timers.then(etcd_scheduled::timers),
+            schedules: reads_schedules.then(etcd_scheduled::InstalledJobs::read).unwrap_or_default().0,
+            clock: clock::now().as_second(),
+            backups: backups(params, &self.data),
+            ..self.facts
+        }
+    }
+
+    /// Adds the installed release, and those that the member and its unit have instead.
+    fn add_release(&mut self, params: &InfoRequest) {
+        let version = self.version();
+        let facts = &mut self.facts;
+        let (binary, running) = (facts.binary.as_deref(), self.running.as_deref());
+
         let was_in_use = self.data.identity().is_some_and(|identity| identity.had_leader);
-        if was_in_use && !self.facts.has_other_installer() {
-            let running =
-                said.running.clone().or_else(|| executable::of_deleted(self.unit.main_pid, self.binary.as_deref()?));
-            self.facts.replaced_release =
+        if was_in_use && !facts.host.has_other_installer() {
+            let running = self.running.clone().or_else(|| executable::of_deleted(facts.unit.main_pid, binary?));
+            facts.host.replaced_release =
                 version.and_then(|installed| executable::replaced(params, installed, running.as_deref()));
         }
+        facts.unit_etcd =
+            executable::of_unit(params, &facts.unit, binary, running).filter(|_| self.data.identity().is_some());
 
-        Facts {
-            version: version.map(|version| version.to_string()),
-            advisories: version
-                .into_iter()
-                .flat_map(advisories)
-                .map(|known| format!("{}: {}", known.id, known.effect))
-                .collect(),
-            security_floor: version.and_then(|version| security_floor(version.series())).map(|floor| floor.to_string()),
-            data: self.data(),
-            note: self.own.note(params, &self.data),
-            configured: self.own.founding,
-            unit_etcd: executable::of_unit(params, &self.unit, self.binary.as_deref(), said.running.as_deref())
-                .filter(|_| matches!(self.data, DataDir::Member(_))),
-            architecture: release::ARCHITECTURE.to_owned(),
-            lacks_etcdutl: self.binary.as_deref().zip(version).is_some_and(|(etcd, version)| {
-                version.series() == (3, 5) && etcd_host::etcdutl::of(etcd, version, &Releases::of_members()).is_none()
-            }),
-            binary: self.binary,
-            unit: self.unit,
-            pending: self.pending,
-            client_urls: self.client_urls,
-            serving: said.running.is_some(),
-            connection_error: None,
-            learner: said.learner,
-            upgrading: Releases::of_members().previous().is_some(),
-            certificate: self.certificate,
-            certificate_request: None,
-            perf: None,
-            configuration_changes: None,
-            changes_peer_certificate: false,
-            has_other_password: false,
-            authentication_changes: None,
-            authentication_effects: AuthEffects::default(),
-            logins: None,
-            restore: self.restore,
-            host: self.facts,
-            cluster: said.cluster,
-            cluster_error: said.cluster_error,
-            answering: said.answering,
-            space: etcd_local::space::observe(&params.data_dir, params.wal_dir.as_deref()),
-            timers: params.timers.then(etcd_scheduled::timers),
-            schedules: (params.cluster || params.jobs.is_some())
-                .then(etcd_scheduled::InstalledJobs::read)
-                .unwrap_or_default()
-                .0,
-            job_differences: Vec::new(),
-            clock: clock::now().as_second(),
-            backups: backups(
-                &params.backup_status_dir,
-                &params.files.config_file.with_file_name("backup.json"),
-                &self.data,
-            )
-            .map(|backups| with_storage(params, backups)),
-        }
+        let Some(version) = version else { return };
+        facts.version = Some(version.to_string());
+        facts.advisories = advisories(version).map(|known| format!("{}: {}", known.id, known.effect)).collect();
+        facts.security_floor = security_floor(version.series()).map(|floor| floor.to_string());
+        facts.lacks_etcdutl = version.series() == (3, 5)
+            && binary.is_some_and(|etcd| Releases::of_members().etcdutl(etcd, version).is_none());
     }
 
+    /// What was read of the data, as far as it applies to its state.
     fn data(&self) -> Data {
-        let none = Data { unmounted: self.unmounted.clone(), ..Data::default() };
+        let Data { log, left_wal, alone, .. } = self.facts.data;
+        let none = Data { unmounted: self.facts.data.unmounted.clone(), ..Data::default() };
         match &self.data {
-            DataDir::Absent => Data { state: DataState::Absent, left_wal: self.left_wal, ..none },
+            DataDir::Absent => Data { state: DataState::Absent, left_wal, ..none },
             DataDir::Member(identity) => Data {
                 state: DataState::Member,
                 member_id: Some(hex(identity.member_id)),
                 cluster_id: Some(hex(identity.cluster_id)),
                 had_leader: identity.had_leader,
-                log: self.log,
-                alone: self.force_new_cluster,
+                log,
+                alone,
                 ..none
             },
-            DataDir::Unreadable { reason } => Data {
-                state: DataState::Unreadable,
-                reason: Some(reason.clone()),
-                alone: self.force_new_cluster,
-                ..none
-            },
+            DataDir::Unreadable { reason } => {
+                Data { state: DataState::Unreadable, reason: Some(reason.clone()), alone, ..none }
+            }
         }
     }
 
     /// The installed version. If the running process uses this executable, it has reported its version already.
     /// Otherwise the executable is run, which takes about 15 ms.
-    fn version(&self, running: Option<&str>) -> Option<Version> {
+    fn version(&self) -> Option<Version> {
+        let running = self.running.as_deref();
         // After a takeover, a unit would start the etcd that the inventory selects.
-        if let Some(member) = self.facts.supervised.as_ref().filter(|member| member.unit.is_none()) {
+        if let Some(member) = self.facts.host.supervised.as_ref().filter(|member| member.unit.is_none()) {
             return running.or(member.version.as_deref())?.parse().ok();
         }
-        let binary = self.binary.as_deref()?;
-        let same = runs(self.unit.main_pid, binary);
-        running
-            .filter(|_| same)
-            .and_then(|version| version.parse().ok())
-            .or_else(|| etcd_local::executable::etcd_version(binary))
+
+        let binary = self.facts.binary.as_deref()?;
+        let reported = running.filter(|_| runs(self.facts.unit.main_pid, binary));
+        reported.and_then(|version| version.parse().ok()).or_else(|| etcd_local::executable::etcd_version(binary))
     }
 }
 
@@ -250,21 +213,22 @@ fn runs(pid: u32, binary: &Path) -> bool {
 }
 
 /// What `etcd-backup` has noted of its last runs. Without any, its configuration tells whether there will be one.
-fn backups(directory: &Path, config: &Path, data: &DataDir) -> Option<Backups> {
+fn backups(params: &InfoRequest, data: &DataDir) -> Option<Backups> {
+    let (directory, settings) = (&params.backup_status_dir, params.files.config_file.with_file_name("backup.json"));
     let last = |status: &JobStatus<Value>, field: &str| Some(status.last.as_ref()?[field].as_str()?.to_owned());
     let drill: Option<JobStatus<Value>> = recorded(&directory.join("drill.json"));
     let chosen: Option<Drill> = recorded(&directory.join(CHOSEN_DRILL));
+    let scheduled = drill.as_ref().and_then(|drill| last(drill, "finished_at"));
     let drills = Backups {
-        drilled_at: drill
-            .as_ref()
-            .and_then(|drill| last(drill, "finished_at"))
-            .max(chosen.map(|drill| drill.finished_at)),
+        drilled_at: scheduled.max(chosen.map(|drill| drill.finished_at)),
         drilled_copies: recorded(&directory.join(DRILLED_COPIES)).unwrap_or_default(),
         recorder: etcd_scheduled::recorder_status(directory),
         ..Backups::default()
     };
+    // Only the status lists the directory of the snapshots, whose disk may hang.
+    let storage = || params.timers.then(|| etcd_scheduled::storage(&settings)).flatten();
     let Some(backup) = recorded::<JobStatus<Value>>(&directory.join("status.json")) else {
-        return mark::is_ours(config).then_some(drills);
+        return mark::is_ours(&settings).then(|| Backups { storage: storage(), ..drills });
     };
 
     let displaced = data.identity().and_then(|identity| origin::displaced(&origin::of_cluster(identity.cluster_id)));
@@ -274,14 +238,9 @@ fn backups(directory: &Path, config: &Path, data: &DataDir) -> Option<Backups> {
         error: backup.error,
         destinations: backup.destinations,
         drill_error: drill.and_then(|drill| drill.error),
+        storage: storage(),
         ..drills
     })
-}
-
-/// Only the status lists the directory of the snapshots, whose disk may hang.
-fn with_storage(params: &InfoRequest, backups: Backups) -> Backups {
-    let settings = params.files.config_file.with_file_name("backup.json");
-    Backups { storage: params.timers.then(|| etcd_scheduled::storage(&settings)).flatten(), ..backups }
 }
 
 /// Reads the record of a restore. An unreadable record is reported, not treated as missing.

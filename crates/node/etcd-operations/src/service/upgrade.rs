@@ -25,7 +25,6 @@ use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
 use etcd_errors::{Command, Failure, Playbook, Setting, refused};
 use etcd_facts::{Diff, Outcome};
-use etcd_host::etcdutl;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
 use etcd_host::supervisor::{Exit, SupervisedState};
 use etcd_os::wait::Wait;
@@ -102,7 +101,7 @@ impl BeforeUpgrade {
 
     /// The program for the installed etcd, which may be that of a package.
     fn etcdutl(&self, releases: &Releases) -> Option<PathBuf> {
-        etcdutl::of(&self.file.etcd, self.installed?, releases)
+        releases.etcdutl(&self.file.etcd, self.installed?)
     }
 
     fn outcome(&self, to: Version) -> Outcome<ServiceReport> {
@@ -318,7 +317,7 @@ impl<'a> Upgrade<'a> {
 
     /// The program of the old release that checks the data.
     fn etcdutl(&self) -> Option<PathBuf> {
-        self.from.and_then(|from| etcdutl::of(&self.releases.program(from, "etcd"), from, &self.releases))
+        self.from.and_then(|from| self.releases.etcdutl(&self.releases.program(from, "etcd"), from))
     }
 }
 
