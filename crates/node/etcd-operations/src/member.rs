@@ -27,7 +27,6 @@ use crate::member::apply::{Convergence, leaderless};
 use crate::member::params::{Desired, State};
 use crate::member::plan::Step;
 use etcd_cluster::connection::Session;
-use etcd_cluster::leader::ViewWithLeader;
 use etcd_cluster::lock::{self, Acquired, Lock, Purpose};
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, leader};
@@ -37,16 +36,13 @@ use tokio::time::Instant;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 pub fn run(params: MemberParams, context: &Context) -> Result<Outcome<MembershipReport>, Failure> {
-    let desired = params.desired()?;
-    block_on(async { connect_and_converge(&Session::new(&params.connection)?, &desired, context).await })
+    block_on(converge(&params, context))
 }
 
-async fn connect_and_converge(
-    session: &Session,
-    desired: &Desired,
-    context: &Context,
-) -> Result<Outcome<MembershipReport>, Failure> {
-    let led = Box::pin(leader::find(session)).await.map_err(|failure| unknown(failure, desired))?;
+async fn converge(params: &MemberParams, context: &Context) -> Result<Outcome<MembershipReport>, Failure> {
+    let desired = &params.desired()?;
+    let mut session = Session::new(&params.connection)?;
+    let mut led = Box::pin(leader::find(&session)).await.map_err(|failure| unknown(failure, desired))?;
     check_cluster(&led.view, desired)?;
     let before = led.view.clone();
     // Finds refusals of all steps before the first one is applied.
@@ -58,39 +54,29 @@ async fn connect_and_converge(
         let actions: Vec<&str> = steps.iter().filter_map(|step| step.action()).collect();
         return Ok(report::outcome(&before, &after, desired, &actions));
     }
-    let Some((asked, session)) = Box::pin(lock_for_removal(session, desired, &before, &steps)).await? else {
-        return converge(session, desired, &before, led).await;
-    };
-    // The cluster may have changed while this run waited, so everything is checked again.
-    let led = Box::pin(leader::find(&session)).await.map_err(|failure| unknown(failure, desired))?;
-    let mut outcome = converge(&session, desired, &before, led).await?;
-    if let Acquired::Unavailable { reason, .. } = asked {
-        outcome.warn(lock::unavailable_warning(&reason));
+    let acquired = Box::pin(lock_for_removal(&mut session, desired, &before, &steps)).await?;
+    if acquired.is_some() {
+        // The cluster may have changed while this run waited, so everything is checked again.
+        led = Box::pin(leader::find(&session)).await.map_err(|failure| unknown(failure, desired))?;
+    }
+
+    let mut work = Convergence::new(&session, desired);
+    let after = Box::pin(work.converge(led)).await.map_err(|failure| partly_applied(failure, &work.actions))?;
+    let mut outcome = report::outcome(&before, &after, desired, &work.actions);
+    if let Some(Acquired::Unavailable { reason, .. }) = &acquired {
+        outcome.warn(lock::unavailable_warning(reason));
     }
     Ok(outcome)
-}
-
-async fn converge(
-    session: &Session,
-    desired: &Desired,
-    before: &ClusterView,
-    led: ViewWithLeader,
-) -> Result<Outcome<MembershipReport>, Failure> {
-    let mut work = Convergence::new(session, desired);
-    match Box::pin(work.converge(led)).await {
-        Ok(after) => Ok(report::outcome(before, &after, desired, &work.actions)),
-        Err(failure) => Err(partly_applied(failure, &work.actions)),
-    }
 }
 
 /// If a started member is to be removed, waits until no other run takes a member down. The timeout starts again after
 /// that.
 async fn lock_for_removal(
-    session: &Session,
+    session: &mut Session,
     desired: &Desired,
     view: &ClusterView,
     steps: &[Step],
-) -> Result<Option<(Acquired<Lock>, Session)>, Failure> {
+) -> Result<Option<Acquired<Lock>>, Failure> {
     let leaving = steps.iter().find_map(|step| if let Step::Remove(id) = step { view.member(*id) } else { None });
     let Some(member) = leaving.filter(|_| desired.state == State::Absent) else { return Ok(None) };
     let time = session.deadline().saturating_duration_since(Instant::now());
@@ -101,10 +87,11 @@ async fn lock_for_removal(
     if !member.health.is_healthy() {
         lock::reserved::cancel(&others, member.id, &member.client_urls).await;
     }
-    let asked = lock::acquire(&others, purpose).await?;
-    match asked {
+    let acquired = lock::acquire(&others, purpose).await?;
+    *session = session.with_deadline(Instant::now() + time);
+    match acquired {
         Acquired::Unavailable { reason, serves: false } if !desired.force => Err(reason),
-        asked => Ok(Some((asked, session.with_deadline(Instant::now() + time)))),
+        acquired => Ok(Some(acquired)),
     }
 }
 

@@ -89,7 +89,7 @@ impl<'a> Maintenance<'a> {
     /// Predicts the changes. How much space a compaction frees is unknown before it runs.
     pub(crate) async fn predict(&mut self) -> Result<(), Failure> {
         if self.requested.compact {
-            self.done.compacted = self.revision().await?;
+            self.done.compacted = compaction::target(&self.client, &mut self.done.warnings).await?;
         }
         if self.requested.defragment {
             for member in &self.view.members {
@@ -148,15 +148,8 @@ impl<'a> Maintenance<'a> {
         self.disks.selects(member) && (self.requested.compact || wasteful)
     }
 
-    /// The revision to compact at. `None` if there is nothing to compact.
-    async fn revision(&mut self) -> Result<Option<i64>, Failure> {
-        let target = compaction::target(&self.client).await?;
-        self.done.warnings.extend(target.warning());
-        Ok(target.revision)
-    }
-
     async fn compact(&mut self) -> Result<(), Failure> {
-        let Some(revision) = self.revision().await? else { return Ok(()) };
+        let Some(revision) = compaction::target(&self.client, &mut self.done.warnings).await? else { return Ok(()) };
         // With this option, etcd answers only after the compaction is completed.
         let options = CompactionOptions::new().with_physical();
         let compact = async |mut etcd: Client| etcd.compact(revision, Some(options.clone())).await;

@@ -11,35 +11,12 @@ use std::collections::BTreeSet;
 /// How many of the newest revisions are read, in turn, until one is safe. Nearly always, the newest one is.
 const DEPTHS: [i64; 3] = [1, 16, 1000];
 
-/// Where to compact.
-#[derive(Debug)]
-pub(super) struct Target {
-    /// `None` if no revision since the last compaction is safe, or there is none.
-    pub(super) revision: Option<i64>,
-    /// The newest revision, if it is not safe.
-    avoided: Option<i64>,
-}
-
-impl Target {
-    /// Why history is left.
-    pub(super) fn warning(&self) -> Option<String> {
-        let avoided = self.avoided?;
-        let instead = self.revision.map_or("nothing can be compacted".to_owned(), |revision| {
-            format!("the compaction ends at revision {revision}")
-        });
-        Some(format!(
-            "{instead}, because revision {avoided} deletes a key and puts it again, and etcd loses that key in a compaction at such a \
-             revision: to compact the rest, delete or put any key, and run it again"
-        ))
-    }
-}
-
-/// Reads the newest revisions of a cluster.
-pub(super) async fn target(client: &MemberClient) -> Result<Target, Failure> {
+/// Where to compact. `None` if no revision since the last compaction is safe, or there is none. A warning says why history is left.
+pub(super) async fn target(client: &MemberClient, warnings: &mut Vec<String>) -> Result<Option<i64>, Failure> {
     let newest = revision_of_read(client, 0).await?.unwrap_or(0);
     // The first revision has no changes, and a watch would wait for them for ever. So has one that a restore has marked as compacted.
     if newest < 2 || revision_of_read(client, newest - 1).await?.is_none() {
-        return Ok(Target { revision: None, avoided: None });
+        return Ok(None);
     }
     let mut revision = None;
     for depth in DEPTHS {
@@ -50,14 +27,23 @@ pub(super) async fn target(client: &MemberClient) -> Result<Target, Failure> {
             break;
         }
     }
-    let avoided = Some(newest).filter(|_| revision != Some(newest));
+    if revision == Some(newest) {
+        return Ok(revision);
+    }
+
     // A watch may begin at the revision of the last compaction.
-    if let Some(found) = revision.filter(|_| avoided.is_some())
+    if let Some(found) = revision
         && revision_of_read(client, found - 1).await?.is_none()
     {
         revision = None;
     }
-    Ok(Target { revision, avoided })
+    let instead =
+        revision.map_or("nothing can be compacted".into(), |at| format!("the compaction ends at revision {at}"));
+    warnings.push(format!(
+        "{instead}, because revision {newest} deletes a key and puts it again, and etcd loses that key in a compaction at such a \
+         revision: to compact the rest, delete or put any key, and run it again"
+    ));
+    Ok(revision)
 }
 
 /// Reads one key at a revision; 0 stands for the newest. Returns the newest revision, or `None` if that one has been compacted.

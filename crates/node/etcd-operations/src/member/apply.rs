@@ -160,18 +160,7 @@ impl<'a> Convergence<'a> {
     async fn give_up(&mut self, view: &ClusterView, step: Step, trouble: Delay) -> Failure {
         let seconds = self.started.elapsed().as_secs();
         match (step, trouble) {
-            (Step::AwaitStart(id), _) if view.member(id).is_some_and(|member| member.is_learner) => {
-                self.remove_unstarted(id, &format!("learner {} has not started within {seconds} s", view.label(id)))
-                    .await
-            }
-            (Step::AwaitStart(id), _) => {
-                let msg = format!(
-                    "voter {} has not started within {seconds} s, but counts towards the quorum; start etcd there, then \
-                     run it again",
-                    view.label(id)
-                );
-                Failure::new(Fault::Timeout, msg)
-            }
+            (Step::AwaitStart(id), _) => self.not_started(view, id, seconds).await,
             (Step::Promote(id), Delay::Refused(Rejection::NotInSync, _)) => behind(view, id, seconds),
             (_, Delay::Refused(rejection, endpoint)) => {
                 rejection.explain(&what(view, step, self.desired), &endpoint).context(format!("after {seconds} s"))
@@ -185,8 +174,14 @@ impl<'a> Convergence<'a> {
         }
     }
 
-    /// Removes a learner that has never started, unless it has started in the meantime.
-    async fn remove_unstarted(&mut self, id: u64, why: &str) -> Failure {
+    /// The failure for a member that has never started. A learner is removed, unless it has started in the meantime.
+    async fn not_started(&mut self, view: &ClusterView, id: u64, seconds: u64) -> Failure {
+        let late = format!("{} has not started within {seconds} s", view.label(id));
+        if !view.member(id).is_some_and(|member| member.is_learner) {
+            let msg = format!("voter {late}, but counts towards the quorum; start etcd there, then run it again");
+            return Failure::new(Fault::Timeout, msg);
+        }
+
         let out = async {
             let led = Box::pin(leader::find(self.session)).await?;
             let client = led.client.as_ref().ok_or_else(|| leaderless(&led.view))?;
@@ -206,7 +201,7 @@ impl<'a> Convergence<'a> {
             Ok(false) => "it has just started; run it again to continue".to_owned(),
             Err(Failure { msg, .. }) => format!("it could not be removed from the member list again: {msg}"),
         };
-        Failure::new(Fault::Timeout, format!("{why}; {rest}"))
+        Failure::new(Fault::Timeout, format!("learner {late}; {rest}"))
     }
 }
 

@@ -41,14 +41,11 @@ pub(crate) fn run(
     params: &ReleaseParams,
     context: &Context,
 ) -> Result<Outcome<ReleaseReport>, Failure> {
-    let manager = Manager::find().ok_or_else(|| {
-        let msg = format!(
-            "this host has none of apt-get, dnf and zypper: set {} to a release archive",
-            Setting::MethodAndArchive
-        );
-        Failure::new(Fault::Io, msg)
-    })?;
-    let mut missing = distribution::packages(names, manager.packages(), |name| manager.has(name));
+    let Some(manager) = MANAGERS.into_iter().find(|manager| programs::find(manager.program).is_some()) else {
+        let next = format!("set {} to a release archive", Setting::MethodAndArchive);
+        return Err(Failure::new(Fault::Io, format!("this host has none of apt-get, dnf and zypper: {next}")));
+    };
+    let mut missing = distribution::packages(names, manager.packages, |name| manager.has(name));
     missing.retain(|name| !manager.has(name));
     let preferences = if missing.is_empty() { None } else { drop_ins::preferences_without_pin()? };
     let request = Request { packages: &missing, preferences: preferences.as_ref().map(TempDir::path) };
@@ -125,45 +122,58 @@ struct Request<'a> {
     preferences: Option<&'a Path>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Manager {
-    Apt,
-    Dnf,
-    Zypper,
+/// The command lines of a package manager.
+#[derive(Clone, Copy)]
+struct Manager {
+    program: &'static str,
+    /// The names of etcd's packages in the distributions that use it.
+    packages: &'static [&'static str],
+    /// The arguments before the names of packages. Configuration files that were changed on the host are kept.
+    install: &'static [&'static str],
+    /// The arguments for an installation that changes nothing.
+    simulate: &'static [&'static str],
+    /// Finds the version of etcd in the output of a simulation.
+    offered: fn(&str) -> Option<Version>,
 }
 
+const APT: &str = "apt-get";
+
+const MANAGERS: [Manager; 3] = [
+    Manager {
+        program: APT,
+        packages: distribution::DEBIAN,
+        install: &[
+            "--yes",
+            "--quiet",
+            "--option=DPkg::Lock::Timeout=120",
+            "--option=Dpkg::Options::=--force-confdef",
+            "--option=Dpkg::Options::=--force-confold",
+            "install",
+        ],
+        simulate: &["--simulate", "install"],
+        offered: distribution::offered_by_apt,
+    },
+    Manager {
+        program: "dnf",
+        packages: distribution::FEDORA,
+        install: &["--assumeyes", "--quiet", "install"],
+        simulate: &["--assumeno", "install"],
+        offered: distribution::offered_by_dnf,
+    },
+    Manager {
+        program: "zypper",
+        packages: distribution::SUSE,
+        install: &["--non-interactive", "install"],
+        simulate: &["--non-interactive", "--xmlout", "install", "--dry-run"],
+        offered: distribution::offered_by_zypper,
+    },
+];
+
 impl Manager {
-    fn find() -> Option<Self> {
-        let all = [Self::Apt, Self::Dnf, Self::Zypper];
-        all.into_iter().find(|manager| programs::find(manager.program()).is_some())
-    }
-
-    const fn program(self) -> &'static str {
-        match self {
-            Self::Apt => "apt-get",
-            Self::Dnf => "dnf",
-            Self::Zypper => "zypper",
-        }
-    }
-
-    /// The names of etcd's packages in the distributions that use it.
-    const fn packages(self) -> &'static [&'static str] {
-        match self {
-            Self::Apt => distribution::DEBIAN,
-            Self::Dnf => distribution::FEDORA,
-            Self::Zypper => distribution::SUSE,
-        }
-    }
-
     /// The output of an installation that changes nothing.
     fn simulate(self, request: Request) -> String {
-        let arguments: &[&str] = match self {
-            Self::Apt => &["--simulate", "install"],
-            Self::Dnf => &["--assumeno", "install"],
-            Self::Zypper => &["--non-interactive", "--xmlout", "install", "--dry-run"],
-        };
         // For dnf, the answer no is a failure.
-        self.run(arguments, request).unwrap_or_else(|rejection| rejection.output)
+        self.run(self.simulate, request).unwrap_or_else(|rejection| rejection.output)
     }
 
     /// Fails as the installation would. That would first update apt's lists, if they are old.
@@ -171,26 +181,17 @@ impl Manager {
         let simulation = self.simulate(request);
         let rejection = PackageError::of(&simulation.replace(['<', '>'], "\n").replace("&apos;", "'"));
         if rejection.cause == Cause::Unknown
-            && !(self == Self::Apt && is_outdated(Path::new(LISTS)))
-            && self.offered(&simulation).is_none()
+            && !(self.program == APT && is_outdated(Path::new(LISTS)))
+            && (self.offered)(&simulation).is_none()
         {
-            return Err(rejection.failure(self.program(), &request.packages.join(" ")));
+            return Err(rejection.failure(self.program, &request.packages.join(" ")));
         }
         self.refuse_offered(&simulation, params)
     }
 
-    /// The version of etcd that an installation would bring.
-    fn offered(self, simulation: &str) -> Option<Version> {
-        match self {
-            Self::Apt => distribution::offered_by_apt(simulation),
-            Self::Dnf => distribution::offered_by_dnf(simulation),
-            Self::Zypper => distribution::offered_by_zypper(simulation),
-        }
-    }
-
     /// Refuses packages before they are installed, if their etcd is too old, as in Ubuntu 22.04, or of another series.
     fn refuse_offered(self, simulation: &str, params: &ReleaseParams) -> Result<(), Failure> {
-        let (subject, offered) = ("nothing was installed: the packages have", self.offered(simulation));
+        let (subject, offered) = ("nothing was installed: the packages have", (self.offered)(simulation));
         distribution::refuse_old(subject, offered)?;
         refuse_series(subject, offered, params)?;
         // Only the executable can tell its patch release.
@@ -198,25 +199,9 @@ impl Manager {
         other.map_or(Ok(()), |(offered, asked)| Err(not_as_asked(subject, offered, asked)))
     }
 
-    /// The arguments before the names of packages. Configuration files that were changed on the host are kept.
-    const fn arguments(self) -> &'static [&'static str] {
-        match self {
-            Self::Apt => &[
-                "--yes",
-                "--quiet",
-                "--option=DPkg::Lock::Timeout=120",
-                "--option=Dpkg::Options::=--force-confdef",
-                "--option=Dpkg::Options::=--force-confold",
-                "install",
-            ],
-            Self::Dnf => &["--assumeyes", "--quiet", "install"],
-            Self::Zypper => &["--non-interactive", "install"],
-        }
-    }
-
     /// Whether the package is installed. A version may follow its name, as in `etcd-server=3.5.16*`.
     fn has(self, package: &str) -> bool {
-        if self != Self::Apt {
+        if self.program != APT {
             return has_rpm(&package.replacen('=', "-", 1));
         }
         let (name, version) = package.split_once('=').unwrap_or((package, "*"));
@@ -232,7 +217,7 @@ impl Manager {
         let outdated = self.update();
         self.refuse_offered(&self.simulate(request), params)?;
         mask::add()?;
-        let Err(rejection) = self.run(self.arguments(), request) else { return sync() };
+        let Err(rejection) = self.run(self.install, request) else { return sync() };
         // Without its lists, apt knows no package.
         let rejection = outdated.filter(|_| rejection.cause == Cause::Unknown).unwrap_or(rejection);
         // With another cause, some packages may be there, and must not start a server later.
@@ -240,13 +225,13 @@ impl Manager {
             // If this fails, the mask does no harm.
             let _ = mask::remove();
         }
-        Err(rejection.failure(self.program(), &request.packages.join(" ")))
+        Err(rejection.failure(self.program, &request.packages.join(" ")))
     }
 
     /// Updates apt's package lists, if they are missing or old. Returns why some could not be updated. The other
     /// package managers do that by themselves.
     fn update(self) -> Option<PackageError> {
-        if self != Self::Apt || !is_outdated(Path::new(LISTS)) {
+        if self.program != APT || !is_outdated(Path::new(LISTS)) {
             return None;
         }
         // For unreachable sources, apt-get only prints warnings.
@@ -257,8 +242,8 @@ impl Manager {
 
     /// Runs the package manager, and waits if another process uses it. Returns its output.
     fn run(self, arguments: &[&str], request: Request) -> Result<String, PackageError> {
-        let mut command = programs::command(self.program());
-        if let Some(directory) = request.preferences.filter(|_| self == Self::Apt) {
+        let mut command = programs::command(self.program);
+        if let Some(directory) = request.preferences.filter(|_| self.program == APT) {
             command.arg(format!("--option=Dir::Etc::PreferencesParts={}", directory.display()));
         }
         command.args(arguments).args(request.packages).envs(ENVIRONMENT);

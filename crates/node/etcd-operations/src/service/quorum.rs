@@ -73,18 +73,12 @@ async fn without_answers(
     let Some(endpoint) = endpoint_with_previous_ca(member).await? else {
         return Ok(if state.phase == ProcessPhase::Ready { at_most } else { QuorumRole::NoLeader });
     };
-    Err(Failure::new(
-        Fault::Tls,
-        format!(
-            "etcd on {} is not restarted, because {} was replaced, but the certificate of {endpoint} was issued by the previous CA, \
-             so members would reject each other after a restart ({}); issue certificates for all members first: \
-             {renew}",
-            member.host,
-            member.files.ca_file.display(),
-            failure.msg,
-            renew = Playbook::Etcd.run().tag("etcd_cert")
-        ),
-    ))
+    let (host, ca_file, renew) = (&member.host, member.files.ca_file.display(), Playbook::Etcd.run().tag("etcd_cert"));
+    let msg = format!(
+        "etcd on {host} is not restarted, because {ca_file} was replaced, but the certificate of {endpoint} was issued by the previous CA, \
+         so members would reject each other after a restart ({failure}); issue certificates for all members first: {renew}"
+    );
+    Err(Failure::new(Fault::Tls, msg))
 }
 
 /// Whether the member itself has a leader, after waiting for an election; none if it does not answer.

@@ -85,18 +85,16 @@ impl SecondInstance {
         if let Some(unit) = &self.running.process.unit
             && !systemd::show(unit)?.starts_at_boot()
         {
-            return Ok(Some(format!(
-                "it would not start at boot, unless you run there: systemctl enable {}",
-                quoted(unit)
-            )));
+            let unit = quoted(unit);
+            return Ok(Some(format!("it would not start at boot, unless you run there: systemctl enable {unit}")));
         }
-        Ok(match self.cluster().await {
-            Ok(view) => {
-                let down = guard::other_voters_down(&view, self.identity.member_id);
-                (!down.is_empty())
-                    .then(|| format!("first repair this: {}", down.into_iter().map(MemberView::trouble).join("; ")))
-            }
-            Err(failure) => Some(format!("the state of its members is unknown ({})", failure.msg)),
-        })
+
+        let view = match self.cluster().await {
+            Ok(view) => view,
+            Err(failure) => return Ok(Some(format!("the state of its members is unknown ({failure})"))),
+        };
+        let down = guard::other_voters_down(&view, self.identity.member_id);
+        let troubles = down.iter().map(|member| member.trouble()).join("; ");
+        Ok((!down.is_empty()).then(|| format!("first repair this: {troubles}")))
     }
 }
