@@ -82,8 +82,9 @@ fn commented(path: impl AsRef<Path>, part: Part) -> Known {
 }
 
 /// The modules that write certificates compare their issuers.
-fn certificate(path: &str) -> Known {
-    Known { path: path.into(), part: None, mark: Mark::None, readers: vec![CONFIG.into(), UNIT.into()] }
+fn certificate(name: &str) -> Known {
+    let path = Path::new(CONFIG).with_file_name(name);
+    Known { path, part: None, mark: Mark::None, readers: vec![CONFIG.into(), UNIT.into()] }
 }
 
 fn of_job(job: Job) -> impl Iterator<Item = Known> {
@@ -105,15 +106,10 @@ static KNOWN: LazyLock<Vec<Known>> = LazyLock::new(|| {
         file(PROGRAM, Part::Program, Mark::Program, &[]),
         file(etcd_facts::BACKUP_CREDENTIALS, Part::Job(Job::Backup), Mark::Array, &[BACKUP]),
         commented("etc/systemd/system/etcd.service.d/restore.conf", Part::Restore),
-        certificate("etc/etcd/ca.crt"),
-        certificate("etc/etcd/server.crt"),
-        certificate("etc/etcd/server.key"),
-        certificate("etc/etcd/peer-ca.crt"),
-        certificate("etc/etcd/peer.crt"),
-        certificate("etc/etcd/peer.key"),
     ];
+    let certificates = ["ca.crt", "server.crt", "server.key", "peer-ca.crt", "peer.crt", "peer.key"].map(certificate);
     let holds = PACKAGE_HOLDS.map(|path| commented(path, Part::Holds));
-    fixed.into_iter().chain(holds).chain(Job::ALL.into_iter().flat_map(of_job)).collect()
+    fixed.into_iter().chain(certificates).chain(holds).chain(Job::ALL.into_iter().flat_map(of_job)).collect()
 });
 
 fn known(path: &Path) -> Option<&'static Known> {

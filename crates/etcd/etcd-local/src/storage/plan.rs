@@ -150,10 +150,7 @@ impl StoragePlan {
         let fixed_log = log.is_some() && seen.wal.as_ref().is_some_and(|wal| wal.fixed);
         let foreign = data.names.iter().any(|name| !is_etcds(name, MEMBER) && Some(name.as_str()) != log);
         if state == Disposal::Renamed && !data.fixed && !foreign && !fixed_log {
-            let to = free(data.path.parent(), &data.beside, &with_suffix(&data.path, suffix));
-            self.steps.extend(leftovers(data, MEMBER).map(StorageStep::Delete));
-            self.steps.push(StorageStep::Move { from: data.path.clone(), to: to.clone() });
-            self.moved_to = Some(to);
+            self.moved_to = Some(self.rename_whole(data, MEMBER, suffix));
             return log.is_some();
         }
         let to = free(Some(&data.path), &data.names, &format!("{MEMBER}.{suffix}"));
@@ -173,10 +170,7 @@ impl StoragePlan {
         self.has_data = true;
         let foreign = wal.names.iter().any(|name| !is_log(name) && !is_etcds(name, "wal"));
         let to = if state == Disposal::Renamed && !wal.fixed && !foreign {
-            let to = free(wal.path.parent(), &wal.beside, &with_suffix(&wal.path, suffix));
-            self.steps.extend(leftovers(wal, "wal").map(StorageStep::Delete));
-            self.steps.push(StorageStep::Move { from: wal.path.clone(), to: to.clone() });
-            to
+            self.rename_whole(wal, "wal", suffix)
         } else {
             let into = free(Some(&wal.path), &wal.names, &format!("wal.{suffix}"));
             self.steps.push(StorageStep::Gather { directory: wal.path.clone(), names, into: into.clone() });
@@ -243,15 +237,20 @@ impl StoragePlan {
     }
 
     fn warn(&mut self, place: &ObservedDirectory, kept: &[&str]) {
-        let mut names: Vec<String> = kept.iter().take(NAMED).map(|name| (*name).to_owned()).collect();
+        let mut names = kept[..kept.len().min(NAMED)].join(", ");
         if kept.len() > NAMED {
-            names.push(format!("{} more", kept.len() - NAMED));
+            names += &format!(", {} more", kept.len() - NAMED);
         }
-        self.warnings.push(format!(
-            "{} is kept, because it holds other files than this member's data: {}",
-            place.path.display(),
-            names.join(", ")
-        ));
+        let path = place.path.display();
+        self.warnings.push(format!("{path} is kept, because it holds other files than this member's data: {names}"));
+    }
+
+    /// Plans to rename a directory as a whole, without its leftovers. Returns its new path.
+    fn rename_whole(&mut self, place: &ObservedDirectory, kind: &str, suffix: &str) -> PathBuf {
+        let to = free(place.path.parent(), &place.beside, &with_suffix(&place.path, suffix));
+        self.steps.extend(leftovers(place, kind).map(StorageStep::Delete));
+        self.steps.push(StorageStep::Move { from: place.path.clone(), to: to.clone() });
+        to
     }
 }
 

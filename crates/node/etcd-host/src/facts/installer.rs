@@ -62,7 +62,7 @@ pub(super) fn observe(root: &Path, data_dir: &Path) -> Option<Installer> {
     of_kubernetes(root).or_else(|| of_units(root, data_dir))
 }
 
-pub(crate) fn has_own_unit(root: &Path) -> bool {
+fn has_own_unit(root: &Path) -> bool {
     let own = DIRECTORIES.iter().map(|directory| root.join(directory).join(unit_file::NAME)).find(|path| path.exists());
     own.is_some_and(|path| Service::read(root, &path).is_ours())
 }

@@ -20,7 +20,7 @@ impl MemberPod {
         let manifest = Manifests::read().of(Component::Etcd)?.clone();
         // kubeadm gives etcd all of its settings as flags.
         let has_flags = manifest.arguments.flag("listen-peer-urls").is_some();
-        (has_flags && !installer::has_own_unit(Path::new("/"))).then_some(Self(manifest))
+        (has_flags && !installer::is_own()).then_some(Self(manifest))
     }
 
     /// The release in the tag of its image.

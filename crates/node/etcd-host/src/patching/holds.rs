@@ -54,10 +54,8 @@ impl Manager {
         let result = run(command(self.program).args(verb.split(' ')).args(packages));
         result.unwrap_or_else(|error| Err(error.to_string())).map_err(|said| {
             let what = format!("protect the packages of etcd with {} {verb}", self.program);
-            Failure::io(
-                what,
-                format_args!("{}; {}, and run the same command again", said.replace('\n', " "), self.advice),
-            )
+            let said = said.replace('\n', " ");
+            Failure::io(what, format_args!("{said}; {}, and run the same command again", self.advice))
         })
     }
 }

@@ -54,12 +54,8 @@ impl Foreign {
 
     fn read(name: &str) -> Option<Self> {
         let launch = Launch::of(name).ok()??;
-        Some(Self {
-            systemd: Systemd::new(name),
-            unit: systemd::show(name).ok()?,
-            launch,
-            description: OnceCell::new(),
-        })
+        let unit = systemd::show(name).ok()?;
+        Some(Self { systemd: Systemd::new(name), unit, launch, description: OnceCell::new() })
     }
 
     /// Without data, it is a member only if it would start.
@@ -195,10 +191,6 @@ impl Foreign {
 
 #[async_trait(?Send)]
 impl Supervisor for Foreign {
-    fn name(&self) -> &str {
-        &self.unit.name
-    }
-
     fn unit(&self) -> &str {
         &self.unit.name
     }

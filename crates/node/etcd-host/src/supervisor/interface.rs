@@ -11,7 +11,9 @@ use std::path::{Path, PathBuf};
 #[async_trait(?Send)]
 pub trait Supervisor {
     /// The member's name in messages.
-    fn name(&self) -> &str;
+    fn name(&self) -> &str {
+        self.unit()
+    }
 
     /// The unit of systemd that has to run for the member to start: its own, or that of its supervisor.
     fn unit(&self) -> &str;

@@ -95,10 +95,6 @@ impl Systemd {
 
 #[async_trait(?Send)]
 impl Supervisor for Systemd {
-    fn name(&self) -> &str {
-        &self.unit
-    }
-
     fn unit(&self) -> &str {
         &self.unit
     }

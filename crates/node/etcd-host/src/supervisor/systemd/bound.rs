@@ -4,7 +4,6 @@
 
 use etcd_errors::{Failure, listed};
 use etcd_os::files::{existing, read_parsed, remove, unwritten, write_public};
-use etcd_os::log::Logged;
 use etcd_os::programs;
 use etcd_os::systemd::{self, Unit, systemctl};
 use itertools::Itertools;
@@ -117,13 +116,9 @@ fn start(units: &[&str], is_due: bool) -> String {
     if !is_due {
         return format!("{cause}, which was then started outside of a run: if needed, run systemctl start {words}");
     }
-    match programs::command("timeout")
-        .args([PATIENCE, "systemctl", "start", "--no-ask-password"])
-        .args(units)
-        .logged()
-        .output()
-    {
-        Ok(output) if output.status.success() => format!("{cause}, and started again"),
+    let mut command = programs::command("timeout");
+    match programs::run(command.args([PATIENCE, "systemctl", "start", "--no-ask-password"]).args(units)) {
+        Ok(Ok(_)) => format!("{cause}, and started again"),
         _ => format!("{cause}, and did not start again within {PATIENCE} s: see systemctl status {words}"),
     }
 }
