@@ -48,12 +48,11 @@ pub(crate) fn plan(params: &ReleaseParams, observed: &Observed, unpacked: Option
     if let Some(exposed) = access::exposed_refusal("this host", &Vec::from_iter(&observed.exposed)) {
         return Err(Failure::from(exposed).context("nothing was installed"));
     }
-    let mut plan = Plan::default();
-    if params.state == State::Present && !observed.has_user {
-        plan.steps.push(Step::CreateUser(params.user.clone()));
-    }
-    plan.unpack(params, observed, unpacked)?;
+    let mut plan = select(params, observed, unpacked)?;
     if params.state == State::Present {
+        if !observed.has_user {
+            plan.steps.insert(0, Step::CreateUser(params.user.clone()));
+        }
         check_series(params, plan.version)?;
         check_places(params, observed)?;
         plan.switch(params, observed);
@@ -61,35 +60,28 @@ pub(crate) fn plan(params: &ReleaseParams, observed: &Observed, unpacked: Option
     Ok(plan)
 }
 
-impl Plan {
-    /// Selects an unpacked release, or else that of the archive.
-    fn unpack(
-        &mut self,
-        params: &ReleaseParams,
-        observed: &Observed,
-        unpacked: Option<&Release>,
-    ) -> Result<(), Failure> {
-        let existing =
-            existing(params, observed, unpacked).filter(|version| !completes(params, observed, *version, unpacked));
-        if let Some((version, executables)) = existing.and_then(|version| observed.releases.get_key_value(&version)) {
-            (self.version, self.executables) = (Some(*version), executables.clone());
-            return Ok(());
-        }
-        if let Some(release) = unpacked {
-            (self.version, self.executables) = (Some(release.version), release.executables.clone());
-        } else if params.archive.is_some() {
-            self.version = params.version.and_then(RequestedVersion::version).or(observed.named);
-            self.executables = expected(self.version);
-        } else {
-            let asked = params.version.map(|asked| asked.to_string()).unwrap_or_default();
-            let directory = params.directory.display();
-            return Err(refused!(ReleaseMissing;
-                "{directory} has no etcd {asked}: set {archive} to its release archive", archive = Setting::Archive));
-        }
-        self.steps.push(Step::Unpack(self.version));
-        Ok(())
+/// Selects an unpacked release, or else unpacks that of the archive.
+fn select(params: &ReleaseParams, observed: &Observed, unpacked: Option<&Release>) -> Result<Plan, Failure> {
+    let existing = existing(params, observed, unpacked).filter(|found| !completes(params, observed, *found, unpacked));
+    if let Some(executables) = existing.and_then(|version| observed.releases.get(&version)) {
+        return Ok(Plan { steps: Vec::new(), version: existing, executables: executables.clone() });
     }
 
+    let (version, executables) = if let Some(release) = unpacked {
+        (Some(release.version), release.executables.clone())
+    } else if params.archive.is_some() {
+        let version = params.version.and_then(RequestedVersion::version).or(observed.named);
+        (version, expected(version))
+    } else {
+        let asked = params.version.map(|asked| asked.to_string()).unwrap_or_default();
+        let directory = params.directory.display();
+        return Err(refused!(ReleaseMissing;
+            "{directory} has no etcd {asked}: set {archive} to its release archive", archive = Setting::Archive));
+    };
+    Ok(Plan { steps: vec![Step::Unpack(version)], version, executables })
+}
+
+impl Plan {
     /// Makes the release the current one, and links its executables.
     fn switch(&mut self, params: &ReleaseParams, observed: &Observed) {
         if self.version.is_none() || self.version != observed.current {

@@ -50,15 +50,9 @@ pub(crate) fn of_plan(params: &ReleaseParams, plan: &Plan) -> Outcome<ReleaseRep
     outcome(actions, plan.steps.iter().map(Step::change).unzip(), installed)
 }
 
-/// The result of these changes, with the texts of the diff.
-pub(crate) fn outcome(
-    actions: Vec<String>,
-    (before, after): (String, String),
-    release: Installed,
-) -> Outcome<ReleaseReport> {
-    let mut outcome = Outcome::of(!actions.is_empty(), ReleaseReport { actions, release });
-    if outcome.changed {
-        outcome.diff.push(Diff::of("etcd", before, after));
-    }
-    outcome
+/// The result of these changes. `diff` has the texts before and after them.
+pub(crate) fn outcome(actions: Vec<String>, diff: (String, String), release: Installed) -> Outcome<ReleaseReport> {
+    let changed = !actions.is_empty();
+    let diff = Vec::from_iter(changed.then(|| Diff::of("etcd", diff.0, diff.1)));
+    Outcome { diff, ..Outcome::of(changed, ReleaseReport { actions, release }) }
 }

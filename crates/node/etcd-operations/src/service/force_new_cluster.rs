@@ -17,7 +17,7 @@ use etcd_cluster::{block_on, view};
 use etcd_errors::{ErrorKind, Failure, Fault, Playbook, refused};
 use etcd_facts::{Diff, Object, Outcome, hex};
 use etcd_host::supervisor::SupervisedState;
-use etcd_local::datadir::{self, DataDir, Identity};
+use etcd_local::datadir::{self, DataDir};
 use serde_json::json;
 
 /// Makes the stopped member the only one of its cluster. It is stopped again afterwards.
@@ -49,18 +49,14 @@ pub(super) fn run(service: &Service<'_>, state: &SupervisedState) -> Result<Outc
     let marking = |error| Failure::io(format!("mark {}", service.data_dir.display()), error);
     datadir::mark_force_new_cluster(&service.data_dir).map_err(marking)?;
     let mut member = TemporaryEtcd::start(service, &etcd, "alone", isolate)?;
-    block_on(until_only_member(&mut member, service, &identity))?;
+    block_on(until_only_member(&mut member, service, identity.member_id))?;
     outcome.values.cluster_id = Some(hex(identity.cluster_id));
     Ok(outcome)
 }
 
-async fn until_only_member(
-    member: &mut TemporaryEtcd,
-    service: &Service<'_>,
-    identity: &Identity,
-) -> Result<(), Failure> {
+async fn until_only_member(member: &mut TemporaryEtcd, service: &Service<'_>, id: u64) -> Result<(), Failure> {
     let session = Session::new(&member.connection(service))?;
-    let checked = member.until_ok(&session, async || match attempt(&session, identity).await {
+    let checked = member.until_ok(&session, async || match attempt(&session, id).await {
         Ok(true) => Ok(Ok(())),
         Ok(false) => Err(Failure::new(Fault::Timeout, "it still has other members")),
         // Waiting does not help against a wrong password.
@@ -81,10 +77,10 @@ async fn until_only_member(
 /// Whether the member is the leader, is the only one in the member list, and commits writes. A request for alarms proves
 /// the latter, because etcd handles it like a write. Older versions keep lost members in the list, which are
 /// removed here.
-async fn attempt(session: &Session, identity: &Identity) -> Result<bool, Failure> {
+async fn attempt(session: &Session, own_id: u64) -> Result<bool, Failure> {
     let client = session.connect(session.first_endpoint()).await?;
     let (id, status) = view::status(&client).await?;
-    if id != identity.member_id || status.leader != id {
+    if id != own_id || status.leader != id {
         return Ok(false);
     }
     client.read_linearizable().await?;

@@ -8,7 +8,7 @@ use crate::service::params::Service;
 use crate::service::report::{ServiceReport, outcome_of};
 use crate::service::transient::{self, TemporaryEtcd};
 use etcd_client::Client;
-use etcd_cluster::client::{MemberClient, PasswordCheck};
+use etcd_cluster::client::PasswordCheck;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, password, series};
 use etcd_errors::{Failure, refused};
@@ -41,25 +41,20 @@ pub(super) fn run(service: &Service<'_>, state: &SupervisedState) -> Result<Outc
 
     transient::refuse_running(state)?;
     let mut transient = TemporaryEtcd::start(service, &etcd, "reset", |_, _| ())?;
-    block_on(async {
-        let session =
-            Session::new(&Connection { login_user: None, login_password: None, ..transient.connection(service) })?;
-        let client = connect(&mut transient, &session).await?;
-        set_password(service, &client, password).await
-    })?;
+    block_on(set_password(service, &mut transient, password))?;
     Ok(outcome)
 }
 
-async fn connect(transient: &mut TemporaryEtcd, session: &Session) -> Result<MemberClient, Failure> {
-    let served = transient.until_ok(session, async || {
+async fn set_password(service: &Service<'_>, etcd: &mut TemporaryEtcd, password: &SecretString) -> Result<(), Failure> {
+    let session = Session::new(&Connection { login_user: None, login_password: None, ..etcd.connection(service) })?;
+    let served = etcd.until_ok(&session, async || {
         let client = session.connect_any().await?;
         client.with_deadline(session.soon()).read_linearizable().await?;
         Ok(client)
     });
-    served.await.map_err(|failure| failure.context("root's password was not reset, because the member does not serve"))
-}
+    let not_reset = "root's password was not reset, because the member does not serve";
+    let client = &served.await.map_err(|failure| failure.context(not_reset))?;
 
-async fn set_password(service: &Service<'_>, client: &MemberClient, password: &SecretString) -> Result<(), Failure> {
     // A member with 3.4 sends the password in a form that all releases understand.
     if let Some(mixed) = series::mixed(&service.session()?, client).await?
         && !client.version().await?.parse().is_ok_and(series::loses_passwords)

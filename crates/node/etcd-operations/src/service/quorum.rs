@@ -58,27 +58,12 @@ pub async fn quorum_role(
         Err(failure) => match has_leader(session, session.endpoints()).await.or(answered) {
             Some(true) => Ok(at_most),
             Some(false) => Ok(QuorumRole::NoLeader),
-            None => without_answers(member, state, at_most, &failure).await,
+            None => {
+                refuse_replaced_ca(member, &failure).await?;
+                Ok(if state.phase == ProcessPhase::Ready { at_most } else { QuorumRole::NoLeader })
+            }
         },
     }
-}
-
-/// The member's role in the quorum if no member answers.
-async fn without_answers(
-    member: &LocalMember,
-    state: &SupervisedState,
-    at_most: QuorumRole,
-    failure: &Failure,
-) -> Result<QuorumRole, Failure> {
-    let Some(endpoint) = endpoint_with_previous_ca(member).await? else {
-        return Ok(if state.phase == ProcessPhase::Ready { at_most } else { QuorumRole::NoLeader });
-    };
-    let (host, ca_file, renew) = (&member.host, member.files.ca_file.display(), Playbook::Etcd.run().tag("etcd_cert"));
-    let msg = format!(
-        "etcd on {host} is not restarted, because {ca_file} was replaced, but the certificate of {endpoint} was issued by the previous CA, \
-         so members would reject each other after a restart ({failure}); issue certificates for all members first: {renew}"
-    );
-    Err(Failure::new(Fault::Tls, msg))
 }
 
 /// Whether the member itself has a leader, after waiting for an election; none if it does not answer.
@@ -103,23 +88,28 @@ fn role_in(view: &ClusterView, id: Option<u64>) -> QuorumRole {
     if others >= quorum(voters) && view.corruption().is_none() { QuorumRole::Dispensable } else { QuorumRole::Needed }
 }
 
-/// An endpoint that answers with the CA that this member was started with, if `ca.crt` was replaced since. Only called
-/// if none answers with the new one.
-async fn endpoint_with_previous_ca(member: &LocalMember) -> Result<Option<String>, Failure> {
-    let Some(replaced) = member.files.copy_of(&member.files.ca_file) else {
-        return Ok(None);
-    };
+/// Fails if `ca.crt` was replaced, and an endpoint answers with the CA that this member was started with. Only called if none answers
+/// with the new one, which has ended in `failure`.
+async fn refuse_replaced_ca(member: &LocalMember, failure: &Failure) -> Result<(), Failure> {
+    let Some(replaced) = member.files.copy_of(&member.files.ca_file) else { return Ok(()) };
     let read = |path: &Path| std::fs::read(path).ok();
     if read(&replaced).is_none_or(|started| read(&member.files.ca_file) == Some(started)) {
-        return Ok(None);
+        return Ok(());
     }
+
     let session = Session::new(&Connection { ca_cert: Some(replaced), ..member.connection.clone() })?;
     for endpoint in session.endpoints() {
         if has_leader(&session, std::slice::from_ref(endpoint)).await.is_some() {
-            return Ok(Some(endpoint.clone()));
+            let (host, ca_file) = (&member.host, member.files.ca_file.display());
+            let msg = format!(
+                "etcd on {host} is not restarted, because {ca_file} was replaced, but the certificate of {endpoint} was issued by the \
+                 previous CA, so members would reject each other after a restart ({failure}); issue certificates for all members first: {}",
+                Playbook::Etcd.run().tag("etcd_cert")
+            );
+            return Err(Failure::new(Fault::Tls, msg));
         }
     }
-    Ok(None)
+    Ok(())
 }
 
 /// Whether a member at one of the URLs has a leader; none if none answers.
