@@ -18,6 +18,9 @@ const SNAPSHOT_BYTES_PER_SECOND: u64 = 25_000_000;
 /// How often a comparison begins again because a compaction has removed its revision.
 const ATTEMPTS: usize = 3;
 
+/// The ID of a healthy voter, and a client for it.
+type Voter = (String, MemberClient);
+
 /// The hash of all keys of each healthy voter, at the newest revision that all of them have. A member that lost its
 /// last revisions has the same hash at that revision, so the newest revision of each member is returned too. While
 /// clients write, the newest revisions differ anyway.
@@ -76,7 +79,7 @@ fn compacting() -> Failure {
 }
 
 /// A client for each healthy voter, with its ID. A learner refuses the requests.
-async fn connect(session: &Session, view: &ClusterView) -> Result<Vec<(String, MemberClient)>, Failure> {
+async fn connect(session: &Session, view: &ClusterView) -> Result<Vec<Voter>, Failure> {
     let mut clients = Vec::new();
     for member in view.voters().filter(|member| member.health.is_healthy()) {
         if let Some(url) = member.reached_at().first() {
@@ -92,7 +95,7 @@ fn is_large(view: &ClusterView) -> bool {
 
 /// Notes the members that have lost their last revisions. After a linearizable read, a sound member has every revision that
 /// another one had before.
-async fn with_incomplete(mut hashes: Hashes, clients: &[(String, MemberClient)]) -> Hashes {
+async fn with_incomplete(mut hashes: Hashes, clients: &[Voter]) -> Hashes {
     let newest = hashes.revisions.values().copied().max().unwrap_or(0);
     for (id, client) in clients.iter().filter(|(id, _)| hashes.revisions[id] < newest) {
         if client.read_linearizable().await.is_ok() && revision(id, client).await.is_ok_and(|own| own < newest) {
@@ -118,7 +121,7 @@ fn revision_in(header: Option<&ResponseHeader>, id: &str, client: &MemberClient)
 
 /// Returns `None` if the members have compacted up to different revisions, because their hashes are then not
 /// comparable. If there are no writes, all members are at the same revision, and one call for each is enough.
-async fn hashes_once(clients: &[(String, MemberClient)]) -> Result<Option<Hashes>, Failure> {
+async fn hashes_once(clients: &[Voter]) -> Result<Option<Hashes>, Failure> {
     let mut found = Vec::new();
     for (id, client) in clients {
         let hash = hash_at(client, 0).await?;
@@ -142,11 +145,7 @@ pub(crate) async fn hash_at(client: &MemberClient, revision: i64) -> Result<Hash
 }
 
 /// Like [`hashes_once`], from a snapshot of one member after the other. Returns `None` if one has compacted the revision meanwhile.
-async fn of_snapshots(
-    clients: &[(String, MemberClient)],
-    scratch: &[PathBuf],
-    deadline: Instant,
-) -> Result<Option<Hashes>, Failure> {
+async fn of_snapshots(clients: &[Voter], scratch: &[PathBuf], deadline: Instant) -> Result<Option<Hashes>, Failure> {
     let mut revisions = BTreeMap::new();
     for (id, client) in clients {
         revisions.insert(id.clone(), revision(id, client).await?);

@@ -26,8 +26,7 @@ const POLL: Duration = Duration::from_millis(50);
 const KILLED: Duration = Duration::from_secs(60);
 
 /// Why systemd cannot start the kubelet.
-#[must_use]
-pub fn obstacle() -> Option<PodObstacle> {
+fn obstacle() -> Option<PodObstacle> {
     let state = systemd::show(UNIT).map_or_else(|failure| failure.msg, |unit| unit.load_state);
     (state != "loaded").then_some(PodObstacle::NoKubelet(state))
 }

@@ -2,23 +2,18 @@
 
 use crate::info::request::InfoRequest;
 use etcd_config::version::{KNOWN, Version};
-use etcd_facts::UnitEtcd;
+use etcd_facts::{Facts, UnitEtcd};
 use etcd_host::unit_file;
-use etcd_os::systemd::Unit;
 use std::fs::File;
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-/// The etcd of the unit, unless that is `binary`. `running` is the version that the member reports.
-pub(crate) fn of_unit(
-    params: &InfoRequest,
-    unit: &Unit,
-    binary: Option<&Path>,
-    running: Option<&str>,
-) -> Option<UnitEtcd> {
+/// The etcd of the unit, unless that is the installed one. `running` is the version that the member reports.
+pub(crate) fn of_unit(params: &InfoRequest, facts: &Facts, running: Option<&str>) -> Option<UnitEtcd> {
+    let Facts { unit, binary, .. } = facts;
     let text = std::fs::read_to_string(&unit.fragment_path).ok()?;
-    let started = unit_file::executable(&text).filter(|started| Some(started.as_path()) != binary)?;
+    let started = unit_file::executable(&text).filter(|started| Some(started) != binary.as_ref())?;
     // The unit of a package may never have run the member. Another one may start a script, which would start a server
     // when it is asked for its version.
     let is_used = running.is_some() || unit.fragment_path == unit_file::PATH;

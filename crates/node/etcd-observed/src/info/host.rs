@@ -160,8 +160,7 @@ impl Host {
             facts.host.replaced_release =
                 version.and_then(|installed| executable::replaced(params, installed, running.as_deref()));
         }
-        facts.unit_etcd =
-            executable::of_unit(params, &facts.unit, binary, running).filter(|_| self.data.identity().is_some());
+        facts.unit_etcd = executable::of_unit(params, facts, running).filter(|_| self.data.identity().is_some());
 
         let Some(version) = version else { return };
         facts.version = Some(version.to_string());
