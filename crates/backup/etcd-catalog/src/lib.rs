@@ -21,8 +21,11 @@ mod retention;
 pub mod salvage;
 /// File names.
 pub mod series;
+/// The newest snapshot that the hosts have verified.
+mod verified;
 
 pub use catalog::{Catalog, CatalogPurpose, ChosenSource, Drills, Explained, PeriodParts};
 pub use choice::{Choice, Histories, NamedSnapshot, SnapshotQuery, Undecided};
 pub use lineage::Lineage;
 pub use retention::Retention;
+pub use verified::HostListings;

@@ -57,6 +57,12 @@ impl Series {
         last.and_then(|next| Timestamp::from_second(next).ok()).unwrap_or(taken)
     }
 
+    /// The snapshot that was taken last. A time in the future proves nothing.
+    #[must_use]
+    pub fn last_taken(entries: &[SeriesEntry], now: Timestamp) -> Option<&SeriesEntry> {
+        entries.iter().filter(|entry| !entry.is_ahead(now) && !entry.is_marker()).max()
+    }
+
     /// Like [`Self::entry`], also for a copy that is compressed or encrypted.
     #[must_use]
     pub fn packed_entry(&self, name: &str) -> Option<SeriesEntry> {

@@ -120,7 +120,7 @@ impl<'a> Stock<'a> {
     fn read(dir: &'a Path, series: &'a Series) -> Option<Self> {
         let names = etcd_local::disk::file_names(dir).unwrap_or_default();
         let entries = series.with_markers(names.iter().map(String::as_str), Series::entry);
-        let newest = entries.iter().filter(|entry| !entry.is_ahead(clock::now()) && !entry.is_marker()).max();
+        let newest = Series::last_taken(&entries, clock::now());
         let older = newest.map(|newest| newest_only(1).expired(&entries, &newest.name, clock::now()));
 
         let names = newest.map(|newest| &newest.name).into_iter().chain(older.iter().flatten());

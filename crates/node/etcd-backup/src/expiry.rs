@@ -35,7 +35,7 @@ pub(crate) fn make_room(
 ) -> bool {
     let now = clock::now();
     let entries = series.with_markers(names(dir, &mut notes.warnings).iter().map(String::as_str), entry);
-    let Some(last) = entries.iter().filter(|entry| !entry.is_ahead(now) && !entry.is_marker()).max() else {
+    let Some(last) = Series::last_taken(&entries, now) else {
         return false;
     };
     let (expired, path) = (retention.expired(&entries, &last.name, now), dir.join(&last.name));

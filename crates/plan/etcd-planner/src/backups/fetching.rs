@@ -1,12 +1,12 @@
-//! Chooses the newest snapshot of each cluster among all its hosts, and collects its problems.
+//! Plans `state=fetch`: has the catalog choose the newest snapshot of each cluster, and words the problems with it.
 
 use super::action::Action;
 use crate::common::steps::{RoleSteps, StepList, Tag};
-use etcd_catalog::series::SeriesEntry;
-use etcd_catalog::{Histories, Lineage, NamedSnapshot};
+use etcd_catalog::{HostListings, Lineage};
 use etcd_errors::{Command, Failure, Findings, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::backup::{Backup, Listing, StoredSnapshot};
-use etcd_facts::{Cluster, Context, clock};
+use etcd_facts::{Cluster, Context};
+use itertools::{Either, Itertools};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -110,15 +110,19 @@ fn choose(
 ) -> Plan {
     let mut plan = Plan::default();
     for (name, cluster) in clusters {
-        let backups = Backups::new(cluster, listed);
+        let answers = cluster.hosts.iter().filter_map(|host| Some((host.as_str(), listed.get(host)?)));
+        let (listings, failed): (Vec<_>, Vec<_>) = answers.partition_map(|(host, Answer(answer))| match answer {
+            Ok(listing) => Either::Left((host, listing)),
+            Err(cause) => Either::Right((cause.as_str(), host)),
+        });
         // The hosts of this cluster are in another batch.
-        if backups.listings.is_empty() && backups.failed.is_empty() {
+        if listings.is_empty() && failed.is_empty() {
             continue;
         }
-        let newest = backups.newest();
-        let damaged = backups.damaged();
-        let doubts = backups.doubts(newest.map(|(_, snapshot)| snapshot)).into_iter().chain(damaged.values().cloned());
-        let doubts = doubts.collect::<Vec<_>>().join("; ");
+        let listings = HostListings(listings);
+        let (newest, damaged) = (listings.newest(), damaged(&listings));
+        let doubts = doubts(&listings, newest.map(|(_, snapshot)| snapshot), failed);
+        let doubts = doubts.iter().chain(damaged.values()).join("; ");
         plan.damaged.extend(damaged);
         let Some((host, snapshot)) = newest else {
             let cause = if doubts.is_empty() { doubts } else { format!(": {doubts}") };
@@ -149,129 +153,34 @@ fn choose(
     plan
 }
 
-fn lineage(cluster_id: &str, path: &str) -> Lineage {
-    Lineage::of([cluster_id]).then(&Lineage::of_path(path))
+/// A sentence for each host with damaged snapshots.
+fn damaged(listings: &HostListings<'_>) -> BTreeMap<String, String> {
+    let damaged = listings.0.iter().filter(|(_, listing)| !listing.damaged.is_empty());
+    let sentence = |host: &str, causes: &[String]| format!("snapshots on {host} are damaged: {}", causes.join("; "));
+    damaged.map(|(host, listing)| ((*host).to_owned(), sentence(host, &listing.damaged))).collect()
 }
 
-/// Whether the last backup is newer than a snapshot of its history.
-fn is_later(last: &Backup, snapshot: &StoredSnapshot) -> bool {
-    Lineage::of([&last.cluster_id]).id() != Some(&snapshot.cluster_id)
-        || (last.revision, &last.taken_at) > (snapshot.revision, &snapshot.taken_at)
-}
-
-/// The backups on the hosts of one cluster.
-struct Backups<'a> {
-    /// Hosts that listed their snapshots.
-    listings: Vec<(&'a str, &'a Listing)>,
-    /// Hosts that did not, and why.
-    failed: Vec<(&'a str, &'a str)>,
-}
-
-impl<'a> Backups<'a> {
-    fn new(cluster: &'a Cluster, listed: &'a BTreeMap<String, Answer>) -> Self {
-        let mut backups = Self { listings: Vec::new(), failed: Vec::new() };
-        for host in &cluster.hosts {
-            match listed.get(host) {
-                Some(Answer(Ok(listing))) => backups.listings.push((host, listing)),
-                Some(Answer(Err(cause))) => backups.failed.push((host, cause)),
-                None => {}
-            }
+/// Why there may be a newer snapshot, or the newest one may be the wrong one. `failed` has each error with its host.
+fn doubts(listings: &HostListings<'_>, newest: Option<&StoredSnapshot>, failed: Vec<(&str, &str)>) -> Vec<String> {
+    let mut doubts = Vec::new();
+    if let Some(Backup { taken_at, revision, path, member, copies, .. }) = listings.missed(newest) {
+        let copies = if copies.is_empty() { String::new() } else { format!(", copied to {}", copies.join(" and ")) };
+        doubts.push(format!(
+            "the last backup was taken at {taken_at}, at revision {revision}: {path} on {member}{copies}"
+        ));
+    }
+    for (host, listing) in &listings.0 {
+        for path in &listing.ahead {
+            doubts.push(format!("{path} on {host} was saved while the clock was ahead, so its age is unknown"));
         }
-        backups
     }
-
-    /// The last backup that any host knows of. Only the clock can order those of different cluster IDs.
-    fn last(&self) -> Option<&'a Backup> {
-        let all = self.listings.iter().filter_map(|(_, listing)| listing.last.as_ref());
-        let latest = all.clone().max_by_key(|last| &last.taken_at)?;
-        all.filter(|last| last.cluster_id == latest.cluster_id).max_by_key(|last| (last.revision, &last.taken_at))
+    for (id, (taken_at, path, host)) in listings.others(newest) {
+        doubts.push(format!("{path} on {host}, taken at {taken_at}, belongs to another cluster with this name ({id})"));
     }
-
-    /// The newest undamaged snapshot in the history of the members' data, or else of the last backup, and its host.
-    fn newest(&self) -> Option<(&'a str, &'a StoredSnapshot)> {
-        let whole = self.listings.iter().filter_map(|(host, listing)| {
-            let snapshot = listing.newest.as_ref()?;
-            let entry = SeriesEntry {
-                taken: clock::read(&snapshot.taken_at)?,
-                revision: snapshot.revision,
-                name: String::new(),
-            };
-            Some(NamedSnapshot {
-                lineage: lineage(&snapshot.cluster_id, &snapshot.path),
-                entry,
-                item: (*host, snapshot),
-            })
-        });
-        let last = self.last().and_then(|last| {
-            let entry =
-                SeriesEntry { taken: clock::read(&last.taken_at)?, revision: last.revision, name: String::new() };
-            Some(NamedSnapshot { lineage: lineage(&last.cluster_id, &last.path), entry, item: () })
-        });
-        let held = self.held();
-        let known = last.iter().map(|last| last.lineage.clone()).chain([held.clone()]);
-        let histories = Histories::new(whole, known.collect(), clock::now());
-        histories.usable(held.id(), last.as_ref()).first().map(|saved| saved.item)
+    for (cause, hosts) in grouped(failed) {
+        doubts.push(format!("{} did not list snapshots: {cause}", listed(&hosts)));
     }
-
-    /// The cluster ID of the members' data, and the earlier ones. Empty if they have none, or several.
-    fn held(&self) -> Lineage {
-        let all = self.listings.iter().map(|(_, listing)| &listing.held).filter(|held| !held.is_empty());
-        let longest = all.clone().max_by_key(|held| held.len());
-        Lineage::of(longest.filter(|longest| all.clone().all(|held| held[0] == longest[0])).into_iter().flatten())
-    }
-
-    fn damaged(&self) -> BTreeMap<String, String> {
-        let damaged = self.listings.iter().filter(|(_, listing)| !listing.damaged.is_empty());
-        let sentence =
-            |host: &str, causes: &[String]| format!("snapshots on {host} are damaged: {}", causes.join("; "));
-        damaged.map(|(host, listing)| ((*host).to_owned(), sentence(host, &listing.damaged))).collect()
-    }
-
-    /// Reasons why there may be a newer snapshot, or the newest one may be the wrong one.
-    fn doubts(&self, newest: Option<&StoredSnapshot>) -> Vec<String> {
-        let mut doubts = Vec::new();
-        if let Some(last) = self.last().filter(|last| newest.is_none_or(|newest| is_later(last, newest))) {
-            let copies = if last.copies.is_empty() {
-                String::new()
-            } else {
-                format!(", copied to {}", last.copies.join(" and "))
-            };
-            doubts.push(format!(
-                "the last backup was taken at {}, at revision {}: {} on {}{copies}",
-                last.taken_at, last.revision, last.path, last.member
-            ));
-        }
-        for (host, listing) in &self.listings {
-            let ahead = listing.ahead.iter();
-            doubts
-                .extend(ahead.map(|path| {
-                    format!("{path} on {host} was saved while the clock was ahead, so its age is unknown")
-                }));
-        }
-        doubts.extend(self.others(&newest.map(|newest| lineage(&newest.cluster_id, &newest.path)).unwrap_or_default()));
-        let failed = grouped(self.failed.iter().map(|(host, cause)| (*cause, *host)));
-        let sentence =
-            |(cause, hosts): (&str, Vec<&str>)| format!("{} did not list snapshots: {cause}", listed(&hosts));
-        doubts.extend(failed.into_iter().map(sentence));
-        doubts
-    }
-
-    /// Reports the newest snapshot of each other cluster with the same name, such as one that was lost and created again.
-    fn others(&self, own: &Lineage) -> Vec<String> {
-        let mut others: BTreeMap<&str, (&str, &str, &str)> = BTreeMap::new();
-        for (host, listing) in &self.listings {
-            let newest = listing.newest.iter().map(|found| (&*found.cluster_id, &*found.taken_at, &*found.path));
-            let further = listing.others.iter().map(|found| (&*found.cluster_id, &*found.taken_at, &*found.path));
-            for (id, taken_at, path) in newest.chain(further).filter(|(id, ..)| !own.has(id)) {
-                let other = others.entry(id).or_default();
-                *other = (*other).max((taken_at, path, host));
-            }
-        }
-        let sentence = |(id, (taken_at, path, host))| {
-            format!("{path} on {host}, taken at {taken_at}, belongs to another cluster with this name ({id})")
-        };
-        others.into_iter().map(sentence).collect()
-    }
+    doubts
 }
 
 /// The parameters of `state=fetch`.
