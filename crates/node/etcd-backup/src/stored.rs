@@ -11,7 +11,7 @@ use etcd_local::{datadir, disk, space};
 use etcd_os::files::existing;
 use etcd_snapshots::origin;
 use jiff::Timestamp;
-use serde_json::Value;
+use serde_json::json;
 use std::path::{Path, PathBuf};
 
 /// The field of a failure that has the result so far.
@@ -96,24 +96,21 @@ pub fn list(config: &Config) -> Result<Listing, Failure> {
     Ok(Listing { newest, damaged, ahead, others, held: held.ids().to_vec(), last })
 }
 
-/// The listing as JSON. The fields of the newest snapshot are at the top level too, where scripts for release 0.1 read them.
+/// The listing as JSON.
 ///
 /// # Errors
 ///
 /// Also if there is no snapshot, with the rest of the listing.
 pub(crate) fn newest(config: &Config) -> Result<String, Failure> {
     let listing = list(config)?;
-    let mut printed = serde_json::json!(listing);
-    if let Value::Object(fields) = serde_json::json!(listing.newest) {
-        fields.into_iter().for_each(|(name, value)| printed[name] = value);
-        return Ok(printed.to_string());
+    if listing.newest.is_some() {
+        return Ok(json!(listing).to_string());
     }
-    printed["path"] = Value::Null;
     let mut msg = format!("{} contains no undamaged snapshot of cluster {}", config.dir.display(), config.cluster);
     if !listing.damaged.is_empty() {
         msg = format!("{msg}: {}", listing.damaged.join("; "));
     }
-    Err(refused!(NoBackup; "{msg}").with(FOUND, printed))
+    Err(refused!(NoBackup; "{msg}").with(FOUND, listing))
 }
 
 #[cfg(test)]

@@ -65,15 +65,15 @@ fn backup_settings_results_and_snapshots_load() {
 }
 
 #[test]
-fn the_newest_snapshot_is_printed_in_the_formats_of_all_releases() {
+fn the_newest_snapshot_is_printed() {
     let host = Host::of(&releases()[0]);
     let printed = || serde_json::from_slice::<Value>(&host.backup(&["--newest"]).stdout).unwrap();
-    let found = printed();
+    let found = printed()["newest"].take();
     for field in ["path", "size", "sha256", "revision", "taken_at", "cluster_id"] {
-        assert!(!found[field].is_null() && found[field] == found["newest"][field], "{field}: {found}");
+        assert!(!found[field].is_null(), "{field}: {found}");
     }
     fs::remove_file(found["path"].as_str().unwrap()).unwrap();
-    assert_eq!(printed().get("path"), Some(&Value::Null));
+    assert_eq!(printed().get("newest"), Some(&Value::Null));
 }
 
 #[test_case(&[], json!({}), "status.json", "etcd_backup", "cannot read the password"; "a backup fails")]
