@@ -69,6 +69,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("renamed", Kind::Bool, &["RV(renamed). With O(state=history)."]).default(Default::Bool(false)),
         Opt::new("damaged", Kind::List(&Kind::Str), &["The files of recordings that were left out. With O(state=scanned)."]).default(Default::Strs(&[])),
         Opt::new("done", Kind::List(&Kind::Str), &["The RV(summary) of the run's earlier rounds. With O(state=start)."]).default(Default::Strs(&[])),
+        Opt::new("done_of_jobs", Kind::Dict, &["The RV(summary_of_jobs) of the run's previous round. With O(state=start)."]).default(Default::EmptyDict),
         Opt::new("scanned", Kind::List(&Kind::Dict), &["The C(changes) of each of RV(scans), with O(state=history). The results of the loops over RV(reads), with O(state=scanned)."])
             .default(Default::Strs(&[])),
         Opt::new("identity_file", Kind::Str, &["C(etcd_backup_identity), if the scans used it. With O(state=history)."])

@@ -6,6 +6,7 @@
     inspected: "{{ _etcd_inspected | default(false) }}"
     round: "{{ _etcd_round | default(0) }}"
     done: "{{ _etcd_done_before | default([]) }}"
+    done_of_jobs: "{{ _etcd_done_of_jobs_before | default({}) }}"
     recovers: "{{ not _etcd_summarizes }}"
     forks: "{{ ansible_forks }}"
     monitors: "{{ _etcd_inventory.monitors | map(attribute='host') }}"

@@ -20,3 +20,4 @@
   ansible.builtin.import_tasks: plan_again.yml
   vars:
     _etcd_done_before: "{{ _etcd_done }}"
+    _etcd_done_of_jobs_before: "{{ _etcd_plan.summary_of_jobs }}"

@@ -121,7 +121,7 @@ fn change(host: &str, job: Job, difference: &Difference) -> Option<Row> {
         Difference::Obsolete => ("remove", "the inventory turns it off".to_owned()),
         Difference::Unlisted(_) | Difference::Blocked { .. } => return None,
     };
-    Some(Row::new(host, format!("{verb} {}", job.unit()), why))
+    Some(Row::of_job(host, verb, job, why))
 }
 
 /// Whether the comparison with the inventory has something to say about a job.

@@ -3,8 +3,8 @@
 //! Each role has its own enum of actions, `A`, in the order in which a run takes them.
 
 use etcd_errors::{Refusal, grouped};
-use etcd_facts::Context;
 use etcd_facts::text::with_heading;
+use etcd_facts::{Context, Job};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -184,9 +184,15 @@ impl<A: Copy + Ord> StepList<A> {
 
     /// A line for each kind of change by the hosts that `counts` selects, in the order of the run.
     pub(crate) fn summary(&self, counts: impl Fn(&String) -> bool) -> Vec<String> {
+        self.summary_of(counts, |_| true)
+    }
+
+    /// The lines of the summary for the changes that `is_meant` selects.
+    pub(crate) fn summary_of(&self, counts: impl Fn(&String) -> bool, is_meant: impl Fn(&Row) -> bool) -> Vec<String> {
         let steps = self.0.iter().filter(|step| counts(&step.host));
+        let rows = steps.flat_map(|step| step.changes.iter().map(|row| (step.action, row)));
         let kinds =
-            grouped(steps.flat_map(|step| step.changes.iter().map(|row| ((step.action, &row.step), &*row.host))));
+            grouped(rows.filter(|(_, row)| is_meant(row)).map(|(action, row)| ((action, &row.step), &*row.host)));
         let line = |((_, what), hosts): (_, Vec<&str>)| format!("done - {what} ({})", etcd_errors::listed(&hosts));
         kinds.into_iter().map(line).collect()
     }
@@ -243,12 +249,19 @@ pub(crate) struct Row {
     pub(crate) step: String,
     /// The reason.
     pub(crate) why: String,
+    /// The job that it installs, updates or removes.
+    pub(crate) job: Option<Job>,
 }
 
 impl Row {
     /// A row with these cells.
     pub(crate) fn new(host: &str, step: impl Into<String>, why: impl Into<String>) -> Self {
-        Self { host: host.to_owned(), step: step.into(), why: why.into() }
+        Self { host: host.to_owned(), step: step.into(), why: why.into(), job: None }
+    }
+
+    /// A row for a change of a job, such as `install etcd-backup.timer`.
+    pub(crate) fn of_job(host: &str, verb: &str, job: Job, why: impl Into<String>) -> Self {
+        Self { job: Some(job), ..Self::new(host, format!("{verb} {}", job.unit()), why) }
     }
 }
 
@@ -257,6 +270,6 @@ pub(crate) fn table(rows: &[Row]) -> Vec<String> {
     if rows.is_empty() {
         return Vec::new();
     }
-    let cells = rows.iter().map(|Row { host, step, why }| vec![host.clone(), step.clone(), why.clone()]);
+    let cells = rows.iter().map(|Row { host, step, why, .. }| vec![host.clone(), step.clone(), why.clone()]);
     with_heading(&["HOST", "STEP", "WHY"], cells)
 }

@@ -101,7 +101,7 @@ impl ClusterStart<'_> {
         let mut changes = jobs::changes(&member.host, observed);
         for job in self.inherited_jobs(member) {
             if !jobs::differs(observed, job) && !observed.schedules.contains_key(&job.unit_file()) {
-                changes.push(Row::new(&member.host, format!("install {}", job.unit()), "the other members have it"));
+                changes.push(Row::of_job(&member.host, "install", job, "the other members have it"));
             }
         }
         changes
@@ -117,7 +117,7 @@ impl ClusterStart<'_> {
 
 /// What a member gets after `etcd_clean` has removed its jobs.
 pub(super) fn recreated(member: &Member) -> Vec<Row> {
-    let row = |job: &Job| Row::new(&member.host, format!("install {}", job.unit()), "etcd_clean is true");
+    let row = |job: &Job| Row::of_job(&member.host, "install", *job, "etcd_clean is true");
     Job::ALL.iter().filter(|job| is_desired(member, **job)).map(row).collect()
 }
 

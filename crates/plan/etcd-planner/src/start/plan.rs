@@ -9,7 +9,7 @@ use crate::common::answers::HostResults;
 use crate::common::hosts;
 use crate::common::steps::{Delegation, StepList};
 use etcd_errors::Findings;
-use etcd_facts::{Cluster, Rotation};
+use etcd_facts::{Cluster, Job, Rotation};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -19,6 +19,8 @@ pub(crate) struct Plan {
     /// The lines at the end of the run: its changes, and how to use the clusters.
     pub(crate) summary: Vec<String>,
     pub(crate) closing: Vec<String>,
+    /// The lines of both that are about a job. The role leaves them out if a host cannot apply that job.
+    pub(crate) summary_of_jobs: BTreeMap<Job, Vec<String>>,
     /// The values for each observed host.
     pub(crate) hosts: BTreeMap<String, Settings>,
     /// Whether the clusters have to be queried before the plan is complete.
@@ -129,7 +131,13 @@ fn add_steps(planners: &[ClusterStart<'_>], scope: Scope<'_>, plan: &mut Plan) {
 
     plan.next_round = next_round(planners, scope, regroups);
     for planner in planners.iter().filter(|_| !scope.check_mode) {
-        plan.summary.extend(plan.steps.summary(|host| planner.cluster.hosts.contains(host)));
+        let is_own = |host: &String| planner.cluster.hosts.contains(host);
+        plan.summary.extend(plan.steps.summary(is_own));
+        for job in Job::ALL {
+            let lines = plan.steps.summary_of(is_own, |row| row.job == Some(job));
+            plan.summary_of_jobs.entry(job).or_default().extend(lines);
+        }
+        plan.summary_of_jobs.entry(Job::Backup).or_default().extend(planner.first_backup(&plan.steps));
         if starts && !regroups && planner.migrates() && planner.kept_plain().is_empty() {
             plan.summary.push(migration::DONE.to_owned());
         }

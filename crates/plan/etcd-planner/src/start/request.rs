@@ -3,7 +3,7 @@
 use crate::common::answers::HostResults;
 use crate::common::monitors::Servers;
 use etcd_facts::desired::Desired;
-use etcd_facts::{Cluster, Steps};
+use etcd_facts::{Cluster, Job, Steps};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -32,6 +32,8 @@ pub struct StartRequest {
     pub(crate) round: usize,
     /// The summary of those rounds.
     pub(crate) done: Vec<String>,
+    /// The lines about each job in those rounds.
+    pub(crate) done_of_jobs: BTreeMap<Job, Vec<String>>,
     /// Whether a recovery has called the role, after changes of its own.
     pub(crate) recovers: bool,
 }

@@ -76,14 +76,16 @@ pub fn plan<'a>(start: &'a StartRequest, context: &Context, findings: &mut Findi
     }
 
     plan.summary.splice(..0, start.done.clone());
-    let lines = [&plan.summary[..], &plan.closing].concat();
-    let summary_of_jobs = Job::ALL.map(|job| (job, lines_about(job, &lines))).into();
+    for job in Job::ALL {
+        let earlier = start.done_of_jobs.get(&job).cloned().unwrap_or_default();
+        plan.summary_of_jobs.entry(job).or_default().splice(..0, earlier);
+    }
     let mut tasks = plan.steps.tasks_with_table(context.check_mode);
     if plan.next_round.is_some() {
         tasks.push(Task::of_run(Action::NextRound));
     } else if !start.recovers {
         // A recovery has a report of its own.
-        tasks.extend(Task::printing(Name::Summarize, lines.clone()));
+        tasks.extend(Task::printing(Name::Summarize, [&plan.summary[..], &plan.closing].concat()));
     }
 
     let others = start.desired.iter().filter(|(host, _)| plan.steps.has(Action::UpdateOthers, host));
@@ -91,7 +93,7 @@ pub fn plan<'a>(start: &'a StartRequest, context: &Context, findings: &mut Findi
         table: plan.steps.table(),
         configurations: others.map(|(host, desired)| (host.as_str(), files::of_other(desired))).collect(),
         summary: plan.summary,
-        summary_of_jobs,
+        summary_of_jobs: plan.summary_of_jobs,
         closing: plan.closing,
         hosts: plan.hosts,
         next_round: plan.next_round,
@@ -101,11 +103,6 @@ pub fn plan<'a>(start: &'a StartRequest, context: &Context, findings: &mut Findi
         delegates: plan.serving_hosts,
     };
     Ok(StartPlan { steps: tasks, values: Some(values) })
-}
-
-/// The lines that name the unit of a job. The role leaves them out if a host cannot apply the job.
-fn lines_about(job: Job, lines: &[String]) -> Vec<String> {
-    lines.iter().filter(|line| line.contains(&job.unit())).cloned().collect()
 }
 
 /// Variables that were not loaded do no harm in a run that changes nothing. They may be the cause of other problems.
