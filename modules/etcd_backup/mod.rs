@@ -16,12 +16,11 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("state", Kind::Str, &[include_str!("docs/state.txt")])
-            .choices(&["taken", "drilled", "listed", "checked"])
+            .choices(&["taken", "drilled", "listed"])
             .required(),
         Opt::new("path", Kind::Path, &[include_str!("docs/path.txt")]),
         Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
-        Opt::new("copy_to", Kind::List(&Kind::Raw), &["Destinations that are to be installed, as in C(etcd_backup_copy_to). For O(state=checked), and for O(state=taken) in check mode, which fails if the host does not reach one."]).default(Default::Strs(&[])),
-        Opt::new("dir", Kind::Path, &["With O(state=checked), the directory of the member's own snapshots, which is refused as a destination."]),
+        Opt::new("copy_to", Kind::List(&Kind::Raw), &["Destinations that are to be installed, as in C(etcd_backup_copy_to). For O(state=taken) in check mode, which fails if the host does not reach one."]).default(Default::Strs(&[])),
         Opt::new("credentials", Kind::Str, &["Their C(etcd_backup_credentials), in JSON."]).no_log(),
         Opt::new("timeout", Kind::Int, &["Seconds that each of them has to answer."]).default(Default::Int(600)),
         Opt::new("config", Kind::Path, &["The configuration of the services."]).default(Default::Str("/etc/etcd/backup.json")),
@@ -34,10 +33,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("message", "str", "What was done, and by which member.").when("O(state=taken) or O(state=drilled)"),
-        Ret::new("backup", "dict", "The cluster's last backup: C(member), C(path), C(size), C(sha256), C(revision), C(cluster_version), C(taken_at), C(copies), C(fingerprints), C(warnings).")
-            .when("O(state=taken), and not in check mode"),
-        Ret::new("drill", "dict", "The last good drill on the host: C(path), C(taken_at), C(revision), C(total_keys), C(users), C(roles), C(root_password_fits), C(seconds). Null before the first one.")
-            .when("O(state=drilled), and not in check mode"),
         Ret::new("snapshots", "dict", "What there is on the host.").when("O(state=listed)").contains(&[
             Ret::new("newest", "dict", "The newest snapshot that is whole, in the history of the member's data, or else of the last backup: C(path), C(size), C(sha256), C(revision), C(taken_at), C(cluster_id). Null where there is none."),
             Ret::new("damaged", "list", "What is wrong with those that are newer."),

@@ -77,7 +77,7 @@ pub use drill::{drill_file, drill_status};
 use etcd_facts::backup::{Backup, Drill};
 pub use record::bases::look_for_bases;
 use reports::Reports;
-pub use services::{BackupRequest, RunReport};
+pub use services::BackupRequest;
 use status::Failed;
 pub use status::backup_status;
 use std::ffi::OsString;

@@ -11,7 +11,7 @@ use crate::stored::list;
 use crate::untried::check_destinations;
 use etcd_errors::{Failure, Fault, Playbook, refused};
 use etcd_facts::Outcome;
-use etcd_facts::backup::{Backup, Drill, JobStatus, Listing};
+use etcd_facts::backup::{Backup, JobStatus, Listing};
 use etcd_os::systemd;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -26,29 +26,13 @@ pub struct BackupRequest {
     path: Option<PathBuf>,
     origin: Option<String>,
     copy_to: Vec<Value>,
-    dir: Option<PathBuf>,
     credentials: Option<SecretString>,
     timeout: u64,
 }
 
-/// What came of a backup or a drill.
-#[derive(Debug)]
-pub struct RunReport<T> {
-    /// A sentence for the user.
-    pub message: Option<String>,
-    /// The last backup or drill that has succeeded. None in check mode.
-    pub last: Option<T>,
-}
-
-impl<T> RunReport<T> {
-    fn predicted(message: &str) -> Self {
-        Self { message: Some(message.to_owned()), last: None }
-    }
-}
-
 impl BackupRequest {
-    /// Has one member take a backup or, in check mode, predicts whether its copies would fail.
-    pub fn take(&self, check_mode: bool) -> Result<Outcome<RunReport<Backup>>, Failure> {
+    /// Has one member take a backup or, in check mode, predicts whether its copies would fail. Returns a sentence for the user.
+    pub fn take(&self, check_mode: bool) -> Result<Outcome<Option<String>>, Failure> {
         self.take_with(check_mode, systemd::systemctl)
     }
 
@@ -56,11 +40,11 @@ impl BackupRequest {
         &self,
         check_mode: bool,
         systemctl: impl Fn(&[&str]) -> Result<String, Failure>,
-    ) -> Result<Outcome<RunReport<Backup>>, Failure> {
+    ) -> Result<Outcome<Option<String>>, Failure> {
         if check_mode {
             let warnings = self.desired()?.predict(Config::read(&self.config).ok().as_ref())?;
             let message = "one member would take a backup, unless each destination has one that is younger than etcd_backup_window";
-            return Ok(Outcome { warnings, ..Outcome::of(false, RunReport::predicted(message)) });
+            return Ok(Outcome { warnings, ..Outcome::of(false, Some(message.to_owned())) });
         }
 
         let config = read(&self.config)?;
@@ -71,29 +55,23 @@ impl BackupRequest {
         let took = |last: &Backup| last.member == status.member && last.begun_at == status.last_attempt;
         let changed = status.last.as_ref().is_some_and(took);
         let warnings = if changed { Vec::new() } else { check_destinations(&config, status.last.as_ref())? };
-        Ok(Outcome { warnings, ..Outcome::of(changed, RunReport { message: status.message, last: status.last }) })
+        Ok(Outcome { warnings, ..Outcome::of(changed, status.message) })
     }
 
-    /// Restores the file of the request, or else the newest snapshot, on a scratch server.
-    pub fn drill(&self, check_mode: bool) -> Result<RunReport<Drill>, Failure> {
+    /// Restores the file of the request, or else the newest snapshot, on a scratch server. Returns a sentence for the user.
+    pub fn drill(&self, check_mode: bool) -> Result<Option<String>, Failure> {
         if check_mode {
-            return Ok(RunReport::predicted("the newest snapshot would be restored on a scratch server"));
+            return Ok(Some("the newest snapshot would be restored on a scratch server".to_owned()));
         }
 
         let config = read(&self.config)?;
         if let Some(path) = &self.path {
-            let (message, drill) =
-                drill_file(&config, path, self.origin.as_deref().unwrap_or(&path.to_string_lossy()))?;
-            return Ok(RunReport { message: Some(message), last: Some(drill) });
+            let (message, _) = drill_file(&config, path, self.origin.as_deref().unwrap_or(&path.to_string_lossy()))?;
+            return Ok(Some(message));
         }
         let ended = start("etcd-drill", systemd::systemctl, || drill_status(&config));
         let status = ended.map_err(|failure| failure.context(format_args!("the drill on {} failed", config.member)))?;
-        Ok(RunReport { message: status.message, last: status.last })
-    }
-
-    /// Refuses destinations that could only fail. Returns warnings.
-    pub fn check(&self) -> Result<Vec<String>, Failure> {
-        self.desired()?.check(self.dir.as_deref(), &self.config, false)
+        Ok(status.message)
     }
 
     /// The newest undamaged snapshot on this host.
@@ -205,7 +183,6 @@ mod tests {
             path: None,
             origin: None,
             copy_to: Vec::new(),
-            dir: None,
             credentials: None,
             timeout: 60,
         }
@@ -214,7 +191,7 @@ mod tests {
     fn take(
         host: &TempDir,
         systemctl: impl Fn() -> Result<String, Failure>,
-    ) -> Result<Outcome<RunReport<Backup>>, Failure> {
+    ) -> Result<Outcome<Option<String>>, Failure> {
         request(&host.path().join("backup.json")).take_with(false, |words| {
             assert_eq!(words, ["start", "etcd-backup.service"]);
             systemctl()
@@ -234,8 +211,8 @@ mod tests {
             Ok(String::new())
         });
         let outcome = outcome.unwrap();
-        assert_eq!((outcome.changed, outcome.values.last.unwrap().member.as_str()), (changed, taker));
-        assert_eq!(outcome.values.message.unwrap(), format!("{taker} took it"));
+        assert_eq!(outcome.changed, changed);
+        assert_eq!(outcome.values.unwrap(), format!("{taker} took it"));
     }
 
     #[test_case(false; "a new destination")]
@@ -266,7 +243,7 @@ mod tests {
         let taken = BackupRequest { copy_to, ..request(&host.path().join("backup.json")) };
         let failure = taken.take_with(true, |_| panic!("nothing is started")).unwrap_err();
         assert!(failure.msg.contains(cause), "{failure}");
-        assert!(taken.check().is_ok());
+        assert!(taken.desired().unwrap().check(None, &taken.config, false).is_ok());
     }
 
     #[test]
@@ -277,7 +254,7 @@ mod tests {
         config["copy_to"] = json!(["/mnt/kept", "/mnt/dropped"]);
         fs::write(&path, config.to_string()).unwrap();
         let checked = BackupRequest { copy_to: vec![json!("/mnt/kept")], ..request(&path) };
-        let warnings = checked.check().unwrap();
+        let warnings = checked.desired().unwrap().check(None, &path, false).unwrap();
         assert!(matches!(&warnings[..], [one] if one.starts_with("copies to /mnt/dropped end")), "{warnings:?}");
     }
 
@@ -319,7 +296,7 @@ mod tests {
     fn check_mode_starts_nothing_and_needs_nothing() {
         let request = request(Path::new("/nowhere"));
         let taken = request.take_with(true, |_| panic!("nothing is started")).unwrap();
-        assert!(!taken.changed && taken.values.message.unwrap().contains(" would "));
-        assert!(request.drill(true).unwrap().message.unwrap().contains(" would "));
+        assert!(!taken.changed && taken.values.unwrap().contains(" would "));
+        assert!(request.drill(true).unwrap().unwrap().contains(" would "));
     }
 }
