@@ -6,12 +6,12 @@ use etcd_backup_program::Config;
 use etcd_catalog::recording::RestorePoint;
 use etcd_catalog::{Catalog, Explained};
 use etcd_errors::{Command, Failure, refused};
-use etcd_facts::backup::Index;
+use etcd_facts::backup::{BACKUP_STATUS, Index};
 use etcd_facts::changes::{Changes, Query};
 use etcd_sources::{Scan, Search, SnapshotSource, SourceSettings};
 use itertools::Itertools;
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// How many other files a message names.
 const NAMED: usize = 3;
@@ -73,7 +73,7 @@ impl<'a> Backups<'a> {
             credentials: config.credentials().unwrap_or_default(),
             ..settings
         };
-        let (dirs, status_file) = (vec![config.dir.clone()], config.status_file().map(Path::to_owned));
+        let (dirs, status_file) = (vec![config.dir.clone()], config.status_file(BACKUP_STATUS));
 
         let mut backups = Self { run, flags: flags.clone(), settings, dirs, status_file, index: Index::default() };
         backups.list()?;

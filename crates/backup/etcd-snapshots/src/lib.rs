@@ -23,6 +23,8 @@ mod save;
 pub mod scratch;
 /// The keys that Kubernetes needs for a snapshot.
 pub mod server_keys;
+/// The results of the last backup and the last drill.
+pub mod status;
 /// The path that a snapshot is written to.
 pub mod target;
 /// Makes a snapshot of a packed copy.

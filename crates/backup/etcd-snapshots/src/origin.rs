@@ -3,6 +3,7 @@
 //! A restore gives a cluster a new ID, and a snapshot has none. So each backup first makes sure that the cluster has its ID in a key.
 //! A cluster that finds another one there was restored from that, by whatever tool.
 
+use crate::status;
 use etcd_catalog::Lineage;
 use etcd_client::{Client, GetOptions, ResponseHeader};
 use etcd_cluster::block_on;
@@ -80,13 +81,12 @@ pub fn of_cluster(id: u64) -> Lineage {
 pub fn contradiction(data_dir: &Path, wal_dir: Option<&Path>, backup_status: &Path) -> Option<PathBuf> {
     let identity =
         datadir::observe(data_dir, wal_dir).identity().filter(|_| member::is_bootstrapped(data_dir, wal_dir))?;
-    let [restore, backup] =
-        [Path::new(RESTORE_RECORD), backup_status].map(|path| files::recorded::<Value>(path).unwrap_or_default());
+    let restore: Value = files::recorded(Path::new(RESTORE_RECORD)).unwrap_or_default();
     if restore["phase"] == json!(Phase::Restored) {
         return Some(RESTORE_RECORD.into());
     }
-    let last = Some(&backup["last"]).filter(|last| last["cluster_id"] == hex(identity.cluster_id))?;
-    (last["revision"].as_i64()? > member::revision(data_dir).ok()?).then(|| backup_status.to_owned())
+    let last = status::last_backup(backup_status).filter(|last| last.cluster_id == hex(identity.cluster_id))?;
+    (last.revision > member::revision(data_dir).ok()?).then(|| backup_status.to_owned())
 }
 
 /// The lineage in the keys of a snapshot. Empty if its cluster has never had a backup.

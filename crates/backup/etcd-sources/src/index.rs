@@ -15,11 +15,10 @@ use etcd_local::datadir;
 use etcd_local::space::FileSystem;
 use etcd_os::files::recorded;
 use etcd_recording::RecordingFiles;
-use etcd_snapshots::origin;
+use etcd_snapshots::{origin, status};
 use etcd_stores::{StoreAccess, StorePlace, destinations};
 use members::Members;
 use serde::Deserialize;
-use serde_json::Value;
 use std::path::{Path, PathBuf};
 
 /// The parameters of a listing.
@@ -134,8 +133,7 @@ impl Search {
     }
 
     fn last_backup(&self) -> Option<String> {
-        let status: Value = recorded(self.status_file.as_ref()?)?;
-        status["last"]["path"].as_str().map(str::to_owned)
+        Some(status::last_backup(self.status_file.as_ref()?)?.path)
     }
 
     /// The size of the member's database; 0 without one.

@@ -2,7 +2,7 @@
 
 use crate::kinds;
 use crate::options::Options;
-use crate::pack::CopyPacking;
+use crate::pack::{CopyPacking, check_recipients};
 use crate::place::StorePlace;
 use etcd_errors::nearest;
 use itertools::Itertools;
@@ -84,6 +84,15 @@ impl Destination {
         let store = |destination: &Self| Self { packing: CopyPacking::default(), ..destination.clone() }.fingerprint();
         let goes_on = installed.iter().any(|other| !other.is_encrypted() && store(other) == store(self));
         !(self.is_encrypted() || self.is_plain || self.is_read_only || goes_on) && self.place.is_off_host()
+    }
+
+    /// Checks its public keys.
+    ///
+    /// # Errors
+    ///
+    /// Names the place, and a key that cannot be used.
+    pub fn check_recipients(&self) -> Result<(), String> {
+        check_recipients(&self.packing).map_err(|problem| format!("cannot encrypt for {}: {problem}", self.place))
     }
 
     fn is_encrypted(&self) -> bool {

@@ -7,6 +7,10 @@ use crate::timelines::{LastRestore, Summary};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The file with the [`JobStatus`] of a host's backups.
+pub const BACKUP_STATUS: &str = "status.json";
+/// The file with the [`JobStatus`] of a host's scheduled drills.
+pub const DRILL_STATUS: &str = "drill.json";
 /// The file beside the status files that says when a copy from each destination last passed a drill on the host.
 pub const DRILLED_COPIES: &str = "drilled-copies.json";
 /// The file beside it with the last [`Drill`] of a snapshot that a run has chosen.

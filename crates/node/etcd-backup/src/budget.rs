@@ -29,7 +29,7 @@ pub(crate) struct DiskBudget {
 impl DiskBudget {
     /// `None` if the snapshots have a disk of their own, or if the user of the command line has chosen the place.
     pub(crate) fn observe(config: &Config) -> Result<Option<Self>, Failure> {
-        let is_scheduled = config.member_file.is_some();
+        let is_scheduled = config.path.is_some();
         let has_etcd = is_scheduled && file_system(&config.dir).is_some_and(|disk| disk.reserve_of_etcd() > 0);
         if !(has_etcd || is_scheduled && device(&config.dir) == device(Path::new("/"))) {
             return Ok(None);

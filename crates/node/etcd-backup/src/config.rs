@@ -1,23 +1,20 @@
 //! The program's configuration file: a JSON object, written by the role.
 
-use crate::reports::Reports;
-use crate::settings_file::SettingsFile;
+use crate::settings_file::{SettingsFile, WORD};
 use etcd_catalog::Retention;
 use etcd_catalog::series::Series;
 use etcd_cluster::connection::Connection;
 use etcd_errors::{Failure, Setting};
 use etcd_facts::Object;
+use etcd_facts::backup::{BACKUP_STATUS, Backup};
 use etcd_host::running;
 use etcd_stores::{Credentials, Destination, Store, StoreAccess};
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// The program's name, on which the multi-call executable dispatches.
 pub const NAME: &str = "etcd-backup";
-
-/// What a name in the names of files must be.
-const WORD: &str = "must consist of letters, digits, . _ and -, and start with a letter or digit";
 
 /// What takes the place of the configuration file.
 #[derive(Debug)]
@@ -40,39 +37,21 @@ pub struct DirectSettings {
     pub recording_keep: Option<Duration>,
 }
 
-/// The configuration, checked.
-#[derive(Clone, Debug)]
+/// The settings, checked, and what follows from them.
+#[derive(Clone, Debug, derive_more::Deref)]
 pub struct Config {
-    /// The name of the cluster.
-    pub cluster: String,
-    pub(crate) member: String,
-    /// The configuration file of a member that the collection manages, beside this one.
-    pub(crate) member_file: Option<PathBuf>,
+    #[deref]
+    pub(crate) settings: SettingsFile,
+    /// The file that they were read from. The command line has none.
+    pub(crate) path: Option<PathBuf>,
     /// Without the password, which is read for each connection.
-    connection: Connection,
-    password_file: Option<PathBuf>,
-    credentials_file: PathBuf,
-    /// The keys for buckets, instead of that file.
+    pub(crate) connection: Connection,
+    /// The keys for buckets, instead of those in `credentials_file`.
     credentials: Option<Vec<Credentials>>,
-    /// The directory for snapshots.
-    pub dir: PathBuf,
-    pub(crate) prefix: String,
-    pub(crate) retention: Retention,
+    /// The destinations that receive copies.
     pub(crate) copy_to: Vec<Destination>,
-    /// All items of `copy_to`, also those that are only read.
-    pub destinations: Vec<Value>,
     /// What is wrong with the other items of `copy_to`. They fail a backup only after the snapshot is saved and copied.
     pub(crate) unusable: Vec<String>,
-    pub(crate) reports: Reports,
-    pub(crate) user: Option<String>,
-    pub(crate) etcd: String,
-    pub(crate) tool: Option<PathBuf>,
-    pub(crate) timeout: Duration,
-    pub(crate) window: Duration,
-    pub(crate) grace: Duration,
-    pub(crate) recording_keep: Duration,
-    /// False if the host only records.
-    pub(crate) is_scheduled: bool,
 }
 
 impl Config {
@@ -91,78 +70,36 @@ impl Config {
             Err(error) => return Err(Failure::invalid_option(format!("{name} is not valid JSON: {error}"))),
         };
         let mut config = Self::check(object).map_err(|failure| failure.context(name))?;
-        config.member_file = Some(path.with_file_name("etcd.conf"));
-        running::prefer_running(&config.member, &mut config.connection.endpoints);
+        config.path = Some(path.to_owned());
+        running::prefer_running(&config.settings.member, &mut config.connection.endpoints);
         Ok(config)
     }
 
     /// Options of the snapshots are checked when one is saved.
     fn check(object: Object) -> Result<Self, Failure> {
-        let reports = Reports::of(&object);
-        let file = SettingsFile::read(object).map_err(|problems| invalid(&problems))?;
+        Self::of(SettingsFile::read(object).map_err(|problems| invalid(&problems))?)
+    }
 
-        let mut problems = Vec::new();
-        let times = [
-            ("timeout", file.timeout),
-            ("window", file.window),
-            ("grace", file.grace),
-            ("recording_keep", file.recording_keep),
-        ];
-        let [timeout, window, grace, recording_keep] = times.map(|(name, seconds)| {
-            let seconds = count(seconds).unwrap_or(0);
-            problems.extend((seconds == 0).then(|| format!("{name} must be 1 or more")));
-            Duration::from_secs(seconds.into())
-        });
-        for (name, value) in [("cluster", &file.cluster), ("member", &file.member)] {
-            if !Series::is_word(value) {
-                problems.push(format!("{name} {WORD}"));
-            }
-        }
+    fn of(settings: SettingsFile) -> Result<Self, Failure> {
+        let problems = settings.problems();
         if !problems.is_empty() {
             return Err(invalid(&problems));
         }
 
         let connection = Connection {
-            endpoints: file.endpoints,
-            ca_cert: file.ca_cert,
-            client_cert: file.client_cert,
-            client_key: file.client_key,
+            endpoints: settings.endpoints.clone(),
+            ca_cert: settings.ca_cert.clone(),
+            client_cert: settings.client_cert.clone(),
+            client_key: settings.client_key.clone(),
             fallback_files: None,
-            login_user: file.login_user,
+            login_user: settings.login_user.clone(),
             login_password: None,
-            timeout: timeout.as_secs(),
+            timeout: settings.timeout.as_secs(),
             dial_timeout: 5,
             policy: Default::default(),
         };
-        let (copy_to, unusable) = etcd_stores::read_destinations("copy_to", &file.copy_to);
-        Ok(Self {
-            reports: Reports { cluster: file.cluster.clone(), member: file.member.clone(), ..reports },
-            cluster: file.cluster,
-            member: file.member,
-            member_file: None,
-            connection,
-            password_file: file.password_file,
-            credentials_file: file.credentials_file,
-            credentials: None,
-            dir: file.dir,
-            prefix: file.prefix,
-            retention: Retention {
-                keep: file.keep.and_then(count),
-                days: file.keep_days.and_then(count),
-                tiers: [0; 4],
-            },
-            copy_to,
-            destinations: file.copy_to,
-            unusable,
-            user: file.user,
-            etcd: file.etcd,
-            tool: file.tool,
-            timeout,
-            window,
-            grace,
-            recording_keep,
-            is_scheduled: file.scheduled,
-        })
+        let (copy_to, unusable) = etcd_stores::read_destinations("copy_to", &settings.destinations);
+        Ok(Self { settings, path: None, connection, credentials: None, copy_to, unusable })
     }
 
     /// The configuration of the command line. It has no file, and writes no status.
@@ -176,34 +113,28 @@ impl Config {
             return Err(Failure::invalid_option(problems.remove(0)));
         }
 
-        let named = json!({
-            "cluster": cluster, "member": "unknown", "endpoints": connection.endpoints, "dir": dir, "status_dir": dir, "keep": keep,
-            "keep_days": keep_days, "timeout": connection.timeout, "recording_keep": recording_keep.map(|keep| keep.as_secs()),
-        });
-        let checked = Self::check(named.as_object().cloned().unwrap_or_default())?;
-        Ok(Self { connection, copy_to, credentials: Some(credentials), reports: Reports::default(), ..checked })
+        let usual = SettingsFile::default();
+        let checked = Self::of(SettingsFile {
+            cluster,
+            member: "unknown".into(),
+            dir,
+            keep: keep.map(i64::from),
+            keep_days: keep_days.map(i64::from),
+            timeout: Duration::from_secs(connection.timeout),
+            recording_keep: recording_keep.unwrap_or(usual.recording_keep),
+            ..usual
+        })?;
+        Ok(Self { connection, copy_to, credentials: Some(credentials), ..checked })
     }
 
     /// Whether any place has a retention.
     pub(crate) fn deletes_snapshots(&self) -> bool {
-        self.retention != Retention::default() || self.copy_to.iter().any(|copies| retention_of(copies).is_some())
+        self.retention() != Retention::default() || self.copy_to.iter().any(|copies| retention_of(copies).is_some())
     }
 
-    /// Tries the member at this endpoint first.
-    pub(crate) fn prefer(&mut self, endpoint: &str) {
-        self.connection.endpoints.insert(0, endpoint.to_owned());
-    }
-
-    /// The file in which backups report their results.
-    #[must_use]
-    pub fn status_file(&self) -> Option<&Path> {
-        self.reports.backup.status.as_deref()
-    }
-
-    /// The file in which the recorder reports its status.
-    #[must_use]
-    pub fn recorder_status_file(&self) -> Option<&Path> {
-        self.reports.recorder.status.as_deref()
+    /// The cluster's last backup, as far as this host knows.
+    pub(crate) fn last_backup(&self) -> Option<Backup> {
+        etcd_snapshots::status::last_backup(&self.status_file(BACKUP_STATUS)?)
     }
 
     /// How to reach the cluster, with the configured time limit.
@@ -263,13 +194,10 @@ fn invalid(problems: &[String]) -> Failure {
     Failure::invalid_option(format!("invalid options of {NAME}: {}", problems.join("; ")))
 }
 
-fn count(number: i64) -> Option<u32> {
-    u32::try_from(number).ok()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::json;
     use test_case::test_case;
 
     fn check(more: Value) -> Result<Config, String> {
@@ -282,8 +210,8 @@ mod tests {
     #[test]
     fn defaults() {
         let config = check(json!({ "keep_days": "", "metrics_dir": "" })).unwrap();
-        assert_eq!((config.prefix.as_str(), config.retention), ("etcd", Retention::default()));
-        assert_eq!(config.reports.backup.metrics, None);
+        assert_eq!((config.prefix.as_str(), config.retention()), ("etcd", Retention::default()));
+        assert_eq!(config.metrics_dir, None);
         let seconds = [config.timeout, config.window, config.grace].map(|time| time.as_secs());
         assert_eq!(seconds, [600, 300, 30]);
     }
@@ -292,10 +220,10 @@ mod tests {
     fn the_files_of_all_formats_open() {
         for path in etcd_releases::written("etc/etcd/backup.json").unwrap() {
             let object = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
-            assert!(Config::check(object).unwrap().status_file().is_some(), "{}", path.display());
+            assert!(Config::check(object).unwrap().status_file(BACKUP_STATUS).is_some(), "{}", path.display());
         }
         let config = check(json!({ "cluster": 7, "keep": "100", "timeout": "60" })).unwrap();
-        assert_eq!((config.cluster.as_str(), config.retention.keep, config.timeout.as_secs()), ("7", Some(100), 60));
+        assert_eq!((config.cluster.as_str(), config.retention().keep, config.timeout.as_secs()), ("7", Some(100), 60));
     }
 
     #[test]

@@ -28,10 +28,7 @@ impl DesiredCopies {
     /// Refuses all that cannot be used.
     pub fn read(copy_to: &[Value], credentials: &str, timeout: Duration) -> Result<Self, Failure> {
         let (copy_to, mut problems) = read_destinations("etcd_backup_copy_to", copy_to);
-        for Destination { place, packing, .. } in &copy_to {
-            let problem = etcd_stores::check_recipients(packing).err();
-            problems.extend(problem.map(|problem| format!("cannot encrypt for {place}: {problem}")));
-        }
+        problems.extend(copy_to.iter().filter_map(|destination| destination.check_recipients().err()));
         let credentials = Credentials::parse(credentials.as_bytes());
         for Destination { place, .. } in copy_to.iter().filter(|destination| destination.place.is_bucket()) {
             let keys = credentials.as_ref().map_err(Failure::clone);

@@ -10,7 +10,7 @@ use etcd_local::disk;
 use etcd_os::part::sweep;
 use etcd_os::process::file_id;
 use etcd_snapshots::continuity;
-use etcd_stores::{CopyPacking, Destination, Digest, ObjectContent, Store, StorePlace, check_recipients};
+use etcd_stores::{CopyPacking, Destination, Digest, ObjectContent, Store, StorePlace};
 use std::panic::resume_unwind;
 use std::path::Path;
 use std::sync::mpsc;
@@ -78,11 +78,10 @@ fn copy_to(
     if let Some(problem) = is_no_copy(place, &config.dir) {
         return Err(Failure::invalid_option(problem));
     }
-    check_recipients(packing)
-        .map_err(|problem| Failure::invalid_option(format!("cannot encrypt for {place}: {problem}")))?;
+    destination.check_recipients().map_err(Failure::invalid_option)?;
 
     let name = taken.name.to_owned() + &packing.suffix();
-    let taken = Taken { name: &name, retention: retention_of(destination).unwrap_or(config.retention), ..*taken };
+    let taken = Taken { name: &name, retention: retention_of(destination).unwrap_or(config.retention()), ..*taken };
 
     let store = config.store(destination, taken.until.saturating_duration_since(Instant::now()))?;
     copy_markers(&config.dir, store.as_ref(), &taken)?;

@@ -11,8 +11,6 @@ use etcd_errors::{Failure, refused};
 use etcd_facts::backup::Backup;
 use etcd_facts::clock;
 use etcd_facts::recorder::RecorderStatus;
-use etcd_recording::recorder::Recorder;
-use etcd_stores::check_recipients;
 use itertools::Itertools;
 use std::time::Instant;
 
@@ -29,8 +27,8 @@ impl DirectSettings {
             dir: config.dir.clone(),
             copy_to: config.destinations.clone(),
             credentials: config.credentials()?,
-            keep: config.retention.keep,
-            keep_days: config.retention.days,
+            keep: config.retention().keep,
+            keep_days: config.retention().days,
             recording_keep: None,
         })
     }
@@ -40,9 +38,7 @@ impl DirectSettings {
         Session::new(&self.connection)?;
         let config = Config::given(self)?;
         for destination in &config.copy_to {
-            let place = &destination.place;
-            check_recipients(&destination.packing)
-                .map_err(|problem| Failure::invalid_option(format!("cannot encrypt for {place}: {problem}")))?;
+            destination.check_recipients().map_err(Failure::invalid_option)?;
             config.store(destination, config.timeout)?;
         }
         Ok(config)
@@ -71,8 +67,8 @@ impl DirectSettings {
                 back, or save what a member has with the command export"),
             );
         };
-        config.prefer(endpoint);
-        config.member =
+        config.connection.endpoints.insert(0, endpoint.clone());
+        config.settings.member =
             member.name.replace(|letter: char| !letter.is_ascii_alphanumeric() && !"._-".contains(letter), "_");
 
         let mine = Mine { cluster_id: view.id, claim: None, warnings: Vec::new() };
@@ -86,8 +82,8 @@ impl DirectSettings {
     /// If it cannot start. Later errors go to `log`, and it keeps trying.
     pub fn record(self, log: &dyn Fn(&str), watch: &mut dyn FnMut(&RecorderStatus)) -> Result<RecorderStatus, Failure> {
         let config = self.config()?;
-        let recorder = Recorder::start(record::settings(&config), Box::new(config.clone()))?;
-        record::supervise(&recorder, &config.reports, log, &mut |status| {
+        let recorder = record::start(&config)?;
+        record::supervise(&recorder, &config, log, &mut |status| {
             watch(status);
             None
         })?;

@@ -15,7 +15,7 @@ mod restoring;
 mod server;
 
 use crate::config::Config;
-use crate::status::{Failed, backup_status};
+use crate::status::{self, Failed};
 use crate::stored;
 use etcd_catalog::Lineage;
 use etcd_errors::{ErrorKind, Failure, refused};
@@ -38,7 +38,7 @@ pub(crate) fn drill(config: &Config) -> Result<String, Failed> {
         Ok((said, last)) => (Ok(said), last),
         Err(failure) => (Err(failure), None),
     };
-    crate::status::write(&config.reports, begun, said, last.or(known).as_ref(), &[])
+    status::write(config, begun, said, last.or(known).as_ref(), &[])
 }
 
 /// Runs a drill with any snapshot on this host, which messages call `origin`. It is recorded apart from the scheduled drills,
@@ -105,8 +105,7 @@ fn newest_snapshot(config: &Config) -> Result<(String, Option<Drill>), Failed> {
 
 /// Whether the cluster's last backup is a later one on another member.
 fn is_superseded(config: &Config, whole: &StoredSnapshot) -> bool {
-    let last = backup_status(config).and_then(|status| status.last);
-    last.is_some_and(|last| {
+    config.last_backup().is_some_and(|last| {
         let is_same_id = Lineage::of_path(&last.path).id() == Some(&whole.cluster_id);
         last.member != config.member && (!is_same_id || last.revision > whole.revision)
     })

@@ -1,7 +1,6 @@
 //! The histories on a host that have ended unexplained: a cluster has kept its ID, and lost its data.
 
 use crate::config::Config;
-use crate::status::backup_status;
 use etcd_catalog::recording::{self, Timeline, TimelineFile};
 use etcd_catalog::series::{Series, SeriesEntry};
 use etcd_catalog::{NamedSnapshot, ended};
@@ -10,7 +9,7 @@ use etcd_local::disk::file_names;
 
 /// For each place with such a history, its last file. Destinations are as the last backup saw them.
 pub(crate) fn ended_histories(config: &Config) -> Vec<String> {
-    let Some(last) = backup_status(config).and_then(|status| status.last) else {
+    let Some(last) = config.last_backup() else {
         return Vec::from_iter(last_recorded(config, None));
     };
 

@@ -47,8 +47,6 @@ pub mod exposure;
 mod keys;
 /// Runs the recorder.
 mod record;
-/// Where runs report their results.
-mod reports;
 /// One run.
 mod run;
 /// Starts the program's services for a playbook.
@@ -76,8 +74,8 @@ pub use desired::DesiredCopies;
 pub use drill::{drill_file, drill_status};
 use etcd_facts::backup::{Backup, Drill};
 pub use record::bases::look_for_bases;
-use reports::Reports;
 pub use services::BackupRequest;
+pub use settings_file::{SettingsFile, upgrade_settings};
 use status::Failed;
 pub use status::backup_status;
 use std::ffi::OsString;
@@ -91,9 +89,9 @@ pub use stored::list;
 fn execute(path: &Path, what: What) -> Result<String, Failed> {
     match (what, Config::read(path)) {
         (What::Take, Ok(config)) => run::take(&config),
-        (What::Take, Err(failure)) => status::not_started::<Backup>(&Reports::salvage(path), failure),
+        (What::Take, Err(failure)) => status::not_started::<Backup>(&SettingsFile::salvage(path), failure),
         (What::Drill, Ok(config)) => drill::drill(&config),
-        (What::Drill, Err(failure)) => status::not_started::<Drill>(&Reports::salvage(path), failure),
+        (What::Drill, Err(failure)) => status::not_started::<Drill>(&SettingsFile::salvage(path), failure),
         (What::Record, config) => Ok(record::record(path, config)?),
         (What::Newest, config) => Ok(stored::newest(&config?)?),
     }

@@ -7,19 +7,18 @@ mod metrics;
 
 use crate::config::{Config, NAME};
 use crate::destinations::is_no_copy;
-use crate::reports::Reports;
-use crate::status;
+use crate::settings_file::SettingsFile;
 use etcd_cluster::connection::Connection;
 use etcd_errors::Failure;
-use etcd_facts::clock;
-use etcd_facts::recorder::RecorderStatus;
+use etcd_facts::recorder::{RECORDER_STATUS, RecorderStatus};
+use etcd_facts::{Job, clock};
 use etcd_os::process::file_id;
 use etcd_recording::recorder::{Recorder, RecorderSettings, Secrets};
 use etcd_stores::{Credentials, Destination};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use std::collections::BTreeSet;
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
@@ -28,29 +27,24 @@ use std::time::{Duration, Instant};
 /// How often the status is written while only its numbers change.
 const PERIOD: Duration = Duration::from_secs(5);
 
-/// The path of the configuration. The member's running endpoint may change while the file does not.
-struct ConfigFile(PathBuf);
-
-impl Secrets for Config {
-    fn connection(&self) -> Result<Connection, Failure> {
-        Self::connection(self)
-    }
-
-    fn credentials(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure> {
-        match is_no_copy(&destination.place, &self.dir) {
-            Some(problem) => Err(Failure::invalid_option(problem)),
-            None => self.credentials_for(destination),
-        }
+impl Config {
+    /// Reads its file again, if it has one. The member's running endpoint may change while the file does not.
+    fn current(&self) -> Result<Self, Failure> {
+        self.path.as_deref().map_or_else(|| Ok(self.clone()), Self::read)
     }
 }
 
-impl Secrets for ConfigFile {
+impl Secrets for Config {
     fn connection(&self) -> Result<Connection, Failure> {
-        Config::read(&self.0)?.connection()
+        self.current()?.connection()
     }
 
     fn credentials(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure> {
-        Secrets::credentials(&Config::read(&self.0)?, destination)
+        let config = self.current()?;
+        match is_no_copy(&destination.place, &config.dir) {
+            Some(problem) => Err(Failure::invalid_option(problem)),
+            None => config.credentials_for(destination),
+        }
     }
 }
 
@@ -60,26 +54,34 @@ impl Secrets for ConfigFile {
 ///
 /// If it cannot start. The status says so too.
 pub(crate) fn record(path: &Path, config: Result<Config, Failure>) -> Result<String, Failure> {
-    let started = config
-        .and_then(|config| Ok((Recorder::start(settings(&config), Box::new(ConfigFile(path.to_owned())))?, config)));
-    let (recorder, config) = started.inspect_err(|failure| not_started(&Reports::salvage(path), failure))?;
+    let started = config.and_then(|config| Ok((start(&config)?, config)));
+    let (recorder, config) = started.inspect_err(|failure| not_started(&SettingsFile::salvage(path), failure))?;
     let (executable, mut content) = (std::env::current_exe().unwrap_or_default(), None);
-    supervise(&recorder, &config.reports, &log, &mut |_| {
+    supervise(&recorder, &config, &log, &mut |_| {
         if file_id(&executable) != file_id(Path::new("/proc/self/exe")) {
             return Some(format!("{} was replaced", executable.display()));
         }
         // Endpoints and passwords are read for each connection, so a change of the members leaves the watch alone.
         let previous = std::mem::replace(&mut content, std::fs::read(path).ok());
-        let has_changed = previous != content
-            && Config::read(path).is_ok_and(|new| settings(&new) != settings(&config) || new.reports != config.reports);
+        let has_changed = previous != content && Config::read(path).is_ok_and(|new| needs_restart(&config, &new));
         has_changed.then(|| format!("{} has changed", path.display()))
     })
+}
+
+/// Starts the threads of a recorder.
+pub(crate) fn start(config: &Config) -> Result<Recorder, Failure> {
+    Recorder::start(settings(config), Box::new(config.clone()))
+}
+
+/// Whether something differs that a running recorder does not read again.
+fn needs_restart(old: &Config, new: &Config) -> bool {
+    settings(new) != settings(old) || new.status_dir != old.status_dir || new.metrics_dir != old.metrics_dir
 }
 
 /// Logs and reports what a recorder does, until a signal stops it, or `has_ended` gives a reason. Returns why it has ended.
 pub(crate) fn supervise(
     recorder: &Recorder,
-    reports: &Reports,
+    settings: &SettingsFile,
     log: &dyn Fn(&str),
     has_ended: &mut dyn FnMut(&RecorderStatus) -> Option<String>,
 ) -> Result<String, Failure> {
@@ -101,7 +103,7 @@ pub(crate) fn supervise(
                     shipped.destination, status.revision
                 ));
             }
-            write(reports, &status);
+            write(settings, &status);
             return Ok("the recorder was stopped".to_owned());
         }
         let status = recorder.status();
@@ -116,42 +118,38 @@ pub(crate) fn supervise(
             if errors.is_empty() && !logged.is_empty() {
                 log("no error remains");
             }
-            write(reports, &status);
+            write(settings, &status);
             (written, logged) = (Some((Instant::now(), flags)), errors);
         }
         thread::sleep(Duration::from_millis(200));
     }
 }
 
-pub(crate) fn settings(config: &Config) -> RecorderSettings {
-    let Config { cluster, member, dir, copy_to, recording_keep: keep, timeout, grace, .. } = config.clone();
-    RecorderSettings { cluster, member, dir, copy_to, keep, timeout, grace }
+fn settings(config: &Config) -> RecorderSettings {
+    let SettingsFile { cluster, member, dir, recording_keep: keep, timeout, grace, .. } = config.settings.clone();
+    RecorderSettings { cluster, member, dir, copy_to: config.copy_to.clone(), keep, timeout, grace }
 }
 
 fn errors(status: &RecorderStatus) -> BTreeSet<String> {
     status.destinations.iter().filter_map(|shipped| shipped.error.clone()).chain(status.error.clone()).collect()
 }
 
-fn not_started(reports: &Reports, failure: &Failure) {
-    let (Reports { cluster, member, .. }, now) = (reports.clone(), clock::now().to_string());
-    let error = Some(failure.msg.clone());
-    write(
-        reports,
-        &RecorderStatus {
-            cluster,
-            member,
-            started_at: now.clone(),
-            updated_at: now,
-            error,
-            ..RecorderStatus::default()
-        },
-    );
+fn not_started(settings: &SettingsFile, failure: &Failure) {
+    let status = RecorderStatus {
+        cluster: settings.cluster.clone(),
+        member: settings.member.clone(),
+        started_at: clock::now().to_string(),
+        updated_at: clock::now().to_string(),
+        error: Some(failure.msg.clone()),
+        ..RecorderStatus::default()
+    };
+    write(settings, &status);
 }
 
 /// A status that cannot be written is no reason to stop recording.
-fn write(reports: &Reports, status: &RecorderStatus) {
-    let written = status::put(reports.recorder.status.as_deref(), &status::json(status));
-    let measured = status::put(reports.recorder.metrics.as_deref(), &metrics::metrics(status));
+fn write(settings: &SettingsFile, status: &RecorderStatus) {
+    let written = settings.write_status(RECORDER_STATUS, status);
+    let measured = settings.write_metrics(Job::Recorder, &metrics::metrics(status));
     if let Err(failure) = written.and(measured) {
         log(&failure.msg);
     }

@@ -29,7 +29,7 @@ pub(crate) fn take(config: &Config) -> Result<String, Failed> {
         Err(failure) => (Err(failure), known),
     };
     let destinations = arrivals::after_run(config, &copied, last.as_ref(), &said);
-    status::write(&config.reports, begun, said, last.as_ref(), &destinations)
+    status::write(config, begun, said, last.as_ref(), &destinations)
 }
 
 /// The message, and the record of the cluster's last backup.

@@ -1,16 +1,14 @@
 //! The status after a run, as JSON and as metrics.
 
 use crate::config::Config;
-use crate::reports::{Files, Reports};
+use crate::settings_file::SettingsFile;
 use etcd_errors::Failure;
-use etcd_facts::backup::{Backup, Copied, JobStatus};
-use etcd_facts::clock;
+use etcd_facts::backup::{BACKUP_STATUS, Backup, Copied, JobStatus};
+use etcd_facts::{Job, clock};
 use etcd_os::exposition::{exposition, family};
-use etcd_os::files::{recorded, write_public};
 use jiff::Timestamp;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use std::path::Path;
 
 /// A failed run, with what its status records besides the message.
 #[derive(Debug)]
@@ -31,25 +29,28 @@ impl From<Failure> for Failed {
 /// The status of the last backup run; none if there was no run, or its file is not valid.
 #[must_use]
 pub fn backup_status(config: &Config) -> Option<JobStatus<Backup>> {
-    read(&config.reports)
+    read(config)
 }
 
 /// The record of a successful backup or drill.
 pub(crate) trait Record: Clone + Serialize + DeserializeOwned {
-    /// Where its job reports.
-    const FILES: fn(&Reports) -> &Files;
+    /// The job that makes it.
+    const JOB: Job;
+    /// The name of the status file.
+    const FILE: &str;
     /// Its status as metrics.
     const METRICS: fn(&JobStatus<Self>) -> String;
 }
 
 impl Record for Backup {
-    const FILES: fn(&Reports) -> &Files = |reports| &reports.backup;
+    const JOB: Job = Job::Backup;
+    const FILE: &str = BACKUP_STATUS;
     const METRICS: fn(&JobStatus<Self>) -> String = metrics;
 }
 
 /// Reads a status file; none if there is no such file, or it is not valid.
-pub(crate) fn read<T: Record>(reports: &Reports) -> Option<JobStatus<T>> {
-    recorded(T::FILES(reports).status.as_ref()?)
+pub(crate) fn read<T: Record>(settings: &SettingsFile) -> Option<JobStatus<T>> {
+    etcd_snapshots::status::read(&settings.status_file(T::FILE)?)
 }
 
 /// Writes both files, and returns the final result of the run. `last` is the last successful one.
@@ -58,15 +59,15 @@ pub(crate) fn read<T: Record>(reports: &Reports) -> Option<JobStatus<T>> {
 ///
 /// The run's own error, and those of writing the files.
 pub(crate) fn write<T: Record>(
-    reports: &Reports,
+    settings: &SettingsFile,
     begun: Timestamp,
     said: Result<String, Failed>,
     last: Option<&T>,
     destinations: &[Copied],
 ) -> Result<String, Failed> {
     let status = |said: &Result<String, Failed>| JobStatus {
-        cluster: reports.cluster.clone(),
-        member: reports.member.clone(),
+        cluster: settings.cluster.clone(),
+        member: settings.member.clone(),
         last_attempt: begun.to_string(),
         last_run_success: said.is_ok(),
         message: said.as_ref().ok().cloned(),
@@ -77,9 +78,9 @@ pub(crate) fn write<T: Record>(
     };
 
     // The metrics come first, so that the status can report errors of writing them.
-    let measured = put(T::FILES(reports).metrics.as_deref(), &T::METRICS(&status(&said)));
+    let measured = settings.write_metrics(T::JOB, &T::METRICS(&status(&said)));
     let said = and_then(said, measured);
-    let written = put(T::FILES(reports).status.as_deref(), &json(&status(&said)));
+    let written = settings.write_status(T::FILE, &status(&said));
     and_then(said, written)
 }
 
@@ -88,9 +89,9 @@ pub(crate) fn write<T: Record>(
 /// # Errors
 ///
 /// Always: this failure, and those of writing the files.
-pub(crate) fn not_started<T: Record>(reports: &Reports, failure: Failure) -> Result<String, Failed> {
-    let (last, destinations) = read::<T>(reports).map(|status| (status.last, status.destinations)).unwrap_or_default();
-    write(reports, clock::now(), Err(failure.into()), last.as_ref(), &destinations)
+pub(crate) fn not_started<T: Record>(settings: &SettingsFile, failure: Failure) -> Result<String, Failed> {
+    let (last, destinations) = read::<T>(settings).map(|status| (status.last, status.destinations)).unwrap_or_default();
+    write(settings, clock::now(), Err(failure.into()), last.as_ref(), &destinations)
 }
 
 /// Adds an error of writing to the run's result.
@@ -100,20 +101,6 @@ fn and_then(said: Result<String, Failed>, written: Result<(), Failure>) -> Resul
         Ok(said) => unwritten.context(said).into(),
         Err(failed) => Failed { failure: Failure::joined(vec![*failed.failure, unwritten], |_| true).into(), ..failed },
     })
-}
-
-/// A record as its file has it.
-pub(crate) fn json(record: &impl Serialize) -> String {
-    format!("{:#}\n", serde_json::json!(record))
-}
-
-/// Writes a world-readable file, if the configuration names one.
-///
-/// # Errors
-///
-/// Kind `io`, with the file.
-pub(crate) fn put(path: Option<&Path>, text: &str) -> Result<(), Failure> {
-    path.map_or(Ok(()), |path| write_public(path, text))
 }
 
 /// The status in the format of node_exporter's textfile collector.

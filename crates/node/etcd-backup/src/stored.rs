@@ -1,7 +1,6 @@
 //! The snapshots in the directory.
 
 use crate::config::Config;
-use crate::status;
 use etcd_catalog::{Histories, Lineage, NamedSnapshot};
 use etcd_database::VerifiedFile;
 use etcd_errors::{Failure, refused};
@@ -48,8 +47,9 @@ fn saved(stem: &str, path: PathBuf) -> Option<NamedSnapshot<PathBuf>> {
 /// The cluster ID of the member's data, and those that the host's last restore has made it from. After a restore or a rollback, the last
 /// backup has another one.
 pub(crate) fn held(config: &Config) -> Option<Lineage> {
-    let (file, supervised) = (config.member_file.as_ref()?, etcd_host::supervisor::of_host().supervised());
-    let member = supervised.clone().map(|member| member.settings).or_else(|| space::configured(file));
+    let (file, supervised) =
+        (config.path.as_ref()?.with_file_name("etcd.conf"), etcd_host::supervisor::of_host().supervised());
+    let member = supervised.clone().map(|member| member.settings).or_else(|| space::configured(&file));
     let member = member.filter(|member| member.name == config.member)?;
     let identity = datadir::observe(&member.data_dir, member.wal_dir.as_deref()).identity()?;
 
@@ -65,7 +65,7 @@ pub(crate) fn held(config: &Config) -> Option<Lineage> {
 ///
 /// When the directory cannot be read.
 pub fn list(config: &Config) -> Result<Listing, Failure> {
-    let (last, now) = (status::backup_status(config).and_then(|status| status.last), clock::now());
+    let (last, now) = (config.last_backup(), clock::now());
     let (last_saved, held) =
         (last.as_ref().and_then(|last| NamedSnapshot::of_path(&last.path)), held(config).unwrap_or_default());
     let known = last_saved.iter().map(|last| last.lineage.clone()).chain([held.clone()]);

@@ -43,7 +43,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
     let save = || block_on(etcd_snapshots::save(&params, &Context::default()));
     let mut outcome = save().or_else(|failure| {
         let is_freed = failure.kind == ErrorKind::Io
-            && expiry::make_room(&config.dir, config.retention, &series, Series::entry, &mut notes);
+            && expiry::make_room(&config.dir, config.retention(), &series, Series::entry, &mut notes);
         if is_freed { save() } else { Err(failure) }
     })?;
     let SavedSnapshot { path, taken_at, written, .. } = outcome.values.snapshot;
@@ -51,7 +51,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
     let found = check(&path, written.as_ref())?;
     let taken = Taken {
         series: &series,
-        retention: config.retention,
+        retention: config.retention(),
         path: &path,
         name: &name,
         size: found.size,

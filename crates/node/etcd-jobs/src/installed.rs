@@ -4,9 +4,8 @@ use etcd_facts::{DesiredJob, Job, Jobs, Object, PROGRAM, Presence, Timer};
 use etcd_host::mark;
 use etcd_os::systemd::{self, Unit};
 use serde::Deserialize;
-use serde_json::json;
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// The settings and units of our jobs, by path. They have no secrets, unlike those of others with the same names.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -71,10 +70,7 @@ impl InstalledJobs {
     /// The settings of a job. `None` if they are missing or damaged.
     pub(crate) fn settings(&self, job: Job) -> Option<Object> {
         let mut settings: Object = serde_json::from_str(self.0.get(&job.settings_file())?).ok()?;
-        // Format 1 names each file.
-        if let Some(directory) = settings.get("metrics_file").and_then(|file| Path::new(file.as_str()?).parent()) {
-            settings.insert("metrics_dir".into(), json!(directory));
-        }
+        etcd_backup_program::upgrade_settings(&mut settings);
         Some(settings)
     }
 
@@ -125,6 +121,7 @@ fn has_schedule(drop_in: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::json;
 
     #[test]
     fn any_time_in_a_drop_in_changes_the_schedule() {

@@ -34,6 +34,14 @@ impl Site {
         path.display().to_string()
     }
 
+    /// Writes the status of a backup with this path.
+    fn record_backup(&self, path: &str) {
+        let last = json!({ "cluster": "etcd", "cluster_id": "a", "member": "etcd-1", "begun_at": "", "taken_at": "", "finished_at": "",
+            "path": path, "size": 0, "sha256": "", "revision": 1, "verified": true, "copies": [], "warnings": [] });
+        let status = json!({ "cluster": "etcd", "member": "etcd-1", "last_attempt": "", "last_run_success": true, "last": last });
+        fs::write(self.run.path("status.json"), status.to_string()).unwrap();
+    }
+
     fn plan(&self, named: &str, options: Value) -> Result<Outcome, Failure> {
         let copy_to = ["shared", "encrypted"].map(|name| json!({ "path": self.run.path(name), "anywhere": true }));
         let listing = json!({ "state": "listed", "dirs": [self.run.path("own")], "copy_to": copy_to, "status_file": self.run.path("status.json") });
@@ -72,7 +80,7 @@ fn another_sites_snapshots_are_not_taken() {
 fn a_recorded_backup_that_is_gone_is_named() {
     let site = Site::new(Some(OWN));
     let (left, gone) = (site.save("own", OWN, 1, 5), site.save("elsewhere", OWN, 3, 9));
-    fs::write(site.run.path("status.json"), json!({ "last": { "path": gone } }).to_string()).unwrap();
+    site.record_backup(&gone);
     let plan = site.restore().accepted();
     assert_eq!(plan["chosen"]["path"], left);
     says(&plan["warnings"], &["have recorded a later backup", &gone]);
@@ -113,7 +121,7 @@ fn revisions_give_the_order_and_the_clock_is_named() {
 fn revisions_that_went_back_are_refused() {
     let site = Site::new(Some(OWN));
     let (earlier, own) = (site.save("own", OWN, 1, 900), site.save("own", OWN, 2, 3));
-    fs::write(site.run.path("status.json"), json!({ "last": { "path": own } }).to_string()).unwrap();
+    site.record_backup(&own);
     let [first, second] = [&earlier, &own].map(|path| format!("-e etcd_snapshot={FIRST}:{path}"));
     site.restore().refused(&[Code::SeveralHistories], &["have only reached 3", &first, &second]);
     // A backup whose copies have failed is not the last one.

@@ -5,16 +5,15 @@ use crate::origin::{Origin, without_times};
 use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
-use etcd_backup_program::Config;
 use etcd_catalog::recording::RestorePoint;
 use etcd_errors::{Command, ErrorKind, Failure, Playbook};
 use etcd_facts::changes::{Changes, Interval, Query};
+use etcd_facts::recorder::RECORDER_STATUS;
 use etcd_report::changes::{lines, more, undo, undo_event};
 use etcd_sources::{Scan, Source, fingerprint};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use std::num::NonZeroUsize;
-use std::path::Path;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -92,7 +91,8 @@ impl History {
     /// The changes, and the start of the commands that undo them.
     fn read(&self, run: &Run, query: &Query) -> Result<(Changes, Command), Failure> {
         // What is left of a recording that was turned off lacks the recent changes.
-        let has_recorder = run.own_backups().and_then(Config::recorder_status_file).is_some_and(Path::exists);
+        let has_recorder =
+            run.own_backups().and_then(|config| config.status_file(RECORDER_STATUS)).is_some_and(|file| file.exists());
         let records = self.source.from.is_some() || has_recorder || query.since.or(query.until).is_some();
         let origin = match if records { Origin::find_saved(run, &self.source)? } else { None } {
             Some(Origin::Backups(mut backups)) if backups.has_recording() => {

@@ -1,23 +1,24 @@
 //! The status after a drill, as JSON and as metrics.
 
 use crate::config::Config;
-use crate::reports::{Files, Reports};
-use crate::status::{self, flag, json, labels, put, seconds};
+use crate::status::{self, flag, labels, seconds};
 use etcd_errors::Failure;
-use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, JobStatus};
+use etcd_facts::Job;
+use etcd_facts::backup::{CHOSEN_DRILL, DRILL_STATUS, DRILLED_COPIES, Drill, JobStatus};
 use etcd_os::exposition::exposition;
 use etcd_os::files;
 use std::collections::BTreeMap;
 
 impl status::Record for Drill {
-    const FILES: fn(&Reports) -> &Files = |reports| &reports.drill;
+    const JOB: Job = Job::Drill;
+    const FILE: &str = DRILL_STATUS;
     const METRICS: fn(&JobStatus<Self>) -> String = metrics;
 }
 
 /// The status of the last drill; none if there was no drill, or its file is not valid.
 #[must_use]
 pub fn drill_status(config: &Config) -> Option<JobStatus<Drill>> {
-    status::read(&config.reports)
+    status::read(config)
 }
 
 /// Records the successful drill of a chosen snapshot, also for the destination that it came from.
@@ -26,19 +27,18 @@ pub fn drill_status(config: &Config) -> Option<JobStatus<Drill>> {
 ///
 /// Kind `io`, with the file.
 pub(super) fn write_chosen(config: &Config, drilled: &Drill) -> Result<(), Failure> {
-    let Some(status) = &config.reports.drill.status else { return Ok(()) };
-    put(Some(&status.with_file_name(CHOSEN_DRILL)), &json(drilled))?;
+    config.write_status(CHOSEN_DRILL, drilled)?;
     // A copy on a mount is named with the host that has read it.
     let mounted = drilled.path.split_once(":/").map(|(_, path)| format!("/{path}")).unwrap_or_default();
     let places = || config.copy_to.iter().map(|destination| &destination.place);
     let place = places().find(|place| place.has(&drilled.path)).or_else(|| places().find(|place| place.has(&mounted)));
     // The recording of a destination is drilled before its snapshot, so the time says that both have passed.
     let is_snapshot = drilled.path.rsplit('/').next().is_some_and(|name| name.contains(".db"));
-    let Some(place) = place.filter(|_| is_snapshot || !config.is_scheduled) else { return Ok(()) };
-    let path = status.with_file_name(DRILLED_COPIES);
-    let mut times: BTreeMap<String, String> = files::recorded(&path).unwrap_or_default();
+    let Some(place) = place.filter(|_| is_snapshot || !config.scheduled) else { return Ok(()) };
+    let known = config.status_file(DRILLED_COPIES).and_then(|file| files::recorded(&file));
+    let mut times: BTreeMap<String, String> = known.unwrap_or_default();
     times.insert(place.to_string(), drilled.finished_at.clone());
-    put(Some(&path), &json(&times))
+    config.write_status(DRILLED_COPIES, &times)
 }
 
 /// The status in the format of node_exporter's textfile collector.

@@ -5,7 +5,7 @@ use etcd_catalog::Lineage;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_database::member;
-use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, JobStatus};
+use etcd_facts::backup::{BACKUP_STATUS, Backup, CHOSEN_DRILL, DRILL_STATUS, DRILLED_COPIES, Drill};
 use etcd_facts::{
     Backups, Data, DataState, Fact, Facts, Installed, MemberRecord, ProcessPlace, StoppedMember, Supervised, clock, hex,
 };
@@ -21,7 +21,7 @@ use etcd_os::files::{read_parsed, recorded};
 use etcd_os::mounts;
 use etcd_os::process::file_id;
 use etcd_os::systemd::{self, Unit};
-use etcd_snapshots::origin;
+use etcd_snapshots::{origin, status};
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -80,7 +80,7 @@ fn machine(params: &InfoRequest, facts: &Facts, supervised: Option<Supervised>) 
     };
     if let Some(pod) = &mut host.pod {
         pod.bootstrapped = member::is_bootstrapped(data_dir, wal_dir);
-        pod.contradicted_by = origin::contradiction(data_dir, wal_dir, &params.backup_status_dir.join("status.json"));
+        pod.contradicted_by = origin::contradiction(data_dir, wal_dir, &params.backup_status_dir.join(BACKUP_STATUS));
     }
     host
 }
@@ -214,26 +214,25 @@ fn runs(pid: u32, binary: &Path) -> bool {
 /// What `etcd-backup` has noted of its last runs. Without any, its configuration tells whether there will be one.
 fn backups(params: &InfoRequest, data: &DataDir) -> Option<Backups> {
     let (directory, settings) = (&params.backup_status_dir, params.files.config_file.with_file_name("backup.json"));
-    let last = |status: &JobStatus<Value>, field: &str| Some(status.last.as_ref()?[field].as_str()?.to_owned());
-    let drill: Option<JobStatus<Value>> = recorded(&directory.join("drill.json"));
+    let drill = status::read::<Drill>(&directory.join(DRILL_STATUS));
+    let scheduled = drill.as_ref().and_then(|drill| drill.last.clone());
     let chosen: Option<Drill> = recorded(&directory.join(CHOSEN_DRILL));
-    let scheduled = drill.as_ref().and_then(|drill| last(drill, "finished_at"));
     let drills = Backups {
-        drilled_at: scheduled.max(chosen.map(|drill| drill.finished_at)),
+        drilled_at: scheduled.into_iter().chain(chosen).map(|drill| drill.finished_at).max(),
         drilled_copies: recorded(&directory.join(DRILLED_COPIES)).unwrap_or_default(),
         recorder: etcd_scheduled::recorder_status(directory),
         ..Backups::default()
     };
     // Only the status lists the directory of the snapshots, whose disk may hang.
     let storage = || params.timers.then(|| etcd_scheduled::storage(&settings)).flatten();
-    let Some(backup) = recorded::<JobStatus<Value>>(&directory.join("status.json")) else {
+    let Some(backup) = status::read::<Backup>(&directory.join(BACKUP_STATUS)) else {
         return mark::is_ours(&settings).then(|| Backups { storage: storage(), ..drills });
     };
 
     let displaced = data.identity().and_then(|identity| origin::displaced(&origin::of_cluster(identity.cluster_id)));
-    let is_own = displaced.is_none_or(|id| !Lineage::of(last(&backup, "cluster_id")).has(&id));
+    let is_own = |last: &Backup| displaced.is_none_or(|id| !Lineage::of([&last.cluster_id]).has(&id));
     Some(Backups {
-        taken_at: last(&backup, "taken_at").filter(|_| is_own),
+        taken_at: backup.last.filter(is_own).map(|last| last.taken_at),
         error: backup.error,
         destinations: backup.destinations,
         drill_error: drill.and_then(|drill| drill.error),

@@ -49,8 +49,11 @@ fn a_member_is_told_and_read_whole() {
     own::write(&member.config_file(), &member.data_dir(), None).unwrap();
     let restore = cluster.directory().join("restore.json");
     std::fs::write(&restore, json!({ "phase": "restored" }).to_string()).unwrap();
+    let time = "2026-01-01T03:04:05Z";
+    let last = json!({ "cluster": "etcd", "cluster_id": "a", "member": "etcd-1", "begun_at": time, "taken_at": time, "finished_at": time,
+        "path": "/a.db", "size": 0, "sha256": "", "revision": 1, "verified": true, "copies": [], "warnings": [] });
     let run = json!({ "cluster": "etcd", "member": "etcd-1", "last_attempt": "2026-01-02T03:04:05Z", "last_run_success": false,
-                      "message": null, "error": "no room", "damaged": false, "last": { "taken_at": "2026-01-01T03:04:05Z" } });
+                      "message": null, "error": "no room", "damaged": false, "last": last });
     std::fs::write(cluster.directory().join("status.json"), run.to_string()).unwrap();
     let mut all = options(&cluster, 0);
     let file = cluster.directory().join("etcd.pass");
