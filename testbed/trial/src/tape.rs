@@ -4,6 +4,7 @@ use anyhow::{Context as _, Result, ensure};
 use etcd_catalog::Lineage;
 use etcd_catalog::recording::{TimelineFile, TimelineFileKind};
 use etcd_client::{Client, EventType, WatchOptions};
+use etcd_database::draft::ReportedHash;
 use etcd_recording::segment::{Header, Link, SegmentRecord, SegmentWriter};
 use etcd_recording::{DIRECTORY, Recording, RecordingFiles};
 use etcd_stores::CopyPacking;
@@ -110,11 +111,11 @@ impl Tape {
     /// Records the answer to `HashKV` of this revision, which is 0 or the last recorded one.
     pub async fn hash(&mut self, revision: i64) -> Result<()> {
         let answer = self.client.hash_kv(revision).await?;
-        self.write(SegmentRecord::Hash {
+        self.write(SegmentRecord::Hash(ReportedHash {
             revision: self.revision(),
             compacted: answer.compact_version(),
             hash: answer.hash(),
-        })
+        }))
     }
 
     /// Adds a record.

@@ -198,7 +198,7 @@ impl Cursor {
             {
                 *self = Self { revision: self.revision + 1, link };
             }
-            if (is_new || matches!(record, SegmentRecord::Lease { .. } | SegmentRecord::Hash { .. }))
+            if (is_new || matches!(record, SegmentRecord::Lease { .. } | SegmentRecord::Hash(_)))
                 && visit(record)?.is_break()
             {
                 return Ok(ControlFlow::Break(()));

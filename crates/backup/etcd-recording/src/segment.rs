@@ -9,7 +9,7 @@ mod record;
 /// Writes a segment.
 mod writer;
 
-pub use link::{KeyMetadata, Link, Linker};
+pub use link::{Link, Linker};
 pub use reader::SegmentReader;
 pub use record::{Header, PROMPT, Position, SegmentRecord};
 pub use writer::SegmentWriter;

@@ -119,7 +119,7 @@ fn collect(
                 collector.commit(current);
                 is_done = current.number >= last;
             }
-            SegmentRecord::Lease { .. } | SegmentRecord::Hash { .. } | SegmentRecord::Quiet(_) => {}
+            SegmentRecord::Lease { .. } | SegmentRecord::Hash(_) | SegmentRecord::Quiet(_) => {}
         }
         Ok(if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
     })?;

@@ -107,9 +107,7 @@ impl Collector {
                 self.search.commit();
             }
             SegmentRecord::Lease { id, ttl } => self.draft.lease(id, ttl)?,
-            SegmentRecord::Hash { revision, compacted, hash } => {
-                self.add_hash(ReportedHash { revision, compacted, hash });
-            }
+            SegmentRecord::Hash(hash) => self.add_hash(hash),
             SegmentRecord::Quiet(time) => self.search.quiet(time),
         }
         Ok(())

@@ -5,7 +5,8 @@ use etcd_database::VerifiedFile;
 use etcd_database::draft::{CheckedDraft, FALLBACK_TTL, WrittenDraft};
 use itertools::Itertools;
 use jiff::Timestamp;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
+use serde_with::{As, DisplayFromStr};
 
 /// How many leases a warning names.
 const NAMED: usize = 5;
@@ -16,7 +17,7 @@ pub struct Rebuilt {
     /// Its revision, at which it is also compacted.
     pub revision: i64,
     /// When that revision was recorded.
-    #[serde(serialize_with = "as_string")]
+    #[serde(with = "As::<DisplayFromStr>")]
     pub time: Timestamp,
     /// The name of its base, whose members, users and roles it has.
     pub base: String,
@@ -107,8 +108,4 @@ fn unknown_leases(ids: &[i64]) -> Option<String> {
     (!ids.is_empty()).then(|| {
         format!("the TTL of these leases was not recorded, so they come back with {FALLBACK_TTL} s: {named}{more}")
     })
-}
-
-fn as_string<S: Serializer>(time: &Timestamp, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.collect_str(time)
 }

@@ -8,6 +8,7 @@ use crate::segment::{Header, Link, SegmentRecord, SegmentWriter};
 use crate::{DIRECTORY, RecordingFiles};
 use etcd_catalog::Lineage;
 use etcd_catalog::recording::{TimelineFile, TimelineFileKind};
+use etcd_database::draft::ReportedHash;
 use etcd_database::{Fingerprint, read_keys};
 use jiff::Timestamp;
 use prost::encoding::{bytes, int64};
@@ -125,7 +126,7 @@ fn hash_of(revision: i64) -> SegmentRecord<'static> {
     place.add_puts(BASE, revision, &[]);
     place.rebuild(RestorePoint::Latest).unwrap();
     let hash = etcd_database::read_file(&place.dest(), Fingerprint::read).unwrap().hash.unwrap();
-    SegmentRecord::Hash { revision, compacted: revision, hash }
+    SegmentRecord::Hash(ReportedHash { revision, compacted: revision, hash })
 }
 
 #[test_case(
@@ -149,7 +150,7 @@ fn another_hash_is_refused_with_a_revision_that_works() {
     for (proved, hashes) in [(BASE, vec![]), (404, vec![hash_of(404)])] {
         let place = Place::new();
         place.add_puts(BASE, 404, &hashes);
-        place.add_puts(404, 406, &[SegmentRecord::Hash { revision: 406, compacted: -1, hash: 7 }]);
+        place.add_puts(404, 406, &[SegmentRecord::Hash(ReportedHash { revision: 406, compacted: -1, hash: 7 })]);
         let failure = place.rebuild(RestorePoint::Revision(405)).unwrap_err();
         assert_eq!(failure.code, Some(etcd_errors::Code::RecordingDiffers));
         assert!(failure.msg.ends_with(&format!("the last proved revision before it is {proved}")), "{failure}");

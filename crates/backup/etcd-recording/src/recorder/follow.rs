@@ -228,16 +228,12 @@ impl Follower<'_> {
     /// Writes what waits, and tells the other threads.
     fn publish(&mut self) -> Result<(), Failure> {
         self.leases.refresh();
-        let computed = self.shared.state().hash.take();
-        self.notes
-            .extend(computed.filter(|(timeline, _)| *timeline == self.spool.tail.of.timeline).map(|(_, hash)| hash));
+        let computed = self.shared.state().hash.take().filter(|(timeline, _)| *timeline == self.spool.tail.of.timeline);
+        self.notes.extend(computed.map(|(_, hash)| SegmentRecord::Hash(hash)));
         let (last, mut count) = (self.spool.tail.revision, 0);
         if self.spool.is_between_revisions() {
-            count = self
-                .notes
-                .iter()
-                .take_while(|note| !matches!(note, SegmentRecord::Hash { revision, .. } if *revision > last))
-                .count();
+            let waits = |note: &SegmentRecord<'_>| matches!(note, SegmentRecord::Hash(hash) if hash.revision > last);
+            count = self.notes.iter().position(waits).unwrap_or(self.notes.len());
             self.notes.drain(..count).try_for_each(|note| self.spool.write(note))?;
             self.spool.note_quiet()?;
         }

@@ -3,7 +3,6 @@
 
 use crate::recorder::saved::{Saved, is_confirmed, save};
 use crate::recorder::state::{Current, Shared, Task};
-use crate::segment::SegmentRecord;
 use etcd_cluster::client::MemberClient;
 use etcd_database::draft::ReportedHash;
 use etcd_errors::Failure;
@@ -61,9 +60,9 @@ impl Hashes {
     fn compute(&mut self, shared: &Shared, current: &Current, saved: &Saved<'_>) -> Result<(), Failure> {
         let found = ReportedHash::of_snapshot(saved.part.file())
             .map_err(|damage| Failure::io("hash the snapshot of the member", damage))?;
-        if let Some(ReportedHash { revision, compacted, hash }) = found {
-            self.revision = revision;
-            shared.state().hash = Some((current.timeline.clone(), SegmentRecord::Hash { revision, compacted, hash }));
+        if let Some(hash) = found {
+            self.revision = hash.revision;
+            shared.state().hash = Some((current.timeline.clone(), hash));
         }
         Ok(())
     }

@@ -7,6 +7,7 @@ use crate::segment::SegmentRecord;
 use etcd_client::{GetOptions, ResponseHeader};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::polling;
+use etcd_database::draft::ReportedHash;
 use etcd_errors::{ErrorKind, Failure};
 use futures_util::{StreamExt, stream};
 use jiff::Timestamp;
@@ -72,11 +73,9 @@ impl Questions<'_> {
             }
             if let Ok(answer) = answer {
                 hashed = answer.header().map_or(0, ResponseHeader::revision);
-                self.send(Answer::Note(SegmentRecord::Hash {
-                    revision: hashed,
-                    compacted: answer.compact_version(),
-                    hash: answer.hash(),
-                }));
+                let reported =
+                    ReportedHash { revision: hashed, compacted: answer.compact_version(), hash: answer.hash() };
+                self.send(Answer::Note(SegmentRecord::Hash(reported)));
             }
         }
     }

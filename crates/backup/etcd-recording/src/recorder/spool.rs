@@ -4,13 +4,13 @@ use crate::recorder::dating::Dating;
 use crate::recorder::room::Room;
 use crate::recorder::state::{DAY, Shared};
 use crate::recorder::tail::Tail;
-use crate::segment::{Header, KeyMetadata, Linker, SegmentRecord, SegmentWriter};
+use crate::segment::{Header, Linker, SegmentRecord, SegmentWriter};
 use crate::{DIRECTORY, UNFINISHED};
 use etcd_catalog::recording::{Point, TimelineFile, TimelineFileKind};
+use etcd_database::{StoredKeyValue, key_value};
 use etcd_errors::Failure;
 use etcd_os::temporary;
 use jiff::Timestamp;
-use prost::Message;
 use std::fs::File;
 use std::io;
 use std::path::PathBuf;
@@ -23,22 +23,23 @@ const STRIDE: u64 = 1 << 20;
 
 /// A put or a delete.
 pub(crate) struct Change<'a> {
-    pub(crate) fields: KeyMetadata,
+    pub(crate) fields: StoredKeyValue<'a>,
     /// Empty for a delete.
     message: &'a [u8],
 }
 
 impl<'a> Change<'a> {
     pub(crate) fn read(deletes: bool, message: &'a [u8]) -> io::Result<Self> {
-        Ok(Self { fields: KeyMetadata::decode(message)?, message: if deletes { &[] } else { message } })
+        let fields = key_value(message).map_err(io::Error::other)?;
+        Ok(Self { fields, message: if deletes { &[] } else { message } })
     }
 
     pub(crate) fn add_to(&self, linker: &mut Linker) {
-        linker.add(&self.fields.key, self.fields.version, self.message);
+        linker.add(self.fields.key, self.fields.version.cast_signed(), self.message);
     }
 
     pub(crate) fn record(&self) -> SegmentRecord<'_> {
-        if self.message.is_empty() { SegmentRecord::Delete(&self.fields.key) } else { SegmentRecord::Put(self.message) }
+        if self.message.is_empty() { SegmentRecord::Delete(self.fields.key) } else { SegmentRecord::Put(self.message) }
     }
 }
 

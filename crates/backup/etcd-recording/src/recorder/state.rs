@@ -1,12 +1,12 @@
 //! What the threads of a recorder share.
 
 use crate::recorder::settings::{RecorderSettings, Secrets};
-use crate::segment::SegmentRecord;
 use crate::{DIRECTORY, RecordingFiles};
 use etcd_catalog::Lineage;
 use etcd_catalog::recording::Point;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
+use etcd_database::draft::ReportedHash;
 use etcd_errors::{Failure, Fault};
 use etcd_facts::clock;
 use etcd_facts::recorder::{Gap, RecorderStatus, Shipped};
@@ -55,7 +55,7 @@ pub(crate) struct State {
     /// The size of the member's database.
     pub(crate) database: u64,
     /// A computed hash that waits to be written, and its timeline.
-    pub(crate) hash: Option<(String, SegmentRecord<'static>)>,
+    pub(crate) hash: Option<(String, ReportedHash)>,
     pub(crate) stock: Stock,
     /// When a part of the window was last deleted for lack of room.
     pub(crate) shortened: Option<Instant>,

@@ -1,6 +1,5 @@
 //! What tells a revision from another one with the same number, as after data has gone back under the same cluster ID.
 
-use prost::Message;
 use sha2::{Digest, Sha256};
 
 /// Two digests of a revision, which are the same on all members. 0 stands for an unknown one.
@@ -26,23 +25,6 @@ impl Link {
             .iter()
             .any(|(one, two)| *one != 0 && *two != 0 && one != two)
     }
-}
-
-/// An `mvccpb.KeyValue` without its value.
-#[derive(Clone, PartialEq, Message)]
-pub struct KeyMetadata {
-    /// The key.
-    #[prost(bytes = "vec", tag = "1")]
-    pub key: Vec<u8>,
-    /// The revision of this change.
-    #[prost(int64, tag = "3")]
-    pub mod_revision: i64,
-    /// 1 for the creation of the key.
-    #[prost(int64, tag = "4")]
-    pub version: i64,
-    /// 0 for none.
-    #[prost(int64, tag = "6")]
-    pub lease: i64,
 }
 
 /// Computes the link of a revision from its changes.

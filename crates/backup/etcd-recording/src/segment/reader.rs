@@ -71,7 +71,7 @@ impl<R: Read> SegmentReader<R> {
             (State::Begun | State::Changing, SegmentRecord::Put([_, ..]) | SegmentRecord::Delete([_, ..])) => {
                 State::Changing
             }
-            (State::Between, SegmentRecord::Hash { revision, .. }) if revision <= last => State::Between,
+            (State::Between, SegmentRecord::Hash(hash)) if hash.revision <= last => State::Between,
             (State::Changing, SegmentRecord::Commit(_))
             | (State::Between, SegmentRecord::Lease { .. } | SegmentRecord::Quiet(_)) => State::Between,
             _ => return Err(invalid(&format!("its records are out of order after revision {last}"))),

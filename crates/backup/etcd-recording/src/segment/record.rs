@@ -2,6 +2,7 @@
 
 use super::Link;
 use etcd_catalog::recording::TimelineFile;
+use etcd_database::draft::ReportedHash;
 use jiff::{SignedDuration, Timestamp};
 
 /// The start of a segment. The version follows in one byte.
@@ -55,14 +56,7 @@ pub enum SegmentRecord<'a> {
         ttl: i64,
     },
     /// What `HashKV` has reported for an earlier revision.
-    Hash {
-        /// That revision.
-        revision: i64,
-        /// The revision of the last compaction at that moment; not positive without one.
-        compacted: i64,
-        /// The hash.
-        hash: u32,
-    },
+    Hash(ReportedHash),
     /// A time at which the cluster had no later revision.
     Quiet(Timestamp),
 }
@@ -92,10 +86,8 @@ impl Position {
             }
             SegmentRecord::Commit(link) => self.link = link,
             SegmentRecord::Quiet(time) => self.advance(self.time.unwrap_or(time), time),
-            SegmentRecord::Put(_)
-            | SegmentRecord::Delete(_)
-            | SegmentRecord::Lease { .. }
-            | SegmentRecord::Hash { .. } => {}
+            SegmentRecord::Put(_) | SegmentRecord::Delete(_) | SegmentRecord::Lease { .. } | SegmentRecord::Hash(_) => {
+            }
         }
     }
 
@@ -175,7 +167,7 @@ impl<'a> SegmentRecord<'a> {
             Self::Delete(key) => (b'D', key),
             Self::Commit(link) => (b'C', put_numbers(&[joined(link)], buffer)),
             Self::Lease { id, ttl } => (b'L', put_numbers(&[id, ttl], buffer)),
-            Self::Hash { revision, compacted, hash } => {
+            Self::Hash(ReportedHash { revision, compacted, hash }) => {
                 (b'H', put_numbers(&[revision, compacted, hash.into()], buffer))
             }
             Self::Quiet(time) => (b'Q', put_numbers(&[time.as_millisecond()], buffer)),
@@ -194,7 +186,7 @@ impl<'a> SegmentRecord<'a> {
             b'L' => numbers(payload).map(|[id, ttl]| Self::Lease { id, ttl }),
             b'H' => {
                 let [revision, compacted, hash] = numbers(payload)?;
-                Some(Self::Hash { revision, compacted, hash: hash.try_into().ok()? })
+                Some(Self::Hash(ReportedHash { revision, compacted, hash: hash.try_into().ok()? }))
             }
             b'Q' => numbers(payload).and_then(|[at]| time(at)).map(Self::Quiet),
             _ => None,

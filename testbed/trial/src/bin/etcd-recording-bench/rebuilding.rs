@@ -5,6 +5,7 @@ use crate::site::cluster;
 use anyhow::{Context as _, Result, ensure};
 use crc_fast::{CrcAlgorithm, Digest};
 use etcd_client::{Client, Txn, TxnOp};
+use etcd_database::draft::ReportedHash;
 use etcd_recording::segment::{Link, SegmentRecord};
 use etcd_trial::chance::Chance;
 use etcd_trial::cost::{Cost, median, megabytes, ours_of};
@@ -68,7 +69,11 @@ fn record(tape: &mut Tape, revisions: u32) -> Result<()> {
             tape.cut()?;
         }
     }
-    tape.write(SegmentRecord::Hash { revision: tape.revision(), compacted: -1, hash: hash.finalize().try_into()? })?;
+    tape.write(SegmentRecord::Hash(ReportedHash {
+        revision: tape.revision(),
+        compacted: -1,
+        hash: hash.finalize().try_into()?,
+    }))?;
     tape.cut().map(drop)
 }
 

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::segment::SegmentReader;
+use etcd_database::draft::ReportedHash;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
@@ -20,7 +21,7 @@ fn sample() -> Vec<u8> {
     let put = key_value(b"/b", LAST, 7);
     let further = [
         SegmentRecord::Quiet(time_of(LAST - 1)),
-        SegmentRecord::Hash { revision: BASE - 1, compacted: -1, hash: 1 },
+        SegmentRecord::Hash(ReportedHash { revision: BASE - 1, compacted: -1, hash: 1 }),
         begin(LAST),
         SegmentRecord::Delete(b"/a"),
         SegmentRecord::Put(&put),
@@ -114,8 +115,8 @@ fn model(frames: &[Frame], target: i64) -> Vec<(Vec<u8>, i64)> {
         match frames.next().unwrap() {
             (b'B', payload) => assert_eq!(payload[..8], (revision + 1).to_le_bytes()),
             (b'P', payload) => {
-                let put: crate::segment::KeyMetadata = prost::Message::decode(&payload[..]).unwrap();
-                keys.insert(put.key, put.mod_revision);
+                let put = etcd_database::key_value(payload).unwrap();
+                keys.insert(put.key.to_vec(), put.mod_revision);
             }
             (b'D', key) => drop(keys.remove(key)),
             (b'C', _) => revision += 1,

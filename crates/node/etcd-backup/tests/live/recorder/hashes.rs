@@ -19,7 +19,7 @@ fn a_large_database_is_proved_without_the_member_hashing_it_by_version() {
         site.cluster.etcdctl(&["compact", "--physical", &put(site, "/a").to_string()]);
         let last = put(site, "/a");
         wait_for("a hash", || {
-            count(dir, |record| matches!(record, SegmentRecord::Hash { revision, .. } if revision == last)) > 0
+            count(dir, |record| matches!(record, SegmentRecord::Hash(hash) if hash.revision == last)) > 0
         });
         assert_eq!(site.cluster.member(0).metric("etcd_mvcc_hash_rev_duration_seconds_count"), Some(0.0));
 
