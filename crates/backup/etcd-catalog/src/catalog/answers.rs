@@ -4,7 +4,7 @@
 //! itself gets an [`Explained`] answer, or a failure.
 
 use super::listed::Catalog;
-use super::listing::{Listing, address, found, location};
+use super::listing::{Listing, address, found, location, snapshots};
 use super::source::ChosenSource;
 use super::timelines::Recorded;
 use crate::recording::RestorePoint;
@@ -39,8 +39,7 @@ pub struct Explained<T> {
 impl Catalog {
     /// The tables of snapshots and recordings.
     pub fn tables(&self, findings: &mut Findings) -> Vec<String> {
-        let listed = self.collect(findings, |listing, findings| Ok(((), listing.list(findings))));
-        listed.map(|((), lines)| lines).unwrap_or_default()
+        self.collect(findings, |listing, findings| Ok(listing.list(findings))).unwrap_or_default()
     }
 
     /// What `file` stands for, with the lines that explain the choice. None if it is refused, or `file` needs no choice.
@@ -112,9 +111,7 @@ impl Catalog {
     /// The place of the snapshot that was taken last, if others have higher revisions. A salvage needs it besides the newest one.
     #[must_use]
     pub fn taken_after_newest(&self) -> Option<String> {
-        let snapshots =
-            self.indexes.iter().flat_map(|(host, index)| index.snapshots.iter().map(|one| (host.as_str(), one)));
-        let all = salvage::ordered(snapshots.filter_map(found), clock::now());
+        let all = salvage::ordered(snapshots(self).filter_map(found), clock::now());
 
         let (last, others) = all.split_first()?;
         others.iter().any(|other| other.entry.revision > last.entry.revision).then(|| last.entry.name.clone())
@@ -140,11 +137,8 @@ impl Catalog {
         if let Some(problem) = findings.problems.pop() {
             return Err(problem.into());
         }
-        Ok(Explained {
-            found,
-            lines,
-            warnings: [findings.warnings, listing.unlisted_buckets.clone(), listing.twins()].concat(),
-        })
+        let warnings = [findings.warnings, listing.unlisted_buckets.clone(), listing.twins()].concat();
+        Ok(Explained { found, lines, warnings })
     }
 }
 
@@ -194,9 +188,7 @@ impl<'a> Listing<'a> {
                 "the newest snapshot of cluster {} has revision {}, and not yet {revision}; this shows all: {list}",
                 self.name, newest.snapshot.entry.revision));
         };
-        Ok((
-            location(first),
-            vec![format!("the snapshot is {}, the first one since revision {revision}", address(first))],
-        ))
+        let line = format!("the snapshot is {}, the first one since revision {revision}", address(first));
+        Ok((location(first), vec![line]))
     }
 }

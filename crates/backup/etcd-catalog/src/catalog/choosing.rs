@@ -2,9 +2,7 @@
 
 use super::listed::CatalogPurpose;
 use super::listing::{Found, Listing, address, is_remote};
-use crate::choice::NamedSnapshot;
-use crate::choice::SnapshotQuery;
-use crate::choice::Undecided;
+use crate::choice::{NamedSnapshot, SnapshotQuery, Undecided};
 use crate::lineage::Lineage;
 use crate::series::SeriesEntry;
 use etcd_errors::{Code, Command, Playbook, Refusal, Setting, refusal};
@@ -48,6 +46,11 @@ pub(super) fn choice(id: &str) -> Command {
     Command::again().set(VARIABLE, id)
 }
 
+/// The option that names a snapshot.
+pub(super) fn snapshot_option(snapshot: &str) -> Command {
+    Command::again().set("etcd_snapshot", snapshot)
+}
+
 impl<'a> Listing<'a> {
     pub(super) fn list_command(&self) -> Command {
         Playbook::Backup.run().limit(self.name).tag("etcd_list")
@@ -88,8 +91,7 @@ impl<'a> Listing<'a> {
                 return refusal;
             }
             let time = if until.is_empty() { "TIME" } else { until };
-            refusal
-                .or("to use the recording:", Command::again().set("etcd_snapshot", "").set("etcd_restore_time", time))
+            refusal.or("to use the recording:", snapshot_option("").set("etcd_restore_time", time))
         })?;
         let snapshot = choice.snapshot;
         self.check_reached(snapshot)?;
@@ -150,8 +152,7 @@ impl<'a> Listing<'a> {
     /// Refuses a revision that the cluster has not reached by its own backups. Clusters with the same peer URLs and the same token have
     /// the same ID, and only this tells their snapshots apart.
     fn check_reached(&self, found: &Found<'a>) -> Result<(), Refusal> {
-        let last = self.indexes.iter().filter_map(|index| Lineage::split(index.last.as_ref()?.rsplit('/').next()?));
-        let last = last.filter(|(_, lineage, _)| lineage.id() == Some(found.id())).map(|(.., entry)| entry);
+        let last = self.last_backups().filter(|(_, last)| last.id() == found.id()).map(|(_, last)| last.entry);
         let Some(last) = last.max_by_key(|last| last.revision) else { return Ok(()) };
         // A backup whose copies have failed is not recorded as the last one, and neither is a snapshot before an upgrade.
         let all = self.histories.of(found.id());
@@ -170,12 +171,10 @@ impl<'a> Listing<'a> {
             .map(|own| ("for the newest one up to that revision:", own));
         Err([("to use it anyway:", found)].into_iter().chain(own).fold(refusal, |refusal, (purpose, one)| {
             if is_remote(one.item.1) {
-                refusal.or(
-                    &format!("{purpose} copy {} to this machine, and use", address(one)),
-                    Command::again().set("etcd_snapshot", "FILE"),
-                )
+                let purpose = format!("{purpose} copy {} to this machine, and use", address(one));
+                refusal.or(&purpose, snapshot_option("FILE"))
             } else {
-                refusal.or(purpose, Command::again().set("etcd_snapshot", address(one)))
+                refusal.or(purpose, snapshot_option(&address(one)))
             }
         }))
     }
@@ -215,9 +214,7 @@ impl<'a> Listing<'a> {
 
     /// Names a later backup of the history that the hosts have recorded, and that was not found.
     fn missed(&self, chosen: &Chosen<'a>) -> Option<String> {
-        let recorded = self.indexes.iter().filter_map(|index| index.last.as_deref());
-        let recorded = recorded.filter_map(|path| Some((path, NamedSnapshot::of_path(path)?)));
-        let later = recorded.filter(|(_, last)| {
+        let later = self.last_backups().filter(|(_, last)| {
             self.histories.is_past(&chosen.lineage, last.id(), last.entry.taken)
                 && chosen.admits(last)
                 && last.entry.revision > chosen.snapshot.entry.revision

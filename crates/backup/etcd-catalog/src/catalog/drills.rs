@@ -1,7 +1,7 @@
 //! The copies that a drill restores. A member's own snapshot proves nothing about a destination, or about the private key.
 
 use super::choosing::Chosen;
-use super::listing::{Found, Listing, address};
+use super::listing::{Found, Listing, address, location};
 use super::targets::Reach;
 use super::timelines::{Recorded, best};
 use crate::lineage::Lineage;
@@ -43,7 +43,7 @@ impl Listing<'_> {
     }
 
     pub(super) fn drills(&self, chosen: &Chosen<'_>, findings: &mut Findings) -> Drills {
-        let mut plan = Drills { drills: vec![super::listing::location(chosen.snapshot)], unproved: Vec::new() };
+        let mut plan = Drills { drills: vec![location(chosen.snapshot)], unproved: Vec::new() };
         for destination in self.written_destinations() {
             let mut copies = self.copies_in(destination, chosen.id());
             let has_any = copies.clone().next().is_some();
@@ -57,12 +57,12 @@ impl Listing<'_> {
                 ));
             }
             match newest {
-                Some(copy) if plan.drills.contains(&super::listing::location(copy)) => {}
+                Some(copy) if plan.drills.contains(&location(copy)) => {}
                 Some(copy) if copy.item.1.place.ends_with(".age") && !self.request.decrypts => findings.warnings.push(format!(
                     "the drill does not prove {destination}, because {} is encrypted: set etcd_backup_identity to the file with the private key",
                     address(copy)
                 )),
-                Some(copy) => plan.drills.push(super::listing::location(copy)),
+                Some(copy) => plan.drills.push(location(copy)),
                 None if has_any => findings.warnings.push(format!(
                     "the drill does not prove {destination}, because all copies there are later than etcd_snapshot"
                 )),

@@ -1,5 +1,6 @@
 //! Chooses between the newest snapshot and the end of a recording, or refuses to.
 
+use super::choosing::snapshot_option;
 use super::listed::CatalogPurpose;
 use super::listing::{Listing, address};
 use super::targets::{Reach, TIMELINE, instead};
@@ -66,7 +67,7 @@ impl<'a> Listing<'a> {
     /// cluster with the same ID, and that is recorded too.
     fn check_highest(&self, chosen: &Recorded<'_>) -> Result<(), Refusal> {
         let snapshot = self.histories.of(chosen.id()).first();
-        let snapshot = snapshot.map(|one| (one.entry.revision, Command::again().set("etcd_snapshot", address(one))));
+        let snapshot = snapshot.map(|one| (one.entry.revision, snapshot_option(&address(one))));
         let timelines = self
             .timelines_of(chosen.id())
             .into_iter()
@@ -88,15 +89,11 @@ impl<'a> Listing<'a> {
         let refusal = refusal!(NotRecorded, self.name, option = instead(RestorePoint::Latest, last.revision);
             "the recording of cluster {} ends with {}, but {}; to go as far as {}: {option}",
             self.name, broken.summary.end, broken.missing().join(", and "), last);
-        Err(match self.histories.of(chosen.id()).first().filter(|newest| newest.entry.revision > last.revision) {
-            Some(newest) => refusal.or(
-                &format!("for the snapshot at revision {}:", newest.entry.revision),
-                Command::again().set(
-                    "etcd_snapshot",
-                    if newest.item.0.is_empty() { address(newest) } else { newest.entry.taken.to_string() },
-                ),
-            ),
-            None => refusal,
-        })
+        let Some(newest) = self.histories.of(chosen.id()).first().filter(|one| one.entry.revision > last.revision)
+        else {
+            return Err(refusal);
+        };
+        let snapshot = if newest.item.0.is_empty() { address(newest) } else { newest.entry.taken.to_string() };
+        Err(refusal.or(&format!("for the snapshot at revision {}:", newest.entry.revision), snapshot_option(&snapshot)))
     }
 }

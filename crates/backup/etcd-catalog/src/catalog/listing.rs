@@ -2,8 +2,7 @@
 
 use super::listed::Catalog;
 use super::timelines::Recorded;
-use crate::choice::Histories;
-use crate::choice::NamedSnapshot;
+use crate::choice::{Histories, NamedSnapshot};
 use crate::lineage::Lineage;
 use crate::series::SeriesEntry;
 use etcd_facts::backup::{Form, Index, Indexed, is_in_bucket};
@@ -39,6 +38,11 @@ pub(super) fn found<'a>((host, indexed): (&'a str, &'a Indexed)) -> Option<Found
     Some(NamedSnapshot { lineage, entry, item: (host, indexed) })
 }
 
+/// All snapshots that were listed, each with the host that has found it.
+pub(super) fn snapshots(catalog: &Catalog) -> impl Iterator<Item = (&str, &Indexed)> {
+    catalog.indexes.iter().flat_map(|(host, index)| index.snapshots.iter().map(|one| (host.as_str(), one)))
+}
+
 pub(super) struct Listing<'a> {
     pub(super) name: &'a str,
     pub(super) request: &'a Catalog,
@@ -50,8 +54,6 @@ pub(super) struct Listing<'a> {
     pub(super) combined: Histories<(&'a str, &'a Indexed)>,
     /// The answers of hosts and buckets.
     pub(super) indexes: Vec<&'a Index>,
-    /// The newest backups under other names, each with that name.
-    pub(super) others: Vec<(&'a str, (&'a str, &'a Indexed))>,
     pub(super) unlisted: BTreeSet<String>,
     pub(super) unlisted_buckets: Vec<String>,
 }
@@ -67,15 +69,8 @@ impl<'a> Listing<'a> {
             }
         }
 
-        let (mut snapshots, mut others, mut indexes) = (Vec::new(), Vec::new(), Vec::new());
-        for (host, index) in &request.indexes {
-            let host = host.as_str();
-            snapshots.extend(index.snapshots.iter().map(|snapshot| (host, snapshot)));
-            for (name, newest) in &index.other_names {
-                others.extend(newest.iter().map(|snapshot| (name.as_str(), (host, snapshot))));
-            }
-            indexes.push(index);
-        }
+        let indexes = Vec::from_iter(request.indexes.iter().map(|(_, index)| index));
+        let mut snapshots = Vec::from_iter(snapshots(request));
         snapshots.sort_by_key(|(_, one)| {
             (is_remote(one), one.deleted, !Form::of(&one.place).is_plain(), one.destination.is_some(), &one.place)
         });
@@ -91,7 +86,7 @@ impl<'a> Listing<'a> {
         let histories =
             Histories::new(snapshots.into_iter().filter_map(found), known, clock::now()).with_recordings(begun);
         let name = &request.name;
-        Self { name, request, histories, timelines, combined, indexes, others, unlisted, unlisted_buckets }
+        Self { name, request, histories, timelines, combined, indexes, unlisted, unlisted_buckets }
     }
 
     /// The cluster ID on the hosts: that of their data, or without any that of their last backup. During a restore, or if a host has
@@ -99,19 +94,23 @@ impl<'a> Listing<'a> {
     pub(super) fn own(&self) -> Option<String> {
         let mut held = Lineage::of(self.indexes.iter().filter_map(|index| index.cluster_id.as_ref()));
         if held.id().is_none() {
-            let last = self.indexes.iter().filter_map(|index| index.last.as_deref()).map(Lineage::of_path);
-            held = Lineage::of(last.filter_map(|last| last.id().map(str::to_owned)));
+            held = Lineage::of(self.last_backups().map(|(_, last)| last.id().to_owned()));
             held = Lineage::of(self.recorded_since(&held)).then(&held);
         }
         let mut lineages = held.ids().iter().map(|id| self.histories.lineage(id));
         lineages.find(|lineage| held.ids().iter().all(|id| lineage.has(id)))?.id().map(str::to_owned)
     }
 
+    /// The last backup that each host knows of, with its path.
+    pub(super) fn last_backups(&self) -> impl Iterator<Item = (&str, NamedSnapshot<()>)> {
+        let paths = self.indexes.iter().filter_map(|index| index.last.as_deref());
+        paths.filter_map(|path| Some((path, NamedSnapshot::of_path(path)?)))
+    }
+
     /// The ID that the members have recorded last, if it was restored from that of their last backup, and ran after it.
     pub(super) fn recorded_since(&self, backed_up: &Lineage) -> Option<&str> {
         let newest = self.timelines.iter().filter(|one| !one.summary.is_copy).max_by_key(|one| one.summary.end.time)?;
-        let mut backups = self.indexes.iter().filter_map(|index| NamedSnapshot::of_path(index.last.as_deref()?));
-        let is_later = backups.all(|backup| backup.entry.taken < newest.summary.end.time);
+        let is_later = self.last_backups().all(|(_, backup)| backup.entry.taken < newest.summary.end.time);
         (is_later && self.histories.lineage(newest.id()).meets(backed_up)).then(|| newest.id())
     }
 

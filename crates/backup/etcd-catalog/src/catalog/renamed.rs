@@ -36,7 +36,12 @@ impl Listing<'_> {
     /// One sentence for each other name with an ID of the cluster's history. If its own name has no snapshot, any ID may be meant.
     pub(super) fn other_names(&self) -> Vec<String> {
         let history = self.own().map(|id| self.histories.lineage(&id)).unwrap_or_default();
-        let mut others: Vec<_> = self.others.iter().filter_map(|(name, one)| Some((*name, found(*one)?))).collect();
+        let mut others = Vec::new();
+        for (host, index) in &self.request.indexes {
+            for (name, newest) in &index.other_names {
+                others.extend(newest.iter().filter_map(|one| Some((name.as_str(), found((host, one))?))));
+            }
+        }
         let is_related = others.iter().any(|(_, one)| history.meets(&one.lineage));
         if is_related || !self.histories.newest().is_empty() {
             others.retain(|(_, one)| history.meets(&one.lineage));

@@ -1,6 +1,6 @@
 //! Chooses the timeline for a time or a revision, and words why there is none.
 
-use super::choosing::{Chosen, choice};
+use super::choosing::{Chosen, choice, snapshot_option};
 use super::listed::CatalogPurpose;
 use super::listing::{Listing, address};
 use super::timelines::{Recorded, best};
@@ -36,18 +36,10 @@ impl Reach<'_> {
     }
 }
 
-fn described(target: RestorePoint) -> String {
-    match target {
-        RestorePoint::Latest => "the latest revision".to_owned(),
-        RestorePoint::Revision(revision) => format!("revision {revision}"),
-        RestorePoint::Time(time) => time.to_string(),
-    }
-}
-
 /// The options that replace the target with a revision. That is exact, while the times in names are whole seconds.
 pub(super) fn instead(target: RestorePoint, revision: i64) -> Command {
     let command = match target {
-        RestorePoint::Latest => Command::again().set("etcd_snapshot", ""),
+        RestorePoint::Latest => snapshot_option(""),
         RestorePoint::Time(_) => Command::again().set(TIME, ""),
         RestorePoint::Revision(_) => Command::again(),
     };
@@ -144,8 +136,8 @@ impl<'a> Listing<'a> {
         let Some(other) = others.find(|one| self.histories.lineage(one.id()).meets(&lineage)) else { return Ok(()) };
         Err(refusal!(SeveralHistories, self.name, served = choice(other.id()),
             before = Command::again().set(TIMELINE, &chosen.summary.timeline);
-            "at {}, the cluster ID {} was recorded, and {} was not: for the former: {served}; for the last state of the \
-             latter before that time: {before}", described(target), self.described(other.id()), chosen.id()))
+            "at {target}, the cluster ID {} was recorded, and {} was not: for the former: {served}; for the last state of the \
+             latter before that time: {before}", self.described(other.id()), chosen.id()))
     }
 
     /// Refuses a time at which the survivor of force-new-cluster lacked revisions that the cluster had.
@@ -156,9 +148,9 @@ impl<'a> Listing<'a> {
         Err(refusal!(SeveralHistories, self.name,
             lost = instead(target, last.revision).set(TIMELINE, &other.summary.timeline),
             kept = Command::again().set(TIMELINE, &chosen.summary.timeline);
-            "at {}, cluster {} was not recorded, and its data went back afterwards: for the last state before that, {}: {lost}; \
+            "at {target}, cluster {} was not recorded, and its data went back afterwards: for the last state before that, {}: {lost}; \
              for the older one that it has continued with: {kept}",
-            described(target), self.name, last))
+            self.name, last))
     }
 
     /// The restore that this run would continue. Once members may start, that needs its data on all hosts, and no
@@ -206,8 +198,7 @@ impl<'a> Listing<'a> {
             named => format!("timeline {named}"),
         };
         let missing = timelines.iter().flat_map(|one| one.missing()).map(|missing| format!("; {missing}")).join("");
-        let mut refusal =
-            refusal!(NotRecorded, self.name; "{} is {side} {whole}{}{missing}", described(target), self.unknown());
+        let mut refusal = refusal!(NotRecorded, self.name; "{target} is {side} {whole}{}{missing}", self.unknown());
         for (side, nearest) in [("earlier", before), ("later", after)] {
             let Some((one, point)) = nearest else { continue };
             let mut option = instead(target, point.revision);
@@ -228,7 +219,7 @@ impl<'a> Listing<'a> {
     pub(super) fn account(&self, reach: &Reach<'_>) -> Vec<String> {
         let Reach { recorded, target, .. } = *reach;
         let end = recorded.last().filter(|_| target == RestorePoint::Latest);
-        let end = end.map_or_else(|| described(target), |end| format!("its end, {end}"));
+        let end = end.map_or_else(|| target.to_string(), |end| format!("its end, {end}"));
         let mut lines = vec![
             format!("the snapshot is rebuilt from {}, up to {end}", recorded.described()),
             format!("that is the recording of the cluster ID {}", self.described(recorded.id())),

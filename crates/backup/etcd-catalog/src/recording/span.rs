@@ -13,11 +13,13 @@ pub struct Span {
 }
 
 /// What to go back to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
 pub enum RestorePoint {
     /// The last revision.
+    #[display("the latest revision")]
     Latest,
     /// This revision.
+    #[display("revision {_0}")]
     Revision(i64),
     /// The last revision that had been received at this time.
     Time(Timestamp),

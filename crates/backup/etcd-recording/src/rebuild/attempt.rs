@@ -24,18 +24,11 @@ pub(super) fn not_recorded(recording: &Recording, target: RestorePoint) -> Failu
     if let Some(missing) = before.and_then(|span| recording.missing(span.to.revision)) {
         return missing;
     }
-    let wanted = match target {
-        RestorePoint::Latest => "its last revision".to_owned(),
-        RestorePoint::Revision(revision) => format!("revision {revision}"),
-        RestorePoint::Time(time) => time.to_string(),
-    };
     let mut ranges = spans.iter().map(|span| {
         format!("revisions {} ({}) to {} ({})", span.from.revision, span.from.time, span.to.revision, span.to.time)
     });
     let has = if spans.is_empty() { "no base".to_owned() } else { ranges.join(" and ") };
-    refused!(InvalidSegment;
-        "cannot rebuild {wanted}: timeline {} has {has}",
-        timeline.id)
+    refused!(InvalidSegment; "cannot rebuild {target}: timeline {} has {has}", timeline.id)
 }
 
 impl Attempt<'_> {

@@ -1,9 +1,7 @@
 //! Restores one snapshot on a scratch server, and compares the result.
 
 use super::compare::differences;
-use super::server;
-use super::server::Answer;
-use super::server::{DATA, MEMBER};
+use super::server::{self, Answer, DATA, MEMBER};
 use crate::config::Config;
 use etcd_database::Fingerprint;
 use etcd_errors::{Failure, refused};

@@ -8,13 +8,8 @@ mod request;
 /// What follows the reading of a period.
 pub mod scanned;
 
-use etcd_catalog::Catalog;
-use etcd_catalog::Drills;
-use etcd_errors::Command;
-use etcd_errors::Failure;
-use etcd_errors::Findings;
-use etcd_errors::Refusal;
-use etcd_errors::refusal;
+use etcd_catalog::{Catalog, Drills};
+use etcd_errors::{Command, Failure, Findings, Refusal, refusal};
 use etcd_facts::changes::Query;
 use etcd_facts::location::Location;
 use history::Reads;

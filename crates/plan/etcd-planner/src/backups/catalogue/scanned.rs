@@ -1,8 +1,7 @@
 //! Plans `state=scanned`: puts the parts of a period in order, or has other timelines chosen in place of damaged files.
 
 use etcd_facts::changes::Changes;
-use serde::Deserialize;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 /// The request.
