@@ -9,8 +9,8 @@ use crate::unpacking::{Unpacking, too_large};
 use etcd_database::packing::{AGE, GZIP, PackedFormat, START, TAR, ZIP, ZSTD};
 use etcd_errors::{Failure, listed};
 use etcd_facts::key_names::shown;
-use etcd_stores::{damaged, layers};
-use std::io::{Cursor, Read};
+use etcd_stores::{damaged, layers, peek};
+use std::io::Read;
 use zip::Zip;
 
 /// How many archives and compressions may be within each other.
@@ -116,21 +116,22 @@ impl Search<'_, '_> {
     }
 
     fn search_tar(&mut self, input: Input<'_>, depth: usize) -> Result<(), Failure> {
-        let (unpacking, mut archive) = (self.unpacking, tar::Archive::new(input.take(self.unpacking.max_size)));
-        let searched =
-            archive.entries().map_err(|error| unpacking.unreadable(damaged(&error))).and_then(|mut entries| {
-                entries.try_for_each(|entry| {
-                    let entry = entry.map_err(|error| unpacking.unreadable(damaged(&error)))?;
-                    let (kind, path) = (entry.header().entry_type(), entry.path_bytes().into_owned());
-                    if kind.is_file() || kind.is_gnu_sparse() {
-                        self.visit(&path, Box::new(entry), depth)
-                    } else {
-                        Ok(())
-                    }
-                })
-            });
+        let mut archive = tar::Archive::new(input.take(self.unpacking.max_size));
+        let searched = self.visit_all(&mut archive, depth);
         self.is_too_large |= archive.into_inner().limit() == 0;
         searched
+    }
+
+    fn visit_all(&mut self, archive: &mut tar::Archive<impl Read>, depth: usize) -> Result<(), Failure> {
+        let unpacking = self.unpacking;
+        for entry in archive.entries().map_err(|error| unpacking.unreadable(damaged(&error)))? {
+            let entry = entry.map_err(|error| unpacking.unreadable(damaged(&error)))?;
+            let (kind, path) = (entry.header().entry_type(), entry.path_bytes().into_owned());
+            if kind.is_file() || kind.is_gnu_sparse() {
+                self.visit(&path, Box::new(entry), depth)?;
+            }
+        }
+        Ok(())
     }
 
     fn search_zip(&mut self, input: Input<'_>, depth: usize) -> Result<(), Failure> {
@@ -149,14 +150,8 @@ impl Search<'_, '_> {
     }
 
     /// The bytes that tell the form of the input, and all of it.
-    fn peek<'i>(&self, mut input: Input<'i>) -> Result<(Vec<u8>, Input<'i>), Failure> {
-        let mut start = Vec::new();
-        input
-            .by_ref()
-            .take(START)
-            .read_to_end(&mut start)
-            .map_err(|error| self.unpacking.unreadable(damaged(&error)))?;
-        Ok((start.clone(), Box::new(Cursor::new(start).chain(input))))
+    fn peek<'i>(&self, input: Input<'i>) -> Result<(Vec<u8>, Input<'i>), Failure> {
+        peek(input, START).map_err(|cause| self.unpacking.unreadable(cause))
     }
 }
 

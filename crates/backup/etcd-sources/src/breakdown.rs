@@ -4,12 +4,10 @@
 mod groups;
 
 use etcd_database::{Census, Records};
-use etcd_errors::Failure;
 use etcd_facts::key_names::shown;
 use etcd_facts::usage::{Breakdown, Key, Lease, Leases};
 use itertools::Itertools;
 use std::cmp::Reverse;
-use std::path::Path;
 
 /// Lists have `top` entries, and those of groups enough to compare two databases.
 pub(crate) fn of(census: &Census, top: usize) -> Breakdown {
@@ -83,10 +81,4 @@ fn leases(census: &Census, top: usize) -> Leases {
         live: attached.iter().map(|keys| keys.live).sum(),
         largest: largest.collect(),
     }
-}
-
-/// Verifies a file, and reads it in the same pass. `source` is its name in messages.
-pub(crate) fn of_file(path: &Path, source: String, without_hash: bool, top: usize) -> Result<Breakdown, Failure> {
-    let verified = etcd_database::verify_with(path, &source, without_hash, |bolt| Ok(of(&Census::read(bolt)?, top)))?;
-    Ok(Breakdown { source, ..verified.contents })
 }

@@ -8,16 +8,14 @@ use crate::scope::KeyScope;
 use crate::snapshot::SnapshotSource;
 use crate::source::{KeyVisitor, SavedSource, Source};
 use etcd_cluster::block_on;
-use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::keyspace::LiveKeyspace;
 use etcd_database::Census;
 use etcd_errors::{ErrorKind, Failure, Setting, refused};
 use etcd_facts::usage::Breakdown;
 use etcd_os::files::{parent, unwritten};
-use etcd_snapshots::{Unpacking, scratch};
+use etcd_snapshots::scratch;
 use itertools::Itertools;
-use std::fs::File;
 use std::io::Seek;
 use std::path::Path;
 
@@ -54,21 +52,14 @@ impl ClusterSource<'_> {
         Ok((!lacks_leader).then_some(ordered))
     }
 
-    /// A member that answers, and its snapshot in a file without a name.
-    async fn stream(&self, session: &Session, scratch: &Path) -> Result<(MemberClient, File), Failure> {
-        let client = session.connect_any().await?;
-        let file = Box::pin(scratch::save(&client, &[scratch.to_owned()], session.deadline())).await?;
-        Ok((client, file))
-    }
-
     fn save_current(&self, dest: &Path) -> Result<SavedSource, Failure> {
-        let (_, mut file) = block_on(async { self.stream(&Session::new(self.connection)?, parent(dest)).await })?;
+        let mut file = block_on(async {
+            let session = Session::new(self.connection)?;
+            let client = session.connect_any().await?;
+            Box::pin(scratch::save(&client, &[parent(dest).to_owned()], session.deadline())).await
+        })?;
         file.rewind().map_err(|error| unwritten(dest, error))?;
-        SavedSource::unpack(
-            &Unpacking { origin: NAME, identity: None, max_size: u64::MAX, without_hash: false },
-            file,
-            dest,
-        )
+        SavedSource::copy(NAME, file, dest)
     }
 
     async fn breakdown(&self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {

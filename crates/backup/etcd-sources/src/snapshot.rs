@@ -5,7 +5,8 @@ use crate::source::{KeyVisitor, SavedSource, Scan, Source};
 use crate::{breakdown, changes};
 use etcd_database::draft::Draft;
 use etcd_database::{
-    DatabaseContents, Stored, StoredKeyValue, is_other_file, read_compacted, read_file, verify_as, verify_changes,
+    Census, DatabaseContents, Stored, StoredKeyValue, is_other_file, read_compacted, read_file, verify_as,
+    verify_changes, verify_with,
 };
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Query;
@@ -14,7 +15,7 @@ use etcd_local::disk;
 use etcd_os::files::{parent, unwritten};
 use etcd_os::part::{PartialFile, sweep};
 use etcd_os::temporary;
-use etcd_snapshots::{Unpacking, target};
+use etcd_snapshots::target;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -126,11 +127,7 @@ impl Source for SnapshotSource {
             return self.rewrite(dest, 0);
         }
         let file = File::open(&self.path).map_err(|error| Failure::io(format_args!("read {}", self.name), error))?;
-        SavedSource::unpack(
-            &Unpacking { origin: &self.name, identity: None, max_size: u64::MAX, without_hash: false },
-            file,
-            dest,
-        )
+        SavedSource::copy(&self.name, file, dest)
     }
 
     fn snapshot(&mut self, _scratch: &Path) -> Result<Self, Failure> {
@@ -151,7 +148,11 @@ impl Source for SnapshotSource {
         if self.revision.is_some() {
             return Self::saved(self.name(), scratch, |path| self.rewrite(path, 0))?.usage(top, scratch);
         }
-        breakdown::of_file(&self.path, self.name(), self.without_hash, top)
+        // It is verified and read in one pass.
+        let verified = verify_with(&self.path, &self.name, self.without_hash, |bolt| {
+            Ok(breakdown::of(&Census::read(bolt)?, top))
+        })?;
+        Ok(Breakdown { source: self.name(), ..verified.contents })
     }
 
     fn changes(&mut self, query: &Query, scratch: &Path) -> Result<Scan, Failure> {

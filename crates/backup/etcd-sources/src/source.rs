@@ -118,6 +118,11 @@ impl SavedSource {
         Ok(Self { is_unchanged, ..Self::of(found) })
     }
 
+    /// Verifies a plain snapshot of any size, whose copy then becomes `dest`.
+    pub(crate) fn copy(origin: &str, input: impl Read, dest: &Path) -> Result<Self, Failure> {
+        Self::unpack(&Unpacking { origin, identity: None, max_size: u64::MAX, without_hash: false }, input, dest)
+    }
+
     pub(crate) fn of(found: etcd_database::VerifiedFile) -> Self {
         let (revision, total_keys) = (found.contents.revision, found.contents.total_keys);
         Self { size: found.size, sha256: found.sha256, revision, total_keys, ..Self::default() }

@@ -31,4 +31,4 @@ pub use kinds::{directory::DirectoryStore, open, open_below};
 pub use pack::{BUFFER, CopyPacking, Digest, check_recipients, digest};
 pub use place::StorePlace;
 pub use store::{ObjectVersion, Objects, Store, StoreAccess, StorePage};
-pub use unpack::{damaged, layers};
+pub use unpack::{damaged, layers, peek};

@@ -16,8 +16,8 @@ pub fn damaged(error: &dyn std::fmt::Display) -> String {
 ///
 /// Why it cannot be read, and the next step.
 pub fn layers<'a>(input: Box<dyn Read + 'a>, identity: Option<&SecretString>) -> Result<Box<dyn Read + 'a>, String> {
-    let (start, input) = peek(input)?;
-    let (start, input) = if start == *b"age-" { peek(decrypt(input, identity)?)? } else { (start, input) };
+    let (start, input) = peek(input, 4)?;
+    let (start, input) = if start == *b"age-" { peek(decrypt(input, identity)?, 4)? } else { (start, input) };
     Ok(match start[..] {
         // pzstd begins with a frame that is skipped.
         [0x28, 0xB5, 0x2F, 0xFD] | [0x50..=0x5F, 0x2A, 0x4D, 0x18] => {
@@ -28,10 +28,10 @@ pub fn layers<'a>(input: Box<dyn Read + 'a>, identity: Option<&SecretString>) ->
     })
 }
 
-/// The first four bytes, and all of the input.
-fn peek<'a>(mut input: Box<dyn Read + 'a>) -> Result<(Vec<u8>, Box<dyn Read + 'a>), String> {
+/// The first `count` bytes, and all of the input. The error is a cause with its next step.
+pub fn peek<'a>(mut input: Box<dyn Read + 'a>, count: u64) -> Result<(Vec<u8>, Box<dyn Read + 'a>), String> {
     let mut start = Vec::new();
-    input.by_ref().take(4).read_to_end(&mut start).map_err(|error| damaged(&error))?;
+    input.by_ref().take(count).read_to_end(&mut start).map_err(|error| damaged(&error))?;
     Ok((start.clone(), Box::new(Cursor::new(start).chain(input))))
 }
 

@@ -62,8 +62,12 @@ impl Store for Client {
         )
     }
 
+    /// Begins an upload and aborts it, which leaves no object.
     fn check_writable(&self) -> Result<(), Failure> {
-        self.try_upload()
+        let mut upload = self.call("upload to", self.store.put_multipart(&self.key("quorum.etcd.trial")))?;
+        // Keys that may not abort can still upload, and there are no parts that would stay.
+        let _ = self.call("abort an upload to", upload.abort());
+        Ok(())
     }
 
     fn allow(&mut self, time: Duration) {

@@ -81,14 +81,6 @@ impl Client {
         })
     }
 
-    /// Begins an upload and aborts it, which leaves no object.
-    pub(super) fn try_upload(&self) -> Result<(), Failure> {
-        let mut upload = self.call("upload to", self.store.put_multipart(&self.key("quorum.etcd.trial")))?;
-        // Keys that may not abort can still upload, and there are no parts that would stay.
-        let _ = self.call("abort an upload to", upload.abort());
-        Ok(())
-    }
-
     fn stored(&self, put: &PutResult, digest: Digest) -> Digest {
         self.got_version.store(put.version.as_ref().is_some_and(|id| id != "null"), Ordering::Relaxed);
         digest
