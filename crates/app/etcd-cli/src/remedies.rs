@@ -1,6 +1,6 @@
 //! Commands and settings as a user of `quorum-etcd` writes them. What only a playbook can do stays a command of Ansible.
 
-use etcd_errors::{Command, Force, Playbook, Setting, Wording, quoted};
+use etcd_errors::{Advice, Command, Force, Playbook, Setting, Wording, quoted};
 use serde_json::Value;
 
 /// A flag, and its value if it has one.
@@ -22,6 +22,23 @@ pub(crate) struct Call {
 impl Wording for Call {
     fn setting(&self, setting: Setting) -> Option<&'static str> {
         flag_of_setting(setting)
+    }
+
+    fn advice(&self, advice: Advice<'_>) -> String {
+        match advice {
+            Advice::MatchAuthentication => "leave out --user".into(),
+            Advice::StartMembers => {
+                "start its other members; if they are lost, the command status has the steps".into()
+            }
+            Advice::ReadSnapshot => "name a snapshot or a recording with --from".into(),
+            Advice::RepairCorruption => "the command status has the steps".into(),
+            Advice::CompareData => self.etcdctl("endpoint hashkv --cluster"),
+            Advice::RaiseRequestLimit(bytes) => {
+                format!("restart the members one by one with etcd's --max-request-bytes {bytes}")
+            }
+            // No playbook may manage this etcd.
+            Advice::RenewCertificate { reported, .. } => reported.into(),
+        }
     }
 
     fn etcdctl(&self, words: &str) -> String {
@@ -170,5 +187,15 @@ mod tests {
             ]
         );
         assert_eq!(Setting::Identity.render(&invocation()), "--identity");
+    }
+
+    #[test]
+    fn advice_names_playbooks_only_to_their_users() {
+        let both = |advice: Advice<'_>| [advice.render(&invocation()), advice.render(&Invocation::default())];
+        assert_eq!(both(Advice::MatchAuthentication), ["leave out --user", "enable it with ./etcd.yml -t etcd_auth"]);
+        assert_eq!(
+            both(Advice::CompareData),
+            ["etcdctl endpoint hashkv --cluster --endpoints a:1", "./etcd-recover.yml"]
+        );
     }
 }

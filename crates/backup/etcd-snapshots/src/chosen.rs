@@ -7,7 +7,7 @@ use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
-use etcd_errors::{Failure, Invocation, Playbook, refused};
+use etcd_errors::{Advice, Failure, refused};
 use etcd_facts::{V2_ADVICE, V2_KEYS};
 
 /// The chosen member, with a connection.
@@ -66,10 +66,7 @@ impl Chosen {
             )
         });
         let corruption = self.corruption.as_ref().map(|alarm| {
-            let check = Invocation::current()
-                .program
-                .as_ref()
-                .map_or_else(|| Playbook::Recover.to_string(), |program| program.etcdctl("endpoint hashkv --cluster"));
+            let check = Advice::CompareData;
             format!(
                 "{alarm}: the data of {} may be wrong; check it with {check}, then take another snapshot",
                 self.member.label()

@@ -1,6 +1,6 @@
 //! How the user has started the run, which decides how a suggested command or setting is written.
 
-use crate::{Command, Setting};
+use crate::{Advice, Command, Setting};
 use serde::Deserialize;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -27,6 +27,9 @@ pub trait Wording: Debug + Send + Sync {
 
     /// What the user sets instead of this variable. `None` if the program has nothing for it.
     fn setting(&self, setting: Setting) -> Option<&'static str>;
+
+    /// How the user follows this advice.
+    fn advice(&self, advice: Advice<'_>) -> String;
 
     /// A call of etcdctl with these words, for the same cluster.
     fn etcdctl(&self, words: &str) -> String;

@@ -1,5 +1,7 @@
 //! Failures and refusals, with their remedies as data.
 
+/// Next steps that each edge words for its users.
+mod advice;
 /// The table of refusals.
 mod code;
 /// Commands as data.
@@ -23,6 +25,7 @@ mod setting;
 /// The known name that a mistyped one stands for.
 mod spelling;
 
+pub use advice::Advice;
 pub use code::Code;
 pub use command::{Command, Manual, Playbook, quoted};
 pub use failure::{ErrorKind, Failure, Fault, Obstacle};

@@ -3,7 +3,7 @@
 use crate::password;
 use crate::tls::Tls;
 use etcd_client::Error;
-use etcd_errors::{Failure, Fault, Invocation, Obstacle, Playbook, Setting, refused};
+use etcd_errors::{Advice, Failure, Fault, Obstacle, Setting, refusal, refused};
 use tonic::{Code, Status};
 
 /// Converts an etcd-client error to a status. Of etcd-client's own errors, only that of an expired lease gets a specific code.
@@ -81,12 +81,10 @@ fn with_next_step(endpoint: &str, what: &str, status: &Status) -> Failure {
         return password::none(endpoint, what);
     }
     let cause = format!("cannot {what} on {endpoint}: {message}");
-    let is_command_line = Invocation::current().program.is_some();
-    if has("authentication is not enabled") && is_command_line {
-        refused!(RequestRejected; "{cause}; authentication is off on this cluster: leave out {}", Setting::Login)
-    } else if has("authentication is not enabled") {
-        refused!(RequestRejected, enable = Playbook::Etcd.run().tag("etcd_auth");
-            "{cause}; authentication is off on this cluster: enable it with {enable}")
+    if has("authentication is not enabled") {
+        let advice = Advice::MatchAuthentication;
+        let refusal = refusal!(RequestRejected, ""; "{cause}; authentication is off on this cluster: {advice}");
+        refusal.suggesting(advice.command()).into()
     } else if is_wrong_login(status) {
         let password = Setting::RootPassword;
         Failure::new(Fault::Auth, format!("{cause}; the password differs from the cluster's: correct {password}"))
@@ -95,8 +93,7 @@ fn with_next_step(endpoint: &str, what: &str, status: &Status) -> Failure {
     } else if is_permission_denied(status) {
         Failure::new(Fault::Auth, format!("{cause}; log in as a user whose role permits it, such as root"))
     } else if has("no leader") || has("leader changed") {
-        let if_lost = if is_command_line { "; if they are lost, the command status has the steps" } else { "" };
-        Failure::new(Fault::NoLeader, format!("{cause}; the cluster has no leader: start its other members{if_lost}"))
+        Failure::new(Fault::NoLeader, format!("{cause}; the cluster has no leader: {}", Advice::StartMembers))
     } else if has("unhealthy cluster") || has("not enough started members") || has("re-configuration failed") {
         refused!(QuorumLoss; "{cause}")
     } else if has("request timed out") || status.code() == Code::DeadlineExceeded {
@@ -152,16 +149,13 @@ pub(crate) fn transport_failure(endpoint: &str, tls: Option<&Tls>, error: &dyn s
             format!("cannot verify the certificate of {endpoint}: set {}", Setting::CaCert),
         );
     }
-    let renew = Playbook::Etcd.run().tag("etcd_cert");
+    let renew = |problem| Advice::RenewCertificate { problem, reported: root }.to_string();
     let (kind, cause) = if has("UnknownIssuer") || has("BadSignature") {
         (Fault::Tls, format!("its certificate was issued by an authority that {} lacks", Setting::CaCert))
-    } else if has("invalid peer certificate") && Invocation::current().program.is_some() {
-        // It has the valid names or times, and no playbook may manage this etcd.
-        (Fault::Tls, root.to_owned())
     } else if has("certificate expired") || has("Expired") {
-        (Fault::Tls, format!("a certificate has expired: renew it with {renew}"))
+        (Fault::Tls, renew("a certificate has expired"))
     } else if has("NotValidForName") || has("not valid for name") {
-        (Fault::Tls, format!("its certificate does not name this address: renew it with {renew}"))
+        (Fault::Tls, renew("its certificate does not name this address"))
     } else if has("HandshakeFailure") {
         let cause = "its key, its cipher-suites or its TLS versions allow no handshake: this client needs ECDHE with AES-GCM or ChaCha20";
         (Fault::Tls, cause.to_owned())

@@ -111,7 +111,7 @@ impl PutBack {
             allowed,
             show_values: self.values,
             quota: 0,
-            quota_remedy: etcd_host::supervisor::applying_quota,
+            quota_remedy: || ("restart the members with it, one by one".into(), None),
         }
         .run(past, mode)?;
         if has_declined {

@@ -7,7 +7,7 @@ use crate::quota::Quotas;
 use crate::view::{self, ClusterView};
 use etcd_client::{Client, GetOptions, GetResponse, KeyValue, ResponseHeader, Txn, TxnOp, TxnOpResponse};
 use etcd_database::{Stored, StoredKeys};
-use etcd_errors::{ErrorKind, Failure, Invocation, Obstacle, refused};
+use etcd_errors::{Advice, ErrorKind, Failure, Obstacle, refused};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -173,10 +173,7 @@ impl LiveKeyspace {
         let (what, client) = ("read the keys", self.client());
         Box::pin(client.ask(what, get)).await?.map_err(|status| {
             let cause = match crate::errors::obstacle_of(&status) {
-                Some(Obstacle::Compacted) if Invocation::current().program.is_some() => {
-                    "has compacted it away: name a snapshot or a recording with --from"
-                }
-                Some(Obstacle::Compacted) => "has compacted it away: use a snapshot, such as latest",
+                Some(Obstacle::Compacted) => &format!("has compacted it away: {}", Advice::ReadSnapshot),
                 Some(Obstacle::FutureRevision) => {
                     "has not reached it: etcdctl endpoint status --write-out=fields shows the current one"
                 }

@@ -6,8 +6,7 @@
 use crate::keyspace::keys::KeyDifference;
 use crate::quota::Quotas;
 use crate::view::ClusterView;
-use etcd_errors::Setting;
-use etcd_errors::{Command, Playbook, Refusal, refusal};
+use etcd_errors::{Advice, Command, Playbook, Refusal, Setting, refusal};
 use etcd_facts::hex;
 
 /// The size of a page of the database, and how much of it etcd fills.
@@ -47,15 +46,10 @@ pub(crate) fn refusal(
     remedy: QuotaRemedy,
 ) -> Option<Refusal> {
     let subject = hex(view.id);
-    let is_command_line = etcd_errors::Invocation::current().program.is_some();
     if let Some(corruption) = view.corruption() {
-        if is_command_line {
-            return Some(
-                refusal!(NoRoomForKeys, subject; "{corruption}, and accepts no writes: the command status has the steps"),
-            );
-        }
-        return Some(refusal!(NoRoomForKeys, subject, recover = Playbook::Recover;
-            "{corruption}, and accepts no writes: repair it with {recover}"));
+        let advice = Advice::RepairCorruption;
+        let refused = refusal!(NoRoomForKeys, subject; "{corruption}, and accepts no writes: {advice}");
+        return Some(refused.suggesting(advice.command()));
     }
     let largest = quotas.sizes(view).map(|(_, size, _)| size).max().unwrap_or(0);
     // Below 80 % of the quota, the same run also disarms NOSPACE.
@@ -72,8 +66,7 @@ pub(crate) fn refusal(
                 "the cluster has the alarm NOSPACE, and accepts no writes, although it has room for the keys: end it with {disarm}{keep}")
         });
     };
-    let (apply, command) =
-        if is_command_line { ("restart the members with it, one by one".into(), None) } else { remedy() };
+    let (apply, command) = remedy();
     let refused = refusal!(NoRoomForKeys, subject;
         "the keys take up to {growth} bytes, and the database of {} has {size} of its quota of {quota}, beyond which the cluster rejects \
          the writes of all clients{keep}: raise {} to {enough} or more, and {apply}",

@@ -10,7 +10,7 @@ use crate::keyspace::live::{LiveKeyspace, MAX_TXN_OPERATIONS, is_too_large};
 use crate::keyspace::room::{self, QuotaRemedy};
 use crate::view::ClusterView;
 use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
-use etcd_errors::{Failure, Findings, Playbook, listed, refused};
+use etcd_errors::{Advice, Failure, Findings, listed, refusal, refused};
 use etcd_facts::key_names::shown;
 use std::collections::BTreeMap;
 
@@ -184,13 +184,10 @@ pub fn too_large(keys: &[&KeyDifference<'_>], others: &str) -> Option<Failure> {
     let enough = (keys.iter().map(|one| one.size() + one.key.len()).max()? + 1024).next_multiple_of(1024);
     let names: Vec<String> = keys.iter().map(|one| shown(one.key)).collect();
     let names = listed(&names.iter().map(String::as_str).collect::<Vec<_>>());
-    let cause = format!("no member accepts a request as large as {names}; {others}");
-    if etcd_errors::Invocation::current().program.is_some() {
-        return Some(refused!(KeyTooLarge;
-            "{cause}: restart the members one by one with etcd's --max-request-bytes {enough}, and run this again"));
-    }
-    Some(refused!(KeyTooLarge, apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
-        "{cause}: set max-request-bytes: {enough} in etcd_config_extra, apply it with {apply}, and run this again"))
+    let advice = Advice::RaiseRequestLimit(enough);
+    let refused = refusal!(KeyTooLarge, "";
+        "no member accepts a request as large as {names}; {others}: {advice}, and run this again");
+    Some(refused.suggesting(advice.command()).into())
 }
 
 fn batches<'a, 'b>(mut rest: &'a [&'a KeyDifference<'b>]) -> Vec<&'a [&'a KeyDifference<'b>]> {
