@@ -30,7 +30,7 @@ impl Scratch {
 
     /// What follows the message of a failure to write there.
     pub(crate) fn advice(&self, failure: &Failure) -> &'static str {
-        let is_there = self.0.get().is_some_and(|directory| failure.msg.contains(&*directory.path().to_string_lossy()));
+        let is_there = self.0.get().zip(failure.path.as_ref()).is_some_and(|(own, path)| path.starts_with(own.path()));
         let lacks_room = failure.obstacle == Some(Obstacle::DiskFull);
         if is_there && lacks_room { "; or set TMPDIR to a directory that has room" } else { "" }
     }

@@ -59,7 +59,9 @@ impl Replay<'_> {
         size: u64,
         keys: impl FnOnce(&mut Loader<'_>) -> io::Result<()>,
     ) -> Result<(), Failure> {
-        let failed = |error: io::Error| Failure::io(format_args!("write a database in {}", self.dir.display()), error);
+        let failed = |error: io::Error| {
+            Failure::io(format_args!("write a database in {}", self.dir.display()), error).at(self.dir)
+        };
         let (applied, last) = (tables.applied(), self.log.reach(tables.applied()));
         files::existing(fs::remove_dir_all(self.dir.join("data"))).map_err(failed)?;
 

@@ -197,7 +197,7 @@ impl Target {
             _ => "",
         };
         let dir = self.dir.display();
-        Failure::io(format_args!("{what} in {dir}"), format_args!("{error}{next}; nothing was saved"))
+        Failure::io(format_args!("{what} in {dir}"), format_args!("{error}{next}; nothing was saved")).at(&self.dir)
     }
 }
 

@@ -26,8 +26,9 @@ impl Sink for Scratch<'_> {
         for directory in self.directories {
             let room = disk::check_room(directory, size, "a temporary snapshot", "");
             self.file = room.and_then(|()| {
-                tempfile::tempfile_in(directory)
-                    .map_err(|error| Failure::io(format_args!("{WHAT} in {}", directory.display()), error))
+                tempfile::tempfile_in(directory).map_err(|error| {
+                    Failure::io(format_args!("{WHAT} in {}", directory.display()), error).at(directory)
+                })
             });
             if self.file.is_ok() {
                 break;

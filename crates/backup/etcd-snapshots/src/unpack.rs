@@ -39,7 +39,7 @@ impl Unpacking<'_> {
     }
 
     fn unwritable(&self, directory: &Path, error: io::Error) -> Failure {
-        Failure::io(format_args!("unpack {} into {}", self.origin, directory.display()), error)
+        Failure::io(format_args!("unpack {} into {}", self.origin, directory.display()), error).at(directory)
     }
 
     /// Copies a plain snapshot, within the limits of size and room.

@@ -89,7 +89,8 @@ impl Source for Stored<'_> {
             part.complete(0o600)?;
             part.replace(dest)
         });
-        copied.map_err(|error| Failure::io(format_args!("copy {} to {}", self.name, dest.display()), error))?;
+        copied
+            .map_err(|error| Failure::io(format_args!("copy {} to {}", self.name, dest.display()), error).at(dest))?;
         Ok(dest.to_owned())
     }
 }

@@ -63,7 +63,7 @@ impl<'a> ObjectContent<'a> {
             let digest = write(&mut file)?;
             file.rewind().map(|()| (file, digest))
         });
-        spooled.map_err(|error| Failure::io(format_args!("pack the copy in {}", scratch.display()), error))
+        spooled.map_err(|error| Failure::io(format_args!("pack the copy in {}", scratch.display()), error).at(scratch))
     }
 
     /// Fails for a file that has another digest by now.

@@ -4,6 +4,7 @@ use crate::Code;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use std::path::{Path, PathBuf};
 
 /// The kind of a failure. Playbooks may test `error.kind`; the set is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
@@ -97,6 +98,8 @@ pub struct Failure {
     pub cause: Option<String>,
     /// Its cause, for callers that know a way around it.
     pub obstacle: Option<Obstacle>,
+    /// The file or the directory that could not be written.
+    pub path: Option<PathBuf>,
     /// Further values of the result, such as the observed members.
     pub details: Box<Map<String, Value>>,
     /// Warnings from before the failure.
@@ -106,8 +109,12 @@ pub struct Failure {
 impl Failure {
     /// A failure of this kind with this message.
     pub fn new(fault: Fault, msg: impl Into<String>) -> Self {
-        let (kind, msg) = (fault.into(), msg.into());
-        Self { kind, msg, code: None, cause: None, obstacle: None, details: Box::default(), warnings: Vec::new() }
+        Self::of_kind(fault.into(), msg.into())
+    }
+
+    pub(crate) fn of_kind(kind: ErrorKind, msg: String) -> Self {
+        let (details, warnings) = Default::default();
+        Self { kind, msg, code: None, cause: None, obstacle: None, path: None, details, warnings }
     }
 
     /// One failure with the messages of all. Its kind and details are those of the first that `decides`, or else of the last.
@@ -129,6 +136,12 @@ impl Failure {
         let error = error.to_string();
         let obstacle = error.contains(DISK_FULL).then_some(Obstacle::DiskFull);
         Self { obstacle, ..Self::new(Fault::Io, format!("cannot {what}: {error}")) }
+    }
+
+    /// Notes the file or the directory that could not be written.
+    #[must_use]
+    pub fn at(self, path: &Path) -> Self {
+        Self { path: Some(path.to_owned()), ..self }
     }
 
     /// Adds a value to the result.

@@ -114,10 +114,8 @@ impl Refusal {
 
 impl From<Refusal> for Failure {
     fn from(refusal: Refusal) -> Self {
-        let (kind, msg) = (refusal.code.kind(), refusal.to_string());
-        let code = Some(refusal.code);
-        Self { kind, msg, code, cause: None, obstacle: None, details: Box::default(), warnings: Vec::new() }
-            .with("refusals", [refusal])
+        let failure = Self::of_kind(refusal.code.kind(), refusal.to_string());
+        Self { code: Some(refusal.code), ..failure }.with("refusals", [refusal])
     }
 }
 
@@ -185,15 +183,7 @@ impl Findings {
             None => problems,
         };
         let code = self.problems.first().map(|first| first.code);
-        let failure = Failure {
-            kind,
-            msg,
-            code,
-            cause: None,
-            obstacle: None,
-            details: Box::default(),
-            warnings: self.warnings.clone(),
-        };
+        let failure = Failure { code, warnings: self.warnings.clone(), ..Failure::of_kind(kind, msg) };
         Err(failure.with_problems(Refusal::messages(&self.problems)).with("refusals", &self.problems))
     }
 }

@@ -54,12 +54,12 @@ pub fn check_room_with(
     if free >= size.saturating_add(spare) {
         return Ok(());
     }
-    let dir = dir.display();
+    let shown = dir.display();
     let msg = format!(
-        "not enough space in {dir}: {what} takes {size} bytes, {spare} must stay free for etcd, and {free} are free; \
+        "not enough space in {shown}: {what} takes {size} bytes, {spare} must stay free for etcd, and {free} are free; \
          free some space{next}"
     );
-    Err(Failure { obstacle: Some(Obstacle::DiskFull), ..Failure::new(Fault::Io, msg) })
+    Err(Failure { obstacle: Some(Obstacle::DiskFull), ..Failure::new(Fault::Io, msg).at(dir) })
 }
 
 /// The names of the regular files in the directory.

@@ -41,7 +41,7 @@ pub fn write_public(path: &Path, content: impl AsRef<[u8]>) -> Result<(), Failur
 
 /// The failure to write this file.
 pub fn unwritten(path: &Path, error: impl Display) -> Failure {
-    Failure::io(format_args!("write {}", path.display()), error)
+    Failure::io(format_args!("write {}", path.display()), error).at(path)
 }
 
 /// Creates the file atomically.

@@ -23,7 +23,7 @@ pub(crate) fn run<M: Module>(options: impl Into<Value>) -> Result<Outcome, Failu
     let [mut error, msg] = ["error", "msg"].map(|name| values.shift_remove(name).unwrap());
     let code = values.get("refusals").map(|all| from_value(all[0]["code"].clone()).unwrap());
     let (kind, msg) = (from_value(error["kind"].take()).unwrap(), from_value(msg).unwrap());
-    Err(Failure { kind, msg, code, cause: None, obstacle: None, details: Box::new(values), warnings })
+    Err(Failure { kind, msg, code, cause: None, obstacle: None, path: None, details: Box::new(values), warnings })
 }
 
 fn difference(printed: &Value) -> Diff {

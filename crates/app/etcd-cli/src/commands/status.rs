@@ -76,7 +76,7 @@ fn report(evidence: Evidence) -> (u8, Value, Vec<String>) {
 
     let mut lines = Vec::from_iter(error.clone());
     if let Some(id) = &id {
-        let cause = worst.map(|finding| format!("; {}", finding.message.split(": ").next().unwrap_or_default()));
+        let cause = worst.map(|finding| format!("; {}", finding.headline()));
         lines.push(summary(&status, id) + &cause.unwrap_or_default());
         lines.extend(table(&status));
     }

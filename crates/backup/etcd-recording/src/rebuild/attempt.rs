@@ -34,7 +34,7 @@ pub(super) fn not_recorded(recording: &Recording, target: RestorePoint) -> Failu
 impl Attempt<'_> {
     pub(super) fn failure(&self, damage: impl Into<Damage>) -> Failure {
         match damage.into() {
-            Damage::Io(error) => Failure::io(format_args!("rebuild {}", self.dest.display()), error),
+            Damage::Io(error) => Failure::io(format_args!("rebuild {}", self.dest.display()), error).at(self.dest),
             Damage::Structure(cause) => unusable(&self.address, cause),
         }
     }

@@ -83,7 +83,7 @@ fn extract(
     max_size: u64,
     place: &Path,
 ) -> Result<BTreeMap<PathBuf, PathBuf>, Failure> {
-    let failed = |error: io::Error| Failure::io(format_args!("unpack {address} into {}", place.display()), error);
+    let failed = |error| Failure::io(format_args!("unpack {address} into {}", place.display()), error).at(place);
     let (mut members, mut size) = (BTreeMap::new(), 0_u64);
 
     for entry in tar::Archive::new(input).entries().map_err(failed)? {

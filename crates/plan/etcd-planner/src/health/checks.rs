@@ -112,6 +112,12 @@ impl Finding {
     pub fn new(code: Check, urgency: Urgency, message: String) -> Self {
         Self { urgency, message, code }
     }
+
+    /// Its message without the next step, which follows the first colon.
+    #[must_use]
+    pub fn headline(&self) -> &str {
+        self.message.split_once(": ").map_or(&self.message, |(headline, _)| headline)
+    }
 }
 
 /// Why a check that needs the current member list was not made.
