@@ -1,6 +1,7 @@
 //! One key, with the options and the results of `community.general.etcd3`.
 
 use crate::etcd_kv::request::{State, refuse_empty, refuse_rounded};
+use ansible_protocol::ResultValues;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use etcd_cluster::keyspace::kv::write;

@@ -1,5 +1,6 @@
 //! Chooses the operation for a `state`, and shapes its result.
 
+use ansible_protocol::ResultValues;
 use etcd_backup_program::BackupRequest;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};

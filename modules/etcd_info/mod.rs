@@ -6,7 +6,7 @@ mod options;
 mod previews;
 
 use crate::fragments::{CONNECTION, MEMBER};
-use ansible_protocol::{ModuleSpec, Ret, Support};
+use ansible_protocol::{ModuleSpec, ResultValues, Ret, Support};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
 use etcd_observed::info;

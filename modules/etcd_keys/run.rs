@@ -1,5 +1,6 @@
 //! Opens the sources that the options name, puts their keys back, and shapes the result.
 
+use ansible_protocol::ResultValues;
 use etcd_cluster::connection::Connection;
 use etcd_errors::Failure;
 use etcd_facts::changes::Changes;

@@ -1,6 +1,7 @@
 //! The result, and its diff. Pure.
 
 use super::request::{Encoding, Params};
+use ansible_protocol::ResultValues;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use etcd_cluster::keyspace::{KeyDifference, named};
 use etcd_database::{Stored, StoredKeys};

@@ -1,5 +1,6 @@
 //! Turns the report of a change of membership into the module's result.
 
+use ansible_protocol::ResultValues;
 use etcd_errors::Failure;
 use etcd_facts::{Context, LiveMember, Outcome, hex};
 use etcd_operations::member::{self, MemberParams};

@@ -1,5 +1,6 @@
 //! Calls the planner of each `state`, and renders its reports.
 
+use ansible_protocol::ResultValues;
 use etcd_errors::{Failure, Findings};
 use etcd_facts::{Context, Outcome};
 use etcd_planner::backups::catalogue::history::{HistoryRequest, MergedChanges};

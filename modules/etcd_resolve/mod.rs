@@ -1,6 +1,6 @@
 //! The Ansible module `etcd_resolve`: resolves host names on a host.
 
-use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, ResultValues, Ret, Support};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};
 use etcd_observed::lookup::{self, LookupRequest};

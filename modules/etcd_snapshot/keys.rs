@@ -1,5 +1,6 @@
 //! The states `listed` and `compared`: the keys of snapshot files, without a server.
 
+use ansible_protocol::ResultValues;
 use etcd_cluster::keyspace::{KeyDifference, differences};
 use etcd_database::{Stored, StoredKeys, read_file, read_parts};
 use etcd_errors::Failure;

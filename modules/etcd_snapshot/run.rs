@@ -1,6 +1,7 @@
 //! Chooses the operation for a `state`.
 
 use super::keys;
+use ansible_protocol::ResultValues;
 use etcd_cluster::block_on;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};

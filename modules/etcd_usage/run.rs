@@ -1,5 +1,6 @@
 //! Reads what fills the database of a snapshot file, or of a member.
 
+use ansible_protocol::ResultValues;
 use etcd_cluster::connection::Connection;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Outcome};

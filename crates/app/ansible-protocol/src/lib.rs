@@ -35,6 +35,6 @@ mod yaml;
 pub use args::{ModuleArguments, read_arguments};
 pub use cli::{Hooks, main, module_of};
 pub use doc::paragraphs;
-pub use result::{failure_result, success_result};
+pub use result::{ResultValues, failure_result, success_result};
 pub use table::{Default, Fragment, Kind, Module, ModuleEntry, ModuleSpec, Opt, Ret, Rule, Support};
 pub use task::Prepare;

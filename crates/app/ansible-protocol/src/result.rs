@@ -2,7 +2,32 @@
 
 use etcd_errors::Failure;
 use etcd_facts::{Object, Outcome};
+use serde::Serialize;
 use serde_json::json;
+
+/// Adds named values to the result of a module. Libraries return types instead.
+pub trait ResultValues {
+    /// Adds a value.
+    #[must_use]
+    fn with(self, name: &str, value: impl Serialize) -> Self;
+
+    /// Adds each field of a struct.
+    #[must_use]
+    fn with_fields(self, fields: impl Serialize) -> Self;
+}
+
+impl ResultValues for Outcome {
+    fn with(mut self, name: &str, value: impl Serialize) -> Self {
+        let value = serde_json::to_value(value).unwrap_or_else(|error| error.to_string().into());
+        self.values.insert(name.into(), value);
+        self
+    }
+
+    fn with_fields(mut self, fields: impl Serialize) -> Self {
+        self.values.extend(Outcome::of(false, fields).untyped().values);
+        self
+    }
+}
 
 /// The result of a module that has failed.
 #[must_use]

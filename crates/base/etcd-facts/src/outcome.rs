@@ -78,7 +78,10 @@ impl<T> Outcome<T> {
     where
         T: Serialize,
     {
-        self.map(object)
+        self.map(|values| match serde_json::to_value(values) {
+            Ok(Value::Object(fields)) => fields,
+            _ => Object::new(),
+        })
     }
 
     /// Adds the changes and warnings of a part of the work, and returns its values.
@@ -100,28 +103,5 @@ impl Outcome {
     #[must_use]
     pub fn new(changed: bool) -> Self {
         Self { changed, ..Self::default() }
-    }
-
-    /// Adds a value to the result.
-    #[must_use]
-    pub fn with(mut self, name: &str, value: impl Serialize) -> Self {
-        let value = serde_json::to_value(value).unwrap_or_else(|error| error.to_string().into());
-        self.values.insert(name.into(), value);
-        self
-    }
-
-    /// Adds each field of a struct to the result.
-    #[must_use]
-    pub fn with_fields(mut self, fields: impl Serialize) -> Self {
-        self.values.extend(object(fields));
-        self
-    }
-}
-
-/// The fields of a struct.
-fn object(fields: impl Serialize) -> Object {
-    match serde_json::to_value(fields) {
-        Ok(Value::Object(object)) => object,
-        _ => Object::new(),
     }
 }

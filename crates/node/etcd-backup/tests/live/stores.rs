@@ -106,10 +106,10 @@ impl Offsite {
         });
         if state == "buckets_listed" {
             let listed = serde_json::from_value::<etcd_sources::Search>(options).unwrap().in_buckets()?;
-            return Ok(Outcome::new(false).with("etcd", listed.values));
+            return Ok(Outcome::of(false, json!({ "etcd": listed.values })).untyped());
         }
         let saved = serde_json::from_value::<etcd_sources::SourceRequest>(options).unwrap().save()?;
-        let outcome = Outcome::new(!saved.is_unchanged).with("snapshot", &saved);
+        let outcome = Outcome::of(!saved.is_unchanged, json!({ "snapshot": saved })).untyped();
         Ok(Outcome { warnings: saved.warnings, ..outcome })
     }
 
