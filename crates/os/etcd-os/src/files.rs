@@ -280,15 +280,9 @@ fn find_ids(text: &str, name: &str) -> Option<Vec<u32>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::tests::names;
     use serde_json::json;
     use test_case::test_case;
-
-    fn names(dir: &Path) -> Vec<String> {
-        let mut names: Vec<String> =
-            std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
-        names.sort();
-        names
-    }
 
     #[test]
     fn replaces_content_and_mode_and_leaves_nothing_else() {

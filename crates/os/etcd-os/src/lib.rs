@@ -36,5 +36,7 @@ pub mod sockets;
 pub mod systemd;
 /// Temporary files, and those left by killed runs.
 pub mod temporary;
+#[cfg(test)]
+mod tests;
 /// Repeats a question until its answer is final, or the time is over.
 pub mod wait;
