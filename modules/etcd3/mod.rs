@@ -37,7 +37,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredTogether(&["client_cert", "client_key"]),
         Rule::RequiredTogether(&["user", "password"]),
     ],
-    check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &[],
     examples: include_str!("docs/examples.yml"),

@@ -34,7 +34,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[],
     rules: &[Rule::RequiredIf("state", "described", &["dest"])],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &["It needs root to read the environment of a process."],
     examples: include_str!("docs/examples.yml"),

@@ -25,7 +25,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     options: options::OPTIONS,
     fragments: &[&CONNECTION],
     rules: &[Rule::RequiredTogether(&["client_cert", "client_key"])],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
         "Run it once per cluster, on any host that can connect to one of its members.",

@@ -27,7 +27,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[],
     rules: &[],
-    check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &["To save a snapshot without any of that, there is M(quorum.etcd.etcd_snapshot)."],
     examples: include_str!("docs/examples.yml"),

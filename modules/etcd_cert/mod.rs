@@ -30,7 +30,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredIf("state", "requested", &["common_name", "subject_alt_names"]),
         Rule::RequiredIf("state", "signed", &["ca_dir", "common_name", "subject_alt_names"]),
     ],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
         "etcd reads key and certificate at each handshake, so a renewal needs no restart. It reads the CA file only when it starts: restart the members if RV(ca_changed) is true.",

@@ -24,7 +24,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredIf("config_state", "present", &["config"]),
         Rule::RequiredIf("merge", "true", &["config"]),
     ],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
         "A symbolic link in place of a file is refused: use the path of its target.",

@@ -23,7 +23,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     options: options::OPTIONS,
     fragments: &[],
     rules: &[],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
         "The user and its role are created by M(quorum.etcd.etcd_auth), and the certificate by M(quorum.etcd.etcd_cert).",

@@ -30,7 +30,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[],
     rules: &[Rule::RequiredIf("state", "restored", &["rename_time"])],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
         "In check mode, a running unit only causes a warning, because an earlier task may stop it.",

@@ -28,7 +28,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[&MEMBER],
     rules: &[Rule::RequiredIf("state", "written", &["clusters", "dir"])],
-    check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &["The log names keys that clients have asked for, but not their values."],
     examples: include_str!("docs/examples.yml"),

@@ -25,7 +25,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     options: options::OPTIONS,
     fragments: &[&MEMBER, &CONNECTION],
     rules: &[],
-    check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[],
     examples: include_str!("docs/examples.yml"),

@@ -26,7 +26,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredOneOf(&["hosts", "read"]),
         Rule::RequiredOneOf(&["play_hosts", "read"]),
     ],
-    check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[],
     examples: include_str!("docs/examples.yml"),

@@ -49,7 +49,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[],
     rules: &[ansible_protocol::Rule::RequiredIf("state", "present", &["jobs"])],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[],
     examples: include_str!("docs/examples.yml"),

@@ -63,7 +63,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredOneOf(&["path", "revision"]),
         Rule::RequiredTogether(&["client_cert", "client_key"]),
     ],
-    check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &[
         "Up to 100 keys are written at once, so clients may see a part of them. O(timeout) applies to each request.",

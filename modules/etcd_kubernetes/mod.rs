@@ -22,7 +22,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[],
     rules: &[],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &["M(quorum.etcd.etcd_service) stops and starts the pod of etcd."],
     examples: include_str!("docs/examples.yml"),

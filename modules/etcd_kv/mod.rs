@@ -47,7 +47,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredOneOf(&["key", "keys", "prefix"]),
         Rule::RequiredTogether(&["client_cert", "client_key"]),
     ],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
         "Up to 100 keys are written at once, so clients may see a part of them. O(timeout) applies to each request.",

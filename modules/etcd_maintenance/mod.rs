@@ -57,7 +57,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[&CONNECTION],
     rules: &[Rule::RequiredTogether(&["client_cert", "client_key"])],
-    check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[
         "Defragmentation takes about 4 s per GB. Set O(timeout) accordingly, because a defragmentation is never retried.",

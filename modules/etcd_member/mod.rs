@@ -52,7 +52,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[&CONNECTION],
     rules: &[Rule::RequiredTogether(&["client_cert", "client_key"])],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
         "At least one of O(name), O(peer_urls) and O(id) is required.",

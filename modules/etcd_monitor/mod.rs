@@ -43,7 +43,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[],
     rules: &[],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
         "It issues no certificate. Run it in check mode first, and pass each of RV(certificates) to M(quorum.etcd.etcd_cert).",

@@ -23,7 +23,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[],
     rules: &[],
-    check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[],
     examples: include_str!("docs/examples.yml"),

@@ -18,7 +18,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     options: options::OPTIONS,
     fragments: &[&CONNECTION],
     rules: &[],
-    check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[
         "The first one of O(endpoints) must be the host's own member.",

@@ -177,7 +177,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredIf("state", "consumers", &["clusters"]),
         Rule::RequiredIf("state", "fetch", &["clusters"]),
     ],
-    check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[],
     examples: include_str!("docs/examples.yml"),

@@ -23,7 +23,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[],
     rules: &[],
-    check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &["On a host whose member runs, the writes compete with it for half a second."],
     examples: include_str!("docs/examples.yml"),

@@ -36,7 +36,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[&MEMBER, &CONNECTION],
     rules: &[],
-    check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &["The first of O(endpoints) must be the member's own."],
     examples: include_str!("docs/examples.yml"),

@@ -34,7 +34,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::MutuallyExclusive(&["archive", "packages"]),
         Rule::RequiredOneOf(&["archive", "packages", "version"]),
     ],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
         "In check mode, O(archive) may be missing. The version is then unknown, unless O(version) has all three numbers.",

@@ -31,7 +31,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[],
     rules: &[],
-    check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &["In check mode, it reads nothing, and predicts a change.", "The scratch server listens on no port, and calls no member."],
     examples: include_str!("docs/examples.yml"),

@@ -44,7 +44,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[&MEMBER, &CONNECTION],
     rules: &[Rule::RequiredIf("state", "upgraded", &["version"])],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &["The first of O(endpoints) must be the member's own. The others are used if it does not answer."],
     examples: include_str!("docs/examples.yml"),

@@ -89,7 +89,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredTogether(&["client_cert", "client_key"]),
         Rule::RequiredTogether(&["owner", "group"]),
     ],
-    check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
         "Each run with O(state=saved) saves a new snapshot, and therefore reports a change.",

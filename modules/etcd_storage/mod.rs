@@ -66,7 +66,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredIf("state", "rebuilt", &["selection", "dest"]),
         Rule::RequiredIf("state", "scanned", &["selection", "query", "dest"]),
     ],
-    check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &["In check mode, the states that write O(dest) read nothing, and predict a change."],
     examples: include_str!("docs/examples.yml"),

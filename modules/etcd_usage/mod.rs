@@ -30,7 +30,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     fragments: &[&CONNECTION],
     rules: &[Rule::RequiredTogether(&["client_cert", "client_key"])],
-    check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &["The names of all keys are in memory meanwhile."],
     examples: include_str!("docs/examples.yml"),

@@ -2,8 +2,7 @@
 
 use crate::coerce;
 use crate::table::{Kind, ModuleSpec, Opt, Rule};
-use etcd_errors::nearest;
-use etcd_errors::{Failure, Masker};
+use etcd_errors::{Failure, Masker, did_you_mean};
 use etcd_facts::{Context, Object};
 use itertools::Itertools;
 use serde_json::Value;
@@ -15,8 +14,6 @@ pub struct ModuleArguments {
     pub options: Object,
     /// The modes of this call.
     pub context: Context,
-    /// The secrets that must not appear in the output.
-    pub masker: Masker,
     /// Whether the result includes the invocation.
     pub inject_invocation: bool,
 }
@@ -27,8 +24,9 @@ pub struct ModuleArguments {
 ///
 /// One failure with all problems: unknown options with the most similar known name, missing ones, values of the wrong type or outside the
 /// choices, and combinations that are not allowed.
-pub fn read_arguments(spec: &ModuleSpec, mut given: Object) -> (Result<ModuleArguments, Failure>, Masker) {
-    let control = take_control(&mut given);
+pub fn read_arguments(spec: &ModuleSpec, given: Object) -> (Result<ModuleArguments, Failure>, Masker) {
+    // Ansible itself adds the former.
+    let (control, given): (Object, Object) = given.into_iter().partition(|(name, _)| name.starts_with("_ansible_"));
     let options: Vec<&Opt> = spec.all_options().collect();
     let mut check = Check::default();
     // Secrets first: any later message may quote them.
@@ -56,7 +54,7 @@ pub fn read_arguments(spec: &ModuleSpec, mut given: Object) -> (Result<ModuleArg
     };
     // Versions before 2.21 do not set this, and show the invocation from -vvv on.
     let inject_invocation = flag("_ansible_inject_invocation").unwrap_or(context.verbosity >= 3);
-    (Ok(ModuleArguments { options: resolved, context, masker: masker.clone(), inject_invocation }), masker)
+    (Ok(ModuleArguments { options: resolved, context, inject_invocation }), masker)
 }
 
 impl ModuleSpec {
@@ -70,11 +68,8 @@ impl ModuleSpec {
     }
 }
 
-/// Removes the arguments that Ansible itself adds.
-fn take_control(given: &mut Object) -> Object {
-    let (control, rest) = std::mem::take(given).into_iter().partition(|(name, _)| name.starts_with("_ansible_"));
-    *given = rest;
-    control
+fn from_environment(option: &Opt) -> Option<Value> {
+    std::env::var(option.env?).ok().map(Value::from)
 }
 
 #[derive(Default)]
@@ -87,7 +82,7 @@ struct Check {
 
 impl Check {
     fn learn_secrets(&mut self, option: &Opt, given: &Object) {
-        let env = option.env.and_then(|name| std::env::var(name).ok()).map(Value::from);
+        let env = from_environment(option);
         for value in given.get(option.name).into_iter().chain(env.as_ref()) {
             let beside = option.no_log_if.and_then(|sibling| given.get(sibling)).cloned();
             let secret = beside.is_some_and(|flag| coerce::coerce(Kind::Bool, flag) == Ok(Value::Bool(true)));
@@ -108,31 +103,26 @@ impl Check {
             let name = format!("{path}{}", option.name);
             // `null` counts as not set.
             let value = given.shift_remove(option.name).filter(|value| !value.is_null());
-            match value.or_else(|| option.env.and_then(|name| std::env::var(name).ok()).map(Value::from)) {
-                Some(value) => {
-                    if let Some(value) = self.value(option, &name, value) {
-                        resolved.insert(option.name.into(), value);
-                    }
+            let value = match value.or_else(|| from_environment(option)) {
+                Some(value) => self.value(option, &name, value),
+                None if option.required => {
+                    self.problems.push(format!("{name} is required"));
+                    continue;
                 }
-                None if option.required => self.problems.push(format!("{name} is required")),
-                None => {
-                    if let Some(default) = option.default {
-                        resolved.insert(option.name.into(), default.to_value());
-                    }
-                }
-            }
+                None => option.default.map(crate::Default::to_value),
+            };
+            resolved.extend(value.map(|value| (option.name.to_owned(), value)));
         }
-        let known = || options.iter().map(|option| option.name);
         for name in given.keys() {
             self.unknown |= path.is_empty();
-            let hint = nearest(name, known()).map(|near| format!(", did you mean {near}?")).unwrap_or_default();
+            let hint = did_you_mean(name, options.iter().map(|option| option.name));
             self.problems.push(format!("{path}{name} is unknown{hint}"));
         }
         resolved
     }
 
     fn value(&mut self, option: &Opt, name: &str, value: Value) -> Option<Value> {
-        let value = match coerce::coerce(option.kind, value) {
+        let mut value = match coerce::coerce(option.kind, value) {
             Ok(value) => value,
             Err(coerce::WrongType { rule, got }) => {
                 // The masker does not know the secrets in a hidden option.
@@ -141,68 +131,57 @@ impl Check {
                 return None;
             }
         };
-        if !option.choices.is_empty() {
-            let items = value.as_array().map_or(std::slice::from_ref(&value), Vec::as_slice);
-            for item in items.iter().filter_map(Value::as_str).filter(|item| !option.choices.contains(item)) {
-                let hint = nearest(item, option.choices.iter().copied());
-                let hint = hint.map(|near| format!(", did you mean {near}?")).unwrap_or_default();
-                self.problems
-                    .push(format!("{name} must be one of {}, got \"{item}\"{hint}", option.choices.join(", ")));
+        self.choices(option, name, &value);
+
+        match (option.kind, &mut value) {
+            _ if option.suboptions.is_empty() => {}
+            (Kind::List(_), Value::Array(items)) => {
+                for (index, item) in items.iter_mut().enumerate() {
+                    self.suboptions(option, &format!("{name}[{index}]."), item);
+                }
             }
+            (_, one) => self.suboptions(option, &format!("{name}."), one),
         }
-        if option.suboptions.is_empty() {
-            return Some(value);
+        Some(value)
+    }
+
+    fn choices(&mut self, Opt { choices, .. }: &Opt, name: &str, value: &Value) {
+        let items = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
+        for item in items.iter().filter_map(Value::as_str).filter(|item| !choices.is_empty() && !choices.contains(item))
+        {
+            let hint = did_you_mean(item, choices.iter().copied());
+            self.problems.push(format!("{name} must be one of {}, got \"{item}\"{hint}", choices.join(", ")));
         }
-        let options: Vec<&Opt> = option.suboptions.iter().collect();
-        match (option.kind, value) {
-            (Kind::List(_), Value::Array(items)) => Some(Value::Array(
-                items
-                    .into_iter()
-                    .enumerate()
-                    .map(|(index, item)| match item {
-                        Value::Object(item) => Value::Object(self.object(&format!("{name}[{index}]."), &options, item)),
-                        other => other,
-                    })
-                    .collect(),
-            )),
-            (_, Value::Object(entries)) => Some(Value::Object(self.object(&format!("{name}."), &options, entries))),
-            (_, other) => Some(other),
+    }
+
+    fn suboptions(&mut self, option: &Opt, path: &str, value: &mut Value) {
+        if let Value::Object(entries) = value {
+            *entries = self.object(path, &Vec::from_iter(option.suboptions), std::mem::take(entries));
         }
     }
 
     fn rule(&mut self, rule: &Rule, options: &Object) {
-        let given = |name: &&&str| options.contains_key(**name);
-        let list = |names: &[&str]| names.join(", ");
-        match rule {
+        let is_given = |name: &&&str| options.contains_key(**name);
+        match *rule {
             Rule::RequiredIf(name, wanted, required) => {
-                let holds = options.get(*name).is_some_and(|value| match value {
-                    Value::String(text) => text == wanted,
-                    Value::Bool(yes) => *wanted == if *yes { "true" } else { "false" },
-                    _ => false,
+                let holds = options.get(name).is_some_and(|value| match value {
+                    Value::Bool(yes) => wanted == yes.to_string(),
+                    other => other == wanted,
                 });
-                if holds {
-                    for missing in required.iter().filter(|name| !options.contains_key(**name)) {
-                        self.problems.push(format!("{missing} is required when {name} is {wanted}"));
-                    }
+                for missing in required.iter().filter(|name| holds && !is_given(name)) {
+                    self.problems.push(format!("{missing} is required when {name} is {wanted}"));
                 }
             }
-            Rule::MutuallyExclusive(names) => {
-                let given: Vec<&str> = names.iter().filter(given).copied().collect();
-                if given.len() > 1 {
-                    self.problems.push(format!("{} exclude each other", list(&given)));
-                }
+            Rule::MutuallyExclusive(names) if names.iter().filter(is_given).count() > 1 => {
+                self.problems.push(format!("{} exclude each other", names.iter().filter(is_given).join(", ")));
             }
-            Rule::RequiredTogether(names) => {
-                let count = names.iter().filter(given).count();
-                if count > 0 && count < names.len() {
-                    self.problems.push(format!("{} are required together", list(names)));
-                }
+            Rule::RequiredTogether(names) if (1..names.len()).contains(&names.iter().filter(is_given).count()) => {
+                self.problems.push(format!("{} are required together", names.join(", ")));
             }
-            Rule::RequiredOneOf(names) => {
-                if !names.iter().any(|name| options.contains_key(*name)) {
-                    self.problems.push(format!("one of {} is required", list(names)));
-                }
+            Rule::RequiredOneOf(names) if !names.iter().any(|name| is_given(&name)) => {
+                self.problems.push(format!("one of {} is required", names.join(", ")));
             }
+            Rule::MutuallyExclusive(_) | Rule::RequiredTogether(_) | Rule::RequiredOneOf(_) => {}
         }
     }
 }
@@ -234,7 +213,6 @@ mod tests {
         options: OPTIONS,
         fragments: &[],
         rules: &[Rule::RequiredIf("state", "absent", &["name"])],
-        check_mode: Support::Full,
         diff_mode: Support::Full,
         notes: &[],
         examples: "",

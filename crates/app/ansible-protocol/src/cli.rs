@@ -1,11 +1,10 @@
 //! The command line. Ansible calls `MODULE ARGUMENT-FILE` (as a binary module), and the collection's action plugin calls
 //! `quorum-etcd MODULE -`, with the arguments on standard input. Users can do both.
 
-use crate::task::{self, Prepare};
-use crate::{ModuleEntry, doc, failure_result, log, read_arguments, success_result};
+use crate::{ModuleEntry, ModuleSpec, doc, failure_result, log, read_arguments, success_result, task};
 use clap::error::ErrorKind as Usage;
 use clap::{Arg, Command, value_parser};
-use etcd_errors::{Failure, Fault, Masker};
+use etcd_errors::{Failure, Fault, Masker, did_you_mean};
 use etcd_facts::{Object, Outcome};
 use serde_json::Value;
 use std::ffi::{OsStr, OsString};
@@ -17,36 +16,106 @@ use std::sync::{Mutex, PoisonError};
 /// The secrets of the current call, for the panic hook.
 static MASKER: Mutex<Option<Masker>> = Mutex::new(None);
 
-/// What the executable adds to each call of a module.
-#[derive(Clone, Copy, Debug)]
-pub struct Hooks {
+/// The multi-call executable, as far as it runs modules.
+#[derive(Clone, Copy)]
+pub struct Executable {
+    /// Its own name.
+    pub name: &'static str,
+    /// Its release.
+    pub version: &'static str,
+    /// All its modules.
+    pub modules: &'static [ModuleEntry],
     /// Reads a file with arguments.
     pub read_file: fn(&Path) -> std::io::Result<String>,
-    /// Sees the arguments before they are checked.
-    pub prepare: Prepare,
+    /// Gets the module and its unchecked arguments, including those that start with `_ansible_`, before the module runs.
+    pub prepare: fn(&ModuleSpec, &Object),
 }
 
-/// Runs the multi-call executable. The module is the name of the executable's file, or the first argument.
-pub fn main(
-    executable: &'static str,
-    version: &'static str,
-    modules: &'static [ModuleEntry],
-    hooks: Hooks,
-) -> ExitCode {
-    std::panic::set_hook(Box::new(|info| {
-        // The panic decides the exit code.
-        let _ = print(failure_result(panic_failure(&info.to_string())));
-    }));
-    let mut words: Vec<OsString> = std::env::args_os().collect();
-    let find = |name: &OsStr| modules.iter().find(|entry| name == entry.spec.name);
-    if let Some(entry) = words.first().and_then(|word| find(module_of(word)?)) {
-        return run_words(entry, version, words, modules, hooks);
+impl Executable {
+    /// Runs the module that the name of the executable's file names, or else the first argument.
+    pub fn main(&self) -> ExitCode {
+        std::panic::set_hook(Box::new(|info| {
+            let cause = info.to_string().replace('\n', ": ");
+            let msg = format!("the module stopped because of a bug: {cause}; please report it with this message");
+            // The panic decides the exit code.
+            let _ = print(failure_result(Failure::new(Fault::Internal, msg)));
+        }));
+
+        let words: Vec<OsString> = std::env::args_os().collect();
+        let find = |name: &OsStr| self.modules.iter().find(|entry| name == entry.spec.name);
+        if let Some(entry) = words.first().and_then(|word| find(module_of(word)?)) {
+            self.call(entry, &words)
+        } else if let Some(entry) = words.get(1).and_then(|name| find(name)) {
+            self.call(entry, &words[1..])
+        } else {
+            self.overview(&words)
+        }
     }
-    if let Some(entry) = words.get(1).and_then(|name| find(name)) {
-        words.remove(0);
-        return run_words(entry, version, words, modules, hooks);
+
+    fn overview(&self, words: &[OsString]) -> ExitCode {
+        let subcommands = self.modules.iter().map(|entry| Command::new(entry.spec.name).about(entry.spec.summary));
+        let mut command = Command::new(self.name)
+            .version(self.version)
+            .about("The Ansible modules of quorum.etcd in one executable")
+            .subcommand_required(true)
+            .arg_required_else_help(true)
+            .disable_help_subcommand(true)
+            .subcommands(subcommands);
+        match (command.try_get_matches_from_mut(words), words.get(1)) {
+            (Ok(_), _) => ExitCode::SUCCESS,
+            (Err(error), Some(name)) if error.kind() == Usage::InvalidSubcommand => {
+                let name = name.to_string_lossy();
+                let hint = did_you_mean(&name, self.modules.iter().map(|entry| entry.spec.name));
+                usage(&command.error(Usage::InvalidSubcommand, format!("there is no module {name}{hint}")))
+            }
+            (Err(error), _) => usage(&error),
+        }
     }
-    overview(executable, version, modules, &words)
+
+    fn call(&self, entry: &ModuleEntry, words: &[OsString]) -> ExitCode {
+        let file = Arg::new("arguments").value_name("FILE").value_parser(value_parser!(PathBuf)).required(true);
+        let command = Command::new(entry.spec.name)
+            .version(self.version)
+            .about(entry.spec.summary)
+            .after_help(doc::option_help(entry.spec))
+            .arg_required_else_help(true)
+            .arg(file.help("The options as a JSON object; - reads standard input"));
+        let matches = match command.try_get_matches_from(words) {
+            Ok(matches) => matches,
+            Err(error) => return usage(&error),
+        };
+
+        let source = matches.get_one::<PathBuf>("arguments").map_or(Path::new("-"), PathBuf::as_path);
+        let object = self.read_json(source).and_then(|mut given| {
+            (self.prepare)(entry.spec, &given);
+            task::drop_defaults_of_others(entry.spec, self.modules, &mut given);
+            run(entry, given)
+        });
+        let object = object.unwrap_or_else(failure_result);
+        let failed = object.contains_key("failed");
+        // If the reader is gone, only the exit status can report it.
+        if print(object).is_err() || failed { ExitCode::FAILURE } else { ExitCode::SUCCESS }
+    }
+
+    fn read_json(&self, source: &Path) -> Result<Object, Failure> {
+        let (name, read) = if source == "-" {
+            ("standard input".into(), std::io::read_to_string(std::io::stdin().lock()))
+        } else {
+            (source.to_string_lossy(), (self.read_file)(source))
+        };
+        let text = read.map_err(|error| Failure::io(format!("read the options from {name}"), error))?;
+
+        let missing = match serde_json::from_str(&text) {
+            Ok(Value::Object(mut object)) => match object.shift_remove("ANSIBLE_MODULE_ARGS") {
+                None => return Ok(object),
+                Some(Value::Object(inner)) => return Ok(inner),
+                Some(_) => "a JSON object in ANSIBLE_MODULE_ARGS",
+            },
+            Ok(_) => "a JSON object",
+            Err(error) => &format!("JSON ({error})"),
+        };
+        Err(Failure::invalid_option(format!("{name} does not contain {missing}: pass the options as one JSON object")))
+    }
 }
 
 impl ModuleEntry {
@@ -68,87 +137,10 @@ pub fn module_of(word: &OsStr) -> Option<&OsStr> {
     Some(name.to_str().and_then(|name| name.strip_prefix("AnsiballZ_")).map_or(name, OsStr::new))
 }
 
-fn overview(executable: &'static str, version: &'static str, modules: &[ModuleEntry], words: &[OsString]) -> ExitCode {
-    let subcommands = modules.iter().map(|entry| Command::new(entry.spec.name).about(entry.spec.summary));
-    let mut command = Command::new(executable)
-        .version(version)
-        .about("The Ansible modules of quorum.etcd in one executable")
-        .subcommand_required(true)
-        .arg_required_else_help(true)
-        .disable_help_subcommand(true)
-        .subcommands(subcommands);
-    match (command.try_get_matches_from_mut(words), words.get(1)) {
-        (Ok(_), _) => ExitCode::SUCCESS,
-        (Err(error), Some(name)) if error.kind() == Usage::InvalidSubcommand => {
-            let name = name.to_string_lossy();
-            let near = etcd_errors::nearest(&name, modules.iter().map(|entry| entry.spec.name));
-            let hint = near.map(|near| format!(", did you mean {near}?")).unwrap_or_default();
-            usage(&command.error(Usage::InvalidSubcommand, format!("there is no module {name}{hint}")))
-        }
-        (Err(error), _) => usage(&error),
-    }
-}
-
 fn usage(error: &clap::Error) -> ExitCode {
     // Errors of a closed terminal are ignored.
     let _ = error.print();
     ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2))
-}
-
-fn run_words(
-    entry: &ModuleEntry,
-    version: &'static str,
-    words: Vec<OsString>,
-    modules: &[ModuleEntry],
-    hooks: Hooks,
-) -> ExitCode {
-    let command = Command::new(entry.spec.name)
-        .version(version)
-        .about(entry.spec.summary)
-        .after_help(doc::option_help(entry.spec))
-        .arg_required_else_help(true)
-        .arg(
-            Arg::new("arguments")
-                .value_name("FILE")
-                .value_parser(value_parser!(PathBuf))
-                .help("The options as a JSON object; - reads standard input")
-                .required(true),
-        );
-    let matches = match command.try_get_matches_from(words) {
-        Ok(matches) => matches,
-        Err(error) => return usage(&error),
-    };
-    let source = matches.get_one::<PathBuf>("arguments").map_or(Path::new("-"), PathBuf::as_path);
-    let object = read_json(source, hooks).and_then(|mut given| {
-        (hooks.prepare)(entry.spec, &given);
-        task::drop_defaults_of_others(entry.spec, modules, &mut given);
-        run(entry, given)
-    });
-    let object = object.unwrap_or_else(failure_result);
-    let failed = object.contains_key("failed");
-    let written = print(object);
-    if failed { ExitCode::FAILURE } else { written }
-}
-
-fn read_json(source: &Path, hooks: Hooks) -> Result<Object, Failure> {
-    let (name, read) = if source == "-" {
-        ("standard input".into(), std::io::read_to_string(std::io::stdin().lock()))
-    } else {
-        (source.to_string_lossy(), (hooks.read_file)(source))
-    };
-    let text = read.map_err(|error| Failure::io(format!("read the options from {name}"), error))?;
-    let refuse = |what: &str| {
-        Err(Failure::invalid_option(format!("{name} does not contain {what}: pass the options as one JSON object")))
-    };
-    match serde_json::from_str(&text) {
-        Ok(Value::Object(mut object)) => match object.shift_remove("ANSIBLE_MODULE_ARGS") {
-            None => Ok(object),
-            Some(Value::Object(inner)) => Ok(inner),
-            Some(_) => refuse("a JSON object in ANSIBLE_MODULE_ARGS"),
-        },
-        Ok(_) => refuse("a JSON object"),
-        Err(error) => refuse(&format!("JSON ({error})")),
-    }
 }
 
 /// One call: checks the options, runs the module, and masks the result.
@@ -181,29 +173,12 @@ fn run(entry: &ModuleEntry, given: Object) -> Result<Object, Failure> {
     Ok(object)
 }
 
-fn panic_failure(info: &str) -> Failure {
-    Failure::new(
-        Fault::Internal,
-        format!(
-            "the module stopped because of a bug: {}; please report it with this message",
-            info.replace('\n', ": ")
-        ),
-    )
-}
-
 /// Writes the result. Nothing else does.
-fn print(mut object: Object) -> ExitCode {
+fn print(mut object: Object) -> std::io::Result<()> {
     if let Some(masker) = MASKER.lock().unwrap_or_else(PoisonError::into_inner).as_ref() {
         masker.mask_object(&mut object);
     }
-    write_out(&format!("{}\n", Value::Object(object)))
-}
-
-fn write_out(text: &str) -> ExitCode {
     let mut out = std::io::stdout().lock();
-    // If the reader is gone, only the exit status can report it.
-    match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(_) => ExitCode::from(1),
-    }
+    out.write_all(format!("{}\n", Value::Object(object)).as_bytes())?;
+    out.flush()
 }

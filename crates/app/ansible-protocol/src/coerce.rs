@@ -2,7 +2,7 @@
 //! up to 2.18.
 
 use crate::table::Kind;
-use etcd_facts::boolean;
+use etcd_facts::{Object, abridged, boolean};
 use serde_json::Value;
 
 /// Why a value cannot be converted.
@@ -21,19 +21,15 @@ pub(crate) fn coerce(kind: Kind, value: Value) -> Result<Value, WrongType> {
         Kind::Str => to_text(value),
         Kind::Path => to_text(value).map(expand),
         Kind::Int => to_int(value),
-        Kind::Bool => to_bool(value),
-        Kind::Dict => to_dict(value),
+        Kind::Bool => boolean(&value).map(Value::Bool).ok_or_else(|| wrong_type("a bool", &value)),
+        Kind::Dict if value.is_object() => Ok(value),
+        Kind::Dict => value.as_str().and_then(read_dict).map(Value::Object).ok_or_else(|| wrong_type("a dict", &value)),
         Kind::List(element) => to_list(*element, value),
     }
 }
 
 fn wrong_type(wanted: &str, value: &Value) -> WrongType {
-    let mut shown = value.to_string();
-    if let Some((end, _)) = shown.char_indices().nth(60) {
-        shown.truncate(end);
-        shown.push('…');
-    }
-    WrongType { rule: format!("must be {wanted}"), got: shown }
+    WrongType { rule: format!("must be {wanted}"), got: abridged(value) }
 }
 
 fn to_text(value: Value) -> Result<Value, WrongType> {
@@ -93,27 +89,13 @@ fn whole(number: f64) -> Option<i64> {
     (number.trunc() == number && number.abs() < 9e15).then_some(number as i64)
 }
 
-fn to_bool(value: Value) -> Result<Value, WrongType> {
-    boolean(&value).map(Value::Bool).ok_or_else(|| wrong_type("a bool", &value))
-}
-
-fn to_dict(value: Value) -> Result<Value, WrongType> {
-    match value {
-        Value::Object(_) => Ok(value),
-        Value::String(ref text) if text.trim_start().starts_with('{') => match serde_json::from_str(text) {
-            Ok(parsed @ Value::Object(_)) => Ok(parsed),
-            _ => Err(wrong_type("a dict", &value)),
-        },
-        Value::String(ref text) if text.contains('=') => text
-            .split(',')
-            .map(|pair| {
-                let (key, entry) = pair.split_once('=').ok_or_else(|| wrong_type("a dict", &value))?;
-                Ok((key.trim().to_owned(), Value::from(entry.trim())))
-            })
-            .collect::<Result<etcd_facts::Object, WrongType>>()
-            .map(Value::Object),
-        other => Err(wrong_type("a dict", &other)),
+/// Reads JSON, or `k=v, k=v`.
+fn read_dict(text: &str) -> Option<Object> {
+    if text.trim_start().starts_with('{') {
+        return serde_json::from_str(text).ok();
     }
+    let pairs = text.split(',').map(|pair| pair.split_once('='));
+    pairs.map(|pair| pair.map(|(key, entry)| (key.trim().to_owned(), entry.trim().into()))).collect()
 }
 
 fn to_list(element: Kind, value: Value) -> Result<Value, WrongType> {
@@ -124,15 +106,10 @@ fn to_list(element: Kind, value: Value) -> Result<Value, WrongType> {
         Value::Number(_) => vec![value.to_string().into()],
         other => return Err(wrong_type("a list", &other)),
     };
-    items
-        .into_iter()
-        .enumerate()
-        .map(|(index, item)| {
-            coerce(element, item)
-                .map_err(|error| WrongType { rule: format!("element {index} {}", error.rule), ..error })
-        })
-        .collect::<Result<Vec<_>, _>>()
-        .map(Value::Array)
+    let convert = |(index, item)| {
+        coerce(element, item).map_err(|error| WrongType { rule: format!("element {index} {}", error.rule), ..error })
+    };
+    items.into_iter().enumerate().map(convert).collect()
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! Documentation for users, rendered from the tables: `--help`, and the parts of the stubs.
 
-use crate::table::{Kind, ModuleSpec, Opt, Ret, Support};
-use serde_json::{Map, Value, json};
+use crate::table::{Kind, ModuleSpec, Opt, Ret};
+use serde_json::{Value, json};
 use std::fmt::Write;
 
 /// The first paragraph in the documentation of a private module.
@@ -37,128 +37,102 @@ pub fn plain(text: &str) -> String {
         let markup = open > 0
             && rest[..open].ends_with(['O', 'V', 'C', 'I', 'B', 'M', 'E', 'P', 'U', 'L'])
             && !rest[..open - 1].ends_with(|c: char| c.is_alphanumeric());
-        let close = rest[open..].find(')').map(|close| open + close);
-        match (markup, close) {
-            (true, Some(close)) => {
-                plain.push_str(&rest[..open - 1]);
-                plain.push_str(&rest[open + 1..close]);
-                rest = &rest[close + 1..];
-            }
-            _ => {
-                plain.push_str(&rest[..=open]);
-                rest = &rest[open + 1..];
-            }
+        if markup && let Some((content, after)) = rest[open + 1..].split_once(')') {
+            plain.push_str(&rest[..open - 1]);
+            plain.push_str(content);
+            rest = after;
+        } else {
+            plain.push_str(&rest[..=open]);
+            rest = &rest[open + 1..];
         }
     }
     plain.push_str(rest);
     plain
 }
 
-pub(crate) fn documentation_value(spec: &ModuleSpec, inline_fragments: bool) -> Value {
-    let options: Map<String, Value> = if inline_fragments {
-        spec.all_options().map(option_entry).collect()
-    } else {
-        spec.options.iter().map(option_entry).collect()
-    };
+pub(crate) fn documentation_value(spec: &ModuleSpec) -> Value {
     let mut summary = spec.summary.to_owned();
     let mut description = paragraphs(spec.description);
     if spec.private {
         summary.insert_str(0, "Private - ");
         description.insert(0, PRIVATE_NOTICE.to_owned());
     }
+    let fragments = spec.fragments.iter().map(|fragment| fragment.name).chain(["native"]);
+    let group = if spec.is_in_group() {
+        json!({ "support": "full", "membership": ["quorum.etcd.etcd"] })
+    } else {
+        json!({ "support": "none", "membership": [] })
+    };
+
     let mut value = json!({
         "module": spec.name,
         "short_description": summary,
         "version_added": spec.version_added,
         "description": description,
-        "options": options,
+        "options": options_value(spec.options),
+        "extends_documentation_fragment": Vec::from_iter(fragments.map(|name| format!("quorum.etcd.{name}"))),
+        "attributes": {
+            "action_group": group,
+            "check_mode": { "support": "full" },
+            "diff_mode": { "support": spec.diff_mode },
+        },
     });
-    if let Value::Object(object) = &mut value {
-        let mut fragments: Vec<String> =
-            spec.fragments.iter().map(|fragment| format!("quorum.etcd.{}", fragment.name)).collect();
-        fragments.push("quorum.etcd.native".into());
-        if !inline_fragments {
-            object.insert("extends_documentation_fragment".into(), fragments.into());
-        }
-        let group = if spec.is_in_group() {
-            json!({ "support": "full", "membership": ["quorum.etcd.etcd"] })
-        } else {
-            json!({ "support": "none", "membership": [] })
-        };
-        object.insert(
-            "attributes".into(),
-            json!({
-                "action_group": group,
-                "check_mode": { "support": support(spec.check_mode) },
-                "diff_mode": { "support": support(spec.diff_mode) },
-            }),
-        );
-        if !spec.notes.is_empty() {
-            object.insert("notes".into(), json!(spec.notes));
-        }
-        object.insert("author".into(), json!(["The quorum.etcd authors (@quorum-etcd)"]));
+    if !spec.notes.is_empty() {
+        value["notes"] = json!(spec.notes);
     }
+    value["author"] = json!(["The quorum.etcd authors (@quorum-etcd)"]);
     value
 }
 
-fn support(support: Support) -> &'static str {
-    match support {
-        Support::Full => "full",
-        Support::None => "none",
-        Support::NotApplicable => "N/A",
-    }
+/// The documentation of these options, by their names.
+pub(crate) fn options_value<'a>(options: impl IntoIterator<Item = &'a Opt>) -> Value {
+    options.into_iter().map(|option| (option.name, option_value(option))).collect()
 }
 
-pub(crate) fn option_entry(option: &Opt) -> (String, Value) {
-    let mut entry = Map::new();
+fn option_value(option: &Opt) -> Value {
     let mut description = paragraphs(option.doc);
     if let Some(variable) = option.env {
         description.push(format!("When not given, the environment variable E({variable}) is used."));
     }
-    entry.insert("description".into(), description.into());
-    argument_facts(option, &mut entry);
+    let mut entry = with_argument_facts(json!({ "description": description }), option);
     if !option.suboptions.is_empty() {
-        let suboptions: Map<String, Value> = option.suboptions.iter().map(option_entry).collect();
-        entry.insert("suboptions".into(), suboptions.into());
+        entry["suboptions"] = options_value(option.suboptions);
     }
-    (option.name.to_owned(), entry.into())
+    entry
 }
 
-/// The facts that documentation and argument_spec share.
-pub(crate) fn argument_facts(option: &Opt, entry: &mut Map<String, Value>) {
-    entry.insert("type".into(), option.kind.name().into());
+/// Adds the facts that documentation and argument_spec share.
+pub(crate) fn with_argument_facts(mut entry: Value, option: &Opt) -> Value {
+    entry["type"] = option.kind.name().into();
     if let Kind::List(element) = option.kind {
-        entry.insert("elements".into(), element.name().into());
+        entry["elements"] = element.name().into();
     }
     if option.required {
-        entry.insert("required".into(), true.into());
+        entry["required"] = true.into();
     }
     if let Some(default) = option.default {
-        entry.insert("default".into(), default.to_value());
+        entry["default"] = default.to_value();
     }
     if !option.choices.is_empty() {
-        entry.insert("choices".into(), option.choices.to_vec().into());
+        entry["choices"] = option.choices.into();
     }
+    entry
 }
 
 pub(crate) fn returns_value(returns: &[Ret]) -> Value {
-    let entries: Map<String, Value> = returns
-        .iter()
-        .map(|ret| {
-            let mut entry =
-                json!({ "description": paragraphs(&[ret.doc]).join(" "), "type": ret.kind, "returned": ret.returned });
-            if let (Value::Object(object), false) = (&mut entry, ret.contains.is_empty()) {
-                if ret.kind == "list" {
-                    object.insert("elements".into(), "dict".into());
-                }
-                object.insert("contains".into(), returns_value(ret.contains));
-            } else if let (Value::Object(object), "list") = (&mut entry, ret.kind) {
-                object.insert("elements".into(), "str".into());
-            }
-            (ret.name.to_owned(), entry)
-        })
-        .collect();
-    entries.into()
+    returns.iter().map(|ret| (ret.name, return_value(ret))).collect()
+}
+
+fn return_value(ret: &Ret) -> Value {
+    let description = paragraphs(&[ret.doc]).join(" ");
+    let mut entry = json!({ "description": description, "type": ret.kind, "returned": ret.returned });
+    if ret.kind == "list" {
+        entry["elements"] = if ret.contains.is_empty() { "str" } else { "dict" }.into();
+    }
+    if !ret.contains.is_empty() {
+        entry["contains"] = returns_value(ret.contains);
+    }
+    entry
 }
 
 /// The paragraphs of a documentation, each on one line. A long one is an included text file, in which blank lines separate them.

@@ -17,10 +17,8 @@ mod coerce;
 pub mod doc;
 /// The log in the result of a module.
 mod log;
-/// Converts checked options to typed parameters.
+/// Converts options to typed parameters, also for the previews of other modules.
 mod params;
-/// What a module would change.
-mod preview;
 /// The JSON that a module prints.
 mod result;
 /// Documentation for Ansible's tools.
@@ -33,8 +31,7 @@ mod task;
 mod yaml;
 
 pub use args::{ModuleArguments, read_arguments};
-pub use cli::{Hooks, main, module_of};
+pub use cli::{Executable, module_of};
 pub use doc::paragraphs;
 pub use result::{ResultValues, failure_result, success_result};
 pub use table::{Default, Fragment, Kind, Module, ModuleEntry, ModuleSpec, Opt, Ret, Rule, Support};
-pub use task::Prepare;

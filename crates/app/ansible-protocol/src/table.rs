@@ -5,7 +5,8 @@ use etcd_facts::{Context, Object, Outcome};
 use serde::de::DeserializeOwned;
 
 /// The type of an option, in Ansible's terms.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub enum Kind {
     /// A string. Numbers and booleans are converted, like in `AnsibleModule`.
     Str,
@@ -26,16 +27,8 @@ pub enum Kind {
 impl Kind {
     /// The name of the type in Ansible's documentation.
     #[must_use]
-    pub const fn name(&self) -> &'static str {
-        match self {
-            Self::Str => "str",
-            Self::Int => "int",
-            Self::Bool => "bool",
-            Self::Path => "path",
-            Self::Dict => "dict",
-            Self::List(_) => "list",
-            Self::Raw => "raw",
-        }
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 
@@ -116,58 +109,50 @@ impl Opt {
 
     /// Makes the option mandatory.
     #[must_use]
-    pub const fn required(mut self) -> Self {
-        self.required = true;
-        self
+    pub const fn required(self) -> Self {
+        Self { required: true, ..self }
     }
 
     /// Sets the default.
     #[must_use]
-    pub const fn default(mut self, default: Default) -> Self {
-        self.default = Some(default);
-        self
+    pub const fn default(self, default: Default) -> Self {
+        Self { default: Some(default), ..self }
     }
 
     /// Restricts the values.
     #[must_use]
-    pub const fn choices(mut self, choices: &'static [&'static str]) -> Self {
-        self.choices = choices;
-        self
+    pub const fn choices(self, choices: &'static [&'static str]) -> Self {
+        Self { choices, ..self }
     }
 
     /// Marks the value as a secret, which is masked in all output, also inside lists and mappings.
     #[must_use]
-    pub const fn no_log(mut self) -> Self {
-        self.no_log = true;
-        self
+    pub const fn no_log(self) -> Self {
+        Self { no_log: true, ..self }
     }
 
     /// Marks the value as a secret if this boolean option in the same mapping is true.
     #[must_use]
-    pub const fn no_log_if(mut self, sibling: &'static str) -> Self {
-        self.no_log_if = Some(sibling);
-        self
+    pub const fn no_log_if(self, sibling: &'static str) -> Self {
+        Self { no_log_if: Some(sibling), ..self }
     }
 
     /// Leaves the option out of the invocation: it has data, encoded secrets, or the options of another module with their secrets.
     #[must_use]
-    pub const fn hidden(mut self) -> Self {
-        self.hidden = true;
-        self
+    pub const fn hidden(self) -> Self {
+        Self { hidden: true, ..self }
     }
 
     /// Sets the environment variable to fall back to.
     #[must_use]
-    pub const fn env(mut self, variable: &'static str) -> Self {
-        self.env = Some(variable);
-        self
+    pub const fn env(self, variable: &'static str) -> Self {
+        Self { env: Some(variable), ..self }
     }
 
     /// Describes the options of the mapping, or of each mapping in the list.
     #[must_use]
-    pub const fn suboptions(mut self, suboptions: &'static [Opt]) -> Self {
-        self.suboptions = suboptions;
-        self
+    pub const fn suboptions(self, suboptions: &'static [Opt]) -> Self {
+        Self { suboptions, ..self }
     }
 }
 
@@ -194,13 +179,15 @@ pub enum Rule {
 }
 
 /// How far a module supports a mode of Ansible.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "lowercase")]
 pub enum Support {
     /// Fully.
     Full,
     /// Not at all.
     None,
     /// The mode makes no difference (a module that only reads).
+    #[serde(rename = "N/A")]
     NotApplicable,
 }
 
@@ -228,20 +215,18 @@ impl Ret {
 
     /// Sets when the value is returned.
     #[must_use]
-    pub const fn when(mut self, returned: &'static str) -> Self {
-        self.returned = returned;
-        self
+    pub const fn when(self, returned: &'static str) -> Self {
+        Self { returned, ..self }
     }
 
     /// Describes the parts.
     #[must_use]
-    pub const fn contains(mut self, contains: &'static [Ret]) -> Self {
-        self.contains = contains;
-        self
+    pub const fn contains(self, contains: &'static [Ret]) -> Self {
+        Self { contains, ..self }
     }
 }
 
-/// All that Ansible and its tools need to know about a module.
+/// All that Ansible and its tools need to know about a module. Every module supports check mode.
 #[derive(Clone, Copy, Debug)]
 pub struct ModuleSpec {
     /// The module's name, without the collection.
@@ -260,8 +245,6 @@ pub struct ModuleSpec {
     pub fragments: &'static [&'static Fragment],
     /// Conditions for several options.
     pub rules: &'static [Rule],
-    /// Whether check mode predicts changes without writing anything.
-    pub check_mode: Support,
     /// Whether differences are shown.
     pub diff_mode: Support,
     /// Further notes.
@@ -278,16 +261,11 @@ impl ModuleSpec {
         self.options.iter().chain(self.fragments.iter().flat_map(|fragment| fragment.options))
     }
 
-    /// Whether it has the connection options.
-    #[must_use]
-    pub fn connects(&self) -> bool {
-        self.fragments.iter().any(|fragment| fragment.name == "connection")
-    }
-
     /// Whether it belongs to the action group. The modules without a connection share paths with the others, such as `config_file`.
     #[must_use]
     pub fn is_in_group(&self) -> bool {
-        self.connects() || ["etcd_cert", "etcd_conf", "etcd_data", "etcd_inventory"].contains(&self.name)
+        let connects = self.fragments.iter().any(|fragment| fragment.name == "connection");
+        connects || ["etcd_cert", "etcd_conf", "etcd_data", "etcd_inventory"].contains(&self.name)
     }
 }
 
@@ -302,44 +280,36 @@ pub trait Module {
     /// # Errors
     ///
     /// Kind `invalid_option`, with the problem.
-    fn params(options: Object) -> Result<Self::Params, Failure> {
-        Self::SPEC.convert(options)
-    }
+    fn params(options: Object) -> Result<Self::Params, Failure>;
     /// Runs the module.
     fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure>;
 }
 
-/// Declares a [`Module`] whose work is one function of a library.
-#[macro_export]
-macro_rules! module {
-    ($name:ident, $spec:expr, $params:ty, $run:path) => {
-        /// The module.
-        pub struct $name;
-
-        impl $crate::Module for $name {
-            type Params = $params;
-            const SPEC: $crate::ModuleSpec = $spec;
-
-            // The trait's default would be compiled again in each executable that calls the module.
-            fn params(options: ::etcd_facts::Object) -> Result<$params, ::etcd_errors::Failure> {
-                Self::SPEC.convert(options)
-            }
-
-            fn run(
-                params: $params,
-                context: &::etcd_facts::Context,
-            ) -> Result<::etcd_facts::Outcome, ::etcd_errors::Failure> {
-                $run(params, context).map(::etcd_facts::Outcome::untyped)
-            }
-        }
-    };
-}
-
-/// Declares each [`Module`], and the table `MODULES` with all of them.
+/// Declares each [`Module`], whose work is one function, and the table `MODULES` with all of them.
 #[macro_export]
 macro_rules! modules {
     ($($name:ident: $spec:expr, $params:ty => $run:path;)+) => {
-        $($crate::module!($name, $spec, $params, $run);)+
+        use ::etcd_errors::Failure;
+        use ::etcd_facts::{Context, Object, Outcome};
+
+        $(
+            /// The module.
+            pub struct $name;
+
+            impl $crate::Module for $name {
+                type Params = $params;
+                const SPEC: $crate::ModuleSpec = $spec;
+
+                // A default in the trait would be compiled again in each executable that calls the module.
+                fn params(options: Object) -> Result<$params, Failure> {
+                    Self::SPEC.convert(options)
+                }
+
+                fn run(params: $params, context: &Context) -> Result<Outcome, Failure> {
+                    $run(params, context).map(Outcome::untyped)
+                }
+            }
+        )+
 
         /// The table that the executable dispatches on.
         pub const MODULES: &[$crate::ModuleEntry] = &[$($crate::ModuleEntry::of::<$name>()),+];
@@ -358,10 +328,6 @@ impl ModuleEntry {
     /// The entry of module `M`.
     #[must_use]
     pub const fn of<M: Module>() -> Self {
-        Self { spec: &M::SPEC, call: call::<M> }
+        Self { spec: &M::SPEC, call: |options, context| M::run(M::params(options)?, context) }
     }
-}
-
-fn call<M: Module>(options: Object, context: &Context) -> Result<Outcome, Failure> {
-    M::run(M::params(options)?, context)
 }

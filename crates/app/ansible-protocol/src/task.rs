@@ -4,9 +4,6 @@ use crate::{ModuleEntry, ModuleSpec};
 use etcd_facts::Object;
 use serde_json::Value;
 
-/// Gets the module and its arguments, including those that start with `_ansible_`, before the module runs.
-pub type Prepare = fn(&ModuleSpec, &Object);
-
 /// Removes the group's defaults that are for its other modules. Ansible passes all of them to each module. One that no module has stays,
 /// and is reported as unknown.
 pub(crate) fn drop_defaults_of_others(spec: &ModuleSpec, modules: &[ModuleEntry], given: &mut Object) {

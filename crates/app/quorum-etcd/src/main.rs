@@ -30,33 +30,31 @@ fn main() -> ExitCode {
 }
 
 fn run(name: Option<&str>, words: impl Iterator<Item = OsString>) -> ExitCode {
-    match name {
-        Some(etcd_backup_program::NAME) => {
-            Invocation::unknown().set();
-            etcd_backup_program::main(words)
-        }
-        Some(check::NAME) => {
-            Invocation::unknown().set();
-            check::main(words)
-        }
-        Some(metrics::NAME) => {
-            Invocation::unknown().set();
-            metrics::main(words)
-        }
-        _ if !names_module() => etcd_cli::main(std::env::args_os(), MODULES),
-        _ => {
-            let hooks = ansible_protocol::Hooks {
-                // The job that defragments is a module with a file of settings.
-                read_file: etcd_host::access::read_settings,
-                prepare: |module, given| invocation_of_task(module, given).set(),
-            };
-            let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), MODULES, hooks);
-            if std::env::var_os("QUORUM_ETCD_UNINSTALL").is_some() {
-                uninstall();
-            }
-            code
-        }
+    let program = match name {
+        Some(etcd_backup_program::NAME) => etcd_backup_program::main,
+        Some(check::NAME) => check::main,
+        Some(metrics::NAME) => metrics::main,
+        _ if names_module() => return run_module(),
+        _ => return etcd_cli::main(std::env::args_os(), MODULES),
+    };
+    Invocation::unknown().set();
+    program(words)
+}
+
+fn run_module() -> ExitCode {
+    let executable = ansible_protocol::Executable {
+        name: "quorum-etcd",
+        version: env!("CARGO_PKG_VERSION"),
+        modules: MODULES,
+        // The job that defragments is a module with a file of settings.
+        read_file: etcd_host::access::read_settings,
+        prepare: |module, given| invocation_of_task(module, given).set(),
+    };
+    let code = executable.main();
+    if std::env::var_os("QUORUM_ETCD_UNINSTALL").is_some() {
+        uninstall();
     }
+    code
 }
 
 /// Whether the name of this file, or the first argument, looks like that of a module, also a mistyped one.

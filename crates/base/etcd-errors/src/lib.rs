@@ -36,4 +36,4 @@ pub use mask::Masker;
 pub use progress::Progress;
 pub use refusal::{Findings, Refusal, Work};
 pub use setting::Setting;
-pub use spelling::{misspelt, nearest};
+pub use spelling::{did_you_mean, misspelt, nearest};

@@ -13,6 +13,11 @@ pub fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&
         .map(|(_, candidate)| candidate)
 }
 
+/// The end of a message about a mistyped name. Empty if no known one is similar.
+pub fn did_you_mean<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> String {
+    nearest(name, known).map(|near| format!(", did you mean {near}?")).unwrap_or_default()
+}
+
 /// The known name that differs from this one in a letter or two. One that continues the other was probably chosen on purpose.
 #[must_use]
 pub fn misspelt<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {

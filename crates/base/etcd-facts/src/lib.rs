@@ -138,4 +138,4 @@ pub use supervised::{ExpiredCertificate, ForeignUnit, Supervised};
 pub use timer::{Timer, TimerObstacle};
 pub use unit::Unit;
 pub use urgency::Urgency;
-pub use value::{Object, boolean};
+pub use value::{Object, abridged, boolean};

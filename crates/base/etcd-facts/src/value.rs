@@ -5,6 +5,13 @@ use serde_json::Value;
 /// A mapping of names to values.
 pub type Object = serde_json::Map<String, Value>;
 
+/// The start of a value as JSON, for a message that rejects it.
+#[must_use]
+pub fn abridged(value: &Value) -> String {
+    let text = value.to_string();
+    text.char_indices().nth(60).map_or_else(|| text.clone(), |(end, _)| format!("{}…", &text[..end]))
+}
+
 /// A boolean as YAML 1.1 and inventories spell it: also `yes`, `"True"`, `1` and so on.
 #[must_use]
 pub fn boolean(value: &Value) -> Option<bool> {

@@ -3,7 +3,7 @@
 
 use super::{ConfigKey, KEYS, ValueKind};
 use etcd_errors::nearest;
-use etcd_facts::Object;
+use etcd_facts::{Object, abridged};
 use itertools::Itertools;
 use serde_json::Value;
 
@@ -16,7 +16,7 @@ const SHORTEST: i64 = 1_000_000;
 ///
 /// Returns the problem, as the rest of a sentence that starts with the key: `must be a whole number, got "many"`.
 pub fn coerce(kind: ValueKind, value: &Value) -> Result<Value, String> {
-    let wrong = |wanted: &str| format!("must be {wanted}, got {}", shown(value));
+    let wrong = |wanted: &str| format!("must be {wanted}, got {}", abridged(value));
     match kind {
         ValueKind::Bool => boolean(value).map(Value::Bool).ok_or_else(|| wrong("true or false")),
         ValueKind::Int => whole(value).map(Value::from).ok_or_else(|| wrong("a whole number")),
@@ -79,14 +79,6 @@ pub fn pairs(text: &str) -> Vec<(String, String)> {
         .collect()
 }
 
-fn shown(value: &Value) -> String {
-    let text = value.to_string();
-    match text.char_indices().nth(60) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text,
-    }
-}
-
 fn boolean(value: &Value) -> Option<bool> {
     match value {
         Value::Bool(yes) => Some(*yes),
@@ -142,7 +134,7 @@ fn paired(value: &Value) -> Option<String> {
 }
 
 fn duration(value: &Value) -> Result<Value, String> {
-    let wrong = || format!("must be a time such as 30s, 5m or 1h30m, got {}", shown(value));
+    let wrong = || format!("must be a time such as 30s, 5m or 1h30m, got {}", abridged(value));
     let nanoseconds = match value {
         Value::String(text) => text.trim().parse().ok().or_else(|| nanoseconds(text.trim())).ok_or_else(wrong)?,
         other => whole(other).ok_or_else(wrong)?,
