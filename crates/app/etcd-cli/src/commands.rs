@@ -14,12 +14,12 @@ mod status;
 mod usage;
 mod verify;
 
-use crate::output::Stop;
 use crate::run::Run;
 use crate::{Arguments, NAME};
 use ansible_protocol::ModuleEntry;
 use clap::{CommandFactory, Subcommand};
 use clap_complete::Shell;
+use etcd_errors::Failure;
 use etcd_facts::text::columns;
 use serde_json::json;
 pub(crate) use status::UNKNOWN;
@@ -52,7 +52,7 @@ pub(crate) enum Command {
 }
 
 impl Command {
-    pub(crate) fn run(&self, run: &Run, modules: &[ModuleEntry]) -> Result<u8, Stop> {
+    pub(crate) fn run(&self, run: &Run, modules: &[ModuleEntry]) -> Result<u8, Failure> {
         match self {
             Self::Status(command) => return Ok(command.run(run)),
             Self::Verify(command) => return command.run(run),
@@ -74,13 +74,13 @@ impl Command {
     }
 }
 
-fn completions(run: &Run, shell: Shell) -> Result<(), Stop> {
+fn completions(run: &Run, shell: Shell) -> Result<(), Failure> {
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut Arguments::command(), NAME, &mut script);
     run.output.bytes(&script)
 }
 
-fn list_modules(run: &Run, modules: &[ModuleEntry]) -> Result<(), Stop> {
+fn list_modules(run: &Run, modules: &[ModuleEntry]) -> Result<(), Failure> {
     let public = modules.iter().filter(|entry| !entry.spec.private);
     let rows = Vec::from_iter(public.map(|entry| vec![entry.spec.name.to_owned(), entry.spec.summary.to_owned()]));
     run.output

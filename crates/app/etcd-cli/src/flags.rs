@@ -21,7 +21,7 @@ pub(crate) use cluster::ClusterFlags;
 use etcd_cluster::connection::Connection;
 pub(crate) use keys::{KeyFlags, key_name};
 pub(crate) use moment::{Moment, duration};
-pub(crate) use source::{At, Side, SourceFlags};
+pub(crate) use source::{Side, SourceFlags, StateFlags};
 pub(crate) use target::TargetFlags;
 
 /// The call, as far as a suggested one repeats it. The environment repeats itself.

@@ -2,12 +2,11 @@
 
 use etcd_backup_program::Config;
 use etcd_cluster::connection::Connection;
-use etcd_facts::Job;
+use etcd_facts::{Job, PASSWORD_FILE};
 use etcd_host::access::read_settings;
 use std::path::{Path, PathBuf};
 
 const ENVIRONMENT: &str = "/etc/profile.d/etcdctl.sh";
-const PASSWORD: &str = "/etc/etcd/etcd.pass";
 
 /// The directory, the CA, and a client certificate with its key, of the distributions of Kubernetes. All listen on loopback.
 const KUBERNETES: [[&str; 4]; 3] = [
@@ -37,7 +36,7 @@ pub(crate) fn is_denied(path: &Path) -> bool {
 
 fn of_member() -> Option<Connection> {
     let connection = of_environment(&std::fs::read_to_string(ENVIRONMENT).ok()?)?;
-    let password = read_settings(Path::new(PASSWORD)).ok();
+    let password = read_settings(Path::new(PASSWORD_FILE)).ok();
     let (login_user, login_password) =
         password.map(|text| ("root".to_owned(), text.trim_end_matches('\n').into())).unzip();
     Some(Connection { login_user, login_password, ..connection })
@@ -50,14 +49,8 @@ fn of_environment(script: &str) -> Option<Connection> {
         shlex::split(script.lines().find_map(|line| line.strip_prefix(&start))?)?.pop()
     };
     let endpoints = value("ENDPOINTS").filter(|_| script.starts_with("# Managed by quorum.etcd"))?;
-    let [ca_cert, client_cert, client_key] = ["CACERT", "CERT", "KEY"].map(|name| value(name).map(PathBuf::from));
-    Some(Connection {
-        endpoints: endpoints.split(',').map(str::to_owned).collect(),
-        ca_cert,
-        client_cert,
-        client_key,
-        ..Connection::default()
-    })
+    let files = ["CACERT", "CERT", "KEY"].map(|name| value(name).map(PathBuf::from));
+    Some(connection(endpoints.split(',').map(str::to_owned).collect(), files))
 }
 
 fn of_kubernetes() -> Option<Connection> {
@@ -65,12 +58,9 @@ fn of_kubernetes() -> Option<Connection> {
         let path = Path::new(directory).join(certificate);
         path.exists() || is_denied(&path)
     })?;
-    let [ca_cert, client_cert, client_key] = files.map(|name| Some(Path::new(directory).join(name)));
-    Some(Connection {
-        endpoints: vec!["https://127.0.0.1:2379".into()],
-        ca_cert,
-        client_cert,
-        client_key,
-        ..Connection::default()
-    })
+    Some(connection(vec!["https://127.0.0.1:2379".into()], files.map(|name| Some(Path::new(directory).join(name)))))
+}
+
+fn connection(endpoints: Vec<String>, [ca_cert, client_cert, client_key]: [Option<PathBuf>; 3]) -> Connection {
+    Connection { endpoints, ca_cert, client_cert, client_key, ..Connection::default() }
 }

@@ -1,8 +1,7 @@
 //! The command line for people: looks into any etcd, snapshot or moment, over the same sources and selections of keys as the playbooks.
 //!
-//! It changes no host and no member. Each command has a file with its flags, its examples and its output; the work is in the libraries.
-//!
-//! It changes no host and no member, and has no rule that a playbook needs too.
+//! It changes no host and no member, and has no rule that a playbook needs too. Each command has a file with its flags, its examples
+//! and its output; the work is in the libraries.
 
 /// The snapshots and recordings in directories and buckets.
 mod backups;
@@ -28,9 +27,9 @@ mod scratch;
 use ansible_protocol::ModuleEntry;
 use clap::{CommandFactory, FromArgMatches, Parser};
 use commands::Command;
-use etcd_errors::Invocation;
+use etcd_errors::{Invocation, Obstacle};
 use flags::ClusterFlags;
-use output::{Format, Stop};
+use output::{Format, unless_closed};
 use run::Run;
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -57,17 +56,8 @@ struct Arguments {
     #[command(subcommand)]
     command: Command,
     /// The form of the output
-    #[arg(
-        short,
-        long,
-        global = true,
-        value_enum,
-        default_value_t,
-        value_name = "FORM",
-        visible_alias = "write-out",
-        short_alias = 'w',
-        display_order = 90
-    )]
+    #[arg(short, long, global = true, value_enum, default_value_t, value_name = "FORM", display_order = 90)]
+    #[arg(visible_alias = "write-out", short_alias = 'w')]
     output: Format,
     /// Shows each request, command and decision on standard error
     #[arg(short, long, global = true, display_order = 91)]
@@ -94,14 +84,11 @@ pub fn main(words: impl Iterator<Item = OsString>, modules: &'static [ModuleEntr
     Invocation { program: Some(Arc::new(program)), ..Invocation::unknown() }.set();
 
     let run = Run::new(arguments.cluster, arguments.output, host);
-    let result = arguments.command.run(&run, modules).and_then(|code| match run.output.flush() {
-        Ok(()) | Err(Stop::Closed) => Ok(code),
-        Err(failed) => Err(failed),
-    });
+    let result = arguments.command.run(&run, modules).and_then(|code| unless_closed(run.output.flush()).map(|()| code));
     match result {
         Ok(code) => ExitCode::from(code),
-        Err(Stop::Closed) => ExitCode::SUCCESS,
-        Err(Stop::Failed(failure)) => {
+        Err(failure) if failure.obstacle == Some(Obstacle::OutputClosed) => ExitCode::SUCCESS,
+        Err(failure) => {
             run.output.warn_all(&failure.warnings);
             run.output.say(format_args!("{NAME}: {failure}{}", run.advice(&failure)));
             ExitCode::FAILURE

@@ -9,7 +9,9 @@ use etcd_errors::{Failure, quoted, refused};
 use etcd_facts::KeySelection;
 use etcd_facts::backup::{Form, is_in_bucket};
 use etcd_facts::location::Location;
+use etcd_os::files::{existing, unread};
 use etcd_salvage::MemberFiles;
+use etcd_sources::listing::KeyListing;
 use etcd_sources::{ClusterSource, KeyScope, SnapshotSource, Source, SourceSettings};
 use std::fs::{File, TryLockError};
 use std::io::Read;
@@ -34,6 +36,13 @@ pub(crate) struct Opened<'a> {
     pub(crate) scratch: PathBuf,
 }
 
+impl Opened<'_> {
+    /// The keys in a scope, without their values.
+    pub(crate) fn listing(&mut self, scope: &KeyScope<'_>) -> Result<KeyListing, Failure> {
+        KeyListing::read(self.source.as_mut(), scope, &self.scratch)
+    }
+}
+
 impl<'a> Origin<'a> {
     pub(crate) fn find(run: &'a Run, flags: &SourceFlags) -> Result<Self, Failure> {
         let Some(from) = &flags.from else { return Ok(Self::Cluster) };
@@ -43,11 +52,10 @@ impl<'a> Origin<'a> {
         }
 
         let path = Path::new(from);
-        let found = path.metadata().map_err(|error| Failure::io(format_args!("read {from}"), error))?;
+        let found = path.metadata().map_err(|error| unread(path, error))?;
         if !found.is_dir() && !found.is_file() {
-            return Err(
-                refused!(UnusablePath; "{from} is no file and no directory: save the snapshot to a file, and name that"),
-            );
+            return Err(refused!(UnusablePath;
+                "{from} is no file and no directory: save the snapshot to a file, and name that"));
         }
         match database_in(path)? {
             None if found.is_dir() => {
@@ -81,8 +89,7 @@ impl<'a> Origin<'a> {
         };
         if is_object {
             settings.without_hash = true;
-            let location = Location { path: address.to_owned(), form: Form::Packed, ..Location::default() };
-            return unpacked(run, &location, &settings).map(Self::Single);
+            return unpacked(run, address, &settings).map(Self::Single);
         }
         reach(address, &mut settings)?;
         Ok(Self::Backups(Backups::in_place(run, flags, settings, None)?.into()))
@@ -155,9 +162,7 @@ pub(crate) fn without_times(name: &str) -> Failure {
 }
 
 fn settings(run: &Run, flags: &SourceFlags) -> Result<SourceSettings, Failure> {
-    let read = |path: &PathBuf| {
-        std::fs::read_to_string(path).map_err(|error| Failure::io(format_args!("read {}", path.display()), error))
-    };
+    let read = |path: &PathBuf| std::fs::read_to_string(path).map_err(|error| unread(path, error));
     Ok(SourceSettings {
         cluster: flags.cluster.clone().unwrap_or_else(|| "etcd".into()),
         identity: flags.identity.as_ref().map(read).transpose()?.map(Into::into),
@@ -171,10 +176,8 @@ fn settings(run: &Run, flags: &SourceFlags) -> Result<SourceSettings, Failure> {
 /// The database of a data directory, or of a directory within one.
 fn database_in(path: &Path) -> Result<Option<PathBuf>, Failure> {
     for database in ["member/snap/db", "snap/db", "db"].map(|name| path.join(name)) {
-        let found = etcd_os::files::existing(database.metadata());
-        let found = found.or_else(|error| {
-            if path.is_dir() { Err(Failure::io(format_args!("read {}", path.display()), error)) } else { Ok(None) }
-        })?;
+        let found = existing(database.metadata());
+        let found = found.or_else(|error| if path.is_dir() { Err(unread(path, error)) } else { Ok(None) })?;
         if found.is_some_and(|found| found.is_file()) {
             return Ok(Some(database));
         }
@@ -190,19 +193,13 @@ fn database_in(path: &Path) -> Result<Option<PathBuf>, Failure> {
 /// Its content decides how a file is read, not its name.
 fn single(run: &Run, path: &Path, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {
     let name = path.to_string_lossy();
-    let unreadable = |error| Failure::io(format_args!("read {name}"), error);
-    let file = File::open(path).map_err(unreadable)?;
-    if !is_plain(&file).map_err(unreadable)? {
-        return unpacked(
-            run,
-            &Location { path: name.to_string(), form: Form::Packed, ..Location::default() },
-            settings,
-        );
+    let file = File::open(path).map_err(|error| unread(path, error))?;
+    if !is_plain(&file).map_err(|error| unread(path, error))? {
+        return unpacked(run, &name, settings);
     }
     if let Err(TryLockError::WouldBlock) = file.try_lock_shared() {
-        return Err(
-            refused!(StillRunning; "an etcd has {name} open, and changes it: leave out --from to ask that etcd, or stop it"),
-        );
+        return Err(refused!(StillRunning;
+            "an etcd has {name} open, and changes it: leave out --from to ask that etcd, or stop it"));
     }
 
     let location = Location { path: name.to_string(), ..Location::default() };
@@ -221,11 +218,12 @@ fn is_plain(file: &File) -> std::io::Result<bool> {
     Ok(start.iter().all(|byte| *byte == 0))
 }
 
-fn unpacked(run: &Run, location: &Location, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {
-    run.output.working(format_args!("unpacking {}", location.path));
-    let snapshot = etcd_sources::open(location, settings)?.snapshot(run.scratch.path()?)?;
+fn unpacked(run: &Run, path: &str, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {
+    run.output.working(format_args!("unpacking {path}"));
+    let location = Location { path: path.to_owned(), form: Form::Packed, ..Location::default() };
+    let snapshot = etcd_sources::open(&location, settings)?.snapshot(run.scratch.path()?)?;
     run.output.warn_all(&snapshot.warnings);
-    let snapshot = etcd_sources::with_archived_log(snapshot, &location.path, settings, run.scratch.path()?)?;
+    let snapshot = etcd_sources::with_archived_log(snapshot, path, settings, run.scratch.path()?)?;
     warn_of_hash(run, &snapshot);
     Ok(snapshot)
 }

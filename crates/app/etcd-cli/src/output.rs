@@ -7,7 +7,7 @@ mod progress;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use clap::ValueEnum;
-use etcd_errors::Failure;
+use etcd_errors::{Failure, Obstacle};
 use etcd_facts::key_names::escaped;
 use etcd_facts::text::with_heading;
 use progress::ProgressLine;
@@ -27,20 +27,6 @@ pub(crate) enum Format {
     #[value(aliases = ["table", "simple", "yaml"])]
     Text,
     Json,
-}
-
-/// Why a command ends early.
-#[derive(Debug)]
-pub(crate) enum Stop {
-    Failed(Box<Failure>),
-    /// Nobody reads the output any more.
-    Closed,
-}
-
-impl From<Failure> for Stop {
-    fn from(failure: Failure) -> Self {
-        Self::Failed(failure.into())
-    }
 }
 
 pub(crate) struct Output {
@@ -80,26 +66,25 @@ impl Output {
     }
 
     /// The result: `json` for programs, or else these lines.
-    pub(crate) fn result(&self, json: impl Serialize, lines: impl IntoIterator<Item = String>) -> Result<(), Stop> {
+    pub(crate) fn result(&self, json: impl Serialize, lines: impl IntoIterator<Item = String>) -> Result<(), Failure> {
         if self.is_json() { self.json(json) } else { self.lines(lines) }
     }
 
-    pub(crate) fn lines(&self, lines: impl IntoIterator<Item = impl AsRef<str>>) -> Result<(), Stop> {
+    pub(crate) fn lines(&self, lines: impl IntoIterator<Item = impl AsRef<str>>) -> Result<(), Failure> {
         lines.into_iter().try_for_each(|line| self.bytes(format!("{}\n", inert(line.as_ref())).as_bytes()))
     }
 
-    pub(crate) fn table(&self, heading: &[&str], rows: impl Iterator<Item = Vec<String>>) -> Result<(), Stop> {
+    pub(crate) fn table(&self, heading: &[&str], rows: impl Iterator<Item = Vec<String>>) -> Result<(), Failure> {
         let (mut rows, mut printed) = (rows.peekable(), 0);
         while rows.peek().is_some() {
-            self.lines(
-                with_heading(heading, rows.by_ref().take(ALIGNED)).iter().skip(printed).map(|line| line.trim_end()),
-            )?;
+            let part = with_heading(heading, rows.by_ref().take(ALIGNED));
+            self.lines(part.iter().skip(printed).map(|line| line.trim_end()))?;
             printed = 1;
         }
         Ok(())
     }
 
-    pub(crate) fn json(&self, value: impl Serialize) -> Result<(), Stop> {
+    pub(crate) fn json(&self, value: impl Serialize) -> Result<(), Failure> {
         self.bytes(format!("{}\n", inert_json(&format!("{:#}", json!(value)))).as_bytes())
     }
 
@@ -109,7 +94,7 @@ impl Output {
         head: &Value,
         name: &str,
         items: impl Iterator<Item = Value>,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Failure> {
         let fields = head.to_string();
         self.bytes(format!("{},\"{name}\":[", inert_json(&fields[..fields.len() - 1])).as_bytes())?;
         for (index, item) in items.enumerate() {
@@ -119,26 +104,35 @@ impl Output {
     }
 
     /// Exactly these bytes, unless a terminal would act on them.
-    pub(crate) fn value(&self, bytes: &[u8]) -> Result<(), Stop> {
+    pub(crate) fn value(&self, bytes: &[u8]) -> Result<(), Failure> {
         if !io::stdout().is_terminal() {
             return self.bytes(bytes);
         }
         self.lines([inert(bytes).trim_end_matches('\n')])
     }
 
-    pub(crate) fn bytes(&self, bytes: &[u8]) -> Result<(), Stop> {
+    pub(crate) fn bytes(&self, bytes: &[u8]) -> Result<(), Failure> {
         self.progress.clear();
         self.stdout.borrow_mut().write_all(bytes).map_err(unprinted)
     }
 
-    pub(crate) fn flush(&self) -> Result<(), Stop> {
+    pub(crate) fn flush(&self) -> Result<(), Failure> {
         self.progress.clear();
         self.stdout.borrow_mut().flush().map_err(unprinted)
     }
 }
 
-pub(crate) fn unprinted(error: io::Error) -> Stop {
-    if error.kind() == io::ErrorKind::BrokenPipe { Stop::Closed } else { Failure::io("write the output", error).into() }
+pub(crate) fn unprinted(error: io::Error) -> Failure {
+    let mut failure = Failure::io("write the output", &error);
+    if error.kind() == io::ErrorKind::BrokenPipe {
+        failure.obstacle = Some(Obstacle::OutputClosed);
+    }
+    failure
+}
+
+/// Ignores that nobody reads the output any more, for a command whose exit code counts even then.
+pub(crate) fn unless_closed(printed: Result<(), Failure>) -> Result<(), Failure> {
+    printed.or_else(|failure| if failure.obstacle == Some(Obstacle::OutputClosed) { Ok(()) } else { Err(failure) })
 }
 
 /// A key or a value as a field of JSON: `NAME` if it is UTF-8, and otherwise `NAME_base64`.

@@ -67,6 +67,8 @@ pub enum Obstacle {
     FutureRevision,
     /// Only the leader takes the request.
     NotLeader,
+    /// Nobody reads the output any more.
+    OutputClosed,
 }
 
 impl From<Fault> for ErrorKind {

@@ -37,5 +37,5 @@ impl Damage {
 /// Kind `io`, with the file, also if it is damaged.
 pub fn read_file<T>(path: &Path, reader: impl FnOnce(&File) -> Result<T, Damage>) -> Result<T, Failure> {
     let read = File::open(path).map_err(Damage::from).and_then(|file| reader(&file));
-    read.map_err(|damage| Failure::io(format_args!("read {}", path.display()), damage))
+    read.map_err(|damage| etcd_os::files::unread(path, damage))
 }

@@ -39,6 +39,11 @@ pub fn write_public(path: &Path, content: impl AsRef<[u8]>) -> Result<(), Failur
     write_atomic(path, content.as_ref(), None, 0o644).map_err(|error| unwritten(path, error))
 }
 
+/// The failure to read this file.
+pub fn unread(path: &Path, error: impl Display) -> Failure {
+    Failure::io(format_args!("read {}", path.display()), error)
+}
+
 /// The failure to write this file.
 pub fn unwritten(path: &Path, error: impl Display) -> Failure {
     Failure::io(format_args!("write {}", path.display()), error).at(path)

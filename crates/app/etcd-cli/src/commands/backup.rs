@@ -1,7 +1,6 @@
 //! `backup`: the job that saves, verifies and copies a snapshot, once.
 
 use crate::flags::TargetFlags;
-use crate::output::Stop;
 use crate::run::Run;
 use clap::{Args, value_parser};
 use etcd_backup_program::DirectSettings;
@@ -33,12 +32,12 @@ pub(crate) struct Backup {
 }
 
 impl Backup {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let mut is_temporary = false;
         let given = match run.own_backups().filter(|_| !self.target.is_given()) {
             Some(config) => DirectSettings::like(config, run.connection()?.clone())?,
             None if !self.target.is_given() => {
-                return Err(Failure::invalid_option("name a directory or a bucket with --to").into());
+                return Err(Failure::invalid_option("name a directory or a bucket with --to"));
             }
             None => self.target.given(run, |_| {
                 is_temporary = true;
@@ -48,31 +47,20 @@ impl Backup {
         };
 
         run.output.working("saving, verifying and copying a snapshot");
-        let taken =
-            DirectSettings { keep: self.keep.or(given.keep), keep_days: self.keep_days.or(given.keep_days), ..given }
-                .back_up();
-        let mut backup =
-            taken.map_err(
-                |failure| if is_temporary { failure.context("nothing is kept on this machine") } else { failure },
-            )?;
+        let (keep, keep_days) = (self.keep.or(given.keep), self.keep_days.or(given.keep_days));
+        let mut backup = match (DirectSettings { keep, keep_days, ..given }).back_up() {
+            Err(failure) if is_temporary => return Err(failure.context("nothing is kept on this machine")),
+            taken => taken?,
+        };
         run.output.warn_all(&backup.warnings);
         if is_temporary {
             backup.path = backup.copies.first().cloned().unwrap_or_default();
         }
 
-        let mut lines = vec![format!(
-            "saved and verified revision {} of {}, {}:",
-            backup.revision,
-            backup.member,
-            size(backup.size.cast_signed())
-        )];
-        lines.extend(
-            [&backup.path]
-                .into_iter()
-                .filter(|_| !is_temporary)
-                .chain(&backup.copies)
-                .map(|place| format!("  {place}")),
-        );
+        let size = size(backup.size.cast_signed());
+        let mut lines = vec![format!("saved and verified revision {} of {}, {size}:", backup.revision, backup.member)];
+        let kept = (!is_temporary).then_some(&backup.path);
+        lines.extend(kept.into_iter().chain(&backup.copies).map(|place| format!("  {place}")));
         lines.extend(backup.deleted.iter().map(|place| format!("deleted {place}")));
 
         let mut json = json!(backup);

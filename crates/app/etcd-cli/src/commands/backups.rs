@@ -2,7 +2,6 @@
 
 use crate::flags::SourceFlags;
 use crate::origin::Origin;
-use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
 use etcd_errors::Failure;
@@ -28,12 +27,11 @@ pub(crate) struct ListBackups {
 }
 
 impl ListBackups {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let Origin::Backups(backups) = saved(run, &self.source.or_from(self.named.as_deref()))? else {
             return Err(Failure::invalid_option(
                 "that is one snapshot, and no directory or bucket of backups: the command verify describes it",
-            )
-            .into());
+            ));
         };
         let all = backups.catalog().all()?;
         run.output.warn_all(&all.warnings);

@@ -3,7 +3,6 @@
 use super::ls::{described, with_key};
 use crate::flags::{KeyFlags, Side, SourceFlags, key_name};
 use crate::origin::{self, Opened};
-use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
 use etcd_catalog::recording::RestorePoint;
@@ -50,6 +49,8 @@ pub(crate) struct Diff {
 }
 
 /// One side, after it was read.
+#[derive(derive_more::Display)]
+#[display("revision {} of {}", listing.revision, opened.name)]
 struct State<'a> {
     side: Side,
     opened: Opened<'a>,
@@ -60,16 +61,15 @@ struct State<'a> {
 type Values = BTreeMap<Vec<u8>, Vec<u8>>;
 
 impl Diff {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let selection = self.keys.selection(self.prefix.as_deref(), false)?;
         let scope = KeyScope::new(&selection)?;
         let mut earlier = self.read(run, self.earlier.clone(), &scope)?;
         let mut later =
             self.read(run, self.later.clone().unwrap_or(Side { from: None, target: RestorePoint::Latest }), &scope)?;
 
-        let differing = BTreeSet::from_iter(
-            earlier.listing.changes(&later.listing).filter(|_| self.values).map(|one| one.key.to_vec()),
-        );
+        let valued = earlier.listing.changes(&later.listing).filter(|_| self.values);
+        let differing = BTreeSet::from_iter(valued.map(|one| one.key.to_vec()));
         let (old, new) = (earlier.values(&scope, &differing)?, later.values(&scope, &differing)?);
         let lines = |key: &[u8]| {
             let [before, after] = [&old, &new].map(|values| values.get(key).map(Vec::as_slice));
@@ -104,16 +104,13 @@ impl Diff {
         let counts = ["created", "changed", "deleted"]
             .map(|kind| format!("{} {kind}", counts.get(kind).unwrap_or(&0)))
             .join(", ");
-        run.output.lines(
-            [format!("from {earlier} to {later}: {counts}")]
-                .into_iter()
-                .chain(undo.map(|undo| format!("undo: {undo}"))),
-        )
+        run.output.lines([format!("from {earlier} to {later}: {counts}")])?;
+        run.output.lines(undo.map(|undo| format!("undo: {undo}")))
     }
 
     fn read<'a>(&self, run: &'a Run, side: Side, scope: &KeyScope<'_>) -> Result<State<'a>, Failure> {
         let mut opened = origin::open(run, &self.source.or_from(side.from.as_deref()), side.target)?;
-        let listing = KeyListing::read(opened.source.as_mut(), scope, &opened.scratch)?;
+        let listing = opened.listing(scope)?;
         Ok(State { side: Side { from: side.from.or_else(|| self.source.from.clone()), ..side }, opened, listing })
     }
 }
@@ -127,12 +124,6 @@ impl State<'_> {
             })?;
         }
         Ok(values)
-    }
-}
-
-impl std::fmt::Display for State<'_> {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(formatter, "revision {} of {}", self.listing.revision, self.opened.name)
     }
 }
 

@@ -1,9 +1,9 @@
 //! `export`: any source and moment as a plain snapshot, or its keys as JSON lines.
 
 use super::ls::with_key;
-use crate::flags::{At, KeyFlags, SourceFlags};
-use crate::origin::{self, Opened};
-use crate::output::{Stop, field, inert_json, unprinted};
+use crate::flags::{KeyFlags, StateFlags};
+use crate::origin::Opened;
+use crate::output::{field, inert_json, unprinted};
 use crate::restoring::{self, BUMP};
 use crate::run::Run;
 use clap::{Args, ValueEnum, value_parser};
@@ -50,9 +50,7 @@ pub(crate) struct Export {
     #[command(flatten)]
     keys: KeyFlags,
     #[command(flatten)]
-    at: At,
-    #[command(flatten)]
-    source: SourceFlags,
+    state: StateFlags,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -62,11 +60,11 @@ enum Kind {
 }
 
 impl Export {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let selection = self.keys.selection(self.prefix.as_deref(), false)?;
         let scope = KeyScope::new(&selection)?;
         let kind = self.kind(selection.is_unset())?;
-        let opened = origin::open(run, &self.source, self.at.target())?;
+        let opened = self.state.open(run)?;
 
         match kind {
             Kind::Snapshot => self.write_snapshot(run, opened),
@@ -102,7 +100,7 @@ impl Export {
         if parent(&self.file).is_dir() { Ok(()) } else { Err(unwritten(&self.file, "its directory does not exist")) }
     }
 
-    fn write_snapshot(&self, run: &Run, mut opened: Opened<'_>) -> Result<(), Stop> {
+    fn write_snapshot(&self, run: &Run, mut opened: Opened<'_>) -> Result<(), Failure> {
         // A source replaces a snapshot at its destination, and keeps temporary files beside it.
         let failed = |error: io::Error| unwritten(&self.file, error);
         let staging = temporary::TemporaryDirectory::create(parent(&self.file), "export").map_err(failed)?;
@@ -123,8 +121,8 @@ impl Export {
         run.output.result(json, lines)
     }
 
-    fn write_file(&self, run: &Run, opened: Opened<'_>, scope: &KeyScope<'_>) -> Result<(), Stop> {
-        let failed = |error: io::Error| Stop::from(unwritten(&self.file, error));
+    fn write_file(&self, run: &Run, opened: Opened<'_>, scope: &KeyScope<'_>) -> Result<(), Failure> {
+        let failed = |error: io::Error| unwritten(&self.file, error);
         sweep(parent(&self.file));
         let part = PartialFile::create(parent(&self.file), "export").map_err(failed)?;
         let KeyListing { revision, keys } = write_lines(run, opened, scope, part.file(), failed)?;
@@ -141,9 +139,9 @@ fn write_lines(
     mut opened: Opened<'_>,
     scope: &KeyScope<'_>,
     target: impl Write + Send,
-    failed: impl Fn(io::Error) -> Stop,
-) -> Result<KeyListing, Stop> {
-    let listing = KeyListing::read(opened.source.as_mut(), scope, &opened.scratch)?;
+    failed: impl Fn(io::Error) -> Failure,
+) -> Result<KeyListing, Failure> {
+    let listing = opened.listing(scope)?;
     run.output.flush()?;
 
     let (mut target, mut written) = (BufWriter::new(target), Ok(()));

@@ -1,9 +1,7 @@
 //! `get`: one value. An object of Kubernetes is shown as by kubectl.
 
 use super::export::with_value;
-use crate::flags::{At, KeyFlags, SourceFlags, key_name};
-use crate::origin;
-use crate::output::Stop;
+use crate::flags::{KeyFlags, StateFlags, key_name};
 use crate::run::Run;
 use clap::Args;
 use etcd_database::objects::{DecodedObject, DecodedValue};
@@ -38,22 +36,19 @@ pub(crate) struct Get {
     #[arg(long)]
     show_managed_fields: bool,
     #[command(flatten)]
-    at: At,
-    #[command(flatten)]
-    source: SourceFlags,
+    state: StateFlags,
 }
 
 impl Get {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let selection = self.keys.selection(self.name.as_deref(), true)?;
         if selection.keys.is_empty() && selection.object.is_none() {
             return Err(Failure::invalid_option(
                 "with --namespace, name an object, such as deployment/web; a whole key needs no --namespace",
-            )
-            .into());
+            ));
         }
         let scope = KeyScope::new(&selection)?;
-        let mut opened = origin::open(run, &self.source, self.at.target())?;
+        let mut opened = self.state.open(run)?;
         let (revision, mut keys) = opened.source.keys(&scope, &opened.scratch)?;
         keys.retain(|key, _| scope.selects(key));
         // A name with backslashes may also be that of a binary key in a listing.
@@ -70,15 +65,14 @@ impl Get {
             DecodedValue::Object(object) if !self.raw => self.print(run, object),
             DecodedValue::Opaque(what) if !self.raw => {
                 Err(refused!(KeysNotFound; "the value of {} is {what}: --raw prints its bytes, and \
-                the command put-back returns it to the cluster as it is", shown(key))
-                .into())
+                the command put-back returns it to the cluster as it is", shown(key)))
             }
             _ if run.output.is_json() => run.output.json(with_value(key, stored)),
             _ => run.output.value(&stored.value),
         }
     }
 
-    fn print(&self, run: &Run, object: DecodedObject) -> Result<(), Stop> {
+    fn print(&self, run: &Run, object: DecodedObject) -> Result<(), Failure> {
         let object = if self.show_managed_fields { object } else { object.without_managed_fields() };
         object.unknown.iter().for_each(|sentence| run.output.warn(format_args!("not shown: {sentence}")));
         if run.output.is_json() { run.output.json(&object.json) } else { run.output.value(object.yaml().as_bytes()) }

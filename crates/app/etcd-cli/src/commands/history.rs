@@ -2,7 +2,6 @@
 
 use crate::flags::{KeyFlags, Moment, SourceFlags, key_name};
 use crate::origin::{Origin, without_times};
-use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
 use etcd_catalog::recording::RestorePoint;
@@ -54,7 +53,7 @@ pub(crate) struct History {
 }
 
 impl History {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let query = self.query()?;
         let (changes, restore) = self.read(run, &query)?;
 
@@ -113,22 +112,15 @@ impl History {
         };
         fingerprint::add_to_rows(&mut changes, snapshot.path())?;
 
-        run.output.say(match (contents.compacted, contents.revision) {
-            (compacted, last) if compacted >= last => {
-                format!("{} is compacted up to its last revision, {last}, so it has no changes", opened.name)
-            }
-            (compacted, last) => format!(
-                "{} has the changes of revisions {} to {last}; only a recording has times",
-                opened.name,
-                compacted + 1
-            ),
+        let (name, first, last) = (&opened.name, contents.compacted + 1, contents.revision);
+        run.output.say(if first > last {
+            format!("{name} is compacted up to its last revision, {last}, so it has no changes")
+        } else {
+            format!("{name} has the changes of revisions {first} to {last}; only a recording has times")
         });
         // Of the backups, only this snapshot is known to have those revisions.
         let restore = Playbook::Restore.run();
-        Ok((
-            changes,
-            if matches!(origin, Origin::Backups(_)) { restore.set("etcd_snapshot", &opened.name) } else { restore },
-        ))
+        Ok((changes, if matches!(origin, Origin::Backups(_)) { restore.set("etcd_snapshot", name) } else { restore }))
     }
 }
 

@@ -1,10 +1,10 @@
 //! `ls`: keys without their values.
 
-use crate::flags::{At, KeyFlags, SourceFlags, key_name};
-use crate::origin;
-use crate::output::{Stop, field};
+use crate::flags::{KeyFlags, StateFlags, key_name};
+use crate::output::field;
 use crate::run::Run;
 use clap::Args;
+use etcd_errors::Failure;
 use etcd_facts::key_names::shown;
 use etcd_sources::KeyScope;
 use etcd_sources::listing::{KeyListing, ListedKey};
@@ -26,17 +26,15 @@ pub(crate) struct Ls {
     #[command(flatten)]
     keys: KeyFlags,
     #[command(flatten)]
-    at: At,
-    #[command(flatten)]
-    source: SourceFlags,
+    state: StateFlags,
 }
 
 impl Ls {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let selection = self.keys.selection(self.prefix.as_deref(), false)?;
         let scope = KeyScope::new(&selection)?;
-        let mut opened = origin::open(run, &self.source, self.at.target())?;
-        let KeyListing { revision, keys } = KeyListing::read(opened.source.as_mut(), &scope, &opened.scratch)?;
+        let mut opened = self.state.open(run)?;
+        let KeyListing { revision, keys } = opened.listing(&scope)?;
 
         if run.output.is_json() {
             let items = keys.iter().map(|(key, entry)| with_key(key, described(entry)));

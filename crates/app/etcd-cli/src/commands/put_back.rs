@@ -1,8 +1,7 @@
 //! `put-back`: writes keys of an earlier state into the running cluster, after it has shown its plan.
 
-use crate::flags::{At, KeyFlags, Side, SourceFlags, key_name};
+use crate::flags::{KeyFlags, Side, StateFlags, key_name};
 use crate::origin::{self, Origin};
-use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
 use etcd_errors::{Failure, refused};
@@ -63,25 +62,21 @@ pub(crate) struct PutBack {
     #[command(flatten)]
     keys: KeyFlags,
     #[command(flatten)]
-    at: At,
-    #[command(flatten)]
-    source: SourceFlags,
+    state: StateFlags,
 }
 
 impl PutBack {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let selection = self.keys.selection(self.prefix.as_deref(), self.exact)?;
         if selection.is_unset() && !self.all {
             return Err(Failure::invalid_option(
                 "name the keys to put back: a prefix such as /app/, --namespace, --object, or --all",
-            )
-            .into());
+            ));
         }
-        if self.source.from.is_none() && !self.at.is_given() {
+        if self.state.source.from.is_none() && !self.state.has_moment() {
             return Err(Failure::invalid_option(
                 "name the earlier state with --from or --at: the command history shows what has happened",
-            )
-            .into());
+            ));
         }
 
         let connection = run.connection()?;
@@ -115,16 +110,16 @@ impl PutBack {
         }
         .run(past, mode)?;
         if has_declined {
-            return Err(refused!(KeysNotFound; "nothing was written").into());
+            return Err(refused!(KeysNotFound; "nothing was written"));
         }
 
         let json = json!({ "changed": report.changed, "dry_run": self.dry_run, "differences": report.differences, "report": report.lines });
         run.output.result(json, report.lines)?;
-        report.failure.map_or(Ok(()), |failure| Err(failure.into()))
+        report.failure.map_or(Ok(()), Err)
     }
 
     fn read(&self, run: &Run, scope: &KeyScope<'_>) -> Result<Past, Failure> {
-        let mut opened = origin::open(run, &self.source, self.at.target())?;
+        let mut opened = self.state.open(run)?;
         if !opened.is_live && !self.other_cluster {
             let snapshot = opened.source.snapshot(&opened.scratch)?;
             etcd_snapshots::origin::refuse_foreign(run.connection()?, snapshot.path(), &opened.name)?;
@@ -141,7 +136,7 @@ impl PutBack {
         selection: &KeySelection,
         past: &mut Past,
     ) -> Result<Vec<Changes>, Failure> {
-        let flags = self.source.or_from(side.from.as_deref());
+        let flags = self.state.source.or_from(side.from.as_deref());
         let mut opened = origin::open(run, &flags, side.target)?;
         let (revision, keys) =
             opened.source.keys(&KeyScope::new(selection)?, &opened.scratch).map_err(without_until)?;

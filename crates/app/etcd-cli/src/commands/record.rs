@@ -1,7 +1,6 @@
 //! `record`: the recorder, in the foreground.
 
 use crate::flags::{TargetFlags, duration};
-use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
 use etcd_backup_program::DirectSettings;
@@ -33,15 +32,13 @@ pub(crate) struct Record {
 }
 
 impl Record {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
+    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         if !self.target.is_given() {
-            return Err(Failure::invalid_option("name a directory or a bucket with --to").into());
+            return Err(Failure::invalid_option("name a directory or a bucket with --to"));
         }
         let endpoint = run.connection()?.endpoints.first().cloned().unwrap_or_default();
-        let given = DirectSettings {
-            recording_keep: Some(self.keep),
-            ..self.target.given(run, |cluster| usual_dir(cluster, &endpoint))?
-        };
+        let mut given = self.target.given(run, |cluster| usual_dir(cluster, &endpoint))?;
+        given.recording_keep = Some(self.keep);
         let dir = given.dir.display().to_string();
 
         let mut announced = BTreeSet::new();
@@ -75,10 +72,7 @@ fn usual_dir(cluster: &str, endpoint: &str) -> Result<PathBuf, Failure> {
         Failure::invalid_option("there is no home directory: name one for the recording on this machine with --dir")
     })?;
 
-    let address = endpoint
-        .rsplit("://")
-        .next()
-        .unwrap_or_default()
-        .replace(|letter: char| !letter.is_ascii_alphanumeric() && letter != '.', "-");
+    let address = endpoint.rsplit("://").next().unwrap_or_default();
+    let address = address.replace(|letter: char| !letter.is_ascii_alphanumeric() && letter != '.', "-");
     Ok(state.join("quorum-etcd").join(format!("{cluster}-{address}")))
 }

@@ -2,7 +2,6 @@
 
 use crate::flags::SourceFlags;
 use crate::origin::{self, Origin};
-use crate::output::Stop;
 use crate::restoring;
 use crate::run::Run;
 use clap::Args;
@@ -45,9 +44,9 @@ pub(crate) struct Salvage {
 }
 
 impl Salvage {
-    pub(super) fn run(&self, run: &Run) -> Result<u8, Stop> {
+    pub(super) fn run(&self, run: &Run) -> Result<u8, Failure> {
         if !self.wal_dir.is_empty() && self.wal_dir.len() != self.directories.len() {
-            return Err(Failure::invalid_option("give --wal-dir once for each data directory, in their order").into());
+            return Err(Failure::invalid_option("give --wal-dir once for each data directory, in their order"));
         }
         FileContent::Snapshot.check_name(&self.file)?;
         let directories = self.directories.iter().enumerate();

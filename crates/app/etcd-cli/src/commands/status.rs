@@ -5,12 +5,12 @@ mod endpoints;
 /// The facts that this machine gives.
 mod machine;
 
-use crate::output::Stop;
+use crate::output::unless_closed;
 use crate::run::Run;
 use clap::Args;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_errors::{ErrorKind, Failure};
+use etcd_errors::Failure;
 use etcd_facts::Urgency;
 use etcd_planner::health::Evidence;
 use etcd_report::status::{omissions, safety, summary, table};
@@ -51,14 +51,11 @@ impl Status {
         }
 
         // The exit code counts, also if nobody reads the rest.
-        match print(run, STATES[usize::from(code)], json, lines) {
-            Err(Stop::Failed(_)) => UNKNOWN,
-            Ok(()) | Err(Stop::Closed) => code,
-        }
+        unless_closed(print(run, STATES[usize::from(code)], json, lines)).map_or(UNKNOWN, |()| code)
     }
 }
 
-fn print(run: &Run, state: &str, mut json: Value, mut lines: Vec<String>) -> Result<(), Stop> {
+fn print(run: &Run, state: &str, mut json: Value, mut lines: Vec<String>) -> Result<(), Failure> {
     json["state"] = state.to_lowercase().into();
     lines[0].insert_str(0, &format!("ETCD {state}: "));
     run.output.result(json, lines)?;
@@ -100,14 +97,12 @@ fn observe(run: &Run) -> Result<Evidence, Failure> {
 
     let session = Session::new(&connection)?;
     let mut evidence = match block_on(Box::pin(endpoints::collect(&session))) {
-        Err(failure) if matches!(failure.kind, ErrorKind::Unreachable | ErrorKind::Timeout | ErrorKind::NoLeader) => {
-            Evidence {
-                name: connection.endpoints.join(","),
-                serves: Some(false),
-                silent_endpoints: vec![failure.msg],
-                ..Evidence::default()
-            }
-        }
+        Err(failure) if failure.is_passing() => Evidence {
+            name: connection.endpoints.join(","),
+            serves: Some(false),
+            silent_endpoints: vec![failure.msg],
+            ..Evidence::default()
+        },
         collected => collected?,
     };
     machine::add(&mut evidence, &connection, run.own_host().is_some());

@@ -1,10 +1,10 @@
 //! `usage`: what fills a database.
 
-use crate::flags::{At, SourceFlags};
+use crate::flags::StateFlags;
 use crate::origin;
-use crate::output::Stop;
 use crate::run::Run;
 use clap::Args;
+use etcd_errors::Failure;
 use std::num::NonZeroUsize;
 
 const EXAMPLES: &str = "\
@@ -25,21 +25,15 @@ pub(crate) struct Usage {
     #[arg(long, value_name = "COUNT", default_value = "10")]
     top: NonZeroUsize,
     #[command(flatten)]
-    at: At,
-    #[command(flatten)]
-    source: SourceFlags,
+    state: StateFlags,
 }
 
 impl Usage {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Stop> {
-        let mut opened = origin::open(run, &self.source.or_from(self.named.as_deref()), self.at.target())?;
-        let scratch = if opened.is_live || self.at.is_given() { run.scratch.path()? } else { &opened.scratch };
-        let usage = etcd_planner::status::usage::of_database(
-            None,
-            opened.source.usage(self.top.get(), scratch)?,
-            None,
-            self.top.get(),
-        );
+    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
+        let mut opened = origin::open(run, &self.state.source.or_from(self.named.as_deref()), self.state.target())?;
+        let scratch = if opened.is_live || self.state.has_moment() { run.scratch.path()? } else { &opened.scratch };
+        let top = self.top.get();
+        let usage = etcd_planner::status::usage::of_database(None, opened.source.usage(top, scratch)?, None, top);
         run.output.result(&usage, etcd_report::usage::report(&usage))
     }
 }

@@ -2,9 +2,9 @@
 
 use super::backups::saved;
 use crate::backups::Backups;
-use crate::flags::{At, SourceFlags};
+use crate::flags::StateFlags;
 use crate::origin::Origin;
-use crate::output::Stop;
+use crate::output::unless_closed;
 use crate::run::Run;
 use clap::Args;
 use etcd_database::{DatabaseContents, VerifiedFile};
@@ -30,9 +30,7 @@ pub(crate) struct Verify {
     #[arg(value_name = "SOURCE", conflicts_with = "from")]
     named: Option<String>,
     #[command(flatten)]
-    at: At,
-    #[command(flatten)]
-    source: SourceFlags,
+    state: StateFlags,
 }
 
 /// The results so far. Each line is printed at once, because a bucket may take long.
@@ -43,13 +41,13 @@ struct Results<'a> {
 }
 
 impl Verify {
-    pub(super) fn run(&self, run: &Run) -> Result<u8, Stop> {
-        let (flags, mut results) =
-            (self.source.or_from(self.named.as_deref()), Results { run, all: Vec::new(), failed: false });
+    pub(super) fn run(&self, run: &Run) -> Result<u8, Failure> {
+        let flags = self.state.source.or_from(self.named.as_deref());
+        let mut results = Results { run, all: Vec::new(), failed: false };
         match saved(run, &flags) {
-            Ok(Origin::Backups(backups)) if !self.at.is_given() => results.add_all(&backups)?,
+            Ok(Origin::Backups(backups)) if !self.state.has_moment() => results.add_all(&backups)?,
             Ok(origin) => {
-                let mut opened = origin.at(run, self.at.target())?;
+                let mut opened = origin.at(run, self.state.target())?;
                 let verified = opened.source.verify(&opened.scratch);
                 results.add(&opened.name, verified.and_then(|found| check_log(run).map(|()| found)))?;
             }
@@ -62,30 +60,31 @@ impl Verify {
 }
 
 impl Results<'_> {
-    fn add_all(&mut self, backups: &Backups<'_>) -> Result<(), Stop> {
+    fn add_all(&mut self, backups: &Backups<'_>) -> Result<(), Failure> {
         for problem in &backups.index.problems {
             self.add("", Err(refused!(NoBackup; "{problem}")))?;
         }
-        for (one, [first, last]) in
-            backups.index.timelines.iter().flat_map(|one| one.missing.iter().map(move |range| (one, range)))
-        {
+        for one in &backups.index.timelines {
             let name = format!("timeline {} in {}", one.timeline, one.place);
-            self.add(&name, Err(refused!(InvalidSegment; "{name} lacks the files with revisions {first} to {last}")))?;
+            for [first, last] in &one.missing {
+                self.add(
+                    &name,
+                    Err(refused!(InvalidSegment; "{name} lacks the files with revisions {first} to {last}")),
+                )?;
+            }
         }
 
         let locations = backups.catalog().all()?.found;
         for (number, location) in locations.iter().enumerate() {
             self.run.output.working(format_args!("{} of {}: {}", number + 1, locations.len(), location.origin()));
             let scratch = self.run.scratch.path()?;
-            self.add(
-                &location.origin(),
-                etcd_sources::open(location, &backups.settings).and_then(|mut source| source.verify(scratch)),
-            )?;
+            let source = etcd_sources::open(location, &backups.settings);
+            self.add(&location.origin(), source.and_then(|mut source| source.verify(scratch)))?;
         }
         Ok(())
     }
 
-    fn add(&mut self, name: &str, result: Result<VerifiedFile, Failure>) -> Result<(), Stop> {
+    fn add(&mut self, name: &str, result: Result<VerifiedFile, Failure>) -> Result<(), Failure> {
         self.failed |= result.is_err();
         let (json, line) = match result {
             Ok(found) => sound(name, &found),
@@ -97,11 +96,8 @@ impl Results<'_> {
         self.all.push(json);
 
         // The exit code counts, also if nobody reads the lines.
-        match self.run.output.lines((!self.run.output.is_json()).then_some(line)).and_then(|()| self.run.output.flush())
-        {
-            Err(Stop::Closed) => Ok(()),
-            printed => printed,
-        }
+        let output = &self.run.output;
+        unless_closed(output.lines((!output.is_json()).then_some(line)).and_then(|()| output.flush()))
     }
 }
 

@@ -4,6 +4,7 @@ use clap::Args;
 use etcd_backup_program::Config;
 use etcd_errors::Failure;
 use etcd_facts::backup::is_in_bucket;
+use etcd_os::files::unread;
 use etcd_stores::Credentials;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -48,9 +49,7 @@ impl BucketFlags {
             (None, keys) => (json!({}), Vec::from_iter(keys)),
         };
 
-        let read = |path: &PathBuf| {
-            std::fs::read_to_string(path).map_err(|error| Failure::io(format_args!("read {}", path.display()), error))
-        };
+        let read = |path: &PathBuf| std::fs::read_to_string(path).map_err(|error| unread(path, error));
         let region = self.s3_region.clone().or_else(|| variable("AWS_DEFAULT_REGION"));
         let named = [
             ("path", Some(address.to_owned())),

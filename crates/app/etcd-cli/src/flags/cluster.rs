@@ -161,12 +161,8 @@ impl ClusterFlags {
             (None, Some(password)) => (user.to_owned(), password.clone()),
             (None, None) => {
                 let typed = rpassword::prompt_password(format!("Password of {user}: "));
-                let failed = |_| {
-                    Failure::invalid_option(format!(
-                        "no terminal can ask for the password of {user}: set ETCDCTL_PASSWORD"
-                    ))
-                };
-                (user.to_owned(), typed.map_err(failed)?.into())
+                let problem = format!("no terminal can ask for the password of {user}: set ETCDCTL_PASSWORD");
+                (user.to_owned(), typed.map_err(|_| Failure::invalid_option(problem))?.into())
             }
         }))
     }
@@ -192,10 +188,8 @@ fn url(endpoint: &str, has_tls: bool) -> String {
 
 /// Without a CA, etcdctl trusts these.
 fn system_authorities() -> Option<PathBuf> {
-    ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"]
-        .map(PathBuf::from)
-        .into_iter()
-        .find(|path| path.is_file())
+    let bundles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"];
+    bundles.into_iter().map(PathBuf::from).find(|path| path.is_file())
 }
 
 #[cfg(test)]

@@ -1,8 +1,11 @@
 //! Which source is meant, and which of its moments.
 
 use super::{BucketFlags, Moment};
+use crate::origin::{self, Opened};
+use crate::run::Run;
 use clap::Args;
 use etcd_catalog::recording::RestorePoint;
+use etcd_errors::Failure;
 use etcd_variables::VariableUnit;
 use std::path::{Path, PathBuf};
 
@@ -34,15 +37,22 @@ pub(crate) struct SourceFlags {
 
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Source")]
-pub(crate) struct At {
+pub(crate) struct StateFlags {
     /// An earlier moment: a revision, a time such as 2026-01-02T09:00:05 (UTC, unless it has an offset), or an age such as 90m. Times need
     /// backups or a recording
     #[arg(long, value_name = "MOMENT")]
     at: Option<Moment>,
+    #[command(flatten)]
+    pub(crate) source: SourceFlags,
 }
 
-impl At {
-    pub(crate) fn is_given(&self) -> bool {
+impl StateFlags {
+    /// Opens the source at its moment.
+    pub(crate) fn open<'a>(&self, run: &'a Run) -> Result<Opened<'a>, Failure> {
+        origin::open(run, &self.source, self.target())
+    }
+
+    pub(crate) fn has_moment(&self) -> bool {
         self.at.is_some()
     }
 

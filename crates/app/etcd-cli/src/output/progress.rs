@@ -58,11 +58,8 @@ fn draw(shared: &Weak<Mutex<State>>) {
         let Some((what, since)) = state.work.as_ref().filter(|(_, since)| since.elapsed() > QUIET) else { continue };
 
         let line = format!("{} s{}: {what}", since.elapsed().as_secs(), progress.map(described).unwrap_or_default());
-        let _ = write!(
-            io::stderr(),
-            "{ERASE}{}",
-            String::from_iter(line.chars().take_while(|letter| *letter != '\n').take(WIDTH))
-        );
+        let line = String::from_iter(line.chars().take_while(|letter| *letter != '\n').take(WIDTH));
+        let _ = write!(io::stderr(), "{ERASE}{line}");
         state.is_drawn = true;
     }
 }

@@ -69,11 +69,8 @@ impl Survey {
 
         let is_witness = status.leader != 0 && self.add_witness(session, &client, id, status.leader).await;
         if view.member(id).is_none() && !view.is_proxied() {
-            return if is_witness {
-                Ok(())
-            } else {
-                Err(refused!(SplitCluster; "{endpoint} belongs to another cluster"))
-            };
+            let foreign = || refused!(SplitCluster; "{endpoint} belongs to another cluster");
+            return is_witness.then_some(()).ok_or_else(foreign);
         }
 
         self.quotas.extend(client.quota().await.ok().map(|quota| (endpoint.to_owned(), quota.cast_signed())));
