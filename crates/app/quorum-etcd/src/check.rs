@@ -5,7 +5,7 @@
 //! for the journal, and systemd tries again, so a member whose disk is mounted late starts by itself. Without a record there is nothing to
 //! compare, because the host is about to create or join a cluster.
 
-use clap::{Arg, Command, value_parser};
+use clap::Parser;
 use etcd_config::file;
 use etcd_errors::Playbook;
 use etcd_host::own::{self, Contradiction, MARK};
@@ -18,11 +18,18 @@ use std::process::ExitCode;
 /// The program's name, on which the multi-call executable dispatches.
 pub const NAME: &str = "etcd-check";
 
+/// Checks that a member starts with its own data
+#[derive(Parser)]
+#[command(name = NAME, version, after_help = "Exit codes: 0 it may start; 1 it may not; 2 wrong arguments.")]
+struct Arguments {
+    /// etcd's configuration; the member's record is in the same directory
+    #[arg(long, value_name = "FILE")]
+    config_file: PathBuf,
+}
+
 /// Runs the program with its command-line arguments.
 pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
-    let matches = command().get_matches_from(std::iter::once(NAME.into()).chain(words));
-    let config_file = matches.get_one::<PathBuf>("config-file").cloned().unwrap_or_default();
-    match check(&config_file) {
+    match check(&Arguments::parse_from(std::iter::once(NAME.into()).chain(words)).config_file) {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
             // Errors of a closed journal are ignored.
@@ -32,40 +39,21 @@ pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
     }
 }
 
-fn command() -> Command {
-    Command::new(NAME)
-        .version(env!("CARGO_PKG_VERSION"))
-        .about("Checks that a member starts with its own data")
-        .after_help("Exit codes: 0 it may start; 1 it may not; 2 wrong arguments.")
-        .arg(
-            Arg::new("config-file")
-                .long("config-file")
-                .value_name("FILE")
-                .required(true)
-                .value_parser(value_parser!(PathBuf))
-                .help("etcd's configuration; the member's record is in the same directory"),
-        )
-}
-
 /// The reason why etcd must not start, with the next step.
 fn check(config_file: &Path) -> Result<(), String> {
-    let text = std::fs::read_to_string(config_file).map_err(|error| format!("{}: {error}", config_file.display()))?;
-    let config = file::parse(&text).map_err(|error| format!("{}: {error}", config_file.display()))?;
+    let (name, record_file) = (config_file.display(), own::path(config_file));
+    let text = std::fs::read_to_string(config_file).map_err(|error| format!("{name}: {error}"))?;
+    let config = file::parse(&text).map_err(|error| format!("{name}: {error}"))?;
     let place = |key: &str| config.get(key).and_then(|value| value.as_str()).map(PathBuf::from);
     let Some(data_dir) = place("data-dir") else {
-        return Err(format!(
-            "{} has no data-dir: run {apply}, which writes it again",
-            config_file.display(),
-            apply = Playbook::Etcd
-        ));
+        return Err(format!("{name} has no data-dir: run {}, which writes it again", Playbook::Etcd));
     };
     let wal_dir = place("wal-dir").filter(|directory| !directory.as_os_str().is_empty());
+
     // An unreadable record may belong to a member whose disk is missing.
-    let record = own::read(&own::path(config_file)).map_err(|error| {
-        format!(
-            "cannot read this host's record of its member ({error}): to write it again: {}",
-            Playbook::Etcd.run().limit("HOST")
-        )
+    let record = own::read(&record_file).map_err(|error| {
+        let write = Playbook::Etcd.run().limit("HOST");
+        format!("cannot read this host's record of its member ({error}): to write it again: {write}")
     })?;
     let Some(record) = record else { return Ok(()) };
     let data = datadir::observe(&data_dir, wal_dir.as_deref());
@@ -78,12 +66,10 @@ fn check(config_file: &Path) -> Result<(), String> {
                 Playbook::Recover
             )
         }
-        Contradiction::Other(..) => {
-            format!(
-                "mount the member's own disk there, and etcd starts by itself; if its data was replaced on purpose, delete the record, and etcd starts too: rm {}",
-                own::path(config_file).display()
-            )
-        }
+        Contradiction::Other(..) => format!(
+            "mount the member's own disk there, and etcd starts by itself; if its data was replaced on purpose, delete the record, and etcd starts too: rm {}",
+            record_file.display()
+        ),
     };
     Err(format!("{found}, and this host is {}: {next}", record.whose()))
 }

@@ -10,10 +10,10 @@ mod memory;
 /// The configuration file.
 mod settings;
 
-use clap::{Arg, Command, value_parser};
+use clap::Parser;
 use etcd_errors::Failure;
 use etcd_facts::clock;
-use etcd_os::files::write_public;
+use etcd_os::files::{unread, write_public};
 use memory::Memory;
 use settings::{Extent, Settings};
 use std::ffi::OsString;
@@ -24,16 +24,18 @@ use std::process::ExitCode;
 /// The program's name, on which the multi-call executable dispatches.
 pub const NAME: &str = "etcd-metrics";
 
+/// Writes the status of this host's member for node_exporter's textfile collector
+#[derive(Parser)]
+#[command(name = NAME, version)]
+struct Arguments {
+    /// The configuration, a JSON object
+    #[arg(long, value_name = "FILE")]
+    config: PathBuf,
+}
+
 /// Runs the program with its command-line arguments.
 pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
-    let config =
-        Arg::new("config").long("config").value_name("FILE").required(true).value_parser(value_parser!(PathBuf));
-    let command = Command::new(NAME)
-        .version(env!("CARGO_PKG_VERSION"))
-        .about("Writes the status of this host's member for node_exporter's textfile collector")
-        .arg(config.help("The configuration, a JSON object"));
-    let matches = command.get_matches_from(std::iter::once(NAME.into()).chain(words));
-    match export(&matches.get_one::<PathBuf>("config").cloned().unwrap_or_default()) {
+    match export(&Arguments::parse_from(std::iter::once(NAME.into()).chain(words)).config) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             // Errors of a closed journal are ignored.
@@ -45,8 +47,7 @@ pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
 
 /// A cluster that is down is a result, and no failure.
 fn export(path: &Path) -> Result<(), Failure> {
-    let settings =
-        Settings::read(path)?.ok_or_else(|| Failure::io(format!("read {}", path.display()), "it does not exist"))?;
+    let settings = Settings::read(path)?.ok_or_else(|| unread(path, "it does not exist"))?;
     let mut memory = Memory::read(&settings);
     let facts = settings.observe(Extent::default())?;
     memory.note_learners(&facts, &settings.own.learners, clock::now().as_second());

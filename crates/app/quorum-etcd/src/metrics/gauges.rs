@@ -22,11 +22,8 @@ pub(crate) fn text(settings: &Settings, facts: &Facts, memory: &Memory) -> Strin
     }
     // The unit and the files of another installer are not known.
     if !facts.host.has_other_installer() {
-        file.flag(
-            "restart_pending",
-            "Whether a restart would apply changes.",
-            facts.serving && !facts.pending.is_empty(),
-        );
+        let is_pending = facts.serving && !facts.pending.is_empty();
+        file.flag("restart_pending", "Whether a restart would apply changes.", is_pending);
         file.flag(
             "starts_at_boot",
             "Whether the member's unit is neither disabled nor masked.",
@@ -109,12 +106,8 @@ impl File<'_> {
         let series = [("data", free.data)].into_iter().chain(free.wal.map(|bytes| ("wal", bytes)));
         self.each("disk_free_bytes", "What the member can still write there.", "directory", series);
         if let Some(status) = facts.cluster.as_ref().and_then(|live| live.local_member.as_ref()?.status.as_ref()) {
-            let lacking = space::lacking(free, space::defragmented(status.db_size_in_use));
-            self.one(
-                "defrag_lacking_bytes",
-                "The space that a defragmentation would need in addition.",
-                lacking.unwrap_or(0),
-            );
+            let lacking = space::lacking(free, space::defragmented(status.db_size_in_use)).unwrap_or(0);
+            self.one("defrag_lacking_bytes", "The space that a defragmentation would need in addition.", lacking);
         }
     }
 
@@ -153,23 +146,17 @@ impl File<'_> {
         };
         let failed = others.map(|job| (job.spec().name, u8::from(has_failed(job))));
         self.each("timer_failed", "Whether its last run has failed.", "timer", failed);
-        self.one(
-            "backup_timestamp_seconds",
-            "When the cluster's last backup was taken; 0 if never.",
-            seconds(backups.taken_at.as_ref()),
-        );
-        self.one(
-            "drill_timestamp_seconds",
-            "When a drill last succeeded on the host; 0 if never.",
-            seconds(backups.drilled_at.as_ref()),
-        );
+        self.backups(backups);
+    }
+
+    fn backups(&mut self, backups: &Backups) {
+        let (taken, drilled) = (seconds(backups.taken_at.as_ref()), seconds(backups.drilled_at.as_ref()));
+        self.one("backup_timestamp_seconds", "When the cluster's last backup was taken; 0 if never.", taken);
+        self.one("drill_timestamp_seconds", "When a drill last succeeded on the host; 0 if never.", drilled);
+
         let copies =
-            backups.destinations.iter().map(|copied| (copied.destination.as_str(), seconds(copied.taken_at.as_ref())));
-        self.each(
-            "backup_copy_timestamp_seconds",
-            "When the last backup was taken that has arrived there.",
-            "destination",
-            copies,
-        );
+            backups.destinations.iter().map(|copy| (copy.destination.as_str(), seconds(copy.taken_at.as_ref())));
+        let help = "When the last backup was taken that has arrived there.";
+        self.each("backup_copy_timestamp_seconds", help, "destination", copies);
     }
 }

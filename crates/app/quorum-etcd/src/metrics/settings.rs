@@ -5,7 +5,7 @@ use etcd_errors::Failure;
 use etcd_facts::{Facts, Job, JobMember};
 use etcd_host::access::read_settings;
 use etcd_observed::info;
-use etcd_os::files::existing;
+use etcd_os::files::{existing, unread};
 use etcd_pki::ca::{ChainExpiry, expiry};
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
@@ -63,8 +63,8 @@ impl Settings {
 
     /// The facts of the host and its cluster, as module `etcd_info` returns them.
     pub(crate) fn observe(&self, extent: Extent) -> Result<Facts, Failure> {
-        let password = existing(read_settings(&self.password_file))
-            .map_err(|error| Failure::io(format!("read {}", self.password_file.display()), error))?;
+        let password =
+            existing(read_settings(&self.password_file)).map_err(|error| unread(&self.password_file, error))?;
         let connection = Connection {
             endpoints: self.own.endpoints.clone(),
             ca_cert: Some(self.own.files.ca_cert.as_str().into()),

@@ -10,10 +10,10 @@ pub(crate) fn parse(text: &str) -> Option<IpAddr> {
 
 /// Why a string is not an address, in the terms of what it looks like.
 pub(crate) fn refusal(text: &str) -> String {
-    if is_like_v4(text) {
-        format!("{text} is not a full IPv4 address, which has four numbers from 0 to 255")
-    } else if text.contains(':') {
+    if text.contains(':') {
         format!("{text} is not an IPv6 address")
+    } else if text.starts_with(|first: char| first.is_ascii_digit()) {
+        format!("{text} is not a full IPv4 address, which has four numbers from 0 to 255")
     } else {
         format!("{text:?} is not an address")
     }
@@ -23,10 +23,6 @@ pub(crate) fn refusal(text: &str) -> String {
 pub(crate) fn is_malformed(text: &str) -> bool {
     let numbers = text.split('.').all(|part| part.starts_with(|first: char| first.is_ascii_digit()));
     parse(text).is_none() && (text.contains(':') || text.is_empty() || (text.contains('.') && numbers))
-}
-
-fn is_like_v4(text: &str) -> bool {
-    text.starts_with(|first: char| first.is_ascii_digit()) && !text.contains(':')
 }
 
 /// Whether other members can reach this address at all.

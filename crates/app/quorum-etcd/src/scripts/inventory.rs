@@ -95,19 +95,12 @@ impl Cluster {
 pub(crate) fn read(json: &Value) -> Inventory {
     let groups = json.as_object().cloned().unwrap_or_default();
     let variables = json.pointer("/_meta/hostvars").and_then(Value::as_object).cloned().unwrap_or_default();
-    let mut inventory = Inventory::default();
-    let mut names = BTreeSet::new();
     let candidates = candidates(&groups, &variables);
-    for host in &candidates {
-        match cluster_of(&variables, host) {
-            Ok(name) => names.extend([name]),
-            Err(problem) => inventory.problems.push(problem),
-        }
-    }
-    for name in names {
-        let cluster = cluster(&groups, &variables, &candidates, &name);
-        inventory.clusters.insert(name, cluster);
-    }
+    let (names, problems): (BTreeSet<_>, _) =
+        candidates.iter().map(|host| cluster_of(&variables, host)).partition_result();
+    let clusters = names.into_iter().map(|name| (name.clone(), cluster(&groups, &variables, &candidates, &name)));
+    let mut inventory = Inventory { clusters: clusters.collect(), problems, others: BTreeMap::new() };
+
     let members = BTreeSet::from_iter(inventory.members().map(|(_, member)| member.host.clone()));
     let all = groups.values().flat_map(|group| texts(group, "hosts")).chain(variables.keys().map(String::as_str));
     let others = all.filter(|host| !members.contains(*host));
@@ -133,11 +126,8 @@ fn cluster(groups: &Object, variables: &Object, candidates: &[String], name: &st
         let (own, others): (Vec<&String>, Vec<&String>) =
             candidates.iter().partition(|host| cluster_of(variables, host).as_deref() == Ok(name));
         // A mistyped name must not take a host out of its cluster.
-        let theirs: Vec<String> = others
-            .iter()
-            .filter_map(|host| cluster_of(variables, host).ok())
-            .flat_map(|other| hosts_of(groups, &other))
-            .collect();
+        let their_clusters = others.iter().filter_map(|host| cluster_of(variables, host).ok());
+        let theirs: Vec<String> = their_clusters.flat_map(|other| hosts_of(groups, &other)).collect();
         if !own.iter().any(|host| theirs.contains(host)) {
             hosts = own.into_iter().cloned().collect();
             pattern = hosts.join(",");
@@ -168,7 +158,6 @@ fn cluster(groups: &Object, variables: &Object, candidates: &[String], name: &st
 }
 
 fn member(cluster: &str, host: &str, variables: &Object) -> Member {
-    let addresses = addresses(host, variables);
     let given = ["etcd_address", "ansible_host"].iter().find_map(|name| text(variables, name));
     let seq: Option<u32> = text(variables, "etcd_seq").and_then(|text| text.parse().ok());
     let flag = |name: &str, default: bool| truth(variables.get(name)).unwrap_or(default);
@@ -178,7 +167,7 @@ fn member(cluster: &str, host: &str, variables: &Object) -> Member {
         plain: !flag("etcd_tls", true),
         seq,
         address: address::parse(given.as_deref().unwrap_or(host)),
-        addresses,
+        addresses: addresses(host, variables),
         port: text(variables, "etcd_port")
             .and_then(|text| text.parse().ok())
             .unwrap_or_else(|| default_of("etcd_port").parse().unwrap_or_default()),

@@ -4,7 +4,7 @@ use crate::scripts::action::Action;
 use crate::scripts::inventory::{Cluster, Inventory, Member};
 use crate::scripts::request::Request;
 use crate::scripts::target::{self, Chosen};
-use etcd_errors::{Playbook, nearest};
+use etcd_errors::{Playbook, did_you_mean};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -105,8 +105,7 @@ pub(crate) fn plan(request: &Request, inventory: &Inventory) -> Result<Plan, Vec
 fn named_cluster<'a>(inventory: &'a Inventory, name: &str, problems: &mut Vec<String>) -> Option<&'a Cluster> {
     let found = inventory.clusters.get(name);
     if found.is_none() {
-        let near = nearest(name, inventory.clusters.keys().map(String::as_str));
-        let hint = near.map(|near| format!(", did you mean {near}?")).unwrap_or_default();
+        let hint = did_you_mean(name, inventory.clusters.keys().map(String::as_str));
         problems.push(format!("there is no cluster {name}{hint} (the inventory has: {})", inventory.cluster_names()));
     }
     found

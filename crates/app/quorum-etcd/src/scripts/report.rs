@@ -4,6 +4,7 @@ use crate::scripts::action::Action;
 use crate::scripts::address;
 use crate::scripts::inventory::Member;
 use crate::scripts::plan::{Change, Gone, Plan, hosts};
+use etcd_cluster::guard::quorum;
 use itertools::Itertools;
 use std::io::Write;
 use std::net::SocketAddr;
@@ -49,23 +50,17 @@ fn joining(change: &Change, lines: &mut Vec<String>) {
     }
     lines.push(format!("  current members: {}", labels(&change.others)));
     let all: Vec<&Member> = change.others.iter().chain(&change.chosen).collect();
-    lines.push(format!("Then cluster {cluster} has {}.", arithmetic(&all)));
-    lines.extend(advice(cluster, &all));
+    lines.extend(afterwards(cluster, &all));
 }
 
 fn leaving(change: &Change, lines: &mut Vec<String>) {
-    let cluster = &change.cluster;
+    let (cluster, count) = (&change.cluster, change.chosen.len());
     if change.is_whole() {
-        let all = if change.chosen.len() == 1 {
-            "its only member".to_owned()
-        } else {
-            format!("all {} members", change.chosen.len())
-        };
+        let all = if count == 1 { "its only member".to_owned() } else { format!("all {count} members") };
         lines.push(format!("The WHOLE cluster {cluster} is removed, {all}, and its data is lost."));
     } else {
-        let size = change.chosen.len() + change.others.len();
-        let are = if change.chosen.len() == 1 { "is" } else { "are" };
-        lines.push(format!("Cluster {cluster}: {} of {} {are} removed.", change.chosen.len(), members(size)));
+        let are = if count == 1 { "is" } else { "are" };
+        lines.push(format!("Cluster {cluster}: {count} of {} {are} removed.", members(count + change.others.len())));
     }
     for member in &change.chosen {
         lines.push(format!("  {}: {}", label(member), deletions(member)));
@@ -79,14 +74,9 @@ fn leaving(change: &Change, lines: &mut Vec<String>) {
         lines.push(format!("Nothing remains of cluster {cluster}."));
         return;
     }
-    let rest: Vec<&Member> = change.others.iter().collect();
-    lines.push(format!(
-        "  {} in the cluster: {}",
-        if rest.len() == 1 { "stays" } else { "stay" },
-        labels(&change.others)
-    ));
-    lines.push(format!("Then cluster {cluster} has {}.", arithmetic(&rest)));
-    lines.extend(advice(cluster, &rest));
+    let stay = if change.others.len() == 1 { "stays" } else { "stay" };
+    lines.push(format!("  {stay} in the cluster: {}", labels(&change.others)));
+    lines.extend(afterwards(cluster, &Vec::from_iter(&change.others)));
 }
 
 /// What is deleted on the host of a removed member.
@@ -126,34 +116,26 @@ fn members(count: usize) -> String {
     if count == 1 { "1 member".into() } else { format!("{count} members") }
 }
 
-fn voters(members: &[&Member]) -> usize {
-    members.iter().filter(|member| !member.learner).count()
-}
-
-/// The number of members, the quorum, and how many members may fail.
-fn arithmetic(all: &[&Member]) -> String {
-    let voters = voters(all);
-    let learners = all.len() - voters;
+/// The number of members after the run, the quorum, and how many members may fail.
+fn afterwards(cluster: &str, all: &[&Member]) -> Vec<String> {
+    let learners = all.iter().filter(|member| member.learner).count();
+    let voters = all.len() - learners;
     let note = if learners > 0 { format!(", {learners} of them without a vote") } else { String::new() };
+    let size = format!("Then cluster {cluster} has {}{note}", members(all.len()));
     if voters == 0 {
-        return format!("{}{note}: a cluster without a voter does not work", members(all.len()));
+        return vec![format!("{size}: a cluster without a voter does not work.")];
     }
-    let quorum = voters / 2 + 1;
-    let lost = match voters - quorum {
-        0 => "none".to_owned(),
-        some => some.to_string(),
-    };
-    format!("{}{note}: the quorum is {quorum}, and {lost} may fail", members(all.len()))
-}
 
-fn advice(cluster: &str, all: &[&Member]) -> Option<String> {
-    let voters = voters(all);
-    (voters > 0 && voters.is_multiple_of(2)).then(|| {
-        format!(
+    let quorum = quorum(voters);
+    let lost = if voters == quorum { "none".to_owned() } else { (voters - quorum).to_string() };
+    let mut lines = vec![format!("{size}: the quorum is {quorum}, and {lost} may fail.")];
+    if voters.is_multiple_of(2) {
+        lines.push(format!(
             "Warning: with {voters} voters cluster {cluster} tolerates no more failures than with {}: use an odd number.",
             voters - 1
-        )
-    })
+        ));
+    }
+    lines
 }
 
 /// The line before the countdown.

@@ -75,14 +75,8 @@ fn play_all(
     interrupts: &Interrupts,
 ) -> Result<Option<u8>, Vec<String>> {
     for (done, run) in plan.runs.iter().enumerate() {
-        let stopped = interrupts.within(Duration::ZERO);
-        let code = stopped.and_then(|stopped| {
-            if stopped { Ok(None) } else { interrupts.call(&installation.play(request, run)).map(Some) }
-        });
-        match code {
-            Ok(Some(0)) => {}
-            Ok(Some(code)) => return Ok(Some(code)),
-            Ok(None) => {
+        let code = match interrupts.within(Duration::ZERO) {
+            Ok(true) => {
                 complain(if done == 0 {
                     "Stopped: nothing was run."
                 } else {
@@ -90,6 +84,11 @@ fn play_all(
                 });
                 return Ok(Some(INTERRUPTED));
             }
+            watched => watched.and_then(|_| interrupts.call(&installation.play(request, run))),
+        };
+        match code {
+            Ok(0) => {}
+            Ok(code) => return Ok(Some(code)),
             Err(error) if done == 0 => return Err(trouble("run ansible-playbook")(error)),
             Err(error) => {
                 complain(&format!("{}: cannot run the next command: {error}", request.action.name()));

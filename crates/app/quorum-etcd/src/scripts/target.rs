@@ -88,10 +88,8 @@ impl<'a> Numbers<'a> {
         let mut entry = |cluster: &'a Cluster| {
             let number =
                 if cluster.is_numbered() { format!(": {{ etcd_seq: {} }}", self.next(cluster)) } else { String::new() };
-            format!(
-                "{host}{number} to the group {}",
-                if cluster.pattern == cluster.name { &cluster.name } else { "etcd" }
-            )
+            let group = if cluster.pattern == cluster.name { &cluster.name } else { "etcd" };
+            format!("{host}{number} to the group {group}")
         };
         format!("add {}", inventory.clusters.values().map(&mut entry).join(", or "))
     }
@@ -101,13 +99,11 @@ impl<'a> Numbers<'a> {
 fn find<'a>(inventory: &'a Inventory, text: &str) -> Result<Target<'a>, String> {
     let address = address::parse(text);
     let is_name = |host: &str| host == text || (address.is_some() && address::parse(host) == address);
-    let named: Vec<_> = inventory.members().filter(|(_, member)| is_name(&member.host)).collect();
     let has = |addresses: &[IpAddr]| address.is_some_and(|address| addresses.contains(&address));
-    let found = if named.is_empty() {
-        inventory.members().filter(|(_, member)| has(&member.addresses)).collect()
-    } else {
-        named
-    };
+    let mut found = Vec::from_iter(inventory.members().filter(|(_, member)| is_name(&member.host)));
+    if found.is_empty() {
+        found.extend(inventory.members().filter(|(_, member)| has(&member.addresses)));
+    }
     match found[..] {
         [(cluster, member)] => return Ok(Target::Member(cluster, member)),
         [] => {}
