@@ -23,8 +23,8 @@ pub use etcd_facts::AuthState;
 use crate::channel::{self, Token, TokenCell};
 use crate::connection::{Login, Session, has_tls, normalise};
 use crate::errors::{etcd_failure, is_refused, is_refused_by_learner, is_wrong_login, status_of, wants_login};
-use etcd_client::{Channel, Client, ConnectOptions, Error, GetOptions, MemberListResponse};
-use etcd_errors::{Failure, Fault, Setting};
+use etcd_client::{Channel, Client, ConnectOptions, Error, GetOptions, MemberListResponse, StatusResponse};
+use etcd_errors::{Failure, Fault, Setting, refused};
 use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
 use tokio::time::Instant;
@@ -69,9 +69,7 @@ impl Session {
     pub async fn connect(&self, endpoint: &str) -> Result<MemberClient, Failure> {
         let endpoint = normalise(endpoint)?;
         if self.only_endpoints && !self.endpoints().contains(&endpoint) {
-            return Err(
-                etcd_errors::refused!(MemberNotReady; "{endpoint} is not among the endpoints, and was not asked"),
-            );
+            return Err(refused!(MemberNotReady; "{endpoint} is not among the endpoints, and was not asked"));
         }
         // A load balancer closes the connections that it passes to a member that is down. The next one may reach another.
         let mut attempts = if self.only_endpoints { BALANCER_ATTEMPTS } else { 1 };
@@ -208,22 +206,16 @@ impl MemberClient {
         A: Future<Output = Result<T, Status>>,
     {
         let attempt = || self.in_time(what, call());
-        let mut refusal = match attempt().await? {
-            Ok(answer) => return Ok(Ok(answer)),
-            Err(status) => status,
-        };
+        let mut answer = attempt().await?;
         // Without a token, the call was perhaps made as the user whom the certificate names.
         let as_another = self.token.get().is_none();
         let wants_login =
             |status: &Status| self.login.is_some() && (wants_login(status) || as_another && is_refused(status));
-        if wants_login(&refusal) && self.adopt_session_token() {
-            refusal = match attempt().await? {
-                Ok(answer) => return Ok(Ok(answer)),
-                Err(status) => status,
-            };
+        if answer.as_ref().is_err_and(wants_login) && self.adopt_session_token() {
+            answer = attempt().await?;
         }
-        if !wants_login(&refusal) {
-            return Ok(Err(refusal));
+        if !answer.as_ref().is_err_and(wants_login) {
+            return Ok(answer);
         }
         self.log_in().await?;
         attempt().await
@@ -426,6 +418,10 @@ impl MemberClient {
     /// Fails if the member does not answer.
     pub async fn member_list(&self) -> Result<MemberListResponse, Failure> {
         self.call("list the members", async |mut etcd| etcd.member_list().await).await
+    }
+
+    pub(crate) async fn status(&self) -> Result<StatusResponse, Failure> {
+        self.call("read the status", async |mut etcd| etcd.status().await).await
     }
 
     /// Makes a linearizable read, which shows that the member serves. Errors about a missing login or permission count

@@ -17,15 +17,14 @@ pub(crate) fn status_of(error: Error) -> Status {
 
 /// Whether the member requires a login: there was no token, or it is no longer valid.
 pub(crate) fn wants_login(status: &Status) -> bool {
-    [
+    let reasons = [
         "user name is empty",
         "invalid auth token",
         "revision in header is old",
         "revision of auth store is old",
         "user name not found in context",
-    ]
-    .iter()
-    .any(|part| status.message().contains(part))
+    ];
+    reasons.iter().any(|part| status.message().contains(part))
 }
 
 /// Whether a learner rejected the call, because only voters accept it.
@@ -33,17 +32,13 @@ pub(crate) fn is_refused_by_learner(message: &str) -> bool {
     message.contains("rpc not supported for learner")
 }
 
-/// Whether the user lacks the permission.
-pub(crate) fn is_permission_denied(status: &Status) -> bool {
-    status.code() == Code::PermissionDenied
-}
-
 /// Whether the call needs a login, or one as another user. With `client-cert-auth`, a call without a login is that of the user with the
 /// common name of the certificate, who may not exist.
 pub(crate) fn is_refused(status: &Status) -> bool {
     // The calls of maintenance return these errors without their code.
     let refusals = ["user name not found", "user not found", "permission denied"];
-    wants_login(status) || is_permission_denied(status) || refusals.iter().any(|part| status.message().contains(part))
+    let is_denied = status.code() == Code::PermissionDenied;
+    wants_login(status) || is_denied || refusals.iter().any(|part| status.message().contains(part))
 }
 
 /// Whether the password is wrong or the user unknown, which etcd does not tell apart.
@@ -90,7 +85,7 @@ fn with_next_step(endpoint: &str, what: &str, status: &Status) -> Failure {
         Failure::new(Fault::Auth, format!("{cause}; the password differs from the cluster's: correct {password}"))
     } else if wants_login(status) || status.code() == Code::Unauthenticated {
         Failure::new(Fault::Auth, format!("{cause}; set {}", Setting::Login))
-    } else if is_permission_denied(status) {
+    } else if status.code() == Code::PermissionDenied {
         Failure::new(Fault::Auth, format!("{cause}; log in as a user whose role permits it, such as root"))
     } else if has("no leader") || has("leader changed") {
         Failure::new(Fault::NoLeader, format!("{cause}; the cluster has no leader: {}", Advice::StartMembers))
@@ -144,10 +139,8 @@ pub(crate) fn transport_failure(endpoint: &str, tls: Option<&Tls>, error: &dyn s
         return closed_by(endpoint, tls.map_or("it rejects the client certificate", |tls| &tls.rejection));
     }
     if has("UnknownIssuer") && tls.is_some_and(|tls| !tls.has_ca) {
-        return Failure::new(
-            Fault::Tls,
-            format!("cannot verify the certificate of {endpoint}: set {}", Setting::CaCert),
-        );
+        let msg = format!("cannot verify the certificate of {endpoint}: set {}", Setting::CaCert);
+        return Failure::new(Fault::Tls, msg);
     }
     let renew = |problem| Advice::RenewCertificate { problem, reported: root }.to_string();
     let (kind, cause) = if has("UnknownIssuer") || has("BadSignature") {

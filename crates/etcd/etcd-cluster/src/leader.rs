@@ -51,15 +51,12 @@ async fn attempt(session: &Session, view: &ClusterView) -> Result<Option<MemberC
         Err(_) => session.connect(&view.endpoint).await?,
     };
     let listed = list(&client).await?;
-    let same = listed.len() == view.members.len()
-        && listed.iter().all(|listed| {
-            view.member(listed.id).is_some_and(|member| {
-                member.name == listed.name
-                    && member.peer_urls == listed.peer_urls
-                    && member.is_learner == listed.is_learner
-            })
-        });
-    Ok(same.then_some(client))
+    let is_in_view = |listed: &MemberView| {
+        view.member(listed.id).is_some_and(|member| {
+            member.name == listed.name && member.peer_urls == listed.peer_urls && member.is_learner == listed.is_learner
+        })
+    };
+    Ok((listed.len() == view.members.len() && listed.iter().all(is_in_view)).then_some(client))
 }
 
 /// The current member list. The health of its members is not checked.

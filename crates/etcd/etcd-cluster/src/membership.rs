@@ -128,13 +128,9 @@ impl Roster {
         };
         let versions =
             cluster.members.iter().filter_map(|member| member.status.as_ref()?.version.parse::<Version>().ok());
-        let version = versions.min();
         let leader = cluster.leader.as_deref().map(id).transpose()?;
-        let peers = cluster.members.iter().cloned().map(|member| {
-            let id = id(&member.id)?;
-            Ok(Peer::of(member, id))
-        });
-        Ok(Self { peers: peers.collect::<Result<_, Failure>>()?, leader, version })
+        let peers = cluster.members.iter().map(|member| id(&member.id).map(|id| Peer::of(member.clone(), id)));
+        Ok(Self { peers: peers.collect::<Result<_, _>>()?, leader, version: versions.min() })
     }
 
     /// Finds a member by its ID.

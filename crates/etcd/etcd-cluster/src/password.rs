@@ -39,9 +39,8 @@ pub fn too_long(password: &str) -> Option<String> {
 }
 
 fn unclean(password: &str) -> Option<String> {
-    let line_end = password.ends_with(['\n', '\r']);
-    let inner = if line_end { password.trim_end_matches(['\n', '\r']) } else { password };
-    if line_end && inner.trim() == inner && !inner.contains(char::is_control) {
+    let inner = password.trim_end_matches(['\n', '\r']);
+    if inner != password && inner.trim() == inner && !inner.contains(char::is_control) {
         return Some(
             "ends with a newline, as vaulted values often do, which etcdctl and backups ignore: encrypt it without one (printf %s SECRET | ansible-vault encrypt_string --stdin-name NAME)"
                 .into(),

@@ -21,11 +21,12 @@ pub use etcd_facts::EndpointStatus;
 use etcd_facts::{AlarmKind, Live, LiveMember, Trouble, hex};
 
 /// The health of a member.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Health {
     /// The member serves requests.
     Healthy,
     /// The member was added, and has never started.
+    #[default]
     Unstarted,
     /// The member does not serve. Contains the kind of error and the message.
     Unhealthy(ErrorKind, String),
@@ -40,7 +41,7 @@ impl Health {
 }
 
 /// A member of the cluster.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct MemberView {
     /// The member ID.
     pub id: u64,
@@ -67,8 +68,7 @@ impl MemberView {
             peer_urls: member.peer_urls().to_vec(),
             client_urls: member.client_urls().to_vec(),
             is_learner: member.is_learner(),
-            health: Health::Unstarted,
-            status: None,
+            ..Self::default()
         }
     }
 
@@ -169,13 +169,9 @@ impl ClusterView {
     /// Describes the `CORRUPT` alarm for messages. `None` if it is not active.
     #[must_use]
     pub fn corruption(&self) -> Option<String> {
-        let named = |alarm: ActiveAlarm| alarm.member_id.map(|id| self.label(id));
-        let alarms: Vec<ActiveAlarm> =
-            self.alarms().into_iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).collect();
-        if alarms.is_empty() {
-            return None;
-        }
-        let named: Vec<String> = alarms.into_iter().filter_map(named).collect();
+        let mut alarms = self.alarms().into_iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).peekable();
+        alarms.peek()?;
+        let named = Vec::from_iter(alarms.filter_map(|alarm| alarm.member_id).map(|id| self.label(id)));
         let of = if named.is_empty() { "which names no member".to_owned() } else { format!("of {}", named.join(", ")) };
         Some(format!("cluster {} has the alarm CORRUPT, {of}", hex(self.id)))
     }

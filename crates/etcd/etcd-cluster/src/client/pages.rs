@@ -62,8 +62,7 @@ impl MemberClient {
     }
 
     async fn storage_version_in_status(&self) -> Result<Option<Version>, Failure> {
-        let status = self.call("read the status", async |mut etcd| etcd.status().await).await?;
-        Ok(status.storage_version().parse().ok())
+        Ok(self.status().await?.storage_version().parse().ok())
     }
 
     /// Checks `/health`: the member has a leader, answers linearizable reads, and has no alarm. Needs no login.

@@ -165,10 +165,8 @@ impl Parser {
                     let bytes = self.buffer.split_to(end).freeze();
                     self.left = Some(left - end);
                     if tag == EVENT {
-                        return WatchEvent::decode(bytes.slice(start..))
-                            .map(WatchMessage::Event)
-                            .map(Some)
-                            .map_err(|_| Malformed);
+                        let event = WatchEvent::decode(bytes.slice(start..)).map_err(|_| Malformed)?;
+                        return Ok(Some(WatchMessage::Event(event)));
                     }
                     self.response.merge(bytes).map_err(|_| Malformed)?;
                 }

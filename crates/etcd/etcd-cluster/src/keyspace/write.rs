@@ -25,13 +25,8 @@ const WRITE: &str = "write the keys";
 /// The keys that were not written, each with the reason.
 pub type UnwrittenKeys<'a> = BTreeMap<&'a [u8], Unwritten>;
 
-/// What has become of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Answer {
-    Written,
-    Conflicting,
-    TooLarge,
-}
+/// What has become of a request that a member has answered.
+type Answer<T = ()> = Result<T, Unwritten>;
 
 /// Why a key was not written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,13 +84,12 @@ impl<'a> KeyWriter<'a> {
         pending.reverse();
         while let Some(batch) = pending.pop() {
             match Box::pin(self.attempt(batch)).await.map_err(|failure| interrupted(failure, written, all.len()))? {
-                Answer::Written => written += batch.len(),
-                _ if batch.len() > 1 => {
+                Ok(()) => written += batch.len(),
+                Err(_) if batch.len() > 1 => {
                     let (first, second) = batch.split_at(batch.len() / 2);
                     pending.extend([second, first]);
                 }
-                Answer::Conflicting => left.extend(batch.iter().map(|change| (change.key, Unwritten::Conflicting))),
-                Answer::TooLarge => left.extend(batch.iter().map(|change| (change.key, Unwritten::TooLarge))),
+                Err(reason) => left.extend(batch.iter().map(|change| (change.key, reason))),
             }
         }
         Ok(left)
@@ -131,14 +125,14 @@ impl<'a> KeyWriter<'a> {
         });
         let txn = Txn::new().when(unchanged.collect::<Vec<_>>()).and_then(writes.collect::<Vec<_>>());
         match (client.ask(WRITE, async |mut etcd| etcd.txn(txn.clone()).await).await?, batch) {
-            (Ok(answer), _) if answer.succeeded() => Ok(Answer::Written),
-            (Ok(_), _) => Ok(Answer::Conflicting),
+            (Ok(answer), _) if answer.succeeded() => Ok(Ok(())),
+            (Ok(_), _) => Ok(Err(Unwritten::Conflicting)),
             (Err(status), [change]) if is_too_large(status.message()) => Box::pin(self.without_condition(change)).await,
-            (Err(status), _) if is_too_large(status.message()) => Ok(Answer::TooLarge),
-            (Err(status), _) => Err(client.refused(
-                &format!("write {}", named(batch.iter().map(|change| change.key)).unwrap_or_default()),
-                &status,
-            )),
+            (Err(status), _) if is_too_large(status.message()) => Ok(Err(Unwritten::TooLarge)),
+            (Err(status), _) => {
+                let keys = named(batch.iter().map(|change| change.key)).unwrap_or_default();
+                Err(client.refused(&format!("write {keys}"), &status))
+            }
         }
     }
 
@@ -158,22 +152,21 @@ impl<'a> KeyWriter<'a> {
     async fn without_condition(&self, change: &KeyDifference<'_>) -> Result<Answer, Failure> {
         let (client, voters) = (self.live.client(), self.live.voters(self.view.as_ref()).await);
         if mod_revision(read(&client, change.key, 0).await?.as_ref()) != change.read_at() {
-            return Ok(Answer::Conflicting);
+            return Ok(Err(Unwritten::Conflicting));
         }
         let value = change.then.map(|then| (then.value.as_slice(), 0));
         let revision = match set(&voters, change.key, value).await? {
-            Set::At(revision) => revision,
-            Set::Absent => return Ok(Answer::Conflicting),
-            Set::TooLarge => return Ok(Answer::TooLarge),
+            Ok(revision) => revision,
+            Err(reason) => return Ok(Err(reason)),
         };
         let replaced = read(&client, change.key, revision - 1).await?;
         if mod_revision(replaced.as_ref()) == change.read_at() {
-            return Ok(Answer::Written);
+            return Ok(Ok(()));
         }
         if mod_revision(read(&client, change.key, 0).await?.as_ref()) == value.map_or(0, |_| revision) {
             set(&voters, change.key, replaced.as_ref().map(|other| (other.value(), other.lease()))).await?;
         }
-        Ok(Answer::Conflicting)
+        Ok(Err(Unwritten::Conflicting))
     }
 }
 
@@ -226,17 +219,10 @@ async fn read(client: &MemberClient, key: &[u8], revision: i64) -> Result<Option
     Ok(client.call("read a key", get).await?.take_kvs().pop())
 }
 
-/// What has become of a put or a deletion.
-enum Set {
-    At(i64),
-    /// There was nothing to delete.
-    Absent,
-    TooLarge,
-}
-
 /// Puts a value with its lease, or deletes the key, through the first member that accepts it. The ID of a request begins with that of its
 /// member, and counts towards its size. So the largest value that one member has accepted can be too large for another.
-async fn set(voters: &[MemberClient], key: &[u8], value: Option<(&[u8], i64)>) -> Result<Set, Failure> {
+/// Returns the revision of the write. Nothing to delete is a conflict.
+async fn set(voters: &[MemberClient], key: &[u8], value: Option<(&[u8], i64)>) -> Result<Answer<i64>, Failure> {
     let request = async |mut etcd: Client| match value {
         Some((value, lease)) => {
             let answer = etcd.put(key, value, Some(PutOptions::new().with_lease(lease))).await?;
@@ -249,12 +235,12 @@ async fn set(voters: &[MemberClient], key: &[u8], value: Option<(&[u8], i64)>) -
     };
     for client in voters {
         match client.ask(WRITE, request).await? {
-            Ok(revision) => return Ok(revision.map_or(Set::Absent, Set::At)),
+            Ok(revision) => return Ok(revision.ok_or(Unwritten::Conflicting)),
             Err(status) if is_too_large(status.message()) => {}
             Err(status) => return Err(client.refused(WRITE, &status)),
         }
     }
-    Ok(Set::TooLarge)
+    Ok(Err(Unwritten::TooLarge))
 }
 
 /// Whether a member accepts a put of this size. It is asked to keep the lease of a key that does not exist, which it rejects after it has

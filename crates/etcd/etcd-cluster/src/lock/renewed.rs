@@ -70,11 +70,9 @@ pub async fn acquire(session: &Session, purpose: Purpose<'_>) -> Result<Acquired
 fn keep(session: Session, lease: i64, asked: Instant) -> Result<Lock, Failure> {
     let renewed = Arc::new(Mutex::new(asked));
     let (over, ended) = oneshot::channel();
-    let keeper = {
-        let renewed = Arc::clone(&renewed);
-        let work = move || drop(block_on(keep_alive(&session, lease, &renewed, ended).map(Ok)));
-        std::thread::Builder::new().name("lock".into()).spawn(work)
-    };
+    let shared = Arc::clone(&renewed);
+    let work = move || drop(block_on(keep_alive(&session, lease, &shared, ended).map(Ok)));
+    let keeper = std::thread::Builder::new().name("lock".into()).spawn(work);
     let keeper = keeper.map_err(|error| Failure::io("start a thread that keeps the lock alive", error))?;
     Ok(Lock { renewed, over: Some(over), keeper: Some(keeper) })
 }

@@ -67,17 +67,10 @@ fn replace(members: &mut [MemberView], found: MemberView) {
 
 /// The cluster ID and the member that answers through etcd's gRPC proxy, whose member list has only the proxy itself.
 pub(super) async fn behind_proxy(client: &MemberClient) -> Result<(u64, MemberView), Failure> {
-    let answer = client.call("read the status", async |mut etcd| etcd.status().await).await?;
+    let answer = client.status().await?;
     let id = answer.header().map_or(0, ResponseHeader::member_id);
-    let member = MemberView {
-        id,
-        name: hex(id),
-        peer_urls: Vec::new(),
-        client_urls: vec![client.endpoint().to_owned()],
-        is_learner: false,
-        health: Health::Unstarted,
-        status: None,
-    };
+    let member =
+        MemberView { id, name: hex(id), client_urls: vec![client.endpoint().to_owned()], ..Default::default() };
     Ok((answer.header().map_or(0, ResponseHeader::cluster_id), member))
 }
 

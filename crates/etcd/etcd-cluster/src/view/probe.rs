@@ -26,26 +26,15 @@ pub(super) async fn observe_member(session: &Session, mut view: MemberView) -> M
 async fn check(session: &Session, member: &MemberView) -> (Health, Option<EndpointStatus>) {
     let mut trouble: Option<Failure> = None;
     for url in &member.client_urls {
-        match Box::pin(check_at(session, member, url)).await {
+        // Another URL may work.
+        let checked = async { check_with(session, member, &session.connect(url).await?).await };
+        match Box::pin(checked).await {
             Ok(found) => return found,
-            Err(failure) => {
-                let before = trouble.as_ref().map(|trouble| trouble.kind);
-                if before.is_none_or(|kind| !shuts_out(kind) || kind == failure.kind) {
-                    trouble = Some(failure);
-                }
-            }
+            Err(failure) if trouble.as_ref().is_some_and(|kept| shuts_out(kept.kind) && kept.kind != failure.kind) => {}
+            Err(failure) => trouble = Some(failure),
         }
     }
     (trouble.map_or(Health::Unstarted, unhealthy), None)
-}
-
-/// Fails if the member cannot be queried at this URL. Another URL may work.
-async fn check_at(
-    session: &Session,
-    member: &MemberView,
-    url: &str,
-) -> Result<(Health, Option<EndpointStatus>), Failure> {
-    check_with(session, member, &session.connect(url).await?).await
 }
 
 /// Fails if the member cannot be queried on this connection.
@@ -88,8 +77,9 @@ fn serving(client: &MemberClient, status: &EndpointStatus, read: Result<(), Fail
 ///
 /// Fails if the member does not answer.
 pub async fn status(client: &MemberClient) -> Result<(u64, EndpointStatus), Failure> {
-    let answer = client.call("read the status", async |mut etcd| etcd.status().await).await?;
+    let answer = client.status().await?;
     let id = answer.header().map_or(0, ResponseHeader::member_id);
+    let downgrade = answer.downgrade_info().filter(|info| info.enabled());
     let status = EndpointStatus {
         endpoint: client.endpoint().to_owned(),
         version: answer.version().to_owned(),
@@ -100,10 +90,7 @@ pub async fn status(client: &MemberClient) -> Result<(u64, EndpointStatus), Fail
         raft_index: answer.raft_index(),
         raft_applied_index: answer.raft_applied_index(),
         errors: answer.errors().to_vec(),
-        downgrade_to: answer
-            .downgrade_info()
-            .filter(|info| info.enabled())
-            .map(|info| info.target_version().to_owned()),
+        downgrade_to: downgrade.map(|info| info.target_version().to_owned()),
     };
     Ok((id, status))
 }
