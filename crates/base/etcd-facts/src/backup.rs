@@ -64,7 +64,6 @@ pub struct Storage {
     /// Whether no copy leaves the host.
     pub is_local: bool,
     /// Whether the host's directory has a snapshot. `None` if it cannot be listed.
-    #[serde(default)]
     pub has_snapshot: Option<bool>,
     /// For each place with a history that has ended unexplained, its last file.
     pub ended_histories: Vec<String>,
@@ -84,13 +83,11 @@ pub struct Index {
     #[serde(default)]
     pub destinations: Vec<String>,
     /// The cluster ID in the host's data directory.
-    #[serde(default)]
     pub cluster_id: Option<String>,
     /// The cluster ID that the host's last restore has created, and the earlier ones.
     #[serde(default)]
     pub restored: Vec<String>,
     /// The path of the cluster's last backup, as far as the host knows.
-    #[serde(default)]
     pub last: Option<String>,
     /// The timelines of the recordings in these places.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -108,7 +105,6 @@ pub struct Index {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub read_only: Vec<String>,
     /// The bytes that temporary files may take in the first directory.
-    #[serde(default)]
     pub room: Option<u64>,
     /// The peer URLs of cluster IDs, as far as they are cheap to read.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -132,7 +128,6 @@ pub struct Indexed {
     #[serde(default)]
     pub restored_from: Vec<String>,
     /// The destination that has it. None for a member's own snapshot.
-    #[serde(default)]
     pub destination: Option<String>,
     /// Whether only a version behind a delete marker is left of it.
     #[serde(default)]

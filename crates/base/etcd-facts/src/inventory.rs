@@ -232,7 +232,6 @@ pub struct Member {
     /// `etcd_seq`, the member's number in the cluster.
     pub seq: Option<u32>,
     /// The address at which other members reach it, if that is not `address`.
-    #[serde(default)]
     pub peer_address: Option<IpAddr>,
     /// `listen-client-urls`, unless `etcd_config_extra` has that key.
     #[serde(default)]
@@ -286,7 +285,6 @@ pub struct Trust {
     /// Whole days until it expires; negative once it has expired. `None` if it cannot be read.
     pub remaining_days: Option<i64>,
     /// How far its rotation has come, if one has begun.
-    #[serde(default)]
     pub rotation: Option<Rotation>,
     /// Whether another program has created it, which may have issued certificates too.
     #[serde(default)]

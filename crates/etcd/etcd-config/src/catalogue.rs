@@ -23,6 +23,10 @@ pub use translate::translate;
 pub use values::{coerce, normalise, pairs, text};
 
 use crate::version::{KNOWN, Version};
+use etcd_facts::Object;
+
+/// The key whose value has the [`GATES`].
+pub(crate) const GATES_KEY: &str = "feature-gates";
 
 /// The type of a key's value, and how it is written in the file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,6 +129,15 @@ pub fn find(path: &str) -> Option<&'static ConfigKey> {
         found = Some(key);
     }
     found
+}
+
+/// Replaces the feature gates with these `name=value` pairs. Without any, their key is removed.
+pub(crate) fn set_gates(config: &mut Object, gates: &[String]) {
+    if gates.is_empty() {
+        config.shift_remove(GATES_KEY);
+    } else {
+        config.insert(GATES_KEY.into(), gates.join(",").into());
+    }
 }
 
 /// How a replaced key is written in later releases.

@@ -14,16 +14,14 @@ pub const SECTIONS: [&str; 2] = ["client-transport-security", "peer-transport-se
 fn key_of(flag: &str) -> String {
     let [client, peer] = SECTIONS;
     let is_security = |name: &&str| SECURITY.iter().any(|key| key.name == *name);
+    let of_peer = flag.strip_prefix("peer-").filter(is_security);
     match flag {
         "peer-cert-allowed-cn" => format!("{peer}.allowed-cn"),
         "peer-cert-allowed-hostname" => format!("{peer}.allowed-hostname"),
         "client-cert-allowed-hostname" => format!("{client}.allowed-hostname"),
         "socket-reuse-port" | "socket-reuse-address" => flag.replacen("socket-", "socket-options.", 1),
         _ if is_security(&flag) => format!("{client}.{flag}"),
-        _ => flag
-            .strip_prefix("peer-")
-            .filter(is_security)
-            .map_or_else(|| flag.to_owned(), |name| format!("{peer}.{name}")),
+        _ => of_peer.map_or_else(|| flag.to_owned(), |name| format!("{peer}.{name}")),
     }
 }
 
@@ -60,12 +58,10 @@ pub fn of_command(arguments: &[String], environment: &BTreeMap<String, String>) 
         let (name, value) = match flag.split_once('=') {
             Some((name, value)) => (name, value),
             None if is_boolean(&key_of(flag)) => (flag, "true"),
-            None => (
-                flag,
-                words
-                    .next_if(|next| find(&key_of(flag)).is_some() || !next.starts_with('-'))
-                    .map_or("true", String::as_str),
-            ),
+            None => {
+                let value = words.next_if(|next| find(&key_of(flag)).is_some() || !next.starts_with('-'));
+                (flag, value.map_or("true", String::as_str))
+            }
         };
         flags.insert(name.to_owned(), value.to_owned());
     }

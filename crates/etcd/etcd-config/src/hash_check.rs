@@ -4,14 +4,13 @@
 //! etcd has it since 3.5.5 under [`KEY`], and since 3.6 as a feature gate. Older releases ignore the key, so it stays in their
 //! files, and an upgrade finds it there.
 
-use crate::catalogue::{normalise, pairs};
+use crate::catalogue::{GATES_KEY, normalise, pairs, set_gates};
 use crate::version::Version;
 use etcd_facts::Object;
 use serde_json::Value;
 
 /// The key of etcd 3.5. [`crate::catalogue::translate`] converts it for later releases.
 pub const KEY: &str = "experimental-compact-hash-check-enabled";
-const GATES_KEY: &str = "feature-gates";
 const GATE: &str = "CompactHashCheck";
 
 /// These releases keep a wrong hash of a compaction that a restart has interrupted. The false alarm would stop the cluster.
@@ -29,12 +28,7 @@ pub(crate) fn remove_enabled(config: &mut Object) {
     config.retain(|key, value| key != KEY || *value != true);
     let all = gates(config);
     let others = all.iter().filter(|(name, value)| name != GATE || value != "true");
-    let others = Vec::from_iter(others.map(|(name, value)| format!("{name}={value}")));
-    if others.is_empty() {
-        config.shift_remove(GATES_KEY);
-    } else {
-        config.insert(GATES_KEY.into(), others.join(",").into());
-    }
+    set_gates(config, &Vec::from_iter(others.map(|(name, value)| format!("{name}={value}"))));
 }
 
 /// Leaves the check out for a release in which it is unreliable. Returns a message if that changes anything.

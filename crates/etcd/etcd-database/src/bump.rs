@@ -6,10 +6,9 @@
 use crate::bolt::open;
 use crate::contents::Record;
 use crate::damage::Damage;
-use crate::draft::name_of;
+use crate::draft::{name_of, write_meta};
 use crate::load::Loader;
 use crate::tree::{Bucket, Walk};
-use std::collections::BTreeMap;
 use std::fs::File;
 
 /// Writes a sealed copy of a database to an empty file. Its revision is that of the last record plus `bump`.
@@ -22,7 +21,9 @@ pub fn write_bumped(database: &File, bump: u64, output: &File) -> Result<(), Dam
     for bucket in walk.buckets()? {
         match (bucket.name.as_slice(), bumped) {
             (b"key", _) => bumped = Some(write_keys(&mut walk, &bucket, bump, &mut loader)?),
-            (b"meta", Some(revision)) => write_meta(&mut walk, &bucket, revision, &mut loader)?,
+            (b"meta", Some(revision)) => {
+                write_meta(&mut walk, &bucket, &["scheduledCompactRev"], revision, &mut loader)?
+            }
             (b"meta", None) => return Err(Damage::structure("it has no bucket of keys")),
             _ => walk.entries(&bucket, &mut |key, value| Ok(loader.put(key, value)?))?,
         }
@@ -42,15 +43,4 @@ fn write_keys(walk: &mut Walk<'_>, keys: &Bucket, bump: u64, loader: &mut Loader
     let revision = last.saturating_add_unsigned(bump);
     loader.put(&name_of(revision, 0), b"")?;
     Ok(revision)
-}
-
-fn write_meta(walk: &mut Walk<'_>, meta: &Bucket, revision: i64, loader: &mut Loader<'_>) -> Result<(), Damage> {
-    let mut entries = BTreeMap::new();
-    walk.entries(meta, &mut |key, value| {
-        entries.insert(key.to_vec(), value.to_vec());
-        Ok(())
-    })?;
-
-    entries.insert(b"scheduledCompactRev".to_vec(), name_of(revision, 0));
-    Ok(entries.iter().try_for_each(|(key, value)| loader.put(key, value))?)
 }

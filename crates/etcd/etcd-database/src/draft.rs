@@ -21,6 +21,7 @@ pub use crate::fingerprint::ReportedHash;
 pub use leases::FALLBACK_TTL;
 pub use proof::{CheckedDraft, ProofVerdict};
 pub use write::WrittenDraft;
+pub(crate) use write::write_meta;
 
 use crate::bolt::open;
 use crate::census::StoredLease;
@@ -29,9 +30,8 @@ use crate::damage::Damage;
 pub use history::History;
 use leases::MAX_TTL;
 use prost::Message;
-use spooled::Put;
 pub(crate) use spooled::name_of;
-use spooled::{Spool, tombstone};
+use spooled::{Put, Spool, tombstone};
 use std::fs::File;
 use std::path::Path;
 use successors::Successors;

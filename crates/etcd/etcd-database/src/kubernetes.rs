@@ -8,6 +8,5 @@ mod key;
 mod object;
 
 pub use key::{ObjectKey, Root, Roots, check_namespace};
-pub use object::ENCRYPTED;
-pub use object::claimed_volume;
-pub use object::{ObjectMetadata, is_encrypted};
+pub(crate) use object::PROTOBUF;
+pub use object::{ENCRYPTED, ObjectMetadata, claimed_volume, is_encrypted};

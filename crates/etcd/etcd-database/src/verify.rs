@@ -129,11 +129,8 @@ fn is_sealed(name: &str, size: u64, database: u64, without_hash: bool) -> Result
                 "{name} is a copy of a member's database (member/snap/db), or a snapshot without its end: it has no \
                  SHA-256 to check its content"
             );
-            Err(refusal(
-                SnapshotDefect::WithoutHash,
-                cause,
-                "use a snapshot instead, or accept the file without a check",
-            ))
+            let next = "use a snapshot instead, or accept the file without a check";
+            Err(refusal(SnapshotDefect::WithoutHash, cause, next))
         }
         Shape::Short(whole) => {
             Err(invalid(name, SnapshotDefect::Truncated, &format!("is truncated: {size} of {whole} bytes exist")))

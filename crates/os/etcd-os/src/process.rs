@@ -82,7 +82,7 @@ impl Process {
 
     /// The links to its open files.
     pub fn open_files(self) -> impl Iterator<Item = PathBuf> {
-        std::fs::read_dir(self.path("fd")).into_iter().flatten().flatten().map(|entry| entry.path())
+        crate::files::entries(self.path("fd")).map(|entry| entry.path())
     }
 
     fn label(self) -> Option<String> {

@@ -129,8 +129,7 @@ pub fn sweep(dir: &Path, name: Option<&str>, end: &str) {
 /// The temporary files in the directory, whether they are in use or not. None if it cannot be listed.
 fn named(dir: &Path, name: Option<&str>, end: &str) -> impl Iterator<Item = PathBuf> {
     let is_meant = move |found: &str| target(found, end).is_some_and(|target| name.is_none_or(|name| name == target));
-    let entries = std::fs::read_dir(dir).into_iter().flatten().flatten();
-    let meant = entries.filter(move |entry| entry.file_name().to_str().is_some_and(is_meant));
+    let meant = crate::files::entries(dir).filter(move |entry| entry.file_name().to_str().is_some_and(is_meant));
     meant.map(|entry| entry.path())
 }
 

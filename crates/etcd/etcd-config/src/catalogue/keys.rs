@@ -4,6 +4,7 @@
 //! report, which are stored in `testdata/config-keys`.
 
 use super::{ConfigKey, Replacement, ValueKind};
+use Replacement::{Gate, Gone, Inside, Key};
 use ValueKind::{Bool, Commas, Duration, Int, OneOf, Pairs, Section, Text, Texts, Uint, Urls};
 
 /// The first patch release that reads a key, for each of 3.4, 3.5, 3.6 and 3.7; -1 if the series does not have it.
@@ -35,8 +36,8 @@ const fn old(name: &'static str, kind: ValueKind, since: Since, now: Replacement
 
 const TLS_VERSIONS: &[&str] = &["", "TLS1.2", "TLS1.3"];
 const LEVELS: &[&str] = &["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
-const NO_PROXY: Replacement = Replacement::Gone("the v2 proxy was removed, use etcd grpc-proxy");
-const NO_DISCOVERY: Replacement = Replacement::Gone("v2 discovery was removed, use discovery-config");
+const NO_PROXY: Replacement = Gone("the v2 proxy was removed, use etcd grpc-proxy");
+const NO_DISCOVERY: Replacement = Gone("v2 discovery was removed, use discovery-config");
 
 /// The keys of `client-transport-security` and `peer-transport-security`.
 pub const SECURITY: &[ConfigKey] = &[
@@ -158,7 +159,7 @@ pub const KEYS: &[ConfigKey] = &[
         OneOf(&["not-yet", "write-only", "write-only-skip-check", "write-only-drop-data", "gone"]),
         FROM_35,
     ),
-    old("enable-v2", Bool, TO_35, Replacement::Gone("the v2 API was removed")),
+    old("enable-v2", Bool, TO_35, Gone("the v2 API was removed")),
     // Logs, metrics, tracing.
     key("logger", OneOf(&["zap", "capnslog"]), ALL),
     key("log-level", OneOf(LEVELS), ALL),
@@ -176,9 +177,9 @@ pub const KEYS: &[ConfigKey] = &[
     key("distributed-tracing-service-name", Text, FROM_36),
     key("distributed-tracing-instance-id", Text, FROM_36),
     key("distributed-tracing-sampling-rate", Int, FROM_36),
-    old("debug", Bool, TO_34, Replacement::Gone("use log-level: debug")),
-    old("log-output", Texts, TO_34, Replacement::Key("log-outputs")),
-    old("log-package-levels", Text, TO_34, Replacement::Gone("use log-level")),
+    old("debug", Bool, TO_34, Gone("use log-level: debug")),
+    old("log-output", Texts, TO_34, Key("log-outputs")),
+    old("log-package-levels", Text, TO_34, Gone("use log-level")),
     // The v2 proxy.
     old("proxy", Text, TO_35, NO_PROXY),
     old("proxy-failure-wait", Uint, TO_35, NO_PROXY),
@@ -187,86 +188,46 @@ pub const KEYS: &[ConfigKey] = &[
     old("proxy-write-timeout", Uint, TO_35, NO_PROXY),
     old("proxy-read-timeout", Uint, TO_35, NO_PROXY),
     // Experimental keys that became regular keys or feature gates.
-    old("experimental-backend-bbolt-freelist-type", Text, TO_34, Replacement::Key("backend-bbolt-freelist-type")),
-    old("experimental-snapshot-catch-up-entries", Uint, [-1, 14, 0, -1], Replacement::Key("snapshot-catchup-entries")),
-    old("experimental-initial-corrupt-check", Bool, TO_36, Replacement::Gate("InitialCorruptCheck")),
-    old("experimental-corrupt-check-time", Duration, TO_36, Replacement::Key("corrupt-check-time")),
-    old("experimental-compact-hash-check-enabled", Bool, [-1, 5, 0, -1], Replacement::Gate("CompactHashCheck")),
-    old("experimental-compact-hash-check-time", Duration, [-1, 5, 0, -1], Replacement::Key("compact-hash-check-time")),
-    old("experimental-enable-v2v3", Text, TO_35, Replacement::Gone("the v2 API was removed")),
-    old("experimental-enable-lease-checkpoint", Bool, TO_36, Replacement::Gate("LeaseCheckpoint")),
-    old(
-        "experimental-enable-lease-checkpoint-persist",
-        Bool,
-        [20, 2, 0, -1],
-        Replacement::Gate("LeaseCheckpointPersist"),
-    ),
-    old("experimental-compaction-batch-limit", Int, TO_36, Replacement::Key("compaction-batch-limit")),
-    old(
-        "experimental-compaction-sleep-interval",
-        Duration,
-        [-1, 16, 0, -1],
-        Replacement::Key("compaction-sleep-interval"),
-    ),
-    old(
-        "experimental-watch-progress-notify-interval",
-        Duration,
-        [11, 0, 0, -1],
-        Replacement::Key("watch-progress-notify-interval"),
-    ),
-    old("experimental-warning-apply-duration", Duration, [16, 0, 0, -1], Replacement::Key("warning-apply-duration")),
-    old(
-        "experimental-warning-unary-request-duration",
-        Duration,
-        IN_36,
-        Replacement::Key("warning-unary-request-duration"),
-    ),
+    old("experimental-backend-bbolt-freelist-type", Text, TO_34, Key("backend-bbolt-freelist-type")),
+    old("experimental-snapshot-catch-up-entries", Uint, [-1, 14, 0, -1], Key("snapshot-catchup-entries")),
+    old("experimental-initial-corrupt-check", Bool, TO_36, Gate("InitialCorruptCheck")),
+    old("experimental-corrupt-check-time", Duration, TO_36, Key("corrupt-check-time")),
+    old("experimental-compact-hash-check-enabled", Bool, [-1, 5, 0, -1], Gate("CompactHashCheck")),
+    old("experimental-compact-hash-check-time", Duration, [-1, 5, 0, -1], Key("compact-hash-check-time")),
+    old("experimental-enable-v2v3", Text, TO_35, Gone("the v2 API was removed")),
+    old("experimental-enable-lease-checkpoint", Bool, TO_36, Gate("LeaseCheckpoint")),
+    old("experimental-enable-lease-checkpoint-persist", Bool, [20, 2, 0, -1], Gate("LeaseCheckpointPersist")),
+    old("experimental-compaction-batch-limit", Int, TO_36, Key("compaction-batch-limit")),
+    old("experimental-compaction-sleep-interval", Duration, [-1, 16, 0, -1], Key("compaction-sleep-interval")),
+    old("experimental-watch-progress-notify-interval", Duration, [11, 0, 0, -1], Key("watch-progress-notify-interval")),
+    old("experimental-warning-apply-duration", Duration, [16, 0, 0, -1], Key("warning-apply-duration")),
+    old("experimental-warning-unary-request-duration", Duration, IN_36, Key("warning-unary-request-duration")),
     old(
         "experimental-bootstrap-defrag-threshold-megabytes",
         Uint,
         IN_35_36,
-        Replacement::Key("bootstrap-defrag-threshold-megabytes"),
+        Key("bootstrap-defrag-threshold-megabytes"),
     ),
-    old("experimental-enable-distributed-tracing", Bool, IN_35_36, Replacement::Key("enable-distributed-tracing")),
-    old("experimental-distributed-tracing-address", Text, IN_35_36, Replacement::Key("distributed-tracing-address")),
-    old(
-        "experimental-distributed-tracing-service-name",
-        Text,
-        IN_35_36,
-        Replacement::Key("distributed-tracing-service-name"),
-    ),
-    old(
-        "experimental-distributed-tracing-instance-id",
-        Text,
-        IN_35_36,
-        Replacement::Key("distributed-tracing-instance-id"),
-    ),
+    old("experimental-enable-distributed-tracing", Bool, IN_35_36, Key("enable-distributed-tracing")),
+    old("experimental-distributed-tracing-address", Text, IN_35_36, Key("distributed-tracing-address")),
+    old("experimental-distributed-tracing-service-name", Text, IN_35_36, Key("distributed-tracing-service-name")),
+    old("experimental-distributed-tracing-instance-id", Text, IN_35_36, Key("distributed-tracing-instance-id")),
     old(
         "experimental-distributed-tracing-sampling-rate",
         Int,
         [-1, 11, 0, -1],
-        Replacement::Key("distributed-tracing-sampling-rate"),
+        Key("distributed-tracing-sampling-rate"),
     ),
     old(
         "experimental-peer-skip-client-san-verification",
         Bool,
         IN_36,
-        Replacement::Inside("peer-transport-security", "skip-client-san-verification"),
+        Inside("peer-transport-security", "skip-client-san-verification"),
     ),
-    old("experimental-downgrade-check-time", Duration, IN_35_36, Replacement::Key("downgrade-check-time")),
-    old("experimental-memory-mlock", Bool, IN_35_36, Replacement::Key("memory-mlock")),
-    old(
-        "experimental-txn-mode-write-with-shared-buffer",
-        Bool,
-        IN_35_36,
-        Replacement::Gate("TxnModeWriteWithSharedBuffer"),
-    ),
-    old(
-        "experimental-stop-grpc-service-on-defrag",
-        Bool,
-        [-1, 14, 0, -1],
-        Replacement::Gate("StopGRPCServiceOnDefrag"),
-    ),
+    old("experimental-downgrade-check-time", Duration, IN_35_36, Key("downgrade-check-time")),
+    old("experimental-memory-mlock", Bool, IN_35_36, Key("memory-mlock")),
+    old("experimental-txn-mode-write-with-shared-buffer", Bool, IN_35_36, Gate("TxnModeWriteWithSharedBuffer")),
+    old("experimental-stop-grpc-service-on-defrag", Bool, [-1, 14, 0, -1], Gate("StopGRPCServiceOnDefrag")),
 ];
 
 /// The valid names in `feature-gates`.

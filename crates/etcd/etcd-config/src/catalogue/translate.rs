@@ -1,11 +1,9 @@
 //! Translation of renamed keys between releases.
 
-use super::{ConfigKey, KEYS, Replacement, ValueKind, coerce, find, pairs};
+use super::{ConfigKey, GATES_KEY, KEYS, Replacement, ValueKind, coerce, find, pairs, set_gates};
 use crate::version::Version;
 use etcd_facts::Object;
 use serde_json::{Value, json};
-
-const GATES_KEY: &str = "feature-gates";
 
 /// Renames keys to match the version, in both directions: `experimental-corrupt-check-time` becomes
 /// `corrupt-check-time` for 3.6, and the reverse for 3.5. Removed keys that are disabled, such as `enable-v2: false`,
@@ -77,11 +75,8 @@ impl Translation {
     }
 
     fn gates_backward(&mut self) {
-        let Some(Value::String(text)) =
-            self.config.get(GATES_KEY).and_then(|value| coerce(ValueKind::Pairs, value).ok())
-        else {
-            return;
-        };
+        let gates = self.config.get(GATES_KEY).map(|value| coerce(ValueKind::Pairs, value));
+        let Some(Ok(Value::String(text))) = gates else { return };
         let mut left = Vec::new();
         for (gate, setting) in pairs(&text) {
             let old =
@@ -93,11 +88,7 @@ impl Translation {
                 _ => left.push(format!("{gate}={setting}")),
             }
         }
-        if left.is_empty() {
-            self.config.shift_remove(GATES_KEY);
-        } else {
-            self.config.insert(GATES_KEY.into(), left.join(",").into());
-        }
+        set_gates(&mut self.config, &left);
     }
 
     /// Sets the key, unless it has another value already. Returns whether it has this value now.

@@ -20,6 +20,9 @@ use std::fs::File;
 use std::mem::take;
 use std::path::Path;
 
+/// The keys in the bucket `meta` with the revisions of the last compactions.
+const COMPACTIONS: [&str; 2] = ["finishedCompactRev", "scheduledCompactRev"];
+
 /// What was written.
 #[derive(Debug, Default)]
 pub struct WrittenDraft {
@@ -92,7 +95,7 @@ impl History {
                     written.unknown_leases =
                         take(&mut leases).write(&mut self.grants, checked.revision, &mut loader)?;
                 }
-                b"meta" => write_meta(&mut walk, bucket, revision, &mut loader)?,
+                b"meta" => write_meta(&mut walk, bucket, &COMPACTIONS, revision, &mut loader)?,
                 _ => walk.entries(bucket, &mut |key, value| Ok(loader.put(key, value)?))?,
             }
             loader.end_bucket(&bucket.name)?;
@@ -139,14 +142,19 @@ fn stand_in(revision: i64) -> (Vec<u8>, Vec<u8>) {
     ([&name_of(revision, 0)[..], b"t"].concat(), tombstone(b"/quorum.etcd/rebuilt"))
 }
 
-fn write_meta(walk: &mut Walk<'_>, meta: &Bucket, revision: i64, loader: &mut Loader<'_>) -> Result<(), Damage> {
+/// Copies the bucket `meta`, with this revision as the value of some `keys`.
+pub(crate) fn write_meta(
+    walk: &mut Walk<'_>,
+    meta: &Bucket,
+    keys: &[&str],
+    revision: i64,
+    loader: &mut Loader<'_>,
+) -> Result<(), Damage> {
     let mut entries = BTreeMap::new();
     walk.entries(meta, &mut |key, value| {
         entries.insert(key.to_vec(), value.to_vec());
         Ok(())
     })?;
-    for key in ["finishedCompactRev", "scheduledCompactRev"] {
-        entries.insert(key.into(), name_of(revision, 0));
-    }
+    entries.extend(keys.iter().map(|key| (key.as_bytes().to_vec(), name_of(revision, 0))));
     Ok(entries.iter().try_for_each(|(key, value)| loader.put(key, value))?)
 }

@@ -1,7 +1,7 @@
 //! Compares two values line by line.
 
 use crate::objects::object::DecodedValue;
-use similar::{Algorithm, ChangeTag, capture_diff_slices_deadline, group_diff_ops};
+use similar::{Algorithm, capture_diff_slices_deadline, group_diff_ops};
 use std::time::{Duration, Instant};
 
 /// How many unchanged lines are shown around a change.
@@ -39,12 +39,7 @@ pub fn difference(before: Option<&[u8]>, after: Option<&[u8]>) -> Vec<String> {
     for group in group_diff_ops(steps, CONTEXT) {
         shown.extend((!shown.is_empty()).then(|| "...".to_owned()));
         for change in group.iter().flat_map(|step| step.iter_changes(&old, &new)) {
-            let mark = match change.tag() {
-                ChangeTag::Equal => ' ',
-                ChangeTag::Delete => '-',
-                ChangeTag::Insert => '+',
-            };
-            shown.push(format!("{mark} {}", change.value_ref()));
+            shown.push(format!("{} {}", change.tag(), change.value_ref()));
         }
     }
     shown

@@ -1,5 +1,6 @@
 //! Tells the objects of Kubernetes from other values, and writes them as YAML.
 
+use crate::kubernetes::{ENCRYPTED, PROTOBUF};
 use crate::objects::decode::Decoder;
 use crate::objects::schema;
 use crate::objects::wire::Fields;
@@ -8,9 +9,6 @@ use serde::{Serialize, Serializer};
 use serde_json::Value;
 use serde_saphyr::{LitStr, SerializerOptions};
 
-const PROTOBUF: &[u8] = b"k8s\0";
-/// `PROVIDER:VERSION:NAME:` follows.
-const ENCRYPTED: &[u8] = b"k8s:enc:";
 /// The tag with which an API server begins CBOR.
 const CBOR: &[u8] = b"\xd9\xd9\xf7";
 
