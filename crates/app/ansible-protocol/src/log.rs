@@ -1,6 +1,5 @@
 //! Collects the log for the result of a module, because Ansible shows nothing else of a task.
 
-use std::io::{self, Write};
 use std::sync::{Mutex, PoisonError};
 
 /// The number of `-v` from which a result has the log. Ansible shows the arguments of a module from there on too.
@@ -10,21 +9,9 @@ const MAX_LINES: usize = 2_000;
 
 static TEXT: Mutex<Vec<u8>> = Mutex::new(Vec::new());
 
-struct Collector;
-
-impl Write for Collector {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        TEXT.lock().unwrap_or_else(PoisonError::into_inner).write(bytes)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(())
-    }
-}
-
 /// Collects the log from now on.
 pub(crate) fn collect() {
-    etcd_os::log::start(|| Collector);
+    etcd_os::log::collect_in(&TEXT);
 }
 
 /// The last lines that were collected.

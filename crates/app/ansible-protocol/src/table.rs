@@ -261,11 +261,16 @@ impl ModuleSpec {
         self.options.iter().chain(self.fragments.iter().flat_map(|fragment| fragment.options))
     }
 
+    /// Whether it has the connection options.
+    #[must_use]
+    pub fn connects(&self) -> bool {
+        self.fragments.iter().any(|fragment| fragment.name == "connection")
+    }
+
     /// Whether it belongs to the action group. The modules without a connection share paths with the others, such as `config_file`.
     #[must_use]
     pub fn is_in_group(&self) -> bool {
-        let connects = self.fragments.iter().any(|fragment| fragment.name == "connection");
-        connects || ["etcd_cert", "etcd_conf", "etcd_data", "etcd_inventory"].contains(&self.name)
+        self.connects() || ["etcd_cert", "etcd_conf", "etcd_data", "etcd_inventory"].contains(&self.name)
     }
 }
 

@@ -77,6 +77,7 @@ fn check(config_file: &Path) -> Result<(), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use clap::CommandFactory;
     use test_case::test_case;
 
     fn checked(config: &str, record: Option<&str>) -> Result<(), String> {
@@ -108,6 +109,6 @@ mod tests {
 
     #[test]
     fn the_command_line_is_well_formed() {
-        command().debug_assert();
+        Arguments::command().debug_assert();
     }
 }

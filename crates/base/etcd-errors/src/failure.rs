@@ -4,7 +4,7 @@ use crate::Code;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// The kind of a failure. Playbooks may test `error.kind`; the set is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
@@ -101,7 +101,7 @@ pub struct Failure {
     /// Its cause, for callers that know a way around it.
     pub obstacle: Option<Obstacle>,
     /// The file or the directory that could not be written.
-    pub path: Option<PathBuf>,
+    pub path: Option<Box<Path>>,
     /// Further values of the result, such as the observed members.
     pub details: Box<Map<String, Value>>,
     /// Warnings from before the failure.
@@ -143,7 +143,7 @@ impl Failure {
     /// Notes the file or the directory that could not be written.
     #[must_use]
     pub fn at(self, path: &Path) -> Self {
-        Self { path: Some(path.to_owned()), ..self }
+        Self { path: Some(path.into()), ..self }
     }
 
     /// Adds a value to the result.

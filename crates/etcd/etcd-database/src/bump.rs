@@ -4,7 +4,7 @@
 //! it. So members that were restored with and without them have equal hashes. [`crate::draft`] compacts the history itself instead.
 
 use crate::bolt::open;
-use crate::contents::Record;
+use crate::contents::{Record, SCHEDULED};
 use crate::damage::Damage;
 use crate::draft::{name_of, write_meta};
 use crate::load::Loader;
@@ -21,9 +21,7 @@ pub fn write_bumped(database: &File, bump: u64, output: &File) -> Result<(), Dam
     for bucket in walk.buckets()? {
         match (bucket.name.as_slice(), bumped) {
             (b"key", _) => bumped = Some(write_keys(&mut walk, &bucket, bump, &mut loader)?),
-            (b"meta", Some(revision)) => {
-                write_meta(&mut walk, &bucket, &["scheduledCompactRev"], revision, &mut loader)?
-            }
+            (b"meta", Some(revision)) => write_meta(&mut walk, &bucket, &[SCHEDULED], revision, &mut loader)?,
             (b"meta", None) => return Err(Damage::structure("it has no bucket of keys")),
             _ => walk.entries(&bucket, &mut |key, value| Ok(loader.put(key, value)?))?,
         }

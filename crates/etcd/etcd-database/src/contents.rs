@@ -13,6 +13,11 @@ use serde_json::Value;
 use std::collections::{BTreeSet, HashSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
+/// The key in the bucket `meta` with the revision of the last finished compaction.
+pub(crate) const FINISHED: &[u8] = b"finishedCompactRev";
+/// The key in the bucket `meta` with the revision of the last scheduled compaction.
+pub(crate) const SCHEDULED: &[u8] = b"scheduledCompactRev";
+
 /// The contents of a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DatabaseContents {
@@ -150,8 +155,8 @@ pub fn compaction(walk: &mut Walk<'_>, meta: &Bucket) -> Result<Compaction, Dama
     let mut found = Compaction::default();
     walk.entries(meta, &mut |key, value| {
         match key {
-            b"finishedCompactRev" => found.finished = Record::of(value)?.revision,
-            b"scheduledCompactRev" => found.scheduled = Record::of(value)?.revision,
+            FINISHED => found.finished = Record::of(value)?.revision,
+            SCHEDULED => found.scheduled = Record::of(value)?.revision,
             _ => {}
         }
         Ok(())

@@ -4,6 +4,7 @@
 //! have any of these, so they are left out.
 
 use std::process::Command;
+use std::sync::Mutex;
 use tracing_subscriber::filter::filter_fn;
 use tracing_subscriber::fmt::{self, MakeWriter, time::Uptime};
 use tracing_subscriber::layer::SubscriberExt;
@@ -14,6 +15,11 @@ pub fn start(writer: impl for<'a> MakeWriter<'a> + Send + Sync + 'static) {
     let is_ours = filter_fn(|event| event.target().starts_with("etcd_") && !event.target().starts_with("etcd_client"));
     let lines = fmt::layer().with_writer(writer).with_timer(Uptime::default()).with_level(false).with_target(false);
     let _ = tracing_subscriber::registry().with(is_ours).with(lines).try_init();
+}
+
+/// Like [`start`], for a log that is read later.
+pub fn collect_in(text: &'static Mutex<Vec<u8>>) {
+    start(move || text.make_writer());
 }
 
 /// A command whose arguments may be shown.

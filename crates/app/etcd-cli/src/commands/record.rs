@@ -3,7 +3,6 @@
 use crate::flags::{TargetFlags, duration};
 use crate::run::Run;
 use clap::Args;
-use etcd_backup_program::DirectSettings;
 use etcd_errors::Failure;
 use etcd_facts::recorder::RecorderStatus;
 use std::collections::BTreeSet;

@@ -67,10 +67,8 @@ impl Results<'_> {
         for one in &backups.index.timelines {
             let name = format!("timeline {} in {}", one.timeline, one.place);
             for [first, last] in &one.missing {
-                self.add(
-                    &name,
-                    Err(refused!(InvalidSegment; "{name} lacks the files with revisions {first} to {last}")),
-                )?;
+                let gap = refused!(InvalidSegment; "{name} lacks the files with revisions {first} to {last}");
+                self.add(&name, Err(gap))?;
             }
         }
 

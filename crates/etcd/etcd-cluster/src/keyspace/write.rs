@@ -164,7 +164,8 @@ impl<'a> KeyWriter<'a> {
             return Ok(Ok(()));
         }
         if mod_revision(read(&client, change.key, 0).await?.as_ref()) == value.map_or(0, |_| revision) {
-            set(&voters, change.key, replaced.as_ref().map(|other| (other.value(), other.lease()))).await?;
+            // The key is reported as a conflict whether or not a member accepts this.
+            let _ = set(&voters, change.key, replaced.as_ref().map(|other| (other.value(), other.lease()))).await?;
         }
         Ok(Err(Unwritten::Conflicting))
     }

@@ -8,7 +8,7 @@ use super::history::History;
 use super::leases::Leases;
 use super::spooled::{name_of, tombstone};
 use crate::bolt::open;
-use crate::contents::{DatabaseContents, alarm_of, records};
+use crate::contents::{DatabaseContents, FINISHED, SCHEDULED, alarm_of, records};
 use crate::crc::Crc;
 use crate::damage::Damage;
 use crate::load::Loader;
@@ -19,9 +19,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::mem::take;
 use std::path::Path;
-
-/// The keys in the bucket `meta` with the revisions of the last compactions.
-const COMPACTIONS: [&str; 2] = ["finishedCompactRev", "scheduledCompactRev"];
 
 /// What was written.
 #[derive(Debug, Default)]
@@ -95,7 +92,7 @@ impl History {
                     written.unknown_leases =
                         take(&mut leases).write(&mut self.grants, checked.revision, &mut loader)?;
                 }
-                b"meta" => write_meta(&mut walk, bucket, &COMPACTIONS, revision, &mut loader)?,
+                b"meta" => write_meta(&mut walk, bucket, &[FINISHED, SCHEDULED], revision, &mut loader)?,
                 _ => walk.entries(bucket, &mut |key, value| Ok(loader.put(key, value)?))?,
             }
             loader.end_bucket(&bucket.name)?;
@@ -146,7 +143,7 @@ fn stand_in(revision: i64) -> (Vec<u8>, Vec<u8>) {
 pub(crate) fn write_meta(
     walk: &mut Walk<'_>,
     meta: &Bucket,
-    keys: &[&str],
+    keys: &[&[u8]],
     revision: i64,
     loader: &mut Loader<'_>,
 ) -> Result<(), Damage> {
@@ -155,6 +152,6 @@ pub(crate) fn write_meta(
         entries.insert(key.to_vec(), value.to_vec());
         Ok(())
     })?;
-    entries.extend(keys.iter().map(|key| (key.as_bytes().to_vec(), name_of(revision, 0))));
+    entries.extend(keys.iter().map(|key| (key.to_vec(), name_of(revision, 0))));
     Ok(entries.iter().try_for_each(|(key, value)| loader.put(key, value))?)
 }

@@ -69,8 +69,10 @@ impl Survey {
 
         let is_witness = status.leader != 0 && self.add_witness(session, &client, id, status.leader).await;
         if view.member(id).is_none() && !view.is_proxied() {
-            let foreign = || refused!(SplitCluster; "{endpoint} belongs to another cluster");
-            return is_witness.then_some(()).ok_or_else(foreign);
+            if is_witness {
+                return Ok(());
+            }
+            return Err(refused!(SplitCluster; "{endpoint} belongs to another cluster"));
         }
 
         self.quotas.extend(client.quota().await.ok().map(|quota| (endpoint.to_owned(), quota.cast_signed())));
