@@ -206,8 +206,11 @@ pub struct ClusterClients {
     pub watchers: u64,
     /// The number of writes during the inspection, which takes at least a second.
     pub writes: u64,
+    /// The descriptions of the `known` clients, for people.
+    pub clients: Vec<String>,
     /// The clients that are recognized by their keys.
-    pub clients: Vec<KnownClient>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub known: Vec<KnownClient>,
     /// The number of keys. Unless `complete`, it may include deleted ones that have not been compacted.
     pub keys: u64,
     /// Whether all keys were inspected, and not only those with well-known prefixes.
@@ -216,17 +219,17 @@ pub struct ClusterClients {
     pub revision: i64,
 }
 
-/// A well-known client. As JSON, it is its description, such as `Patroni cluster pg-main in /service`.
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
-#[serde(from = "String", into = "String")]
+/// A well-known client. As JSON, its kind is a key, because passwords are masked in values.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+#[serde(rename_all = "snake_case")]
 pub enum KnownClient {
     /// The API server of Kubernetes.
-    Kubernetes,
+    #[display("Kubernetes in /registry")]
+    Kubernetes {},
     /// A Patroni cluster.
+    #[display("Patroni cluster {scope} in {namespace}")]
     #[expect(missing_docs, reason = "they are Patroni's settings")]
     Patroni { scope: String, namespace: String },
-    /// A description in which a password was masked.
-    Masked(String),
 }
 
 impl KnownClient {
@@ -234,29 +237,8 @@ impl KnownClient {
     #[must_use]
     pub fn prefix(&self) -> String {
         match self {
-            Self::Kubernetes => "/registry/".to_owned(),
+            Self::Kubernetes {} => "/registry/".to_owned(),
             Self::Patroni { scope, namespace } => format!("{}/{scope}/", namespace.trim_end_matches('/')),
-            Self::Masked(_) => "/".to_owned(),
-        }
-    }
-}
-
-impl From<KnownClient> for String {
-    fn from(client: KnownClient) -> Self {
-        match client {
-            KnownClient::Kubernetes => "Kubernetes in /registry".to_owned(),
-            KnownClient::Patroni { scope, namespace } => format!("Patroni cluster {scope} in {namespace}"),
-            KnownClient::Masked(text) => text,
-        }
-    }
-}
-
-impl From<String> for KnownClient {
-    fn from(text: String) -> Self {
-        match text.strip_prefix("Patroni cluster ").and_then(|rest| rest.rsplit_once(" in ")) {
-            Some((scope, namespace)) => Self::Patroni { scope: scope.into(), namespace: namespace.into() },
-            None if text.starts_with("Kubernetes") => Self::Kubernetes,
-            None => Self::Masked(text),
         }
     }
 }

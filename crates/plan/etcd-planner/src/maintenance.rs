@@ -187,8 +187,8 @@ impl ClusterStatus<'_> {
 
     /// Why a cluster is not compacted.
     fn compacted_by(&self, live: &Live) -> Option<Refusal> {
-        let clients = &live.usage.as_ref()?.clients;
-        (clients.contains(&KnownClient::Kubernetes) && !self.cluster.is_forced(Force::Compact)).then(|| {
+        let clients = &live.usage.as_ref()?.known;
+        (clients.contains(&KnownClient::Kubernetes {}) && !self.cluster.is_forced(Force::Compact)).then(|| {
             refusal!(KubernetesCompacts, self.cluster.name, force = Force::Compact;
                 "cluster {} belongs to Kubernetes, whose API server compacts it every five minutes if its user has the role root, as with the preset kube_apiserver of etcd_consumers; to compact it now: {force}",
                 self.cluster.name)

@@ -5,6 +5,7 @@ mod reboot;
 
 use crate::upgrade::scene::{Scene, down};
 use etcd_errors::Code;
+use etcd_facts::KnownClient;
 use etcd_plans::{acts, hosts_of};
 use serde_json::{Value, json};
 use test_case::test_case;
@@ -115,23 +116,20 @@ fn hosts_that_do_not_answer_are_not_taken_for_started() {
 
 #[test]
 fn clusters_of_clients_are_left_alone() {
-    let plan = |tag: &str, client: &str, force: &'static str| {
+    let plan = |tag: &str, client: &KnownClient, force: &'static str| {
         let mut arguments = cluster(0, tag).force(force).arguments(&[]);
-        let usage = json!({ "clients": [client], "complete": true, "keys": 1, "revision": 1, "leases": { "count": 0, "sample": [] } });
+        let usage = json!({ "clients": [client.to_string()], "known": [client], "complete": true, "keys": 1, "revision": 1, "leases": { "count": 0, "sample": [] } });
         for seen in arguments["observed"].as_object_mut().unwrap().values_mut() {
             seen["cluster"]["usage"] = usage.clone();
         }
         crate::run(arguments)
     };
-    let kubernetes = "Kubernetes in /registry";
+    let kubernetes = &KnownClient::Kubernetes {};
+    let patroni = &KnownClient::Patroni { scope: "pg".into(), namespace: "/service".into() };
     crate::refused(plan("etcd_compact", kubernetes, ""), &[Code::KubernetesCompacts], &["-e etcd_force=compact"]);
     plan("etcd_compact", kubernetes, "compact").unwrap();
-    plan("etcd_compact", "Patroni cluster pg in /service", "").unwrap();
-    crate::refused(
-        plan("etcd_stop", "Patroni cluster pg in /service", ""),
-        &[Code::StopInUse],
-        &["to stop it anyway: -e etcd_force=in_use"],
-    );
+    plan("etcd_compact", patroni, "").unwrap();
+    crate::refused(plan("etcd_stop", patroni, ""), &[Code::StopInUse], &["to stop it anyway: -e etcd_force=in_use"]);
     plan("etcd_stop", kubernetes, "in_use").unwrap();
 }
 

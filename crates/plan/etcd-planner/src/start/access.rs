@@ -22,7 +22,7 @@ impl ClusterStart<'_> {
         let has_user =
             |client: &KnownClient| cluster.consumer_prefixes.iter().any(|prefix| client.prefix().starts_with(prefix));
         let mut clients: Vec<String> =
-            usage.clients.iter().filter(|client| !has_user(client)).cloned().map(String::from).collect();
+            usage.known.iter().filter(|client| !has_user(client)).map(ToString::to_string).collect();
         let watchers = client_watchers(usage, self.seen.values().chain(self.others.values()));
         let is_active = usage.leases.count > 0 || watchers > 0 || usage.writes > 0;
         if clients.is_empty() && is_active && !cluster.has_users && cluster.consumer_prefixes.is_empty() {

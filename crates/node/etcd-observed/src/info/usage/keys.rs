@@ -73,7 +73,7 @@ fn after(mut last: Vec<u8>) -> Vec<u8> {
 /// Citus the number of the group after the scope.
 fn client_of(key: &[u8]) -> Option<KnownClient> {
     if key.starts_with(KUBERNETES.0) {
-        return Some(KnownClient::Kubernetes);
+        return Some(KnownClient::Kubernetes {});
     }
     let key = String::from_utf8_lossy(key);
     let (above, last) = key.rsplit_once('/')?;
@@ -108,7 +108,7 @@ mod tests {
     #[test_case("leader", None)]
     #[test_case("/service/pg-main/leader/694d", None; "an election of another kind")]
     fn keys_betray_their_clients(key: &str, client: Option<&str>) {
-        assert_eq!(client_of(key.as_bytes()).map(String::from).as_deref(), client);
+        assert_eq!(client_of(key.as_bytes()).map(|found| found.to_string()).as_deref(), client);
     }
 
     /// The response of a member with these keys, for this page size.
@@ -147,9 +147,8 @@ mod tests {
             visited += page.count;
             Ok(page)
         }));
-        let clients = ["Kubernetes in /registry", "Patroni cluster pg-main in /service"]
-            .map(|text| KnownClient::from(text.to_owned()))
-            .into();
+        let patroni = KnownClient::Patroni { scope: "pg-main".into(), namespace: "/service".into() };
+        let clients = [KnownClient::Kubernetes {}, patroni].into();
         assert_eq!((found.unwrap(), visited), (Found { clients, total: 30_002, complete: false }, visits));
     }
 }
