@@ -9,7 +9,7 @@ use etcd_errors::{Failure, Fault, Force, Playbook, refused};
 use etcd_facts::{Context, Diff, Outcome};
 use etcd_os::files;
 use jiff::Timestamp;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{DirBuilder, File};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
@@ -63,30 +63,16 @@ pub(crate) fn ensure(params: &PkiRequest, now: Timestamp, context: &Context) -> 
         if made {
             let after = authority.as_ref().map_or_else(|| predicted(params), |made| summary(&made.certificate));
             outcome.diff.push(Diff::of(dir.join(CERTIFICATE).display().to_string(), "", after));
-            let (dir, key, certificate) = (dir.display(), dir.join(KEY), dir.join(CERTIFICATE));
-            outcome.warn(if context.check_mode {
-                format!("a run without check mode creates a new CA in {dir}")
-            } else {
-                format!(
-                    "new CA in {dir}: protect and back up {} and {}; without them, no member can be added and no certificate renewed",
-                    key.display(),
-                    certificate.display()
-                )
-            });
+            outcome.warn(creation_warning(dir, context));
         }
-        let facts = authority.as_ref().map(|authority| {
-            outcome.warnings.extend(warnings(dir, authority, now));
-            &authority.certificate
-        });
-        authorities.insert(
-            dir.display().to_string(),
-            AuthorityReport {
-                certificate: authority.as_ref().map(|authority| authority.pem.clone()),
-                not_after: facts.map(|facts| facts.not_after.to_string()),
-                fingerprint_sha256: facts.map(Certificate::fingerprint),
-                made,
-            },
-        );
+        outcome.warnings.extend(authority.iter().flat_map(|authority| warnings(dir, authority, now)));
+        let report = AuthorityReport {
+            not_after: authority.as_ref().map(|found| found.certificate.not_after.to_string()),
+            fingerprint_sha256: authority.as_ref().map(|found| found.certificate.fingerprint()),
+            certificate: authority.map(|found| found.pem),
+            made,
+        };
+        authorities.insert(dir.display().to_string(), report);
     }
     for claim in params.claims.iter().filter(|_| !context.check_mode) {
         claim.note().map_err(|error| files::unwritten(&claim.path(), error))?;
@@ -94,6 +80,18 @@ pub(crate) fn ensure(params: &PkiRequest, now: Timestamp, context: &Context) -> 
     Ok(outcome.map(|()| PkiReport::Authorities { authorities }))
 }
 
+fn creation_warning(dir: &Path, context: &Context) -> String {
+    let [key, certificate] = [KEY, CERTIFICATE].map(|name| dir.join(name).display().to_string());
+    let dir = dir.display();
+    if context.check_mode {
+        return format!("a run without check mode creates a new CA in {dir}");
+    }
+    format!(
+        "new CA in {dir}: protect and back up {key} and {certificate}; without them, no member can be added and no certificate renewed"
+    )
+}
+
+/// Returns the CA, unless check mode only predicts it, and whether it is new.
 fn ensure_one(
     dir: &Path,
     params: &PkiRequest,
@@ -114,8 +112,7 @@ fn ensure_one(
     }
     git::ignore_directory(dir).map_err(|error| unwritable(dir, &error))?;
     make(dir, params, now)?;
-    let made = load(dir, None, now)?;
-    Ok((made, true))
+    Ok((load(dir, None, now)?, true))
 }
 
 /// Replaces the first certificate of `ca.crt` if it expires soon.
@@ -161,14 +158,8 @@ pub(crate) fn open(dir: &Path, key: Option<&str>, now: Timestamp) -> Result<Opti
 /// Allows one run at a time in a directory. On file systems without locks, hard links still never replace an existing
 /// file.
 pub(crate) fn lock(dir: &Path) -> Result<Option<File>, Failure> {
-    match File::open(dir) {
-        Ok(file) => {
-            let _ = file.lock();
-            Ok(Some(file))
-        }
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(Failure::io(format!("open the CA directory {}", dir.display()), error)),
-    }
+    let unopened = |error| Failure::io(format!("open the CA directory {}", dir.display()), error);
+    Ok(files::existing(File::open(dir)).map_err(unopened)?.inspect(|file| drop(file.lock())))
 }
 
 /// Whether an interrupted run has left an incomplete CA. Files are complete once they have their final names.
@@ -216,12 +207,10 @@ pub(crate) fn stage(staging: &Path, key: &Key, certificate: &str) -> io::Result<
 
 /// The certificate, followed by the additional ones to trust, without duplicates.
 fn with_trusted<'a>(certificate: String, trusted: impl Iterator<Item = &'a str>) -> Result<String, String> {
-    let mut blocks = Vec::new();
+    let mut blocks = BTreeSet::new();
     for text in trusted {
         blocks.extend(pem::blocks(text, |label| label == "CERTIFICATE")?.into_iter().map(|block| block.contents));
     }
-    blocks.sort();
-    blocks.dedup();
     Ok(blocks.iter().fold(certificate, |all, block| all + &pem::encode(block)))
 }
 
@@ -263,8 +252,7 @@ fn load(dir: &Path, key: Option<&str>, now: Timestamp) -> Result<Option<Authorit
     Ok(Some(authority))
 }
 
-fn load_pair(dir: &Path, key: Option<&str>) -> Result<Option<Authority>, String> {
-    let given = key;
+fn load_pair(dir: &Path, given: Option<&str>) -> Result<Option<Authority>, String> {
     let (key, certificate) = match (read(&dir.join(KEY))?, read(&dir.join(CERTIFICATE))?) {
         (Some(key), Some(certificate)) => (key, certificate),
         (None, None) => return Ok(None),

@@ -3,23 +3,12 @@
 use crate::authority::{self, ENDS_SOON_DAYS};
 use crate::certificate::Certificate;
 use crate::chain::{self, anchor};
-use crate::decide::Found;
+use crate::decide::OnDisk;
 use crate::{disk, names, peer, pem, provided, rotation};
 use etcd_facts::{Fact, Installed, Issuer, Rotation, clock};
 use std::path::Path;
 
-/// The content of a CA directory.
-#[derive(Clone, Debug)]
-pub enum CaDirectory {
-    /// Neither key nor certificate, so a CA can be created there.
-    Empty,
-    /// Files that cannot be used, with a message that names the directory and the cause.
-    Unusable(String),
-    /// A CA that can sign, or could after a renewal.
-    Usable(Authority),
-}
-
-/// A CA that can sign, with the other certificates to trust.
+/// A CA that can sign, or could after a renewal, with the other certificates to trust.
 #[derive(Clone, Debug)]
 pub struct Authority {
     /// The certificates of `ca.crt` in PEM format, the CA's own first.
@@ -72,31 +61,31 @@ impl Authority {
     }
 }
 
-/// Reads a CA directory.
+/// Reads a CA directory. Without key and certificate, the CA is absent and can be created there. The message about one that
+/// is unusable names the directory and the cause.
 #[must_use]
-pub fn inspect(directory: &Path) -> CaDirectory {
+pub fn inspect(directory: &Path) -> OnDisk<Authority> {
     let now = clock::now();
-    match authority::open(directory, None, now) {
-        Ok(None) => CaDirectory::Empty,
-        Ok(Some(found)) => {
-            let own = &found.certificate;
-            CaDirectory::Usable(Authority {
-                remaining_days: own.remaining_days(now),
-                renewable: own.remaining_days(now) < ENDS_SOON_DAYS && own.is_signed_by(own),
-                expired: authority::refuse_expired(directory, own, now).err().map(|failure| failure.msg),
-                rotation: rotation::progress(directory, &found.all),
-                pem: found.pem,
-                vaulted: found.key.is_none(),
-                all: found.all,
-            })
-        }
-        Err(failure) => CaDirectory::Unusable(failure.msg),
-    }
+    let found = match authority::open(directory, None, now) {
+        Ok(Some(found)) => found,
+        Ok(None) => return OnDisk::Absent,
+        Err(failure) => return OnDisk::Unreadable(failure.msg),
+    };
+    let own = &found.certificate;
+    OnDisk::Present(Authority {
+        remaining_days: own.remaining_days(now),
+        renewable: own.remaining_days(now) < ENDS_SOON_DAYS && own.is_signed_by(own),
+        expired: authority::refuse_expired(directory, own, now).err().map(|failure| failure.msg),
+        rotation: rotation::progress(directory, &found.all),
+        pem: found.pem,
+        vaulted: found.key.is_none(),
+        all: found.all,
+    })
 }
 
 /// Reads the certificates of a CA whose key is elsewhere.
 #[must_use]
-pub fn inspect_certificates(file: &Path) -> CaDirectory {
+pub fn inspect_certificates(file: &Path) -> OnDisk<Authority> {
     let now = clock::now();
     let read = provided::read(file).and_then(|text| {
         let unusable = |problem: String| format!("cannot use the CA in {}: {problem}", file.display());
@@ -112,7 +101,7 @@ pub fn inspect_certificates(file: &Path) -> CaDirectory {
         let (pem, remaining_days) = (pem::certificates_only(&text), own.remaining_days(now));
         Ok(Authority { pem, vaulted: false, remaining_days, renewable: false, expired: None, rotation: None, all })
     });
-    read.map_or_else(CaDirectory::Unusable, CaDirectory::Usable)
+    read.map_or_else(OnDisk::Unreadable, OnDisk::Present)
 }
 
 /// Whether the string is a valid host name or address for a certificate.
@@ -128,22 +117,15 @@ pub fn is_name(text: &str) -> bool {
 #[must_use]
 pub fn installed(certificate: &Path, trusted: &Path) -> Option<Fact<Installed>> {
     let chain = match disk::read(certificate, Certificate::all_from_pem) {
-        Found::Absent => return None,
-        Found::Unreadable(why) => Err(why),
-        Found::Present(chain) => Ok(chain),
+        OnDisk::Absent => return None,
+        OnDisk::Unreadable(why) => return Some(Fact::Unknown(why)),
+        OnDisk::Present(chain) => chain,
     };
-    let found: Result<Installed, String> = chain.and_then(|chain| {
-        let leaf = chain.first().ok_or("it holds no certificate")?;
-        let now = clock::now();
-        let trusted = disk::certificates(trusted);
-        let issuer = trusted.as_deref().and_then(|trusted| anchor(&chain, trusted));
-        Ok(Installed {
-            certificate: leaf.facts(now),
-            valid: leaf.is_valid_at(now),
-            issued_by: issuer.map(|ca| Issuer { description: ca.describe(), fingerprint: ca.fingerprint() }),
-        })
-    });
-    Some(found.into())
+    let (leaf, now) = (chain.first()?, clock::now());
+    let trusted = disk::certificates(trusted).unwrap_or_default();
+    let issuer = anchor(&chain, &trusted);
+    let issued_by = issuer.map(|ca| Issuer { description: ca.describe(), fingerprint: ca.fingerprint() });
+    Some(Fact::Known(Installed { certificate: leaf.facts(now), valid: leaf.is_valid_at(now), issued_by }))
 }
 
 /// When a certificate and its chain expire, in seconds since 1970.

@@ -106,11 +106,6 @@ impl Certificate {
         }
     }
 
-    /// Whether it is a CA's certificate.
-    pub(crate) fn is_authority(&self) -> bool {
-        self.limits.forbids.is_none()
-    }
-
     /// Whether the certificate is valid at that time.
     pub(crate) fn is_valid_at(&self, now: Timestamp) -> bool {
         (self.not_before..=self.not_after).contains(&now)

@@ -10,7 +10,7 @@ pub(crate) fn anchor<'a>(chain: &[Certificate], trusted: &'a [Certificate]) -> O
         if let Some(found) = trusted.iter().find(|authority| current.is_signed_by(authority)) {
             return Some(found);
         }
-        let next = rest.iter().position(|candidate| candidate.is_authority() && current.is_signed_by(candidate))?;
+        let next = rest.iter().position(|one| one.limits.forbids.is_none() && current.is_signed_by(one))?;
         current = rest.swap_remove(next);
     }
 }

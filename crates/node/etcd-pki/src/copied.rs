@@ -2,88 +2,96 @@
 
 use crate::certificate::Certificate;
 use crate::chain::anchor;
-use crate::decide::{DesiredCertificate, Observed};
+use crate::decide::Observed;
 use crate::disk::{self, Files};
-use crate::linked;
-use crate::params::ProvidedTexts;
-use crate::pem;
+use crate::failure::{certify, tls_failure};
+use crate::linked::{self, Originals};
+use crate::params::PkiRequest;
 use crate::present::{self, Write};
-use crate::provided::Provided;
+use crate::provided::{self, Provided};
 use crate::report::{MissingFile, PkiReport};
+use crate::{names, peer, pem};
 use etcd_config::{file, peers};
-use etcd_errors::{Failure, Fault, Force, Playbook};
+use etcd_errors::{Failure, Force, Playbook};
 use etcd_facts::{Context, Outcome};
 use etcd_os::files::read_parsed;
 use jiff::Timestamp;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// Where the unit of a running member has copies of the CAs that it trusts.
 const RUNTIME_DIR: &str = "/run/etcd";
 
 /// Checks the files, then writes those that differ.
 pub(crate) fn run(
-    texts: &ProvidedTexts,
-    wanted: &DesiredCertificate,
+    params: &PkiRequest,
     host: &Files,
     now: Timestamp,
     context: &Context,
 ) -> Result<Outcome<PkiReport>, Failure> {
-    let unusable = |problem: String| Failure::new(Fault::Tls, format!("cannot use {}: {problem}", texts.origin));
-    let provided = Provided::parse(&texts.certificate, &texts.authorities, texts.key.as_deref()).map_err(unusable)?;
-    provided.check(&wanted.names.clone().unwrap_or_default(), now, texts.server_only).map_err(unusable)?;
+    let needs = |options: &str| Failure::invalid_option(format!("state copied needs {options}"));
+    let certificate = text(&params.certificate, &params.certificate_src)?;
+    let certificate = certificate.ok_or_else(|| needs("certificate or certificate_src"))?;
+    let authorities = text(&params.ca_certificate, &params.ca_src)?.ok_or_else(|| needs("ca_certificate or ca_src"))?;
+    // It is missing if the host has it already, or in check mode.
+    let key = text(&params.key, &params.key_src)?;
+    let wanted = params.wanted()?;
+
+    let origin = params.certificate_src.as_ref().map(|path| path.display().to_string());
+    let origin = origin.unwrap_or_else(|| format!("the certificate for {}", host.certificate.display()));
+    let unusable = |problem: String| tls_failure(format!("cannot use {origin}: {problem}"));
+    let provided = Provided::parse(&certificate, &authorities, key.as_deref()).map_err(unusable)?;
+    provided.check(&wanted.names.unwrap_or_default(), now, params.server_only).map_err(unusable)?;
     let observed = host.observe(now);
     if !wanted.replace_foreign {
         refuse_cut_off(&provided, &observed, host, Path::new(RUNTIME_DIR)).map_err(unusable)?;
     }
+
     let leaf = provided.chain.first();
     let mut writes = Vec::new();
     let ca_changed = observed.trusted.present() != Some(&provided.authorities);
     if ca_changed {
         let before = observed.trusted.present().map(|all| present::list(all)).unwrap_or_default();
-        let content = pem::certificates_only(&texts.authorities);
+        let content = pem::certificates_only(&authorities);
         writes.push(Write::new(&host.authority, content, host.mode, &before, &present::list(&provided.authorities)));
     }
-    let obstacle = texts.originals.as_ref().and_then(|originals| originals.obstacle(host));
-    let links = texts.originals.as_ref().filter(|_| obstacle.is_none());
-    let mut pairs = texts.originals.iter().flat_map(|originals| originals.pairs(host));
+    let originals = Originals::of(params);
+    let obstacle = originals.as_ref().and_then(|originals| originals.obstacle(host));
+    let links = originals.as_ref().filter(|_| obstacle.is_none());
+    let mut pairs = originals.iter().flat_map(|originals| originals.pairs(host));
     // Links that the member can no longer follow become copies.
     let unlinks = obstacle.is_some() && pairs.any(|(own, original)| linked::links_to(own, original));
     if links.is_none() && (unlinks || observed.public.present() != leaf.map(|leaf| &leaf.public)) {
         let missing =
             || Failure::invalid_option(format!("{} does not belong to the certificate: set key", host.key.display()));
-        let key = texts.key.clone().or_else(|| context.check_mode.then(String::new)).ok_or_else(missing)?;
+        let key = key.or_else(|| context.check_mode.then(String::new)).ok_or_else(missing)?;
         writes.push(Write::new(&host.key, key.trim_end().to_owned() + "\n", host.key_mode, "", "a new private key\n"));
     }
     if links.is_none() && (unlinks || observed.chain.present() != Some(&provided.chain)) {
-        writes.push(Write::certificate(&texts.certificate, &provided.chain, host, &observed));
+        writes.push(Write::certificate(&certificate, &provided.chain, host, &observed));
     }
-    if !context.check_mode {
-        present::replace(&writes, host)?;
-    }
-    let mut outcome = Outcome { diff: writes.into_iter().map(|write| write.diff).collect(), ..Outcome::default() };
+
+    let mut outcome = Outcome { diff: present::replace(writes, host, context)?, ..Outcome::default() };
     if let Some(originals) = links {
         outcome.diff.extend(originals.link(host, context.check_mode)?);
     }
     outcome.diff.extend(host.repair(context.check_mode)?);
     outcome.changed = !outcome.diff.is_empty();
     if let Some(obstacle) = obstacle.filter(|_| host.owner.is_some() && leaf.is_some_and(linked::is_short_lived)) {
-        outcome.warn(format!(
-            "the member has a copy of {}, because {obstacle}: correct that, or run {} after each renewal",
-            texts.origin,
-            Playbook::Etcd.run().tag("etcd_cert")
-        ));
+        let next = format!("correct that, or run {} after each renewal", certify());
+        outcome.warn(format!("the member has a copy of {origin}, because {obstacle}: {next}"));
     }
     let leaf_to_renew = leaf.filter(|leaf| links.is_none() || is_overdue(leaf, now));
     if let Some(leaf) = leaf_to_renew.filter(|leaf| leaf.remaining_days(now) < wanted.renew_before_days) {
-        outcome.warn(format!(
-            "{} expires at {}: replace your file, and run {}",
-            texts.origin,
-            leaf.not_after,
-            Playbook::Etcd.run().tag("etcd_cert")
-        ));
+        outcome.warn(format!("{origin} expires at {}: replace your file, and run {}", leaf.not_after, certify()));
     }
     let needed = Vec::from_iter(ca_changed.then_some(MissingFile::Authority));
     Ok(outcome.map(|()| PkiReport::Copied { ca_changed, needed, certificate: leaf.map(|leaf| leaf.facts(now)) }))
+}
+
+/// The content of one of the user's files: from an option, or else from this path on the host.
+fn text(content: &Option<String>, path: &Option<PathBuf>) -> Result<Option<String>, Failure> {
+    let read = || path.as_deref().map(provided::read);
+    content.clone().map(Ok).or_else(read).transpose().map_err(tls_failure)
 }
 
 /// Whether a program that renews the certificate in place would have done so: it is in the last fifth of its validity.
@@ -121,14 +129,9 @@ fn refuse_nameless(new: &Provided, host: &Files, runtime_dir: &Path) -> Result<(
     let in_use = config.get(peers::SECTION).and_then(|section| section["cert-file"].as_str());
     let is_for_peers =
         host.certificate.ends_with("peer.crt") || in_use.is_some_and(|path| host.certificate == Path::new(path));
-    let has = |name: &str| {
-        new.chain.first().is_some_and(|leaf| crate::names::strings(&leaf.names).iter().any(|own| own == name))
-    };
-    let Some(name) =
-        peers::required(&config).filter(|name| is_for_peers && crate::peer::is_reserved(name) && !has(name))
-    else {
-        return Ok(());
-    };
+    let names = new.chain.first().map(|leaf| names::strings(&leaf.names)).unwrap_or_default();
+    let required = peers::required(&config).filter(|name| is_for_peers && peer::is_reserved(name));
+    let Some(name) = required.filter(|name| names.iter().all(|own| own != name)) else { return Ok(()) };
     Err(format!(
         "it lacks the name {name}, which the running members require of each other: give it that name; or first run {} with the present certificates, and peer-transport-security: {{allowed-hostname: []}} in etcd_config_extra",
         Playbook::Etcd

@@ -9,10 +9,10 @@ use itertools::Itertools;
 use jiff::Timestamp;
 use std::collections::BTreeSet;
 
-/// The state of a file.
+/// The state of a file or a directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Found<T> {
-    /// It does not exist.
+pub enum OnDisk<T> {
+    /// It does not exist, or has nothing that counts.
     Absent,
     /// It exists but is unusable, for this reason.
     Unreadable(String),
@@ -20,9 +20,9 @@ pub(crate) enum Found<T> {
     Present(T),
 }
 
-impl<T> Found<T> {
+impl<T> OnDisk<T> {
     /// The content, if the file is usable.
-    pub(crate) fn present(&self) -> Option<&T> {
+    pub fn present(&self) -> Option<&T> {
         match self {
             Self::Present(value) => Some(value),
             Self::Absent | Self::Unreadable(_) => None,
@@ -36,11 +36,11 @@ pub(crate) struct Observed {
     /// The host's clock.
     pub(crate) now: Timestamp,
     /// The certificate file: the member's certificate, then intermediate ones.
-    pub(crate) chain: Found<Vec<Certificate>>,
+    pub(crate) chain: OnDisk<Vec<Certificate>>,
     /// The public key of the key file.
-    pub(crate) public: Found<Vec<u8>>,
+    pub(crate) public: OnDisk<Vec<u8>>,
     /// The CAs in the CA file.
-    pub(crate) trusted: Found<Vec<Certificate>>,
+    pub(crate) trusted: OnDisk<Vec<Certificate>>,
 }
 
 impl Observed {
@@ -131,14 +131,14 @@ pub(crate) struct Decision {
 /// Compares the observed with the desired state.
 pub(crate) fn decide(wanted: &DesiredCertificate, observed: &Observed) -> Decision {
     let authority = match (&wanted.authorities, &observed.trusted) {
-        (Some(wanted), Found::Present(trusted)) => !same_set(wanted, trusted),
+        (Some(wanted), OnDisk::Present(trusted)) => !same_set(wanted, trusted),
         _ => true,
     };
     let mut decision = Decision { reasons: key_reasons(wanted, observed), authority, refusal: None, postponed: false };
     match &observed.chain {
-        Found::Absent => decision.reasons.insert(0, Reason::CertificateMissing),
-        Found::Unreadable(why) => decision.reasons.insert(0, Reason::CertificateUnreadable(why.clone())),
-        Found::Present(chain) => {
+        OnDisk::Absent => decision.reasons.insert(0, Reason::CertificateMissing),
+        OnDisk::Unreadable(why) => decision.reasons.insert(0, Reason::CertificateUnreadable(why.clone())),
+        OnDisk::Present(chain) => {
             if let Some(leaf) = chain.first() {
                 decision.reasons.extend(leaf_reasons(wanted, observed.now, leaf));
                 issuer_reasons(wanted, observed, chain, leaf, &mut decision);
@@ -152,10 +152,10 @@ fn key_reasons(wanted: &DesiredCertificate, observed: &Observed) -> Vec<Reason> 
     let mut reasons = Vec::new();
     let leaf = observed.leaf();
     match &observed.public {
-        Found::Absent => reasons.push(Reason::KeyMissing),
-        Found::Unreadable(why) => reasons.push(Reason::KeyUnreadable(why.clone())),
-        Found::Present(public) if leaf.is_some_and(|leaf| leaf.public != *public) => reasons.push(Reason::KeyMismatch),
-        Found::Present(_) => {}
+        OnDisk::Absent => reasons.push(Reason::KeyMissing),
+        OnDisk::Unreadable(why) => reasons.push(Reason::KeyUnreadable(why.clone())),
+        OnDisk::Present(public) if leaf.is_some_and(|leaf| leaf.public != *public) => reasons.push(Reason::KeyMismatch),
+        OnDisk::Present(_) => {}
     }
     if wanted.new_key {
         reasons.push(Reason::NewKey);

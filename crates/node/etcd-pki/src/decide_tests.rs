@@ -25,7 +25,7 @@ fn ca(name: &str, days: i64) -> Ca {
 
 fn issue(ca: &Ca, key: &Key, subject: &Subject, days: i64) -> Certificate {
     let csr = issue::request(key, subject).unwrap();
-    issue::sign(&csr, subject, (&ca.key, &ca.certificate), start(), days).unwrap().certificate
+    issue::sign(&csr, subject, (&ca.key, &ca.certificate), start(), days).unwrap()
 }
 
 fn subject(name: &str, names: &[&str]) -> Subject {
@@ -50,9 +50,9 @@ fn up_to_date(ca: &Ca, subject: &Subject, days: i64) -> (DesiredCertificate, Obs
     };
     let observed = Observed {
         now: start(),
-        chain: Found::Present(vec![leaf]),
-        public: Found::Present(key.public()),
-        trusted: Found::Present(vec![ca.certificate.clone()]),
+        chain: OnDisk::Present(vec![leaf]),
+        public: OnDisk::Present(key.public()),
+        trusted: OnDisk::Present(vec![ca.certificate.clone()]),
     };
     (wanted, observed)
 }
@@ -99,11 +99,11 @@ proptest! {
         let other = subject("etcd-2", &["etcd-1", "10.0.0.1", "::1"]);
         let key = Key::generate().unwrap();
         let found = match which {
-            0 => { observed.chain = Found::Absent; "there is no certificate" }
-            1 => { observed.chain = Found::Unreadable("x".into()); "the certificate cannot be read: x" }
-            2 => { observed.public = Found::Absent; "there is no private key" }
-            3 => { observed.public = Found::Unreadable("x".into()); "the private key cannot be read: x" }
-            4 => { observed.public = Found::Present(key.public()); "does not belong" }
+            0 => { observed.chain = OnDisk::Absent; "there is no certificate" }
+            1 => { observed.chain = OnDisk::Unreadable("x".into()); "the certificate cannot be read: x" }
+            2 => { observed.public = OnDisk::Absent; "there is no private key" }
+            3 => { observed.public = OnDisk::Unreadable("x".into()); "the private key cannot be read: x" }
+            4 => { observed.public = OnDisk::Present(key.public()); "does not belong" }
             5 => { observed.now = at(days + 1); "it expired at" }
             6 => { wanted.renew_before_days = days + 1; "it expires within" }
             7 => { observed.now = at(-1); "this host's clock says 2031-05-05" }
@@ -118,7 +118,7 @@ proptest! {
             _ => {
                 let newer = ca("newer", 5000).certificate;
                 wanted.authorities = Some(vec![newer.clone(), ca_here.certificate.clone()]);
-                observed.trusted = Found::Present(vec![ca_here.certificate.clone(), newer]);
+                observed.trusted = OnDisk::Present(vec![ca_here.certificate.clone(), newer]);
                 "issued by the previous CA"
             }
         };
@@ -172,7 +172,7 @@ fn a_rotation_renews_certificates_only_after_the_new_ca_is_trusted() {
     observed.now = at(101);
     assert!(!decide(&wanted, &observed).reasons.is_empty(), "an expired certificate is replaced at once");
     (observed.now, wanted.renew_before_days) = (start(), 0);
-    observed.trusted = Found::Present(vec![old.certificate, new.certificate]);
+    observed.trusted = OnDisk::Present(vec![old.certificate, new.certificate]);
     let ready = decide(&wanted, &observed);
     assert!(matches!(ready.reasons[..], [Reason::Superseded { .. }]) && !ready.authority);
 }
@@ -191,9 +191,9 @@ fn the_order_of_trusted_cas_does_not_matter() {
     let (a, b) = (ca("a", 5000), ca("b", 5000));
     let (mut wanted, mut observed) = up_to_date(&a, &subject("etcd-1", &["etcd-1"]), 100);
     wanted.authorities = Some(vec![a.certificate.clone(), b.certificate.clone()]);
-    observed.trusted = Found::Present(vec![b.certificate, a.certificate]);
+    observed.trusted = OnDisk::Present(vec![b.certificate, a.certificate]);
     assert!(!decide(&wanted, &observed).authority);
-    for trusted in [Found::Absent, Found::Unreadable("x".into()), Found::Present(vec![])] {
+    for trusted in [OnDisk::Absent, OnDisk::Unreadable("x".into()), OnDisk::Present(vec![])] {
         observed.trusted = trusted;
         assert!(decide(&wanted, &observed).authority);
     }

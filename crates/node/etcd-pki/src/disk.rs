@@ -1,10 +1,11 @@
 //! The files of a member on its host.
 
 use crate::certificate::Certificate;
-use crate::decide::{Found, Observed};
+use crate::decide::{Observed, OnDisk};
+use crate::failure::certify;
 use crate::key::Key;
 use crate::pem;
-use etcd_errors::{Failure, Playbook};
+use etcd_errors::Failure;
 use etcd_facts::Diff;
 use etcd_host::access::SystemUser;
 use etcd_os::files;
@@ -29,11 +30,11 @@ pub(crate) struct Files {
 }
 
 /// The parsed content of a file that may be absent or unreadable.
-pub(crate) fn read<T>(path: &Path, parse: impl Fn(&str) -> Result<T, String>) -> Found<T> {
+pub(crate) fn read<T>(path: &Path, parse: impl Fn(&str) -> Result<T, String>) -> OnDisk<T> {
     match std::fs::read(path) {
-        Ok(bytes) => parse(&pem::text(&bytes)).map_or_else(Found::Unreadable, Found::Present),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Found::Absent,
-        Err(error) => Found::Unreadable(error.to_string()),
+        Ok(bytes) => parse(&pem::text(&bytes)).map_or_else(OnDisk::Unreadable, OnDisk::Present),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => OnDisk::Absent,
+        Err(error) => OnDisk::Unreadable(error.to_string()),
     }
 }
 
@@ -55,7 +56,7 @@ impl Files {
     }
 
     /// The new key that has no certificate yet.
-    pub(crate) fn read_pending_key(&self) -> Found<Key> {
+    pub(crate) fn read_pending_key(&self) -> OnDisk<Key> {
         read(&self.pending_key(), Key::from_pem)
     }
 
@@ -110,13 +111,9 @@ impl Files {
     pub(crate) fn exposure(&self) -> Option<String> {
         let mode = std::fs::metadata(&self.key).ok()?.mode() & 0o777;
         let path = self.key.display();
-        (mode & 0o007 & !self.key_mode != 0).then(|| {
-            format!(
-                "every user could access {path} (mode {mode:04o}); to replace the key, delete it and run \
-                 {}",
-                Playbook::Etcd.run().tag("etcd_cert")
-            )
-        })
+        let next = format!("to replace the key, delete it and run {}", certify());
+        let is_exposed = mode & 0o007 & !self.key_mode != 0;
+        is_exposed.then(|| format!("every user could access {path} (mode {mode:04o}); {next}"))
     }
 
     /// Fails if a file's directory is missing, before anything is written; or creates it.
@@ -128,11 +125,8 @@ impl Files {
                 created.map_err(|error| Failure::io(format!("create {}", dir.display()), error))?;
             }
             if !dir.is_dir() {
-                let what = format!("write {}", path.display());
-                return Err(Failure::io(
-                    what,
-                    format!("the directory {} does not exist; create it first", dir.display()),
-                ));
+                let cause = format!("the directory {} does not exist; create it first", dir.display());
+                return Err(files::unwritten(path, cause));
             }
         }
         Ok(())

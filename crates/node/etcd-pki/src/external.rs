@@ -1,10 +1,11 @@
 //! Has the user's command sign a request.
 
 use crate::certificate::Certificate;
+use crate::failure::tls_failure;
 use crate::issue::{self, Subject};
 use crate::report::PkiReport;
 use crate::{names, pem};
-use etcd_errors::{Failure, Fault};
+use etcd_errors::Failure;
 use etcd_facts::Outcome;
 use etcd_facts::desired::CertificateUsage;
 use jiff::Timestamp;
@@ -14,9 +15,8 @@ use std::process::{Command, Stdio};
 /// Runs the command with the request on its standard input.
 pub(crate) fn run(command: &str, csr: &str, subject: &Subject, now: Timestamp) -> Result<Outcome<PkiReport>, Failure> {
     let names = names::strings(&subject.names).join(",");
-    let failed = |problem: String| {
-        Failure::new(Fault::Tls, format!("etcd_cert_command has not signed the request for {names}: {problem}"))
-    };
+    let unsigned = format!("etcd_cert_command has not signed the request for {names}");
+    let failed = |problem: String| tls_failure(format!("{unsigned}: {problem}"));
     // The command may sign any name that a host asks for.
     let public = issue::check_request(csr, subject)
         .map_err(|problem| failed(format!("the request was not passed on, because {problem}")))?;

@@ -52,22 +52,14 @@ pub(crate) fn request(key: &Key, subject: &Subject) -> Result<String, String> {
     subject_params(subject)?.serialize_request(key.pair()).and_then(|request| request.pem()).map_err(failed)
 }
 
-/// An issued certificate.
-pub(crate) struct Issued {
-    /// The certificate.
-    pub(crate) certificate: Certificate,
-    /// Whether its validity was shortened, because its CA expires earlier.
-    pub(crate) capped: bool,
-}
-
-/// Signs the request if it is for exactly this subject.
+/// Signs the request if it is for exactly this subject. The certificate does not outlive its CA.
 pub(crate) fn sign(
     request: &str,
     subject: &Subject,
     (key, authority): (&Key, &Certificate),
     now: Timestamp,
     days: i64,
-) -> Result<Issued, String> {
+) -> Result<Certificate, String> {
     let asked = CertificateSigningRequestParams::from_pem(request).map_err(|error| match error {
         rcgen::Error::InvalidCertificationRequestSignature => "its signature does not match its key".to_owned(),
         rcgen::Error::CouldNotParseCertificationRequest => "it is not a certificate request in PEM format".to_owned(),
@@ -75,15 +67,13 @@ pub(crate) fn sign(
     })?;
     let public = check_request(request, subject)?;
     let mut params = subject_params(subject)?;
-    let wanted_end = after(now, days);
-    set_validity(&mut params, skewed(now).max(authority.not_before), wanted_end.min(authority.not_after));
+    set_validity(&mut params, skewed(now).max(authority.not_before), after(now, days).min(authority.not_after));
     params.serial_number = Some(serial()?);
     params.is_ca = IsCa::ExplicitNoCa;
     params.use_authority_key_identifier_extension = true;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-    if [&rcgen::PKCS_RSA_SHA256, &rcgen::PKCS_RSA_SHA384, &rcgen::PKCS_RSA_SHA512]
-        .contains(&asked.public_key.algorithm())
-    {
+    let rsa = [&rcgen::PKCS_RSA_SHA256, &rcgen::PKCS_RSA_SHA384, &rcgen::PKCS_RSA_SHA512];
+    if rsa.contains(&asked.public_key.algorithm()) {
         params.key_usages.push(KeyUsagePurpose::KeyEncipherment);
     }
     params.extended_key_usages = match subject.usage {
@@ -92,7 +82,7 @@ pub(crate) fn sign(
     };
     let issued = Certificate::from_der(issue(params, &asked.public_key, key, authority)?)?;
     check_issued(&issued, &public, authority)?;
-    Ok(Issued { certificate: issued, capped: wanted_end > authority.not_after })
+    Ok(issued)
 }
 
 /// Returns the certificate in DER, whose issuer is the CA's subject byte for byte, because verifiers compare the bytes.
@@ -217,7 +207,8 @@ fn skewed(now: Timestamp) -> Timestamp {
     certificate::timestamp(now.as_second() - CLOCK_SKEW)
 }
 
-fn after(now: Timestamp, days: i64) -> Timestamp {
+/// The time so many days from now.
+pub(crate) fn after(now: Timestamp, days: i64) -> Timestamp {
     certificate::timestamp(now.as_second().saturating_add(days.saturating_mul(86_400)))
 }
 

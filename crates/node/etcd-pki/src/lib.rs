@@ -26,6 +26,8 @@ pub mod defaults;
 mod disk;
 /// Signing by the user's command.
 mod external;
+/// What the messages of all states have in common.
+mod failure;
 /// The rules that keep secrets out of git.
 pub mod git;
 /// Creates certificates and requests.
@@ -69,6 +71,7 @@ mod source_addresses;
 /// A certificate for a temporary etcd.
 pub mod throwaway;
 
+pub use decide::OnDisk;
 pub use origin::are_own_client_files;
 pub use params::PkiRequest;
 pub use report::{AuthorityReport, MissingFile, PkiReport, TrustedCertificates};
@@ -78,7 +81,7 @@ use etcd_facts::{Context, Outcome, clock};
 use params::PkiState;
 
 /// How the files on this host compare with a desired certificate.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Comparison {
     /// Whether any of them has to change.
     pub is_due: bool,
@@ -119,7 +122,7 @@ pub fn run(params: PkiRequest, context: &Context) -> Result<Outcome<PkiReport>, 
 fn on_host(params: &PkiRequest, files: &disk::Files, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     let now = clock::now();
     match params.state {
-        PkiState::Copied => copied::run(&params.texts()?, &params.wanted()?, files, now, context),
+        PkiState::Copied => copied::run(params, files, now, context),
         PkiState::Present => present::run(params, files, now, context),
         _ => requested::run(params, files, now, context),
     }

@@ -5,7 +5,6 @@
 use crate::names::{self, Name};
 use crate::purposes::{Purpose, missing_extended_usages};
 use itertools::Itertools;
-use std::fmt;
 use std::net::IpAddr;
 use x509_parser::certificate::X509Certificate;
 use x509_parser::extensions::{GeneralName, GeneralSubtree, NameConstraints};
@@ -30,25 +29,20 @@ pub(crate) struct Limits {
 }
 
 /// A name constraint.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
 enum Subtree {
+    #[display("DNS:{_0}")]
     Dns(String),
     /// Address and mask, of the same length.
+    #[display("IP:{}", network(_0, _1))]
     Ip(Vec<u8>, Vec<u8>),
     Other(String),
 }
 
-impl fmt::Display for Subtree {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Dns(domain) => write!(formatter, "DNS:{domain}"),
-            Self::Ip(base, mask) => {
-                let ones: u32 = mask.iter().map(|byte| byte.leading_ones()).sum();
-                write!(formatter, "IP:{}/{ones}", names::from_x509(&GeneralName::IPAddress(base)))
-            }
-            Self::Other(text) => formatter.write_str(text),
-        }
-    }
+/// A network in CIDR notation.
+fn network(base: &[u8], mask: &[u8]) -> String {
+    let ones: u32 = mask.iter().map(|byte| byte.leading_ones()).sum();
+    format!("{}/{ones}", names::from_x509(&GeneralName::IPAddress(base)))
 }
 
 impl Subtree {
@@ -105,35 +99,23 @@ impl Limits {
         let constraints = parsed.name_constraints();
         let (permitted, excluded) =
             constraints.as_ref().ok().and_then(Option::as_ref).map(|found| subtrees(found.value)).unwrap_or_default();
-        let mut unhandled: Vec<String> = parsed
-            .extensions()
-            .iter()
-            .filter(|one| one.critical && !is_handled(&one.oid))
-            .map(|one| format!("the critical extension {}", one.oid))
-            .collect();
-        if parsed.extensions().iter().any(|one| one.critical && arc(&one.oid) == Some(30)) {
+        let critical = || parsed.extensions().iter().filter(|one| one.critical).map(|one| &one.oid);
+        let unknown = critical().filter(|oid| !is_handled(oid));
+        let mut unhandled: Vec<String> = unknown.map(|oid| format!("the critical extension {oid}")).collect();
+        if critical().any(|oid| arc(oid) == Some(30)) {
             let others = permitted.iter().chain(&excluded).filter(|one| matches!(one, Subtree::Other(_)));
             unhandled.extend(others.map(|one| format!("the critical name constraint {one}")));
             if constraints.is_err() {
                 unhandled.push("critical nameConstraints that cannot be read".into());
             }
         }
-        Self {
-            forbids,
-            path_len: basic.and_then(|basic| basic.path_len_constraint),
-            lacking: missing_extended_usages(parsed),
-            permitted,
-            excluded,
-            unhandled,
-        }
+        let path_len = basic.and_then(|basic| basic.path_len_constraint);
+        Self { forbids, path_len, lacking: missing_extended_usages(parsed), permitted, excluded, unhandled }
     }
 
     /// Why members would reject every certificate that is issued through it, with this number of CAs below it.
     pub(crate) fn problems(&self, below: usize) -> Vec<String> {
-        let mut problems = Vec::new();
-        if let Some(why) = self.forbids {
-            problems.push(why.into());
-        }
+        let mut problems = Vec::from_iter(self.forbids.map(str::to_owned));
         if !self.lacking.is_empty() {
             problems.push(format!("its extendedKeyUsage lacks {}", self.lacking.iter().join(" and ")));
         }
@@ -178,11 +160,8 @@ fn subtrees(constraints: &NameConstraints<'_>) -> (Vec<Subtree>, Vec<Subtree>) {
 
 /// The number of an extension below 2.5.29.
 fn arc(oid: &Oid<'_>) -> Option<u64> {
-    let arcs: Vec<u64> = oid.iter()?.collect();
-    match arcs.as_slice() {
-        [2, 5, 29, arc] => Some(*arc),
-        _ => None,
-    }
+    let (2, 5, 29, arc) = oid.iter()?.collect_tuple()? else { return None };
+    Some(arc)
 }
 
 fn is_handled(oid: &Oid<'_>) -> bool {

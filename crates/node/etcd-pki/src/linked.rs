@@ -3,6 +3,7 @@
 
 use crate::certificate::Certificate;
 use crate::disk::{self, Files};
+use crate::params::PkiRequest;
 use etcd_errors::Failure;
 use etcd_facts::Diff;
 use etcd_host::access::SystemUser;
@@ -25,6 +26,12 @@ pub(crate) struct Originals {
 }
 
 impl Originals {
+    /// The files to link to, if the options ask for links.
+    pub(crate) fn of(params: &PkiRequest) -> Option<Self> {
+        let (certificate, key) = params.certificate_src.clone().zip(params.key_src.clone())?;
+        (params.link && certificate.is_absolute() && key.is_absolute()).then_some(Self { certificate, key })
+    }
+
     /// Each of the member's files with its original, unless both are the same.
     pub(crate) fn pairs<'a>(&'a self, host: &'a Files) -> impl Iterator<Item = (&'a Path, &'a Path)> {
         let pairs = [(host.key.as_path(), self.key.as_path()), (&host.certificate, &self.certificate)];
@@ -87,12 +94,8 @@ pub fn misses_renewals(certificate: &Path, key: &Path) -> bool {
     let chain = disk::certificates(certificate);
     let user = SystemUser::etcd();
     // The member's own files get the right owner.
-    let is_read = |path: &Path| {
-        ["server.crt", "server.key", "peer.crt", "peer.key"]
-            .iter()
-            .any(|name| path == Path::new("/etc/etcd").join(name))
-            || user.can_read(path) == Some(true)
-    };
+    let own = ["server.crt", "server.key", "peer.crt", "peer.key"].map(|name| Path::new("/etc/etcd").join(name));
+    let is_read = |path: &Path| own.iter().any(|own| own == path) || user.can_read(path) == Some(true);
     chain.is_some_and(|chain| chain.first().is_some_and(is_short_lived)) && !(is_read(certificate) && is_read(key))
 }
 

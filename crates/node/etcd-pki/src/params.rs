@@ -4,15 +4,14 @@ use crate::certificate::Certificate;
 use crate::claim::NameClaim;
 use crate::decide::DesiredCertificate;
 use crate::disk::Files;
+use crate::failure::tls_failure;
 use crate::issue::Subject;
-use crate::linked::Originals;
 use crate::names::Name;
 use crate::report::TrustedCertificates;
-use crate::{chain, defaults, names, peer, provided, source_addresses};
-use etcd_errors::{Failure, Fault};
+use crate::{chain, defaults, names, peer, source_addresses};
+use etcd_errors::Failure;
 use etcd_facts::Context;
-use etcd_facts::desired::CertificateUsage;
-use etcd_facts::desired::{self, CertificateFiles};
+use etcd_facts::desired::{self, CertificateFiles, CertificateUsage};
 use etcd_os::files::{not_yet, read_mode, resolve_owner};
 use itertools::Itertools;
 use serde::{Deserialize, Deserializer};
@@ -79,32 +78,18 @@ pub struct PkiRequest {
     mode: Value,
     renew_before_days: i64,
     new_key: bool,
-    server_only: bool,
+    pub(crate) server_only: bool,
     replace_foreign: bool,
     trust_beside: bool,
     create_directory: bool,
     #[serde(default, deserialize_with = "given")]
     pub(crate) sign_command: Option<String>,
     #[serde(default, deserialize_with = "given")]
-    key: Option<String>,
-    certificate_src: Option<PathBuf>,
-    key_src: Option<PathBuf>,
-    ca_src: Option<PathBuf>,
-    link: bool,
-}
-
-/// The content of the user's files.
-pub(crate) struct ProvidedTexts {
-    pub(crate) certificate: String,
-    pub(crate) authorities: String,
-    /// Whether the certificate need not be valid for clients.
-    pub(crate) server_only: bool,
-    /// None if the host has it already, or in check mode.
     pub(crate) key: Option<String>,
-    /// What to call them in messages.
-    pub(crate) origin: String,
-    /// The files to link to, if the member can read them.
-    pub(crate) originals: Option<Originals>,
+    pub(crate) certificate_src: Option<PathBuf>,
+    pub(crate) key_src: Option<PathBuf>,
+    pub(crate) ca_src: Option<PathBuf>,
+    pub(crate) link: bool,
 }
 
 impl From<desired::CertificateSettings> for PkiRequest {
@@ -184,8 +169,8 @@ impl PkiRequest {
                 problems.push("a client has no source_addresses".into());
             }
         }
-        problems
-            .extend([("key_mode", &self.key_mode), ("mode", &self.mode)].iter().filter_map(|(n, v)| mode(n, v).err()));
+        problems.extend(mode("key_mode", &self.key_mode).err());
+        problems.extend(mode("mode", &self.mode).err());
         if self.state == PkiState::Present && self.ca_certificate.is_none() && !context.check_mode {
             problems.push("ca_certificate is required when state is present".into());
         }
@@ -203,33 +188,6 @@ impl PkiRequest {
     /// Additional certificates to trust with the new CA in this directory, in PEM format.
     pub(crate) fn trusted(&self, dir: &Path) -> impl Iterator<Item = &str> {
         self.trusted.iter().filter(move |one| one.ca_dir == dir).map(|one| one.certificates.as_str())
-    }
-
-    /// The user's own files, from the options or from the host.
-    pub(crate) fn texts(&self) -> Result<ProvidedTexts, Failure> {
-        let text = |content: Option<&str>, path: Option<&PathBuf>| match content {
-            Some(content) => Ok(Some(content.to_owned())),
-            None => {
-                path.map(|path| provided::read(path)).transpose().map_err(|problem| Failure::new(Fault::Tls, problem))
-            }
-        };
-        let missing = |options: &str| Failure::invalid_option(format!("state copied needs {options}"));
-        let originals = self.certificate_src.clone().zip(self.key_src.clone());
-        let originals =
-            originals.filter(|(certificate, key)| self.link && certificate.is_absolute() && key.is_absolute());
-        Ok(ProvidedTexts {
-            originals: originals.map(|(certificate, key)| Originals { certificate, key }),
-            certificate: text(self.certificate.as_deref(), self.certificate_src.as_ref())?
-                .ok_or_else(|| missing("certificate or certificate_src"))?,
-            authorities: text(self.ca_certificate.as_deref(), self.ca_src.as_ref())?
-                .ok_or_else(|| missing("ca_certificate or ca_src"))?,
-            server_only: self.server_only,
-            key: text(self.key.as_deref(), self.key_src.as_ref())?,
-            origin: self.certificate_src.as_ref().map_or_else(
-                || format!("the certificate for {}", self.cert_file.display()),
-                |path| path.display().to_string(),
-            ),
-        })
     }
 
     /// The addresses of the other members.
@@ -269,13 +227,11 @@ impl PkiRequest {
 
     pub(crate) fn wanted(&self) -> Result<DesiredCertificate, Failure> {
         let strings = self.subject_alt_names.as_deref();
-        let authorities = self.ca_certificate.as_deref().map(Certificate::all_from_pem).transpose();
+        let unusable = |problem: String| tls_failure(format!("cannot use ca_certificate: {problem}"));
         let authorities =
-            authorities.map_err(|problem| Failure::new(Fault::Tls, format!("cannot use ca_certificate: {problem}")))?;
-        let unusable = authorities.iter().flatten().find_map(|one| Some((one.describe(), one.limits.forbids?)));
-        if let Some((what, why)) = unusable {
-            let msg = format!("cannot use ca_certificate: {what} is not the certificate of a CA: {why}");
-            return Err(Failure::new(Fault::Tls, msg));
+            self.ca_certificate.as_deref().map(Certificate::all_from_pem).transpose().map_err(unusable)?;
+        if let Some((one, why)) = authorities.iter().flatten().find_map(|one| Some((one, one.limits.forbids?))) {
+            return Err(unusable(format!("{} is not the certificate of a CA: {why}", one.describe())));
         }
         Ok(DesiredCertificate {
             common_name: self.common_name.clone(),
@@ -292,12 +248,9 @@ impl PkiRequest {
 
     /// The files on the host. In check mode, with a warning if the user or group does not exist yet.
     pub(crate) fn files(&self, context: &Context) -> Result<(Files, Option<String>), Failure> {
-        let (owner, warning) = match resolve_owner(&self.owner, &self.group) {
+        let (owner, missing) = match resolve_owner(&self.owner, &self.group) {
             Ok(owner) => (Some(owner), None),
-            Err(_) if context.check_mode => (
-                None,
-                Some(format!("cannot check the owner of the certificate files: {}", not_yet(&self.owner, &self.group))),
-            ),
+            Err(_) if context.check_mode => (None, Some(not_yet(&self.owner, &self.group))),
             Err(problem) => return Err(Failure::io("set the owner of the certificate files", problem)),
         };
         let files = Files {
@@ -309,7 +262,7 @@ impl PkiRequest {
             mode: mode("mode", &self.mode).map_err(Failure::invalid_option)?,
             create_directory: self.create_directory,
         };
-        Ok((files, warning))
+        Ok((files, missing.map(|missing| format!("cannot check the owner of the certificate files: {missing}"))))
     }
 }
 

@@ -1,14 +1,15 @@
 //! The state `present`: installs key, certificate and CA file together.
 
 use crate::certificate::Certificate;
-use crate::decide::{DesiredCertificate, Found, Observed, decide};
+use crate::decide::{DesiredCertificate, Observed, OnDisk, decide};
 use crate::disk::{self, Files};
+use crate::failure::{certify, tls_failure};
 use crate::key::Key;
 use crate::params::PkiRequest;
 use crate::pem;
 use crate::report::PkiReport;
 use crate::requested::{refuse_foreign, remove_pending_key};
-use etcd_errors::{Failure, Fault, Playbook, refused};
+use etcd_errors::{Failure, refused};
 use etcd_facts::{Context, Diff, Outcome};
 use etcd_os::files;
 use itertools::Itertools;
@@ -20,7 +21,7 @@ pub(crate) struct Write {
     path: PathBuf,
     content: String,
     mode: u32,
-    pub(crate) diff: Diff,
+    diff: Diff,
 }
 
 impl Write {
@@ -48,51 +49,39 @@ pub(crate) fn run(
     let observed = host.observe(now);
     let decision = decide(wanted, &observed);
     refuse_foreign(&decision, wanted, &observed, host)?;
-    let mut outcome = Outcome::default();
-    let mut writes = Vec::new();
     let ca_changed = decision.authority;
-    if ca_changed {
-        let write = authority_write(authorities, wanted, host, &observed);
-        outcome.diff.push(write.diff.clone());
-        writes.extend(authorities.map(|_| write));
-    }
+    // Only check mode may lack the certificates of the CAs.
+    let mut writes = Vec::from_iter(ca_changed.then(|| authority_write(authorities, wanted, host, &observed)));
+    let mut prediction = None;
     // Check mode has no certificate of a CA that it would renew, so nothing can be verified against that.
     let leaf = match params.certificate.as_deref().filter(|_| authorities.is_some()) {
         Some(text) => {
-            let chain = given_chain(text)?;
+            let chain = Certificate::all_from_pem(text)
+                .map_err(|problem| tls_failure(format!("cannot use the new certificate: {problem}")))?;
             verify(&chain, wanted, host, now)?;
-            let key = key_write(&chain, host, context)?;
+            writes.extend(key_write(&chain, host, context)?);
             let is_new = observed.chain.present() != Some(&chain);
-            for write in key.into_iter().chain(is_new.then(|| Write::certificate(text, &chain, host, &observed))) {
-                outcome.diff.push(write.diff.clone());
-                writes.push(write);
-            }
+            writes.extend(is_new.then(|| Write::certificate(text, &chain, host, &observed)));
             chain.into_iter().next()
         }
         None if decision.reasons.is_empty() => observed.leaf().cloned(),
         // In check mode, the certificate was not issued.
         None if context.check_mode => {
-            outcome.diff.push(predicted(wanted, host, &observed));
+            prediction = Some(predicted(wanted, host, &observed));
             None
         }
         None => return Err(nothing_given(&decision.reasons, host)),
     };
     let moves_key = writes.iter().any(|write| write.path == host.key);
-    if !context.check_mode {
-        replace(&writes, host)?;
-    }
+    let mut diff = replace(writes, host, context)?;
+    diff.extend(prediction);
     if leaf.is_some() {
         // A key that has moved into place has its diff already.
-        outcome.diff.extend(remove_pending_key(host, context)?.filter(|_| !moves_key));
+        diff.extend(remove_pending_key(host, context)?.filter(|_| !moves_key));
     }
-    outcome.diff.extend(host.repair(context.check_mode)?);
-    outcome.changed = !outcome.diff.is_empty();
-    Ok(outcome.map(|()| PkiReport::Present { ca_changed, certificate: leaf.map(|leaf| leaf.facts(now)) }))
-}
-
-fn given_chain(text: &str) -> Result<Vec<Certificate>, Failure> {
-    Certificate::all_from_pem(text)
-        .map_err(|problem| Failure::new(Fault::Tls, format!("cannot use the new certificate: {problem}")))
+    diff.extend(host.repair(context.check_mode)?);
+    let report = PkiReport::Present { ca_changed, certificate: leaf.map(|leaf| leaf.facts(now)) };
+    Ok(Outcome { changed: !diff.is_empty(), values: report, diff, warnings: Vec::new() })
 }
 
 /// Verifies that clients and members that trust the CA file will accept this certificate now.
@@ -100,24 +89,18 @@ fn verify(chain: &[Certificate], wanted: &DesiredCertificate, host: &Files, now:
     let Some(leaf) = chain.first() else { return Ok(()) };
     let observed = Observed {
         now,
-        chain: Found::Present(chain.to_vec()),
-        public: Found::Present(leaf.public.clone()),
-        trusted: Found::Absent,
+        chain: OnDisk::Present(chain.to_vec()),
+        public: OnDisk::Present(leaf.public.clone()),
+        trusted: OnDisk::Absent,
     };
     let strict = DesiredCertificate { new_key: false, replace_foreign: true, ..wanted.clone() };
-    let problems: Vec<String> = decide(&strict, &observed).reasons.iter().map(ToString::to_string).collect();
+    let problems = decide(&strict, &observed).reasons.iter().join("; ");
     if problems.is_empty() {
         return Ok(());
     }
     let path = host.certificate.display();
-    let advice = format!(
-        "check this host's clock and the CA directory, then run {} again",
-        Playbook::Etcd.run().tag("etcd_cert")
-    );
-    Err(Failure::new(
-        Fault::Tls,
-        format!("cannot install the certificate in {path}: {}; {advice}", problems.join("; ")),
-    ))
+    let advice = format!("check this host's clock and the CA directory, then run {} again", certify());
+    Err(tls_failure(format!("cannot install the certificate in {path}: {problems}; {advice}")))
 }
 
 /// The key file to write, if the certificate belongs to the new key.
@@ -134,17 +117,17 @@ fn key_write(chain: &[Certificate], host: &Files, context: &Context) -> Result<O
     }
     let check = if context.check_mode { " (check mode creates none)" } else { "" };
     let (key, pending) = (host.key.display(), host.pending_key());
-    Err(refused!(CertificateFailed, renew = Playbook::Etcd.run().tag("etcd_cert");
+    Err(refused!(CertificateFailed, renew = certify();
         "cannot install the certificate: neither {key} nor {} contains its private key{check}; run {renew} again",
         pending.display()))
 }
 
 /// The content of a file with certificates, for diffs.
-fn summary(found: &Found<Vec<Certificate>>, show: impl Fn(&[Certificate]) -> String) -> String {
+fn summary(found: &OnDisk<Vec<Certificate>>, show: impl Fn(&[Certificate]) -> String) -> String {
     match found {
-        Found::Present(all) => show(all),
-        Found::Absent => String::new(),
-        Found::Unreadable(why) => format!("unreadable: {why}\n"),
+        OnDisk::Present(all) => show(all),
+        OnDisk::Absent => String::new(),
+        OnDisk::Unreadable(why) => format!("unreadable: {why}\n"),
     }
 }
 
@@ -175,36 +158,33 @@ fn predicted(wanted: &DesiredCertificate, host: &Files, observed: &Observed) -> 
 }
 
 fn nothing_given(reasons: &[crate::decide::Reason], host: &Files) -> Failure {
-    let reasons = reasons.iter().join("; ");
-    Failure::new(
-        Fault::Tls,
-        format!(
-            "cannot install only the CA file, because {} must be replaced too: {reasons}; run {renew} to issue a certificate",
-            host.certificate.display(),
-            renew = Playbook::Etcd.run().tag("etcd_cert")
-        ),
-    )
+    let (path, reasons, renew) = (host.certificate.display(), reasons.iter().join("; "), certify());
+    tls_failure(format!(
+        "cannot install only the CA file, because {path} must be replaced too: {reasons}; run {renew} to issue a certificate"
+    ))
 }
 
 /// Writes and syncs all files under temporary names before it renames the first one. etcd reads key and certificate at
 /// each handshake, and finds them mismatched for microseconds only. The key is renamed first: if the run is interrupted
 /// then, the next one issues a certificate for it, because it is still the pending key too.
-pub(crate) fn replace(writes: &[Write], host: &Files) -> Result<(), Failure> {
-    if writes.is_empty() {
-        return Ok(());
+///
+/// Returns their diffs. In check mode, only returns them.
+pub(crate) fn replace(writes: Vec<Write>, host: &Files, context: &Context) -> Result<Vec<Diff>, Failure> {
+    let diffs = writes.iter().map(|write| write.diff.clone()).collect();
+    if writes.is_empty() || context.check_mode {
+        return Ok(diffs);
     }
     host.check_directories()?;
-    let failed = |path: &PathBuf, error| Failure::io(format!("write {}", path.display()), error);
     let mut staged = Vec::new();
-    for write in writes {
+    for write in &writes {
         let file = files::stage(&write.path, write.content.as_bytes(), host.owner, write.mode);
-        staged.push((&write.path, file.map_err(|error| failed(&write.path, error))?));
+        staged.push((&write.path, file.map_err(|error| files::unwritten(&write.path, error))?));
     }
     for (path, file) in staged {
-        file.replace().map_err(|error| failed(path, error))?;
+        file.replace().map_err(|error| files::unwritten(path, error))?;
     }
-    for write in writes {
-        files::sync_dir(files::parent(&write.path)).map_err(|error| failed(&write.path, error))?;
+    for write in &writes {
+        files::sync_dir(files::parent(&write.path)).map_err(|error| files::unwritten(&write.path, error))?;
     }
-    Ok(())
+    Ok(diffs)
 }

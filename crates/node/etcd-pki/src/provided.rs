@@ -38,9 +38,8 @@ pub fn public_parts(sources: &Sources, names: &[String], server_only: bool) -> R
 }
 
 pub(crate) fn read(path: &Path) -> Result<String, String> {
-    std::fs::read(path)
-        .map(|bytes| pem::text(&bytes))
-        .map_err(|error| format!("cannot read {}: {error}", path.display()))
+    let bytes = std::fs::read(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
+    Ok(pem::text(&bytes))
 }
 
 /// The parsed files.

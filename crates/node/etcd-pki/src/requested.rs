@@ -2,7 +2,7 @@
 
 use crate::certificate::Certificate;
 use crate::chain::anchor;
-use crate::decide::{Decision, DesiredCertificate, Found, Observed, decide, expires_with_ca};
+use crate::decide::{Decision, DesiredCertificate, Observed, OnDisk, decide, expires_with_ca};
 use crate::disk::{self, Files};
 use crate::issue::{self, Subject};
 use crate::key::Key;
@@ -32,40 +32,28 @@ pub(crate) fn run(
         outcome.warn(postponement(host));
     }
     let leaf = observed.leaf();
-    let mut csr = None;
-    let mut new_key = false;
-    if decision.reasons.is_empty() {
+    let is_due = !decision.reasons.is_empty();
+    // The key in use, if it was generated here and may be kept.
+    let kept = leaf.filter(|_| is_due && !wanted.new_key).and_then(|leaf| origin::own_key(host, leaf, subject));
+    let new_key = is_due && kept.is_none();
+    let key = if new_key { pending_key(host, context, &mut outcome.diff)? } else { kept };
+    let csr = key.map(|key| issue::request(&key, subject)).transpose();
+    let csr = csr.map_err(|problem| Failure::new(Fault::Io, problem))?;
+    if !is_due {
         outcome.diff.extend(remove_pending_key(host, context)?);
-    } else {
-        // The key in use if it was generated here and may be kept, otherwise an existing new one, otherwise one to create.
-        let kept = leaf.filter(|_| !wanted.new_key).and_then(|leaf| origin::own_key(host, leaf, subject));
-        new_key = kept.is_none();
-        let key = match kept.map_or_else(|| host.read_pending_key(), Found::Present) {
-            Found::Present(key) => Some(key),
-            Found::Absent | Found::Unreadable(_) => {
-                let pending = host.pending_key().display().to_string();
-                outcome.diff.push(Diff::of(pending, "", "a new private key, without a certificate yet\n"));
-                if context.check_mode { None } else { Some(create_pending_key(host)?) }
-            }
-        };
-        let make = |key: &Key| issue::request(key, subject).map_err(|problem| Failure::new(Fault::Io, problem));
-        csr = key.as_ref().map(make).transpose()?;
     }
     outcome.diff.extend(host.repair(context.check_mode)?);
     outcome.changed = !outcome.diff.is_empty();
-    let mut needed = Vec::new();
-    needed.extend((!decision.reasons.is_empty()).then_some(MissingFile::Certificate));
+
+    let mut needed = Vec::from_iter(is_due.then_some(MissingFile::Certificate));
     needed.extend(decision.authority.then_some(MissingFile::Authority));
-    let reasons: Vec<String> = decision.reasons.iter().map(ToString::to_string).collect();
     let beside = params.ca_dir.as_ref().filter(|_| decision.postponed && wanted.authorities.is_none());
     let trusted = beside.zip(disk::text(&host.authority)).map(|(ca_dir, text)| TrustedCertificates {
         ca_dir: ca_dir.clone(),
         certificates: pem::certificates_only(&text),
     });
-    outcome
-        .warnings
-        .extend(leaf.filter(|_| !decision.reasons.is_empty()).and_then(|leaf| lost_names(leaf, subject, host)));
-    if let Some(leaf) = leaf.filter(|leaf| decision.reasons.is_empty() && expires_with_ca(wanted, leaf))
+    outcome.warnings.extend(leaf.filter(|_| is_due).and_then(|leaf| lost_names(leaf, subject, host)));
+    if let Some(leaf) = leaf.filter(|leaf| !is_due && expires_with_ca(wanted, leaf))
         && leaf.remaining_days(now) < wanted.renew_before_days
     {
         let (path, end) = (host.certificate.display(), leaf.not_after);
@@ -77,7 +65,7 @@ pub(crate) fn run(
     outcome.warnings.extend(unnamed.clone());
     Ok(outcome.map(|()| PkiReport::Requested {
         needed,
-        reasons,
+        reasons: decision.reasons.iter().map(ToString::to_string).collect(),
         subject_alt_names: names::strings(&subject.names),
         csr,
         new_key,
@@ -95,12 +83,9 @@ pub(crate) fn refuse_foreign(
     host: &Files,
 ) -> Result<(), Failure> {
     let Some(issuer) = &decision.refusal else { return Ok(()) };
-    let issuer = observed
-        .chain
-        .present()
-        .zip(observed.trusted.present())
-        .and_then(|(chain, trusted)| anchor(chain, trusted))
-        .map_or_else(|| format!("\"{issuer}\""), Certificate::describe);
+    let files = observed.chain.present().zip(observed.trusted.present());
+    let trusted = files.and_then(|(chain, trusted)| anchor(chain, trusted));
+    let issuer = trusted.map_or_else(|| format!("\"{issuer}\""), Certificate::describe);
     let given = match wanted.authorities.as_deref().and_then(<[_]>::first) {
         Some(authority) => format!("the CA on the controller is {}", authority.describe()),
         None => "the controller has no CA, so a new one would be created".to_owned(),
@@ -134,22 +119,31 @@ fn postponement(host: &Files) -> String {
     )
 }
 
+/// The new key that has no certificate yet. Creates it if it is missing, except in check mode.
+fn pending_key(host: &Files, context: &Context, diffs: &mut Vec<Diff>) -> Result<Option<Key>, Failure> {
+    if let OnDisk::Present(key) = host.read_pending_key() {
+        return Ok(Some(key));
+    }
+    let path = host.pending_key().display().to_string();
+    diffs.push(Diff::of(path, "", "a new private key, without a certificate yet\n"));
+    if context.check_mode { Ok(None) } else { create_pending_key(host).map(Some) }
+}
+
 /// Creates a key. If a concurrent run has just created one, uses that.
 fn create_pending_key(host: &Files) -> Result<Key, Failure> {
     host.check_directories()?;
     let path = host.pending_key();
-    let failed = |error: &dyn std::fmt::Display| Failure::io(format!("write {}", path.display()), error);
     let key = Key::generate().map_err(|problem| Failure::new(Fault::Io, problem))?;
-    if let Found::Unreadable(_) = host.read_pending_key() {
-        std::fs::remove_file(&path).map_err(|error| failed(&error))?;
+    if let OnDisk::Unreadable(_) = host.read_pending_key() {
+        std::fs::remove_file(&path).map_err(|error| files::unwritten(&path, error))?;
     }
     match files::create_atomic(&path, key.to_pem().as_bytes(), None, 0o600) {
         Ok(()) => Ok(key),
         Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => match host.read_pending_key() {
-            Found::Present(key) => Ok(key),
-            Found::Absent | Found::Unreadable(_) => Err(failed(&"another run is creating it; run this again")),
+            OnDisk::Present(key) => Ok(key),
+            _ => Err(files::unwritten(&path, "another run is creating it; run this again")),
         },
-        Err(error) => Err(failed(&error)),
+        Err(error) => Err(files::unwritten(&path, error)),
     }
 }
 

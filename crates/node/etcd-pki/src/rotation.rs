@@ -60,10 +60,8 @@ pub(crate) fn advance(params: &PkiRequest, now: Timestamp, context: &Context) ->
         if progress.is_none() {
             create(dir, params, now).map_err(failed)?;
             if found.key.is_none() {
-                outcome.warn(format!(
-                    "unlike the old key, the new one in {} is not encrypted with ansible-vault",
-                    dir.display()
-                ));
+                let dir = dir.display();
+                outcome.warn(format!("unlike the old key, the new one in {dir} is not encrypted with ansible-vault"));
             }
         } else if progress == Some(Rotation::Replaced) {
             outcome.warn(format!("{} has a new CA: back up {KEY} and {CERTIFICATE}", dir.display()));

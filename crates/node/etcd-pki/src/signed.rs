@@ -1,10 +1,11 @@
 //! The state `signed`: signs a host's request on the controller.
 
+use crate::failure::{certify, tls_failure};
 use crate::names::Name;
 use crate::params::PkiRequest;
 use crate::report::PkiReport;
 use crate::{authority, chain, external, issue, pem};
-use etcd_errors::{Failure, Fault, Playbook, refused};
+use etcd_errors::{Failure, refused};
 use etcd_facts::{Context, Outcome};
 use jiff::Timestamp;
 use std::path::Path;
@@ -12,11 +13,11 @@ use std::path::Path;
 /// Signs the request with the CA, or has the user's command sign it. Changes no files.
 pub(crate) fn run(params: &PkiRequest, now: Timestamp, context: &Context) -> Result<Outcome<PkiReport>, Failure> {
     let subject = &params.subject_to_sign()?;
+    let name = &subject.common_name;
     // Hosts add the addresses from which they connect.
     if let Some(peer) = params.peers()?.into_iter().find(|peer| subject.names.contains(&Name::Ip(*peer))) {
         return Err(refused!(CertificateFailed;
-            "cannot sign the request for \"{}\": it contains {peer}, which is the address of another member",
-            subject.common_name));
+            "cannot sign the request for \"{name}\": it contains {peer}, which is the address of another member"));
     }
     let predicted = || Ok(Outcome::of(true, PkiReport::Signed { certificate: None, issued: None }));
     let csr = params.csr.as_deref().ok_or_else(|| Failure::invalid_option("csr is required when state is signed"));
@@ -33,7 +34,7 @@ pub(crate) fn run(params: &PkiRequest, now: Timestamp, context: &Context) -> Res
     }
     let csr = csr?;
     let Some(authority) = authority else {
-        return Err(refused!(CaMissing, renew = Playbook::Etcd.run().tag("etcd_cert");
+        return Err(refused!(CaMissing, renew = certify();
             "cannot sign: there is no CA in {}; run {renew} to create one", dir.display()));
     };
     authority::refuse_expired(dir, &authority.certificate, now)?;
@@ -46,31 +47,21 @@ pub(crate) fn run(params: &PkiRequest, now: Timestamp, context: &Context) -> Res
         .filter_map(|name| Some(format!("{name} is excluded by the {}", chain::excludes(&authority.all, name)?)))
         .collect();
     if !excluded.is_empty() {
-        let msg = format!("cannot sign the request for \"{}\": {}", subject.common_name, excluded.join("; "));
-        return Err(Failure::new(Fault::Tls, msg));
+        return Err(tls_failure(format!("cannot sign the request for \"{name}\": {}", excluded.join("; "))));
     }
+
+    let dir = dir.display();
     let issued = issue::sign(csr, subject, (key, &authority.certificate), now, days).map_err(|problem| {
-        Failure::new(
-            Fault::Tls,
-            format!(
-                "cannot sign the request for \"{}\" with the CA in {}: {problem}; \
-                 run {renew} again",
-                subject.common_name,
-                dir.display(),
-                renew = Playbook::Etcd.run().tag("etcd_cert")
-            ),
-        )
+        let next = format!("run {} again", certify());
+        tls_failure(format!("cannot sign the request for \"{name}\" with the CA in {dir}: {problem}; {next}"))
     })?;
-    let text = pem::encode(&issued.certificate.der);
-    let mut outcome =
-        Outcome::of(true, PkiReport::Signed { certificate: Some(text), issued: Some(issued.certificate.facts(now)) });
-    if issued.capped {
+    let report = PkiReport::Signed { certificate: Some(pem::encode(&issued.der)), issued: Some(issued.facts(now)) };
+    let mut outcome = Outcome::of(true, report);
+    if issue::after(now, days) > authority.certificate.not_after {
         outcome.warn(format!(
-            "the certificate of \"{}\" expires with its CA at {}, not after {days} days; \
-             plan the rotation of the CA in {}",
-            subject.common_name,
-            issued.certificate.not_after,
-            dir.display()
+            "the certificate of \"{name}\" expires with its CA at {}, not after {days} days; \
+             plan the rotation of the CA in {dir}",
+            issued.not_after
         ));
     }
     Ok(outcome)

@@ -13,9 +13,7 @@ pub(crate) fn towards(others: &[IpAddr]) -> BTreeSet<IpAddr> {
         socket.connect((*other, 9)).ok()?;
         socket.local_addr().ok().map(|local| local.ip())
     };
-    BTreeSet::from_iter(
-        others.iter().filter_map(source).filter(|address| !address.is_loopback() && !address.is_unspecified()),
-    )
+    others.iter().filter_map(source).filter(|address| !address.is_loopback() && !address.is_unspecified()).collect()
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use ansible_protocol::{Module, ModuleEntry};
 use etcd_errors::Failure;
 use etcd_facts::{Object, Outcome};
 use etcd_modules::EtcdInventory;
-use etcd_pki::ca::{self, CaDirectory};
+use etcd_pki::{OnDisk, ca};
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, KeyPair, KeyUsagePurpose};
 use serde_json::{Value, json};
 use std::fs;
@@ -38,7 +38,7 @@ impl Run {
         let directory = Rc::new(tempfile::tempdir().unwrap());
         let ca_dir = directory.path().join("ca");
         write_authority(&ca_dir, |_| ());
-        let CaDirectory::Usable(authority) = ca::inspect(&ca_dir) else { panic!("{:?}", ca::inspect(&ca_dir)) };
+        let OnDisk::Present(authority) = ca::inspect(&ca_dir) else { panic!("{:?}", ca::inspect(&ca_dir)) };
         let recording = Recording::read(situation, &authority.fingerprints()[0]);
         let mut hosts = Object::new();
         for (host, seq) in HOSTS.into_iter().zip(1..) {

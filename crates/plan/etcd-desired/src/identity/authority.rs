@@ -4,8 +4,8 @@ use super::addresses::Addresses;
 use super::security;
 use etcd_errors::{Force, Refusal, refusal};
 use etcd_facts::{CertMethod, Object};
-use etcd_pki::ca::{self, Authority, CaDirectory};
-use etcd_pki::peer;
+use etcd_pki::ca::{self, Authority};
+use etcd_pki::{OnDisk, peer};
 use etcd_variables::{full_path, text};
 use itertools::Itertools;
 use serde_json::Value;
@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Default)]
 pub(crate) struct Authorities {
     default: PathBuf,
-    found: BTreeMap<PathBuf, CaDirectory>,
+    found: BTreeMap<PathBuf, OnDisk<Authority>>,
 }
 
 impl Authorities {
@@ -46,37 +46,33 @@ impl Authorities {
 
     /// A host's authority, if it is usable.
     pub(crate) fn of(&self, variables: &Object) -> Option<&Authority> {
-        match self.found.get(&self.dir(variables)) {
-            Some(CaDirectory::Usable(authority)) if security::read(variables).issues() => Some(authority),
-            _ => None,
-        }
+        self.found.get(&self.dir(variables))?.present().filter(|_| security::read(variables).issues())
     }
 
     /// Whether a host's authority does not exist yet, and would be created.
     pub(crate) fn is_missing(&self, variables: &Object) -> bool {
-        matches!(self.found.get(&self.dir(variables)), None | Some(CaDirectory::Empty))
+        matches!(self.found.get(&self.dir(variables)), None | Some(OnDisk::Absent))
     }
 
     /// The directories in which an authority would be created.
     pub(crate) fn missing(&self) -> Vec<&Path> {
-        let nothing = |found: &CaDirectory| matches!(found, CaDirectory::Empty);
-        self.found.iter().filter(|(_, found)| nothing(found)).map(|(dir, _)| dir.as_path()).collect()
+        self.found.iter().filter(|(_, found)| matches!(found, OnDisk::Absent)).map(|(dir, _)| dir.as_path()).collect()
     }
 
     /// Authorities that exist but are not usable, and those that would be lost as soon as they are created.
     pub(crate) fn problems(&self) -> Vec<Refusal> {
-        let problem = |(dir, found): (&PathBuf, &CaDirectory)| match found {
+        let problem = |(dir, found): (&PathBuf, &OnDisk<Authority>)| match found {
             // That the variable is missing is already reported.
-            CaDirectory::Unusable(_) if dir.as_os_str().is_empty() => None,
-            CaDirectory::Unusable(problem) if !dir.is_dir() && !dir.ends_with("ca") => {
+            OnDisk::Unreadable(_) if dir.as_os_str().is_empty() => None,
+            OnDisk::Unreadable(problem) if !dir.is_dir() && !dir.ends_with("ca") => {
                 Some(refusal!(CaUnsuitable, ""; "{problem}: correct etcd_ca_file"))
             }
-            CaDirectory::Unusable(problem) => Some(refusal!(CaUnsuitable, "";
+            OnDisk::Unreadable(problem) => Some(refusal!(CaUnsuitable, "";
                 "{problem}, or set etcd_pki_dir to a directory that has them in its subdirectory ca")),
-            CaDirectory::Empty if is_deleted_after_job(dir) => Some(refusal!(CaTemporary, "";
+            OnDisk::Absent if is_deleted_after_job(dir) => Some(refusal!(CaTemporary, "";
                 "there is no certificate authority in {}, and AWX would delete a new one with the container of this job: create one in the project, and set etcd_pki_dir to its directory there",
                 dir.display())),
-            CaDirectory::Empty | CaDirectory::Usable(_) => None,
+            OnDisk::Absent | OnDisk::Present(_) => None,
         };
         self.found.iter().filter_map(problem).collect()
     }
