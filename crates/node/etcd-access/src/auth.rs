@@ -6,8 +6,6 @@
 /// Applies the steps of a plan.
 #[doc(hidden)] // Public for tests/live.
 pub mod apply;
-/// Checks users and roles without a cluster.
-mod check;
 /// The users of applications.
 mod consumers;
 /// The types of the current and the desired state, and the steps between them.
@@ -27,10 +25,9 @@ mod repair;
 #[cfg(test)]
 mod tests;
 
-pub use check::{AccountProblems, check};
 pub use params::AuthRequest;
 
-use crate::auth::model::{Credential, Current, Desired, LoginMethod, Step};
+use crate::auth::model::{Credential, Current, Desired, Step};
 use crate::auth::record::AuthRevision;
 use etcd_cluster::block_on;
 use etcd_cluster::client::{AuthState, MemberClient};
@@ -57,6 +54,24 @@ pub fn run(params: AuthRequest, context: &Context) -> Result<Outcome<AuthReport>
         return Ok(predict(&empty, &desired, &steps(&empty, &desired)?));
     }
     block_on(converge(&params, &desired, context))
+}
+
+/// Why users and roles would be refused.
+#[derive(Debug, Default)]
+pub struct AccountProblems {
+    /// On any cluster.
+    pub always: Vec<String>,
+    /// On a new one, which has no other users and roles.
+    pub when_new: Vec<String>,
+}
+
+/// Checks the users, roles and consumers without a cluster, so that a run can refuse them before it starts members. The
+/// messages name `users` and `roles` after the `prefix`.
+#[must_use]
+pub fn check(params: &AuthRequest, prefix: &'static str) -> AccountProblems {
+    let desired = params.desired(prefix);
+    let when_new = desired.as_ref().ok().and_then(|desired| plan::plan(&Current::default(), desired).err());
+    AccountProblems { always: desired.err().unwrap_or_default(), when_new: when_new.unwrap_or_default() }
 }
 
 /// The changes that the module would make to this cluster. `None` if it would fail, or the record of the last run is
@@ -162,7 +177,8 @@ async fn converge(params: &AuthRequest, desired: &Desired, context: &Context) ->
     if let (Some(path), Some(start)) = (record, start) {
         // Not after a concurrent change, which the record would hide. If etcd does not answer, the next run checks all
         // users again.
-        let expected = start.after(steps.iter().map(Step::revisions).sum());
+        let changes: u64 = steps.iter().map(Step::revisions).sum();
+        let expected = AuthRevision { revision: start.revision + changes, ..start };
         if record::auth_revision(&client).await.ok().flatten() == Some(expected) {
             outcome.warnings.extend(record::write(path, expected, options, &desired.describe(&after)));
         }
@@ -202,10 +218,7 @@ fn unchecked(before: &Current, desired: &Desired) -> Option<String> {
         return None;
     }
     let unknown = |name: &String| before.users.get(name).is_some_and(|user| user.credential == Credential::Unknown);
-    let with_login = desired.users.iter().filter(|(name, user)| {
-        user.as_ref().is_some_and(|user| !matches!(user.login, LoginMethod::Keep)) && unknown(name)
-    });
-    let names: Vec<&str> = with_login.map(|(name, _)| name.as_str()).collect();
+    let names: Vec<&str> = desired.users_with_login().filter(|name| unknown(name)).map(String::as_str).collect();
     let msg =
         "etcd can check passwords only while authentication is enabled; the logins of these users were not changed";
     (!names.is_empty()).then(|| format!("{msg}: {}", names.join(", ")))

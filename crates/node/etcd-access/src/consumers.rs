@@ -40,6 +40,7 @@ use etcd_facts::clock::read_compact;
 use etcd_facts::desired::CertificateSettings;
 use etcd_facts::{Context, Outcome};
 use etcd_os::files;
+use etcd_pki::Comparison;
 use file::Change;
 use format::Values;
 
@@ -84,13 +85,7 @@ pub struct ConsumerReport {
     /// Whether it runs with an older file, and was not told to read it.
     outdated: bool,
     actions: Vec<String>,
-    /// `None` if the task only waits, or removes the files.
-    #[serde(flatten)]
-    inspection: Option<Inspection>,
-}
-
-#[derive(Debug, Serialize)]
-struct Inspection {
+    /// This and the application are `None` if the task only waits, or removes the files.
     certificate_days: Option<i64>,
     /// The name and the version of the running application.
     application: Option<serde_json::Value>,
@@ -115,16 +110,14 @@ impl ConsumerRequest {
     fn username(&self) -> Result<String, Failure> {
         let name = &self.consumer.name;
         let text = self.consumer.endpoints_file().and_then(|path| std::fs::read_to_string(path).ok());
-        let present = text.as_deref().and_then(|text| username::find(name, text));
-        let derived = self.consumer.username();
+        let text = text.unwrap_or_default();
+        let (present, derived) = (username::find(name, &text), self.consumer.username());
         Ok(match self.username.as_deref() {
-            Some("") if text.as_ref().is_some_and(|text| text.contains(&derived)) => derived,
+            Some("") if text.contains(&derived) => derived,
             Some("") => present.map_or_else(|| username::next(name, &[]), str::to_owned),
             Some(given) => given.to_owned(),
             None => match self.password_in_file()? {
-                Some(password) => {
-                    discovery::user_with(password, &self.consumer, &text.unwrap_or_default(), &self.endpoints)?
-                }
+                Some(password) => discovery::user_with(password, &self.consumer, &text, &self.endpoints)?,
                 None => present.map_or(derived, str::to_owned),
             },
         })
@@ -134,7 +127,7 @@ impl ConsumerRequest {
     fn password_in_file(&self) -> Result<Option<&SecretString>, Failure> {
         let values = Values::of(&self.consumer, &self.endpoints, self.consumer.name.clone());
         let is_shown = self.consumer.endpoints.as_ref().map_or(Ok(false), |file| values.show_password(file))?;
-        Ok(self.consumer.user.as_ref().and_then(|user| user.password.as_ref()).filter(|_| is_shown))
+        Ok(self.consumer.password().filter(|_| is_shown))
     }
 
     /// Waits until the application knows an endpoint that goes on serving.
@@ -158,38 +151,18 @@ impl ConsumerRequest {
         let application = Application::observe(consumer, &self.state_dir)?;
         let file = consumer.endpoints.as_ref();
         let username = self.username()?;
-        let change = match file {
-            Some(file) => {
-                let values = Values::of(consumer, &self.endpoints, username.clone());
-                Change::of(file, &values, &consumer.owner(), &application)?
-            }
-            None => None,
-        };
-        let (certify, warnings) = match self.certificate {
-            Some(desired) => {
-                let files = consumer.certificate_files();
-                if let Some(problem) =
-                    files.and_then(|files| ownership::foreign_authority(&files, &desired.ca_certificate))
-                {
-                    return Err(refused!(ForeignCa; "{problem}"));
-                }
-                let found = etcd_pki::preview(&desired.into())?;
-                (found.is_due, found.warnings)
-            }
-            None => (false, Vec::new()),
-        };
+        let values = Values::of(consumer, &self.endpoints, username.clone());
+        let change = file.map_or(Ok(None), |file| Change::of(file, &values, &consumer.owner(), &application))?;
+        let Comparison { is_due: certify, warnings } = self.compare_certificate()?;
+
         let reaction = application.due(change.is_some(), certify, read_compact(&self.restored_at));
         let mut actions: Vec<String> = certify.then(|| "issue a certificate".to_owned()).into_iter().collect();
         actions.extend(change.as_ref().map(|change| format!("write {}", change.path.display())));
         actions.extend(application.describe(reaction));
-        let inspection =
-            Inspection { certificate_days: certificate_days(consumer), application: application.release() };
         let outdated = application.is_outdated(change.is_some(), reaction);
-        let mut outcome = Outcome::of(
-            !actions.is_empty(),
-            ConsumerReport { certify, outdated, actions, inspection: Some(inspection) },
-        );
-        outcome.warnings = warnings;
+        let (certificate_days, release) = (certificate_days(consumer), application.release());
+        let report = ConsumerReport { certify, outdated, actions, certificate_days, application: release };
+        let mut outcome = Outcome { warnings, ..Outcome::of(!report.actions.is_empty(), report) };
         if consumer.is_patroni() && patroni::moves_to_tls(consumer, &self.endpoints) {
             outcome.warn(format!("Patroni of {} goes on with http, because {}", consumer.name, patroni::RESTART));
         }
@@ -197,8 +170,7 @@ impl ConsumerRequest {
             let checked = patroni::login::check(consumer, self.etcd_version.parse().ok());
             outcome.warnings.extend(checked.map_err(|problem| refused!(ConsumerTooOld; "{problem}"))?);
         }
-        let password = consumer.has_password();
-        let secret = password || file.is_some_and(ownership::is_shared);
+        let secret = consumer.has_password() || file.is_some_and(ownership::is_shared);
         outcome.diff.extend(change.as_ref().map(|change| change.diff(secret)));
         if context.check_mode {
             return Ok(outcome);
@@ -223,6 +195,15 @@ impl ConsumerRequest {
         Ok(outcome)
     }
 
+    fn compare_certificate(&self) -> Result<Comparison, Failure> {
+        let Some(desired) = &self.certificate else { return Ok(Comparison::default()) };
+        let files = self.consumer.certificate_files();
+        match files.and_then(|files| ownership::foreign_authority(&files, &desired.ca_certificate)) {
+            Some(problem) => Err(refused!(ForeignCa; "{problem}")),
+            None => etcd_pki::preview(&desired.clone().into()),
+        }
+    }
+
     /// Deletes the files. One that others have added keys to stays, and so does a certificate of others.
     fn remove(self, context: &Context) -> Result<Outcome<ConsumerReport>, Failure> {
         let (mut paths, mut warnings) = (Vec::new(), Vec::new());
@@ -231,10 +212,8 @@ impl ConsumerRequest {
                 // In this order, what an interrupted run leaves is still known to be ours.
                 paths.extend([trusted, certificate, key]);
             } else {
-                let kept = [trusted, certificate, key].into_iter().filter(|path| path.exists());
-                warnings.extend(
-                    kept.map(|path| format!("{} stays, because quorum.etcd has not issued it", path.display())),
-                );
+                let stays = |path: &PathBuf| format!("{} stays, because quorum.etcd has not issued it", path.display());
+                warnings.extend([trusted, certificate, key].iter().filter(|path| path.exists()).map(stays));
             }
         }
         if let Some(file) = &self.consumer.endpoints {

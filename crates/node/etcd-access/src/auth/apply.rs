@@ -55,9 +55,9 @@ async fn apply_step(
         }
         Step::Grant { role, range, access } => grant(client, &what, role, range, *access).await?,
         Step::Revoke { role, range } => revoke(client, &what, role, range).await?,
-        Step::AddUser(name) => add_user(client, &what, name, &login_method(desired, name)).await?,
+        Step::AddUser(name) => add_user(client, &what, name, &desired.login_method(name)).await?,
         Step::DeleteUser(name) => delete_user(client, &what, name).await?,
-        Step::RecreateUser { name, roles } => recreate(client, name, &login_method(desired, name), roles).await?,
+        Step::RecreateUser { name, roles } => recreate(client, name, &desired.login_method(name), roles).await?,
         Step::SetPassword(name) => set_password(client, desired, name).await?,
         Step::GrantRole { user, role } => grant_role(client, user, role).await?,
         Step::RevokeRole { user, role } => {
@@ -86,26 +86,13 @@ pub(crate) async fn guard(
     desired: &Desired,
     steps: &[Step],
 ) -> Result<(), Failure> {
-    let sets_password = |step: &Step| match step {
-        Step::AddUser(name) | Step::RecreateUser { name, .. } | Step::SetPassword(name) => {
-            matches!(login_method(desired, name), LoginMethod::Password(_))
-        }
-        _ => false,
-    };
-    if steps.iter().any(sets_password)
+    let mut users = steps.iter().filter_map(Step::credential_of);
+    if users.any(|name| matches!(desired.login_method(name), LoginMethod::Password(_)))
         && let Some(MixedSeries { failure, .. }) = series::mixed(session, client).await?
     {
         return Err(Failure { msg: format!("{failure}; no user or role was changed"), ..failure });
     }
     Ok(())
-}
-
-/// How the user should log in.
-fn login_method(desired: &Desired, name: &str) -> LoginMethod {
-    if name == ROOT {
-        return desired.root_password.clone().map_or(LoginMethod::Keep, LoginMethod::Password);
-    }
-    desired.users.get(name).and_then(Option::as_ref).map_or(LoginMethod::Keep, |user| user.login.clone())
 }
 
 async fn grant(client: &MemberClient, what: &str, role: &str, range: &Range, access: Access) -> Result<(), Failure> {
@@ -162,7 +149,7 @@ async fn recreate(
 
 /// Sets the password of a user. That invalidates the user's tokens, including ours if we are logged in as that user.
 async fn set_password(client: &mut MemberClient, desired: &Desired, name: &str) -> Result<(), Failure> {
-    let LoginMethod::Password(password) = login_method(desired, name) else {
+    let LoginMethod::Password(password) = desired.login_method(name) else {
         return Err(Failure::new(Fault::Internal, format!("no password is known for {name}")));
     };
     let change = async |mut etcd: Client| etcd.user_change_password(name, password.expose_secret()).await;
@@ -196,7 +183,7 @@ pub async fn enable(client: &MemberClient, deadline: Instant) -> Result<(), Fail
 /// Verifies that the user can log in as desired, which is impossible while authentication is disabled. If not, corrects
 /// the credential, unless it is root's.
 async fn verify_login(client: &mut MemberClient, desired: &Desired, name: &str) -> Result<(), Failure> {
-    let login = login_method(desired, name);
+    let login = desired.login_method(name);
     match check(client, name, &login).await? {
         Credential::Matches | Credential::Unknown => return Ok(()),
         _ if name == ROOT => return Err(login_failed(client, name)),

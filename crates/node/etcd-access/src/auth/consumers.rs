@@ -32,8 +32,9 @@ impl Consumers {
         consumer: &Consumer,
         current: &mut Current,
     ) -> Result<Option<String>, Failure> {
-        let password = consumer.user.as_ref().and_then(|user| user.password.clone());
-        let Some(password) = password.filter(|_| self.numbered) else { return Ok(Some(consumer.username())) };
+        let Some(password) = consumer.password().filter(|_| self.numbered) else {
+            return Ok(Some(consumer.username()));
+        };
         let users = self.users_of(consumer, current);
         // With further roles, it could not be told from a user of others after the next change of the password.
         if consumer.roles().is_empty() && users.contains(&consumer.username().as_str()) {
@@ -45,7 +46,7 @@ impl Consumers {
         let Some(client) = client.filter(|_| current.enabled && !(self.retire && users.len() == 1)) else {
             return Ok(numbered.into_iter().next());
         };
-        let login = LoginMethod::Password(password);
+        let login = LoginMethod::Password(password.clone());
         for name in numbered {
             if observe::check(client, &name, &login).await? == Credential::Matches {
                 current.users.entry(name.clone()).and_modify(|user| user.credential = Credential::Matches);

@@ -76,6 +76,20 @@ pub(crate) struct Desired {
 }
 
 impl Desired {
+    /// The users that should log in with a certain password, or without one.
+    pub(crate) fn users_with_login(&self) -> impl Iterator<Item = &String> {
+        let has_login = |user: &DesiredUser| !matches!(user.login, LoginMethod::Keep);
+        self.users.iter().filter(move |(_, user)| user.as_ref().is_some_and(has_login)).map(|(name, _)| name)
+    }
+
+    /// How the user should log in.
+    pub(crate) fn login_method(&self, name: &str) -> LoginMethod {
+        if name == ROOT {
+            return self.root_password.clone().map_or(LoginMethod::Keep, LoginMethod::Password);
+        }
+        self.users.get(name).and_then(Option::as_ref).map_or(LoginMethod::Keep, |user| user.login.clone())
+    }
+
     /// A state as shown in results, with the user of each application.
     pub(crate) fn describe(&self, state: &Current) -> Value {
         let mut auth = state.to_value();
@@ -135,11 +149,15 @@ impl Step {
     }
 
     pub(crate) fn effects(steps: &[Self]) -> AuthEffects {
-        AuthEffects {
-            enables: steps.contains(&Self::Enable),
-            sets_password: steps
-                .iter()
-                .any(|step| matches!(step, Self::AddUser(_) | Self::RecreateUser { .. } | Self::SetPassword(_))),
+        let sets_password = steps.iter().any(|step| step.credential_of().is_some());
+        AuthEffects { enables: steps.contains(&Self::Enable), sets_password }
+    }
+
+    /// The user whose credential the step sets.
+    pub(crate) fn credential_of(&self) -> Option<&str> {
+        match self {
+            Self::AddUser(name) | Self::RecreateUser { name, .. } | Self::SetPassword(name) => Some(name),
+            _ => None,
         }
     }
 
@@ -163,9 +181,7 @@ impl Current {
             }
             Step::DeleteRole(role) => {
                 self.roles.remove(role);
-                self.users.values_mut().for_each(|user| {
-                    user.roles.remove(role);
-                });
+                self.users.values_mut().for_each(|user| user.roles.retain(|own| own != role));
             }
             Step::Grant { role, range, access } => grant(self.roles.entry(role.clone()).or_default(), range, *access),
             Step::Revoke { role, range } => {
@@ -189,9 +205,7 @@ impl Current {
                 });
             }
             Step::RevokeRole { user, role } => {
-                self.users.entry(user.clone()).and_modify(|user| {
-                    user.roles.remove(role);
-                });
+                self.users.entry(user.clone()).and_modify(|user| user.roles.retain(|own| own != role));
             }
             Step::Enable => self.enabled = true,
             Step::Disable => self.enabled = false,

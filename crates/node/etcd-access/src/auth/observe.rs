@@ -78,11 +78,9 @@ pub(crate) async fn observe(
     if let Some(user) = current.users.get_mut(ROOT) {
         user.credential = root.unwrap_or(Credential::Unknown);
     }
-    if enabled {
-        for (name, user) in &mut current.users {
-            if let Some(Some(wanted)) = desired.users.get(name) {
-                user.credential = check(client, name, &wanted.login).await?;
-            }
+    for (name, user) in &mut current.users {
+        if enabled && let Some(Some(wanted)) = desired.users.get(name) {
+            user.credential = check(client, name, &wanted.login).await?;
         }
     }
     Ok(current)

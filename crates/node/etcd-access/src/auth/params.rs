@@ -154,14 +154,10 @@ impl AuthRequest {
 fn of_consumer(consumer: &Consumer) -> Option<(DesiredUser, BTreeMap<Range, Access>)> {
     let user = consumer.user.as_ref().filter(|_| consumer.state == State::Present)?;
     let login = user.password.clone().map_or(LoginMethod::NoPassword, LoginMethod::Password);
-    let prefixes = |prefixes: &[String], access| {
-        let range = |prefix: &String| Some((Range::of_option(prefix, None, true).ok()?, access));
-        prefixes.iter().filter_map(range).collect::<Vec<_>>()
-    };
-    let permissions =
-        prefixes(&user.read, Access::Read).into_iter().chain(prefixes(&user.readwrite, Access::ReadWrite));
+    let read = user.read.iter().map(|prefix| (Range::prefix(prefix.as_bytes()), Access::Read));
+    let written = user.readwrite.iter().map(|prefix| Range::prefix(prefix.as_bytes()));
     let keys = consumer.keys().iter().filter_map(|key| Range::of_option(key, None, false).ok());
-    let permissions = permissions.chain(keys.map(|key| (key, Access::ReadWrite)));
+    let permissions = read.chain(written.chain(keys).map(|range| (range, Access::ReadWrite)));
     let roles = Some(consumer.roles().into_iter().chain([consumer.name.clone()]).collect());
     Some((DesiredUser { login, roles }, permissions.collect()))
 }
@@ -189,9 +185,8 @@ impl User {
             }
             (Some(password), false) => {
                 if password.expose_secret().is_empty() {
-                    let msg =
-                        "has an empty password: set one, or use no_password for a user that logs in by certificate";
-                    problems.push(format!("{path} ({}) {msg}", self.name));
+                    let next = "set one, or use no_password for a user that logs in by certificate";
+                    problems.push(format!("{path} ({}) has an empty password: {next}", self.name));
                 }
                 if let Some(problem) = password::problem(password.expose_secret()) {
                     problems.push(format!("the password of {path} ({}) {problem}", self.name));

@@ -163,10 +163,7 @@ impl Planner<'_> {
         match (user.credential, &wanted.login) {
             (_, LoginMethod::Keep) | (Credential::Matches, _) | (Credential::Unknown, LoginMethod::NoPassword) => {}
             (Credential::OtherPassword, _) => self.push(Step::SetPassword(name)),
-            (Credential::OtherKind, _) => {
-                let roles = user.roles.clone();
-                self.push(Step::RecreateUser { name, roles });
-            }
+            (Credential::OtherKind, _) => self.push(Step::RecreateUser { name, roles: user.roles.clone() }),
             // Passwords can be checked only while authentication is enabled. When it is being enabled, they are set
             // unchecked.
             (Credential::Unknown, LoginMethod::Password(_)) if self.enabling() => self.push(Step::SetPassword(name)),
@@ -177,26 +174,21 @@ impl Planner<'_> {
     fn remove(&mut self) {
         let (purge, desired) = (self.desired.purge, self.desired);
         for (name, user) in self.state.users.clone() {
-            let step = match desired.users.get(&name) {
-                Some(Some(wanted)) if purge.grants => {
-                    self.revoke_roles(&name, &user.roles, wanted);
-                    continue;
-                }
-                Some(Some(_)) => continue,
-                Some(None) => Step::DeleteUser(name),
-                None if purge.users && name != ROOT && desired.admin.as_ref() != Some(&name) => Step::DeleteUser(name),
-                None => continue,
-            };
-            self.push(step);
+            let is_purged = purge.users && name != ROOT && desired.admin.as_ref() != Some(&name);
+            match desired.users.get(&name) {
+                Some(Some(wanted)) if purge.grants => self.revoke_roles(&name, &user.roles, wanted),
+                Some(None) => self.push(Step::DeleteUser(name)),
+                None if is_purged => self.push(Step::DeleteUser(name)),
+                Some(Some(_)) | None => {}
+            }
         }
         let needed = BTreeSet::from_iter(desired.users.values().flatten().flat_map(|user| user.roles.iter().flatten()));
         for (name, permissions) in self.state.roles.clone() {
             match desired.roles.get(&name) {
                 Some(Some(wanted)) if purge.permissions => self.revoke_permissions(&name, &permissions, wanted),
-                Some(Some(_)) => {}
                 Some(None) => self.push(Step::DeleteRole(name)),
                 None if purge.roles && name != ROOT && !needed.contains(&name) => self.push(Step::DeleteRole(name)),
-                None => {}
+                Some(Some(_)) | None => {}
             }
         }
     }
@@ -219,12 +211,8 @@ impl Planner<'_> {
         if self.enabling() {
             self.push(Step::Enable);
             self.push(Step::VerifyLogin(ROOT.to_owned()));
-            for (name, wanted) in &self.desired.users {
-                let has_login = wanted.as_ref().is_some_and(|user| !matches!(user.login, LoginMethod::Keep));
-                let existed = self.before.users.contains_key(name);
-                if has_login && existed {
-                    self.push(Step::VerifyLogin(name.clone()));
-                }
+            for name in self.desired.users_with_login().filter(|name| self.before.users.contains_key(*name)) {
+                self.push(Step::VerifyLogin(name.clone()));
             }
         } else if self.before.enabled && !self.desired.enabled {
             self.push(Step::Disable);

@@ -1,5 +1,6 @@
 //! Ranges of keys, and the access that a permission grants.
 
+use etcd_cluster::keyspace::range_end;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -31,18 +32,18 @@ impl Range {
         if prefix.is_empty() {
             return Self { key: ZERO.to_vec(), end: ZERO.to_vec() };
         }
-        Self { key: prefix.to_vec(), end: prefix_end(prefix) }
+        Self { key: prefix.to_vec(), end: range_end(prefix) }
     }
 
     /// The range that the options describe, or why they are invalid.
-    pub(crate) fn of_option(key: &str, range_end: Option<&str>, prefix: bool) -> Result<Self, String> {
-        let end = range_end.unwrap_or_default().as_bytes();
+    pub(crate) fn of_option(key: &str, given_end: Option<&str>, prefix: bool) -> Result<Self, String> {
+        let end = given_end.unwrap_or_default().as_bytes();
         match (prefix, key.is_empty()) {
             (true, _) if !end.is_empty() => Err("prefix and range_end are mutually exclusive".into()),
             (true, _) => Ok(Self::prefix(key.as_bytes())),
             (false, true) => Err("key is empty: set it, or set prefix for all keys".into()),
             (false, false) if !end.is_empty() && end != ZERO && end <= key.as_bytes() => {
-                Err(format!("range_end {:?} does not come after key {key:?}", range_end.unwrap_or_default()))
+                Err(format!("range_end {:?} does not come after key {key:?}", given_end.unwrap_or_default()))
             }
             (false, false) => Ok(Self { key: key.as_bytes().to_vec(), end: end.to_vec() }),
         }
@@ -57,7 +58,7 @@ impl Range {
         if self.end.is_empty() {
             return json!({ "permission": access, "key": text(&self.key) });
         }
-        if self.end == prefix_end(&self.key) && self.end != ZERO {
+        if self.end == range_end(&self.key) && self.end != ZERO {
             return json!({ "permission": access, "key": text(&self.key), "prefix": true });
         }
         json!({ "permission": access, "key": text(&self.key), "range_end": text(&self.end) })
@@ -73,20 +74,12 @@ impl std::fmt::Display for Range {
             write!(formatter, "{key}")
         } else if self.end == ZERO {
             write!(formatter, "all keys from {key} on")
-        } else if self.end == prefix_end(&self.key) {
+        } else if self.end == range_end(&self.key) {
             write!(formatter, "{key}*")
         } else {
             write!(formatter, "{key} up to {}", self.end.escape_ascii())
         }
     }
-}
-
-/// The first key after all those that begin with the prefix.
-fn prefix_end(prefix: &[u8]) -> Vec<u8> {
-    let Some(last) = prefix.iter().rposition(|byte| *byte < 0xff) else { return ZERO.to_vec() };
-    let mut end = prefix[..=last].to_vec();
-    end[last] += 1;
-    end
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use etcd_cluster::client::MemberClient;
 use etcd_errors::Failure;
 use etcd_os::files::{recorded, write_atomic};
 use hmac::{Hmac, KeyInit, Mac};
-use secrecy::{ExposeSecret, SecretString};
+use secrecy::ExposeSecret;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use sha2::Sha256;
@@ -19,13 +19,6 @@ use std::path::Path;
 pub(crate) struct AuthRevision {
     pub(crate) cluster_id: u64,
     pub(crate) revision: u64,
-}
-
-impl AuthRevision {
-    /// The revision after this many changes.
-    pub(crate) fn after(self, changes: u64) -> Self {
-        Self { revision: self.revision + changes, ..self }
-    }
 }
 
 #[derive(Debug, Deserialize)]
@@ -40,10 +33,8 @@ struct Record {
 pub(crate) async fn auth_revision(client: &MemberClient) -> Result<Option<AuthRevision>, Failure> {
     // An error means that this etcd lacks the call. If permissions are missing instead, reading the users fails next,
     // with that error.
-    let status = client.auth_status().await?.ok();
-    Ok(status
-        .filter(|status| status.revision > 0)
-        .and_then(|status| Some(AuthRevision { cluster_id: status.cluster_id()?, revision: status.revision })))
+    let status = client.auth_status().await?.ok().filter(|status| status.revision > 0);
+    Ok(status.and_then(|status| Some(AuthRevision { cluster_id: status.cluster_id()?, revision: status.revision })))
 }
 
 /// The state that the last run found, if nothing has changed since.
@@ -65,12 +56,11 @@ pub(crate) fn write(path: &Path, revision: AuthRevision, desired: &Desired, auth
 /// act as salt.
 fn digest(revision: AuthRevision, desired: &Desired) -> Option<String> {
     let key = desired.root_password.as_ref()?.expose_secret().as_bytes();
-    let password = |password: &SecretString| password.expose_secret().to_owned();
     let users = desired.users.iter().map(|(name, user)| {
         let login = user.as_ref().map(|user| match &user.login {
             LoginMethod::Keep => json!("keep"),
             LoginMethod::NoPassword => json!("none"),
-            LoginMethod::Password(secret) => json!([password(secret)]),
+            LoginMethod::Password(secret) => json!([secret.expose_secret()]),
         });
         json!([name, login, user.as_ref().map(|user| &user.roles)])
     });

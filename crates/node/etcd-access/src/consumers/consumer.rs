@@ -9,8 +9,9 @@ use serde_json::Value;
 use std::path::{Path, PathBuf};
 
 /// What a consumer does when a file has changed.
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum Reaction {
     /// It reads the file by itself, or only when it starts.
     Nothing,
@@ -35,10 +36,6 @@ pub(crate) enum Preset {
 }
 
 impl Preset {
-    fn unit(self) -> &'static str {
-        self.into()
-    }
-
     /// The reactions to a change of the endpoints, the user or the password, and to a change of the certificate.
     fn reactions(self) -> [Reaction; 2] {
         match self {
@@ -158,7 +155,7 @@ impl Consumer {
     /// Its unit.
     #[must_use]
     pub fn unit(&self) -> Option<&str> {
-        self.unit.as_deref().or(self.preset.map(Preset::unit))
+        self.unit.as_deref().or(self.preset.map(Into::into))
     }
 
     /// Whether it is Patroni, by its preset or its format.
@@ -171,18 +168,15 @@ impl Consumer {
     #[must_use]
     pub fn reactions(&self) -> [Reaction; 2] {
         let [endpoints, certificate] = self.preset.map_or([Reaction::Nothing; 2], Preset::reactions);
-        let own = |given: Option<Option<Reaction>>, preset| given.flatten().unwrap_or(preset);
-        [
-            own(self.endpoints.as_ref().map(|file| file.on_change), endpoints),
-            own(self.certificate.as_ref().map(|certificate| certificate.on_change), certificate),
-        ]
+        let of_file = self.endpoints.as_ref().and_then(|file| file.on_change);
+        let of_certificate = self.certificate.as_ref().and_then(|certificate| certificate.on_change);
+        [of_file.unwrap_or(endpoints), of_certificate.unwrap_or(certificate)]
     }
 
     /// The name of its user in etcd, unless that has a number.
     #[must_use]
     pub fn username(&self) -> String {
-        let password = self.user.as_ref().and_then(|user| user.password.as_ref());
-        password.map_or_else(|| self.name.clone(), |password| with_digest(&self.name, password.expose_secret()))
+        self.password().map_or_else(|| self.name.clone(), |password| with_digest(&self.name, password.expose_secret()))
     }
 
     /// The roles of its user, in addition to its own. etcd lets only root compact, which the API server of Kubernetes does.
@@ -198,7 +192,7 @@ impl Consumer {
         if self.is_kube_apiserver() { &["compact_rev_key"] } else { &[] }
     }
 
-    fn has_format(&self, format: Format) -> bool {
+    pub(crate) fn has_format(&self, format: Format) -> bool {
         self.endpoints.as_ref().is_some_and(|file| file.format == format)
     }
 
@@ -206,15 +200,10 @@ impl Consumer {
     #[must_use]
     pub fn api_server_unit(&self) -> Option<&str> {
         if self.is_kube_apiserver() {
-            return self.unit().or(Some(Preset::KubeApiserver.unit()));
+            return self.unit().or(Some(Preset::KubeApiserver.into()));
         }
         let mut prefixes = self.user.iter().flat_map(|user| &user.readwrite);
-        prefixes.any(|prefix| prefix.trim_end_matches('/') == "/registry").then_some(Preset::KubeApiserver.unit())
-    }
-
-    /// Whether it gets its endpoints in a drop-in for the unit of an API server.
-    pub(crate) fn has_drop_in(&self) -> bool {
-        self.has_format(Format::KubeApiserver)
+        prefixes.any(|prefix| prefix.trim_end_matches('/') == "/registry").then_some(Preset::KubeApiserver.into())
     }
 
     fn is_kube_apiserver(&self) -> bool {
@@ -224,7 +213,11 @@ impl Consumer {
     /// Whether its user has a password.
     #[must_use]
     pub fn has_password(&self) -> bool {
-        self.user.as_ref().is_some_and(|user| user.password.is_some())
+        self.password().is_some()
+    }
+
+    pub(crate) fn password(&self) -> Option<&SecretString> {
+        self.user.as_ref()?.password.as_ref()
     }
 
     /// Whether its user has no password.
@@ -254,58 +247,41 @@ impl Consumer {
     /// What contradicts itself, as sentences.
     #[must_use]
     pub fn problems(&self) -> Vec<String> {
-        let mut problems = Vec::new();
-        let mut refuse = |when: bool, what: &str| {
-            if when {
-                problems.push(what.to_owned());
-            }
-        };
-        let by_name = self.certificate.as_ref().is_some_and(|certificate| certificate.cn == CommonName::Name);
-        let password = self.user.as_ref().map(|user| user.password.is_some());
-        refuse(self.name.is_empty() || self.name == "root", "its name must not be empty or root");
-        let kubernetes = self.is_kube_apiserver();
-        refuse(
-            password == Some(false) && !by_name && !kubernetes,
-            "its user needs a password, or a certificate with cn: name",
-        );
-        refuse(
-            kubernetes && self.state == State::Present && password.is_some_and(|password| password || !by_name),
-            "kube-apiserver cannot send a password: give it a user without one, and a certificate with cn: name",
-        );
-        refuse(
-            self.has_format(Format::KubeApiserver) && self.state == State::Present && self.certificate.is_none(),
-            "format: kube_apiserver needs a certificate",
-        );
-        refuse(
-            password == Some(true) && by_name,
-            "its user has a password, and a certificate with cn: name: remove one of them",
-        );
-        refuse(
-            self.hosts.is_empty() && (self.unit().is_some() || self.check.is_some()),
-            "preset, unit and check need hosts",
-        );
-        if let Some(file) = &self.endpoints {
-            let template = file.format == Format::Template;
-            refuse(template != file.content.is_some(), "endpoints.content is for format: template, and required there");
-            refuse(!file.path.is_absolute(), "endpoints.path is not an absolute path");
-        }
-        if let Some(directory) = self.certificate_directory() {
-            refuse(
-                directory.starts_with("/etc/etcd"),
-                "certificate.directory is that of the members: choose another one",
-            );
-            refuse(!directory.is_absolute(), "certificate.directory is not an absolute path");
-        }
-        problems
+        let (is_present, kubernetes) = (self.state == State::Present, self.is_kube_apiserver());
+        let (file, directory) = (self.endpoints.as_ref(), self.certificate_directory());
+
+        let cannot_log_in = self.logs_in_by_certificate() && !self.has_common_name();
+        let has_two_logins = self.has_password() && self.has_common_name();
+        let lacks_certificate = self.has_format(Format::KubeApiserver) && is_present && self.certificate.is_none();
+        let lacks_hosts = self.hosts.is_empty() && (self.unit().is_some() || self.check.is_some());
+        let misplaces_content = file.is_some_and(|file| (file.format == Format::Template) != file.content.is_some());
+        let is_with_members = directory.is_some_and(|directory| directory.starts_with("/etc/etcd"));
+
+        let checks = [
+            (self.name.is_empty() || self.name == "root", "its name must not be empty or root"),
+            (cannot_log_in && !kubernetes, "its user needs a password, or a certificate with cn: name"),
+            (
+                kubernetes && is_present && (self.has_password() || cannot_log_in),
+                "kube-apiserver cannot send a password: give it a user without one, and a certificate with cn: name",
+            ),
+            (lacks_certificate, "format: kube_apiserver needs a certificate"),
+            (has_two_logins, "its user has a password, and a certificate with cn: name: remove one of them"),
+            (lacks_hosts, "preset, unit and check need hosts"),
+            (misplaces_content, "endpoints.content is for format: template, and required there"),
+            (self.endpoints_file().is_some_and(Path::is_relative), "endpoints.path is not an absolute path"),
+            (is_with_members, "certificate.directory is that of the members: choose another one"),
+            (directory.is_some_and(Path::is_relative), "certificate.directory is not an absolute path"),
+        ];
+        checks.into_iter().filter(|(fails, _)| *fails).map(|(_, problem)| problem.to_owned()).collect()
+    }
+
+    fn has_common_name(&self) -> bool {
+        self.certificate.as_ref().is_some_and(|certificate| certificate.cn == CommonName::Name)
     }
 
     /// The common name of its certificate; empty without one.
     pub(crate) fn common_name(&self) -> &str {
-        if self.certificate.as_ref().is_some_and(|certificate| certificate.cn == CommonName::Name) {
-            &self.name
-        } else {
-            ""
-        }
+        if self.has_common_name() { &self.name } else { "" }
     }
 
     /// The paths of the authority, the certificate and its key.
@@ -320,11 +296,7 @@ impl Consumer {
         let user = certificate.and_then(|one| one.owner.clone());
         let group = certificate.and_then(|one| one.group.clone()).or_else(|| user.clone());
         // On the controller, this process is that of the user who runs Ansible.
-        let default = if self.hosts.is_empty() {
-            (geteuid().to_string(), getegid().to_string())
-        } else {
-            ("root".to_owned(), "root".to_owned())
-        };
-        (user.unwrap_or(default.0), group.unwrap_or(default.1))
+        let default = |own_id: String| if self.hosts.is_empty() { own_id } else { "root".to_owned() };
+        (user.unwrap_or(default(geteuid().to_string())), group.unwrap_or(default(getegid().to_string())))
     }
 }

@@ -51,16 +51,8 @@ async fn first_accepted(
 ) -> Result<Option<String>, Failure> {
     let [ca_cert, client_cert, client_key] =
         consumer.certificate_files().map(|files| files.map(Some)).unwrap_or_default();
-    let endpoints = endpoints.to_vec();
-    let connection = Connection {
-        endpoints,
-        ca_cert,
-        client_cert,
-        client_key,
-        timeout: 60,
-        dial_timeout: 3,
-        ..Connection::default()
-    };
+    let limits = Connection { timeout: 60, dial_timeout: 3, ..Connection::default() };
+    let connection = Connection { endpoints: endpoints.to_vec(), ca_cert, client_cert, client_key, ..limits };
 
     let client = Session::new(&connection)?.connect_any().await?;
     for name in candidates {

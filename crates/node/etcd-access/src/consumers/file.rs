@@ -9,7 +9,7 @@ use crate::consumers::{keys, ownership, patroni};
 use etcd_config::file::parse;
 use etcd_errors::{Failure, refused};
 use etcd_facts::{Diff, Object};
-use etcd_os::files::{create_directories, existing, parent, read_mode, resolve_owner, resolve_user, write_atomic};
+use etcd_os::files::{self, create_directories, parent, read_mode, resolve_owner, resolve_user, write_atomic};
 use serde_json::Value;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -25,8 +25,7 @@ pub(crate) struct Change {
     pub(crate) path: PathBuf,
     before: String,
     after: String,
-    owner: (u32, u32),
-    mode: u32,
+    attributes: Attributes,
     /// The file that marks it as ours, if its content does not.
     marker: Option<PathBuf>,
 }
@@ -46,38 +45,35 @@ impl Change {
     ) -> Result<Option<Self>, Failure> {
         // A link stays.
         let path = file.path.canonicalize().unwrap_or_else(|_| file.path.clone());
-        let before = existing(std::fs::read_to_string(&path))
+        let before = files::existing(std::fs::read_to_string(&path))
             .map_err(|error| Failure::io(format!("read {}", path.display()), error))?;
         let after = updated(file, before.as_deref(), values.render(file)?);
         let after = after.map_err(|problem| failure(format!("{} {problem}", path.display())))?;
         let present = path.metadata().ok();
-        let present_owner = present.as_ref().map(|one| (one.uid(), one.gid()));
-        let present_mode = present.map(|one| one.mode() & 0o7777);
+        let present = present.map(|one| Attributes { owner: (one.uid(), one.gid()), mode: one.mode() & 0o7777 });
         let invalid = |problem: String| failure(format!("{}: {problem}", path.display()));
         let user = file.owner.as_deref().unwrap_or(&owner.0);
         let group = file.group.as_deref().or(file.owner.as_deref()).unwrap_or(&owner.1);
-        let wanted = match (present_owner, &file.owner, &file.group) {
-            (Some(present), None, None) => present,
+        let wanted = match (present, &file.owner, &file.group) {
+            (Some(present), None, None) => present.owner,
             _ => resolve_owner(user, group).map_err(invalid)?,
         };
         let mode = match &file.mode {
             Some(mode) => read_mode(mode).map_err(invalid)?,
-            None => present_mode.unwrap_or(MODE),
+            None => present.map_or(MODE, |present| present.mode),
         };
         let mut attributes = Attributes { owner: wanted, mode };
         if attributes.is_public() && file.mode.is_none() && values.show_password(file)? {
             attributes = closed(file, &path, attributes, application)?;
         }
 
-        let Attributes { owner: wanted, mode } = attributes;
-        let same = Some(wanted) == present_owner && Some(mode) == present_mode;
-        if after.is_none() && same {
+        if after.is_none() && present == Some(attributes) {
             return Ok(None);
         }
         let before = before.unwrap_or_default();
         let after = after.unwrap_or_else(|| before.clone());
         let marker = (file.format == Format::Template).then(|| ownership::marker(&file.path));
-        Ok(Some(Self { path, before, after, owner: wanted, mode, marker }))
+        Ok(Some(Self { path, before, after, attributes, marker }))
     }
 
     /// The difference, unless the file has passwords. It may also have those of others.
@@ -89,12 +85,13 @@ impl Change {
     }
 
     pub(crate) fn write(&self) -> Result<(), Failure> {
-        let failed = |error| Failure::io(format!("write {}", self.path.display()), error);
+        let Attributes { owner, mode } = self.attributes;
+        let failed = |error| files::unwritten(&self.path, error);
         create_directories(parent(&self.path), 0o777).map_err(failed)?;
         if let Some(marker) = &self.marker {
-            write_atomic(marker, b"", Some(self.owner), 0o644).map_err(failed)?;
+            write_atomic(marker, b"", Some(owner), 0o644).map_err(failed)?;
         }
-        write_atomic(&self.path, self.after.as_bytes(), Some(self.owner), self.mode).map_err(failed)
+        write_atomic(&self.path, self.after.as_bytes(), Some(owner), mode).map_err(failed)
     }
 }
 

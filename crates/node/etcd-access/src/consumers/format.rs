@@ -7,6 +7,7 @@ use etcd_facts::Object;
 use etcd_http::address::without_scheme;
 use minijinja::context;
 use secrecy::ExposeSecret;
+use serde::Serialize;
 use serde_json::{Value, json};
 
 /// The desired content.
@@ -19,7 +20,8 @@ pub(crate) enum Content {
 }
 
 /// What a consumer needs to know. A value that it does not have is empty.
-#[derive(Clone)]
+/// As JSON, it has the keys of the formats `json` and `yaml`.
+#[derive(Clone, Serialize)]
 pub(crate) struct Values {
     endpoints: Vec<String>,
     ca_file: String,
@@ -67,8 +69,7 @@ impl Values {
     pub(crate) fn of(consumer: &Consumer, endpoints: &[String], username: String) -> Self {
         let files = consumer.certificate_files().map(|files| files.map(|path| path.display().to_string()));
         let [ca_file, cert_file, key_file] = files.unwrap_or_default();
-        let password = consumer.user.as_ref().and_then(|user| user.password.as_ref());
-        let password = password.map(|password| password.expose_secret().to_owned()).unwrap_or_default();
+        let password = consumer.password().map(|password| password.expose_secret().to_owned()).unwrap_or_default();
         let username = if password.is_empty() { String::new() } else { username };
         Self { endpoints: endpoints.to_vec(), ca_file, cert_file, key_file, username, password }
     }
@@ -92,23 +93,6 @@ impl Values {
 
     /// The file in this format.
     pub(crate) fn render(&self, file: &Endpoints) -> Result<Content, Failure> {
-        let keys = |pairs: &[(&str, Value)]| {
-            let given = pairs.iter().filter(|(_, value)| value.as_str() != Some(""));
-            given.map(|(key, value)| ((*key).to_owned(), value.clone())).collect::<Object>()
-        };
-        let secure = self.endpoints.iter().any(|url| url.starts_with("https://"));
-        let (ca, cert, key) = (json!(self.ca_file), json!(self.cert_file), json!(self.key_file));
-        let (username, password) = (json!(self.username), json!(self.password));
-        let plain = || {
-            keys(&[
-                ("endpoints", json!(self.endpoints)),
-                ("ca_file", ca.clone()),
-                ("cert_file", cert.clone()),
-                ("key_file", key.clone()),
-                ("username", username.clone()),
-                ("password", password.clone()),
-            ])
-        };
         Ok(match file.format {
             Format::Env => self.fill(ENV)?,
             Format::List => self.fill("{endpoints}\n")?,
@@ -116,30 +100,33 @@ impl Values {
             Format::Confd => self.fill(CONFD)?,
             Format::KubeApiserver => self.fill(KUBE_APISERVER)?,
             Format::Template => self.fill(file.content.as_deref().unwrap_or_default())?,
-            Format::Json => Content::Text(format!("{:#}\n", Value::Object(plain()))),
-            Format::Yaml => Content::Keys(plain()),
-            Format::Patroni => Content::Keys(keys(&[(
-                "etcd3",
-                Value::Object(keys(&[
-                    ("hosts", json!(self.hosts())),
-                    ("protocol", json!(if secure { "https" } else { "http" })),
-                    ("cacert", ca),
-                    ("cert", cert),
-                    ("key", key),
-                    ("username", username),
-                    ("password", password),
-                ])),
-            )])),
-            Format::VipManager => Content::Keys(keys(&[
-                ("dcs-type", json!("etcd")),
-                ("dcs-endpoints", json!(self.endpoints)),
-                ("etcd-ca-file", ca),
-                ("etcd-cert-file", cert),
-                ("etcd-key-file", key),
-                ("etcd-user", username),
-                ("etcd-password", password),
-            ])),
+            Format::Json => Content::Text(format!("{:#}\n", Value::Object(given(json!(self))))),
+            Format::Yaml => Content::Keys(given(json!(self))),
+            Format::Patroni => Content::Keys(given(json!({ "etcd3": self.patroni() }))),
+            Format::VipManager => Content::Keys(given(json!({
+                "dcs-type": "etcd",
+                "dcs-endpoints": self.endpoints,
+                "etcd-ca-file": self.ca_file,
+                "etcd-cert-file": self.cert_file,
+                "etcd-key-file": self.key_file,
+                "etcd-user": self.username,
+                "etcd-password": self.password,
+            }))),
         })
+    }
+
+    /// Patroni's section `etcd3`.
+    fn patroni(&self) -> Object {
+        let secure = self.endpoints.iter().any(|url| url.starts_with("https://"));
+        given(json!({
+            "hosts": self.hosts(),
+            "protocol": if secure { "https" } else { "http" },
+            "cacert": self.ca_file,
+            "cert": self.cert_file,
+            "key": self.key_file,
+            "username": self.username,
+            "password": self.password,
+        }))
     }
 
     /// Fills in a template, see the documentation of `content`.
@@ -155,6 +142,12 @@ impl Values {
             .map(Content::Text)
             .map_err(|error| Failure::new(Fault::Internal, format!("cannot fill in the endpoints file: {error}")))
     }
+}
+
+/// The entries of a mapping, except those with an empty string.
+fn given(mapping: Value) -> Object {
+    let Value::Object(entries) = mapping else { return Object::new() };
+    entries.into_iter().filter(|(_, value)| value != "").collect()
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use crate::consumers::consumer::Consumer;
 use crate::consumers::{changed_at, patroni};
 use etcd_errors::Failure;
 use etcd_http::address::without_scheme;
-use etcd_os::files::{self, create_directories, parent, write_atomic};
+use etcd_os::files::{self, create_directories, parent};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -52,11 +52,8 @@ pub(crate) fn write(consumer: &Consumer, stamp: &Path, endpoints: &[String]) -> 
     let mut times = read(consumer, stamp, endpoints);
     let secured = patroni::moves_to_tls(consumer, endpoints).then(SystemTime::now).or_else(|| secured_at(stamp));
     times.extend(secured.map(|time| (TLS.to_owned(), time)));
-    let write = || {
-        create_directories(parent(&path), 0o777)?;
-        write_atomic(&path, &serde_json::to_vec(&times)?, None, 0o644)
-    };
-    write().map_err(|error| files::unwritten(&path, error))
+    create_directories(parent(&path), 0o777).map_err(|error| files::unwritten(&path, error))?;
+    files::write_public(&path, serde_json::to_vec(&times).map_err(|error| files::unwritten(&path, error))?)
 }
 
 #[cfg(test)]

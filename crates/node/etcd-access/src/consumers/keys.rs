@@ -14,24 +14,18 @@ pub(crate) fn set(text: &str, keys: &Object) -> Result<Option<String>, String> {
     let before = parse(text).map_err(|error| format!("is {error}"))?;
     let mut wanted = before.clone();
     for (key, value) in keys {
-        let merged = match (before.get(key), value) {
-            (Some(Value::Object(old)), Value::Object(new)) => {
-                let mut merged = old.clone();
-                merged.extend(new.clone());
-                Value::Object(merged)
-            }
-            _ => value.clone(),
-        };
-        wanted.insert(key.clone(), merged);
+        match (wanted.entry(key).or_insert(Value::Null), value) {
+            (Value::Object(old), Value::Object(new)) => old.extend(new.clone()),
+            (old, new) => *old = new.clone(),
+        }
     }
     if wanted == before {
         return Ok(None);
     }
     let mut text = text.to_owned();
     for key in keys.keys().filter(|key| wanted.get(*key) != before.get(*key)) {
-        let entry = wanted.get(key).cloned().unwrap_or_default();
-        let entry = to_yaml(&Object::from_iter([(key.clone(), entry)])).map_err(|error| error.to_string())?;
-        text = replace(&text, key, &entry);
+        let entry = Object::from_iter([(key.clone(), wanted[key].clone())]);
+        text = replace(&text, key, &to_yaml(&entry).map_err(|error| error.to_string())?);
     }
     match parse(&text) {
         Ok(after) if after == wanted => Ok(Some(text)),
@@ -44,17 +38,15 @@ fn replace(text: &str, key: &str, entry: &str) -> String {
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
     let Some(start) = lines.iter().position(|line| key_of(line) == Some(key)) else {
         let end = lines.iter().position(|line| line.trim_end() == "...").unwrap_or(lines.len());
-        let before: String = lines.iter().take(end).copied().collect();
+        let before = lines[..end].concat();
         let line_end = if before.is_empty() || before.ends_with('\n') { "" } else { "\n" };
-        return format!("{before}{line_end}{entry}{}", lines.iter().skip(end).copied().collect::<String>());
+        return format!("{before}{line_end}{entry}{}", lines[end..].concat());
     };
     let is_outside = |line: &&str| !line.starts_with([' ', '\t', '-', '#', '\n', '\r']);
     let next = lines.iter().skip(start + 1).position(is_outside).map_or(lines.len(), |at| start + 1 + at);
     let is_between = |line: &&&str| line.trim().is_empty() || line.starts_with('#');
     let between = lines.iter().take(next).skip(start + 1).rev().take_while(is_between).count();
-    let before = lines.iter().take(start).copied();
-    let after = lines.iter().skip(next - between).copied();
-    before.chain([entry]).chain(after).collect()
+    format!("{}{entry}{}", lines[..start].concat(), lines[next - between..].concat())
 }
 
 /// The key of an entry at the top level.

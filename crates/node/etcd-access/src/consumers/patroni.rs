@@ -108,10 +108,8 @@ impl Timing {
         let longest = ["loop_wait", "retry_timeout"].map(|key| seconds(&dynamic[key]).unwrap_or(10).min(3600));
         // Without the cluster, it may not return its configuration.
         let is_active = || query(consumer, "/patroni").is_some_and(|status| status["failsafe_mode_is_active"] == true);
-        Self {
-            longest: Duration::from_secs(longest.iter().sum()),
-            failsafe: dynamic["failsafe_mode"] == true || is_active(),
-        }
+        let failsafe = dynamic["failsafe_mode"] == true || is_active();
+        Self { longest: Duration::from_secs(longest.iter().sum()), failsafe }
     }
 
     /// Whether its last read of the cluster is overdue.
@@ -125,14 +123,12 @@ impl Timing {
         // Not the time of the signal: a request to its REST API may have read the cluster since.
         let since = SystemTime::now();
         let wait = Wait::timeout(self.longest.max(Duration::from_secs(patience)));
-        wait.block_until(
-            || Reloaded::since(since, query(consumer, "/patroni").as_ref()),
-            |found| match found {
-                Reloaded::Connected => true,
-                Reloaded::CutOff => false,
-                _ => since.elapsed().unwrap_or_default() >= self.longest,
-            },
-        )
+        let ask = || Reloaded::since(since, query(consumer, "/patroni").as_ref());
+        wait.block_until(ask, |found| match found {
+            Reloaded::Connected => true,
+            Reloaded::CutOff => false,
+            Reloaded::Unknown => since.elapsed().unwrap_or_default() >= self.longest,
+        })
     }
 }
 

@@ -1,6 +1,6 @@
 //! The application's unit: whether it has read its files, and how it gets to read them again.
 
-use crate::consumers::consumer::{Consumer, Reaction};
+use crate::consumers::consumer::{Consumer, Format, Reaction};
 use crate::consumers::patroni::{self, Discovery, Reloaded, Timing};
 use crate::consumers::{changed_at, failure, history, probe};
 use etcd_errors::{Failure, Playbook};
@@ -12,7 +12,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 const POLL: Duration = Duration::from_millis(200);
@@ -54,7 +54,8 @@ pub(crate) fn pending(stamp: &Path) -> PathBuf {
 impl<'a> Application<'a> {
     pub(crate) fn observe(consumer: &'a Consumer, state_dir: &Path) -> Result<Self, Failure> {
         let unit = consumer.unit().map(systemd::show).transpose()?.filter(|unit| unit.load_state == "loaded");
-        if consumer.has_drop_in() && !consumer.hosts.is_empty() && unit.is_none() && Path::new(STATIC_POD).exists() {
+        let lacks_unit = unit.is_none() && !consumer.hosts.is_empty();
+        if lacks_unit && consumer.has_format(Format::KubeApiserver) && Path::new(STATIC_POD).exists() {
             return Err(failure(format!(
                 "kube-apiserver is a static pod ({STATIC_POD}), which has no unit to restart and reads no drop-in: write the endpoints of {} with format: list, and put them into the manifest",
                 consumer.name
@@ -229,18 +230,13 @@ fn trouble(consumer: &Consumer, unit: &str, check: Option<&str>) -> Result<Optio
     if !state.is_active() {
         return Ok(Some(format!("it is {} (see journalctl -u {unit})", state.active_state)));
     }
-    let certificate = consumer.certificate_files();
-    Ok(check.and_then(
-        |check| if probe::is_url(check) { probe::get(check, certificate.as_ref()).err() } else { call(check) },
-    ))
+    let Some(check) = check else { return Ok(None) };
+    Ok(if probe::is_url(check) { probe::get(check, consumer.certificate_files().as_ref()).err() } else { call(check) })
 }
 
+/// The command of systemctl.
 fn verb(reaction: Reaction) -> Option<&'static str> {
-    match reaction {
-        Reaction::Nothing => None,
-        Reaction::Reload => Some("reload"),
-        Reaction::Restart => Some("restart"),
-    }
+    (reaction != Reaction::Nothing).then(|| reaction.into())
 }
 
 /// Runs a command. Returns why it failed.
@@ -249,12 +245,9 @@ fn call(command: &str) -> Option<String> {
     let path: Vec<_> = std::iter::once(programs::search_path()).chain(std::env::var_os("PATH")).collect();
     // The command may have a password.
     tracing::debug!("run the command that checks an application");
-    let run = Command::new("/bin/sh")
-        .args(["-c", command])
-        .env("PATH", path.join(OsStr::new(":")))
-        .stdin(Stdio::null())
-        .output();
-    match run {
+    let mut shell = Command::new("/bin/sh");
+    shell.args(["-c", command]).env("PATH", path.join(OsStr::new(":")));
+    match shell.output() {
         Ok(output) if output.status.success() => None,
         Ok(output) => {
             let said = String::from_utf8_lossy(&output.stderr);
