@@ -43,8 +43,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("monitors", "list", "Where the run manages the files of monitoring servers: each C(host) of the group C(infra), or a C(dir) on the controller."),
         Ret::new("password_files", "list", "The files with the root password, in the format of M(quorum.etcd.etcd_conf)."),
         Ret::new("tags", "list", "The tags that the run selects, for M(quorum.etcd.etcd_plan) with C(state=backup) or C(state=monitor)."),
-        Ret::new("environments", "dict", "For each cluster, the file with the environment of C(etcdctl), in the format of M(quorum.etcd.etcd_conf)."),
-        Ret::new("proxies", "str", "The variables of the environment that name a proxy, separated by spaces. etcd must not use any."),
         Ret::new("consumers", "dict", include_str!("docs/returned_consumers.txt")),
         Ret::new("missing_authorities", "list", "The directories without a certificate authority."),
         Ret::new("claims", "list", "The clusters of those authorities, for M(quorum.etcd.etcd_cert)."),

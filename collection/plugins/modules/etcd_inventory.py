@@ -357,16 +357,6 @@ tags:
   type: list
   returned: success
   elements: str
-environments:
-  description: >
-    For each cluster, the file with the environment of C(etcdctl), in the format of
-    M(quorum.etcd.etcd_conf).
-  type: dict
-  returned: success
-proxies:
-  description: The variables of the environment that name a proxy, separated by spaces. etcd must not use any.
-  type: str
-  returned: success
 consumers:
   description: >
     For each cluster with applications in C(etcd_consumers) their C(endpoints), and C(hosts): each

@@ -1,6 +1,7 @@
 //! The release archive of a host, from the user's path or URL.
 
 use etcd_config::version::Version;
+use etcd_os::files;
 use serde::Serialize;
 use std::path::Path;
 
@@ -38,9 +39,8 @@ impl Archive {
         let version = if directory.contains(VERSION) && !name.contains(VERSION) { "{version}-" } else { "" };
         let (url, sha256) = named.split_once("#sha256=").map_or((named, None), |(url, digest)| (url, Some(digest)));
         // A file that was fetched without this digest is not that archive.
-        let digest = sha256
-            .and_then(|digest| digest.get(..16))
-            .filter(|start| start.bytes().all(|digit| digit.is_ascii_hexdigit()));
+        let start = sha256.and_then(|digest| digest.get(..16));
+        let digest = start.filter(|start| start.bytes().all(|digit| digit.is_ascii_hexdigit()));
         let digest = digest.map(|start| format!("{start}-")).unwrap_or_default();
         Self {
             path: releases.join(format!("{digest}{version}{name}")).display().to_string(),
@@ -55,12 +55,11 @@ impl Archive {
         let path = Path::new(&self.path);
         let name = path.file_name().and_then(|name| name.to_str()).and_then(|name| name.split_once(VERSION));
         let Some((start, end)) = name.filter(|_| self.checksums.is_none()) else { return Vec::new() };
-        let entries = path.parent().and_then(|directory| std::fs::read_dir(directory).ok()).into_iter().flatten();
         let version = |name: &str| {
             let text = name.strip_prefix(start)?.strip_suffix(end)?;
             text.parse::<Version>().ok().filter(|version| version.to_string() == text)
         };
-        entries.flatten().filter_map(|entry| version(entry.file_name().to_str()?)).collect()
+        files::entries(files::parent(path)).filter_map(|entry| version(entry.file_name().to_str()?)).collect()
     }
 }
 

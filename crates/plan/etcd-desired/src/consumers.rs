@@ -7,7 +7,7 @@ use etcd_access::consumers::{Consumer, State};
 use etcd_errors::{Findings, Refusal, listed, refusal};
 use etcd_facts::consumers::{ConsumerTarget, Consumers};
 use etcd_facts::desired::CertificateSettings;
-use etcd_facts::{Cluster, Member};
+use etcd_facts::{Cluster, Member, Security};
 use itertools::Itertools;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -39,10 +39,8 @@ pub(crate) fn summarize(
     for consumer in consumers.filter(|consumer| consumer.state == State::Present) {
         cluster.has_local_certificates |= consumer.hosts.is_empty() && consumer.certificate_directory().is_some();
         if let Some(unit) = consumer.api_server_unit().filter(|_| !consumer.hosts.is_empty()) {
-            cluster
-                .kubernetes
-                .api_servers
-                .extend(hosts_of(&consumer, groups).into_iter().map(|host| (host, unit.into())));
+            let servers = hosts_of(&consumer, groups).into_iter().map(|host| (host, unit.into()));
+            cluster.kubernetes.api_servers.extend(servers);
         }
         cluster.consumer_prefixes.extend(consumer.user.iter().flat_map(|user| user.readwrite.clone()));
     }
@@ -83,38 +81,17 @@ pub(crate) fn of(
                     continue;
                 }
             };
-            let one = PlacedConsumer {
-                cluster: name,
-                certificates: hosts_of(&consumer, groups)
-                    .into_iter()
-                    .map(|host| {
-                        (
-                            host.clone(),
-                            member.and_then(|member| consumer.desired_certificate(&member.desired.certificate, &host)),
-                        )
-                    })
-                    .collect(),
-                consumer,
-            };
+            let certificate = |host: &String| consumer.desired_certificate(&member?.desired.certificate, host);
+            let on_hosts = hosts_of(&consumer, groups).iter().map(|host| (host.clone(), certificate(host))).collect();
+            let one = PlacedConsumer { cluster: name, consumer, certificates: on_hosts };
             let mut problems = one.consumer.problems();
             problems.extend(known.iter().filter_map(|other| one.conflict(other)));
-            let by_certificate =
-                problems.is_empty() && one.consumer.state == State::Present && one.consumer.logs_in_by_certificate();
-            if by_certificate && !member.is_some_and(Host::reads_common_names) {
+            if problems.is_empty() && one.cannot_log_in(member) {
                 problems.push(format!(
                     "its user has no password, and etcd reads names in certificates only with client-cert-auth: set {COMMON_NAMES} in etcd_config_extra"
                 ));
             }
-            let issuer = members.first().map(|member| &member.security).filter(|security| !security.issues());
-            if let Some(security) = issuer.filter(|_| one.certificates.iter().any(|(_, options)| options.is_some())) {
-                let (cause, instead) = if security.tls {
-                    ("etcd_cert_method is files", ", and give the application one of the members' CA yourself")
-                } else {
-                    ("etcd_tls is false", "")
-                };
-                problems
-                    .push(format!("no run can issue its certificate, because {cause}: remove certificate{instead}"));
-            }
+            problems.extend(members.first().and_then(|member| one.lacks_issuer(&member.security)));
             let is_patroni = one.consumer.state == State::Present && one.consumer.is_patroni();
             let of = format!("{VARIABLE}[{index}] ({}) of cluster {name}", one.consumer.name);
             findings
@@ -153,13 +130,28 @@ fn list<'a>(cluster: &Cluster, secrets: &'a Secrets) -> Result<&'a [Value], Refu
         return Err(refusal!(SettingsDiffer, cluster.name;
             "{VARIABLE} differs between {}: set it for the whole cluster", listed(&hosts)));
     }
-    value
-        .as_array()
-        .map(Vec::as_slice)
-        .ok_or_else(|| refusal!(InvalidConsumer, cluster.name; "{VARIABLE} of cluster {} is not a list", cluster.name))
+    let items = value.as_array().map(Vec::as_slice);
+    items.ok_or_else(|| refusal!(InvalidConsumer, cluster.name; "{VARIABLE} of cluster {} is not a list", cluster.name))
 }
 
 impl PlacedConsumer<'_> {
+    /// Whether it logs in by the name in its certificate, which this member does not read.
+    fn cannot_log_in(&self, member: Option<&Host<'_>>) -> bool {
+        let by_certificate = self.consumer.state == State::Present && self.consumer.logs_in_by_certificate();
+        by_certificate && !member.is_some_and(Host::reads_common_names)
+    }
+
+    /// Why no run can issue its certificate in a cluster with these settings.
+    fn lacks_issuer(&self, security: &Security) -> Option<String> {
+        let (cause, instead) = if security.tls {
+            ("etcd_cert_method is files", ", and give the application one of the members' CA yourself")
+        } else {
+            ("etcd_tls is false", "")
+        };
+        let lacks = !security.issues() && self.certificates.iter().any(|(_, options)| options.is_some());
+        lacks.then(|| format!("no run can issue its certificate, because {cause}: remove certificate{instead}"))
+    }
+
     /// Why this one and an earlier one exclude each other.
     fn conflict(&self, other: &Self) -> Option<String> {
         let name = &other.consumer.name;

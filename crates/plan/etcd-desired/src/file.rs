@@ -86,8 +86,9 @@ impl Named {
     ///
     /// Returns the problem, and a valid alternative.
     pub(crate) fn location(&self, variable: &str) -> Result<NamedLocation, Refusal> {
+        let hostless = |path: PathBuf, form| Ok(NamedLocation { host: String::new(), path, form });
         if let Some(target) = self.target()? {
-            return Ok(NamedLocation { host: String::new(), path: target.into(), form: Form::Recorded });
+            return hostless(target.into(), Form::Recorded);
         }
         let named = &self.named;
         if named.rsplit('/').next().is_some_and(|file| file.starts_with(SENT)) {
@@ -95,18 +96,11 @@ impl Named {
                 "{named} is a temporary copy of an earlier restore, which the next one deletes: rename it first"));
         }
         let form = Form::of(named);
-        let until = if named == "latest" {
-            Some(String::new())
-        } else {
-            clock::read_written(named).map(|time| time.to_string())
-        };
-        let is_file = self.directory.join(named).exists();
-        match until {
-            _ if is_file => {}
-            Some(until) if !until.is_empty() && !self.stray.is_empty() => {
-                return Err(split(variable, named, &self.stray));
-            }
-            Some(until) => return Ok(NamedLocation { host: String::new(), path: until.into(), form: Form::Time }),
+        match clock::read_written(named) {
+            _ if self.directory.join(named).exists() => {}
+            _ if named == "latest" => return hostless(PathBuf::new(), Form::Time),
+            Some(_) if !self.stray.is_empty() => return Err(split(variable, named, &self.stray)),
+            Some(until) => return hostless(until.to_string().into(), Form::Time),
             None if resembles_time(named) => {
                 return Err(refusal!(SnapshotLocation, "";
                     "{named} in {variable} is neither a file nor a time: write a time as 2026-01-02T09:00 for UTC, or as 2026-01-02T09:00+01:00"));
@@ -114,27 +108,22 @@ impl Named {
             None => {}
         }
         if is_in_bucket(named) {
-            return Ok(NamedLocation { host: String::new(), path: named.into(), form });
+            return hostless(named.into(), form);
         }
-        match named.split_once(":/") {
-            Some((host, path)) if !host.is_empty() && !host.contains('/') => {
-                if !self.hosts.iter().any(|known| known == host) {
-                    return Err(refusal!(SnapshotLocation, host;
-                        "{host} in {variable} is not a host in the inventory: use HOST:/FILE with one of its hosts, or a file on this machine"));
-                }
-                Ok(NamedLocation {
-                    host: host.to_owned(),
-                    path: PathBuf::from(format!("/{path}")),
-                    form: Form::of(path),
-                })
+
+        let is_known = |host: &str| self.hosts.iter().any(|known| known == host);
+        if let Some((host, path)) = named.split_once(":/").filter(|(host, _)| !host.is_empty() && !host.contains('/')) {
+            if !is_known(host) {
+                return Err(refusal!(SnapshotLocation, host;
+                    "{host} in {variable} is not a host in the inventory: use HOST:/FILE with one of its hosts, or a file on this machine"));
             }
-            _ => match named.split_once(':') {
-                Some((host, path)) if self.hosts.iter().any(|known| known == host) => Err(refusal!(SnapshotLocation,
-                    host;
-                    "{named} in {variable} has no absolute path: use {host}:/{path}, with the full path of the file")),
-                _ => Ok(NamedLocation { host: String::new(), path: self.directory.join(named), form }),
-            },
+            return Ok(NamedLocation { host: host.to_owned(), path: format!("/{path}").into(), form: Form::of(path) });
         }
+        if let Some((host, path)) = named.split_once(':').filter(|(host, _)| is_known(host)) {
+            return Err(refusal!(SnapshotLocation, host;
+                "{named} in {variable} has no absolute path: use {host}:/{path}, with the full path of the file"));
+        }
+        hostless(self.directory.join(named), form)
     }
 }
 

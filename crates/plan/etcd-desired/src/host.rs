@@ -82,9 +82,8 @@ impl Host<'_> {
             configuration.retain(|key, _| ["directories", "config", "etcd_binary"].contains(&key.as_str()));
         }
         if let Some(all) = names.as_object_mut() {
-            all.retain(|key, _| {
-                !["dependents", "jobs", "parsed", "copies", "target", "options"].contains(&key.as_str())
-            });
+            let wordy = ["dependents", "jobs", "parsed", "copies", "target", "options"];
+            all.retain(|key, _| !wordy.contains(&key.as_str()));
         }
         names
     }
@@ -136,12 +135,10 @@ fn host<'a>(
     releases: &Path,
     steps: Steps,
 ) -> Host<'a> {
-    let own_first = || {
-        let others = cluster.members.iter().filter(|other| other.host != member.host);
-        std::iter::once(member).chain(others)
-    };
-    let empty = Object::new();
-    let variables = params.hosts.get(&member.host).unwrap_or(&empty);
+    let others = cluster.members.iter().filter(|other| other.host != member.host);
+    let own_first = std::iter::once(member).chain(others);
+    let listeners = member.listen_client_urls.iter().take(1).chain([&member.listen_peer_url]);
+    let variables = params.variables(&member.host);
     let security = &member.security;
     let wal_dir = member.wal_dir.clone().unwrap_or_else(|| format!("{}/member/wal", member.data_dir));
     Host {
@@ -160,7 +157,7 @@ fn host<'a>(
         binary: value_or_default(variables, "etcd_binary"),
         cluster_without_data: steps.starts && !member.joins && !member.is_forced(Force::Foreign),
         endpoints: cluster.endpoints_of(member),
-        probe: own_first().flat_map(|member| [member.client_url.as_str(), member.peer_url.as_str()]).collect(),
+        probe: own_first.flat_map(|member| [member.client_url.as_str(), member.peer_url.as_str()]).collect(),
         ca_vaulted: member.ca_vaulted,
         archive: text(variables, "etcd_archive").map(|named| Archive::of(&named, releases)),
         parsed: params.corrections.get(&member.host).cloned().unwrap_or_default(),
@@ -171,13 +168,7 @@ fn host<'a>(
         cert_file: &security.files.client_cert,
         authentication: security.authentication,
         logins: !security.authentication,
-        listeners: member
-            .listen_client_urls
-            .first()
-            .into_iter()
-            .chain([&member.listen_peer_url])
-            .map(String::as_str)
-            .collect(),
+        listeners: listeners.map(String::as_str).collect(),
     }
 }
 

@@ -20,18 +20,21 @@ mod resolution;
 pub(crate) mod security;
 
 pub(crate) use authority::{Authorities, is_deleted_after_job};
-pub(crate) use configuration::{environment, password};
+pub(crate) use configuration::password;
 pub(crate) use resolution::{Resolved, Unresolved};
 
 use crate::parsing::is_set_by_play;
 use crate::variables;
-use etcd_errors::{Findings, Refusal};
+use etcd_errors::Findings;
 use etcd_facts::{Cluster, Member, Object};
-use etcd_variables::{Read, default_of, named, text, text_or_default};
+use etcd_variables::{Read, named, text, text_or_default};
 use itertools::Itertools;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
+use std::sync::LazyLock;
+
+static NO_VARIABLES: LazyLock<Object> = LazyLock::new(Object::new);
 
 /// The parts of the inventory that concern the run.
 #[derive(Debug, Default)]
@@ -77,6 +80,16 @@ pub(crate) struct Inventory {
 }
 
 impl Inventory {
+    /// The variables of a host; none if it is unknown.
+    pub(crate) fn variables(&self, host: &str) -> &Object {
+        self.hosts.get(host).unwrap_or(&NO_VARIABLES)
+    }
+
+    /// The variables of a host's jobs, as a task of the play sees them.
+    fn variables_in_tasks(&self, host: &str) -> &Object {
+        self.in_tasks.get(host).unwrap_or(&NO_VARIABLES)
+    }
+
     /// The names of the clusters that the run's hosts belong to.
     fn cluster_names(&self) -> BTreeSet<String> {
         self.play_hosts.iter().map(|host| cluster_of(self, host)).collect()
@@ -97,9 +110,7 @@ impl Inventory {
         let mut wanted = Unresolved::default();
         for (_, hosts) in self.cluster_hosts() {
             let readable = hosts.iter().filter(|host| !self.is_unreadable(host, &["etcd_address", "ansible_host"]));
-            let names: Vec<String> = readable
-                .flat_map(|host| addresses::names(host, self.hosts.get(host).unwrap_or(&Object::new())))
-                .collect();
+            let names: Vec<String> = readable.flat_map(|host| addresses::names(host, self.variables(host))).collect();
             wanted.hosts.extend(hosts.into_iter().filter(|_| !names.is_empty()));
             wanted.names.extend(names);
         }
@@ -118,8 +129,7 @@ impl Inventory {
 
     /// The addresses or names at which Ansible reaches these hosts, sorted. Two inventories may use the same names for different machines.
     pub(crate) fn machines(&self, hosts: &[String]) -> Vec<String> {
-        let machine =
-            |host: &String| self.hosts.get(host).and_then(|own| text(own, "ansible_host")).unwrap_or(host.clone());
+        let machine = |host: &String| text(self.variables(host), "ansible_host").unwrap_or(host.clone());
         hosts.iter().map(machine).sorted().collect()
     }
 
@@ -176,10 +186,10 @@ pub(crate) fn clusters(params: &Inventory, findings: &mut Findings) -> BTreeMap<
         findings.problems.extend(group::differing_settings(params, &name, hosts));
         let members: Vec<Member> =
             hosts.iter().filter_map(|host| member::read(params, &name, hosts, host, findings)).collect();
-        let token = hosts.iter().find_map(|host| member::token(params.hosts.get(host)?));
+        let token = hosts.iter().find_map(|host| member::token(params.variables(host)));
         let mut cluster =
             Cluster { ungrouped: !params.groups.contains_key(&name), ..cluster(name.clone(), token, members) };
-        configuration::add_openings(&params.hosts, &mut cluster);
+        configuration::add_openings(params, &mut cluster);
         findings.problems.extend(group::duplicates(&cluster));
         // Hosts with a problem have no member, and would not be counted.
         if cluster.members.len() == hosts.len() {
@@ -191,20 +201,12 @@ pub(crate) fn clusters(params: &Inventory, findings: &mut Findings) -> BTreeMap<
     if params.certifies {
         findings.problems.extend(params.authorities.problems());
     }
-    findings.problems.extend(play_only(params));
+    if let Some(host) = &params.play_host {
+        findings.problems.extend(variables::play_only(&params.play, host, params.variables(host)));
+    }
     clusters
 }
 
-/// Variables that have another value in the play.
-fn play_only(params: &Inventory) -> Vec<Refusal> {
-    let Some(host) = &params.play_host else { return Vec::new() };
-    let empty = Object::new();
-    variables::play_only(&params.play, host, params.hosts.get(host).unwrap_or(&empty))
-}
-
 fn cluster_of(params: &Inventory, host: &str) -> String {
-    params
-        .hosts
-        .get(host)
-        .map_or_else(|| default_of("etcd_cluster"), |variables| text_or_default(variables, "etcd_cluster"))
+    text_or_default(params.variables(host), "etcd_cluster")
 }

@@ -56,10 +56,13 @@ impl Controller<'_> {
         warnings
     }
 
+    fn pki_dirs(&self) -> impl Iterator<Item = PathBuf> {
+        self.inventory.hosts.values().map(|variables| self.inventory.authorities.pki_dir(Some(variables))).unique()
+    }
+
     /// No rule helps for a key that git has already.
     fn committed_keys(&self) -> impl Iterator<Item = String> {
-        let dirs = self.inventory.hosts.values().map(|variables| self.inventory.authorities.pki_dir(Some(variables)));
-        dirs.unique().map(|dir| dir.join("ca")).filter(|dir| git::has_plain_key(&dir.join("ca.key"))).map(|dir| {
+        self.pki_dirs().map(|dir| dir.join("ca")).filter(|dir| git::has_plain_key(&dir.join("ca.key"))).map(|dir| {
             format!(
                 "git has the unencrypted key of the CA in {}, so everybody with the repository can join its clusters: run git -C {} \
                  rm --cached ca.key, commit, and replace the CA: {}",
@@ -72,9 +75,7 @@ impl Controller<'_> {
 
     /// The modules that create these directories write the rules too.
     fn of_authorities(&self) -> impl Iterator<Item = PrivateDirectory> {
-        let pki_dirs =
-            self.inventory.hosts.values().map(|variables| self.inventory.authorities.pki_dir(Some(variables)));
-        let paths = pki_dirs.flat_map(|dir| [dir.join("ca"), dir.join(root_password::DIRECTORY)]);
+        let paths = self.pki_dirs().flat_map(|dir| [dir.join("ca"), dir.join(root_password::DIRECTORY)]);
         paths.map(|path| PrivateDirectory { path, patterns: None, creates: None })
     }
 

@@ -1,7 +1,7 @@
 //! Tags and variables that the user has given, and that the run would ignore.
 
 use crate::{ineffective, steps};
-use etcd_errors::{Command, Findings, Playbook, Refusal, refusal};
+use etcd_errors::{Command, Findings, Playbook, Refusal, grouped, refusal};
 use etcd_facts::{Object, Unloaded};
 use etcd_variables::readers::{self, Runs, VariableReader};
 use etcd_variables::{named, tags};
@@ -87,12 +87,10 @@ impl Input {
         let is_read = |name: &str| self.roles.iter().any(|role| Run { role, ..run }.reads(name));
         let unread = self.extra.keys().filter(|name| named(name).is_some() && !is_read(name));
         let meant = unread.filter_map(|name| Some((self.command(self.likely(readers::of(name))?, run)?, name)));
-        let by_command = meant.into_group_map().into_iter().sorted();
-        by_command
-            .map(|(command, names)| {
-                format!("this run ignores {}: you may have meant {command}", names.iter().join(", "))
-            })
-            .collect()
+        let warning = |(command, names): (String, Vec<&String>)| {
+            format!("this run ignores {}: you may have meant {command}", names.iter().join(", "))
+        };
+        grouped(meant).into_iter().map(warning).collect()
     }
 
     fn ignored_tag(&self, name: &str, run: Run<'_>) -> Option<String> {
@@ -105,10 +103,8 @@ impl Input {
         }
 
         let command = self.command(self.likely(&owners)?, run)?;
-        Some(format!(
-            "the tag {name} selects nothing in role {}: you may have meant {command}",
-            self.roles.join(" or ")
-        ))
+        let roles = self.roles.join(" or ");
+        Some(format!("the tag {name} selects nothing in role {roles}: you may have meant {command}"))
     }
 
     fn has(&self, role: &str) -> bool {

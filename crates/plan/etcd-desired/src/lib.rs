@@ -66,8 +66,8 @@ use etcd_facts::{Context, File, Object, Outcome, Unloaded};
 use etcd_variables::{Read, flag, named};
 pub use file::time_in;
 pub use identity::security::try_certificates;
-use identity::{Authorities, Inventory, environment};
-use report::{Incomplete, InventoryReport, MissingFacts};
+use identity::{Authorities, Inventory, Unresolved};
+use report::InventoryReport;
 pub use schema::VariableSchema;
 use secrets::Secrets;
 use serde::Deserialize;
@@ -204,8 +204,8 @@ pub fn run(mut params: InventoryRequest, schema: VariableSchema, context: &Conte
     let (given, unreadable) = rendered(params.hosts);
     if params.gathers && unreadable.iter().chain(&secrets.unreadable).any(Unreadable::may_need_facts) {
         // A variable of one host may use the facts of the others.
-        let unresolved = MissingFacts { names: [], hosts: given.keys().collect(), facts: true };
-        return Ok(Outcome::of(false, Incomplete { unresolved }).untyped());
+        let unresolved = Unresolved { hosts: given.into_keys().collect(), facts: true, ..Unresolved::default() };
+        return Ok(Outcome::new(false).with("unresolved", unresolved));
     }
 
     let current = params.current_dir.filter(|dir| dir.is_absolute()).or_else(|| std::env::current_dir().ok());
@@ -241,7 +241,7 @@ pub fn run(mut params: InventoryRequest, schema: VariableSchema, context: &Conte
     let (run_dir, answers) = (params.run_dir.as_deref().filter(|_| params.resolves), params.host_passwords.as_ref());
     let search = root_password::Search::new(&inventory, &secrets, steps, run_dir, answers, params.has_members)?;
     if let Some(unresolved) = inventory.unresolved(search.unasked_hosts()).filter(|_| params.resolves) {
-        return Ok(Outcome::of(false, Incomplete { unresolved }).untyped());
+        return Ok(Outcome::new(false).with("unresolved", unresolved));
     }
     findings.problems.extend(steps::mixed(&params.run_tags));
     findings.problems.extend(unreadable::problems(unreadable.iter().chain(&secrets.unreadable)));
@@ -273,10 +273,8 @@ pub fn run(mut params: InventoryRequest, schema: VariableSchema, context: &Conte
     findings.report()?;
     let hosts = host::hosts(&inventory, &clusters, &passwords, &files.releases, steps, &mut findings);
     let names: Vec<Value> = hosts.values().map(host::Host::names).collect();
-    findings.problems.extend(secrets.common(
-        &inventory.play_hosts,
-        &json!([clusters, names, inventory.named(), file, earlier_file, files]).to_string(),
-    ));
+    let shown = json!([clusters, names, inventory.named(), file, earlier_file, files]).to_string();
+    findings.problems.extend(secrets.common(&inventory.play_hosts, &shown));
     if params.removes && !params.run_tags.iter().any(|tag| tag == "etcd_purge") {
         findings.problems.extend(removal::safeguard(&inventory));
     }
@@ -299,16 +297,13 @@ pub fn run(mut params: InventoryRequest, schema: VariableSchema, context: &Conte
         passwords.note_hosts();
         claims.update(leaving);
     }
-    let environments: BTreeMap<&str, File> =
-        clusters.iter().map(|(name, cluster)| (name.as_str(), environment(cluster))).collect();
-    let scope = params.removes.then(|| removal::Scope::of(&inventory, &clusters));
     let archives = hosts.values().filter_map(|host| host.archive.as_ref());
     let releases: BTreeSet<String> = archives.flat_map(Archive::releases).map(|version| version.to_string()).collect();
     let members = clusters.values().flat_map(|cluster| &cluster.hosts).filter_map(|host| hosts.get(host.as_str()));
     let targets: Vec<File> = members.map(|host| host.desired.target.file()).collect();
     let report = InventoryReport {
         resolved: params.resolved,
-        removal: scope,
+        removal: params.removes.then(|| removal::Scope::of(&inventory, &clusters)),
         missing_authorities: inventory.authorities.missing(),
         claims: claims.of_missing_authorities(),
         clusters: &clusters,
@@ -322,8 +317,6 @@ pub fn run(mut params: InventoryRequest, schema: VariableSchema, context: &Conte
         monitoring,
         monitors,
         tags: steps::expanded(tags, &params.skip_tags),
-        environments,
-        proxies: etcd_files::templates::PROXIES,
         consumers,
         steps,
     };

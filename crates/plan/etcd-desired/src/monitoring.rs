@@ -5,8 +5,9 @@ use crate::identity::Inventory;
 use etcd_errors::{Findings, listed, refusal};
 use etcd_facts::desired::CertificateSettings;
 use etcd_facts::{Cluster, Member, Monitor, Monitored, Object};
-use etcd_monitoring::alerts::AlertSettings;
+use etcd_monitoring::alerts::{self, AlertSettings};
 use etcd_variables::{flag, text, text_or_default, value_or_default};
+use itertools::Itertools;
 use serde::Serialize;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -41,24 +42,19 @@ pub(crate) fn of(
     findings: &mut Findings,
 ) -> Monitoring {
     let (mut found, none) = (Monitoring::default(), Object::new());
-    let variables = |member: &Member| inventory.hosts.get(&member.host).unwrap_or(&none);
     for (name, cluster) in clusters {
         let Some(first) = cluster.members.first() else { continue };
-        let (own, mut problems) = (variables(first), Vec::new());
+        let (own, mut problems) = (inventory.variables(&first.host), Vec::new());
         for variable in SHARED.iter().chain(&FILES) {
-            if cluster
-                .members
-                .iter()
-                .any(|member| value_or_default(variables(member), variable) != value_or_default(own, variable))
-            {
+            let mut values = cluster.hosts.iter().map(|host| value_or_default(inventory.variables(host), variable));
+            if !values.all_equal() {
                 let hosts: Vec<&str> = cluster.hosts.iter().map(String::as_str).collect();
                 problems.push(refusal!(SettingsDiffer, name; "{variable} differs between {}: set it for the whole cluster", listed(&hosts)));
             }
         }
         let mut invalid = |problem: String| problems.push(refusal!(InvalidVariable, name; "{problem}"));
-        let overrides = etcd_monitoring::alerts::overrides(
-            value_or_default(own, "etcd_monitor_alerts").as_object().unwrap_or(&none),
-        );
+        let changes = value_or_default(own, "etcd_monitor_alerts");
+        let overrides = alerts::overrides(changes.as_object().unwrap_or(&none));
         for problem in overrides.as_ref().err().into_iter().flatten() {
             invalid(format!("etcd_monitor_alerts of cluster {name} {problem}"));
         }
@@ -70,11 +66,8 @@ pub(crate) fn of(
         if port.is_none() {
             invalid(format!("etcd_node_exporter_port of cluster {name} is no port: set one up to 65535, or 0"));
         }
-        let hidden = cluster
-            .members
-            .iter()
-            .filter(|member| hosts.get(member.host.as_str()).is_some_and(|host| host.hides_metrics(member)));
-        let hidden: Vec<&str> = hidden.map(|member| member.host.as_str()).collect();
+        let is_hidden = |member: &&Member| hosts.get(&*member.host).is_some_and(|host| host.hides_metrics(member));
+        let hidden: Vec<&str> = cluster.members.iter().filter(is_hidden).map(|member| member.host.as_str()).collect();
         if !hidden.is_empty() {
             problems.push(refusal!(InvalidConfig, name; "no other host can read the metrics of {}, because with listen-client-http-urls the client port serves only gRPC: add the member's address to listen-metrics-urls, in etcd_config_extra and with the installer that runs it (RKE2: etcd-expose-metrics)", listed(&hidden)));
         }

@@ -64,34 +64,26 @@ impl Places {
     /// Warnings about existing directories that Ansible reads as inventory, or deletes with the collection.
     pub(crate) fn advice(&self) -> Vec<String> {
         let names = ["pki", "backups", "diagnoses", "releases", "monitoring"];
+        names.into_iter().filter_map(|name| self.misplaced(name)).collect()
+    }
+
+    fn misplaced(&self, name: &str) -> Option<String> {
+        let inside = self.dir.join("files").join(name);
         if let Some(playbook) = &self.playbook {
-            let installed = playbook.components().any(|part| part.as_os_str() == "ansible_collections");
-            let found = names.map(|name| (self.of(name), self.dir.join("files").join(name)));
-            return found
-                .iter()
-                .filter(|(found, wanted)| installed && found != wanted)
-                .map(|(found, wanted)| {
-                    format!(
-                        "{} is in the installed collection, and the next installation would delete it: move it to {}",
-                        found.display(),
-                        wanted.display()
-                    )
-                })
-                .collect();
+            let is_installed = playbook.components().any(|part| part.as_os_str() == "ansible_collections");
+            let found = Some(self.of(name)).filter(|found| is_installed && *found != inside)?;
+            let (found, inside) = (found.display(), inside.display());
+            return Some(format!(
+                "{found} is in the installed collection, and the next installation would delete it: move it to {inside}"
+            ));
         }
-        let Some(outside) = self.outside() else { return Vec::new() };
-        let inside = names.map(|name| (self.dir.join("files").join(name), outside.join(name)));
-        let inside = inside.iter().filter(|(inside, _)| inside.exists());
-        inside
-            .map(|(inside, outside)| {
-                format!(
-                    "{} is in a directory that Ansible reads as an inventory: move it to {}, which is used once the old directory \
-                     does not exist any more",
-                    inside.display(),
-                    outside.display()
-                )
-            })
-            .collect()
+
+        let outside = inside.exists().then(|| self.outside())??.join(name);
+        let (inside, outside) = (inside.display(), outside.display());
+        Some(format!(
+            "{inside} is in a directory that Ansible reads as an inventory: move it to {outside}, which is used once the old \
+             directory does not exist any more"
+        ))
     }
 
     /// `DIRECTORY.files` next to the inventory directory; none if the inventory is a file.

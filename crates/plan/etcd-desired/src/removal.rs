@@ -30,9 +30,7 @@ impl<'a> Scope<'a> {
 
 /// Refuses to remove protected hosts.
 pub(crate) fn safeguard(inventory: &Inventory) -> Option<Refusal> {
-    let guarded = |host: &&String| {
-        inventory.hosts.get(*host).is_some_and(|variables| flag(variables, "etcd_safeguard") == Some(true))
-    };
+    let guarded = |host: &&String| flag(inventory.variables(host), "etcd_safeguard") == Some(true);
     let hosts: Vec<&str> = inventory.play_hosts.iter().filter(guarded).map(String::as_str).collect();
     (!hosts.is_empty()).then(|| {
         refusal!(RemoveSafeguard, hosts.join(","), option = Command::again().set("etcd_safeguard", false);

@@ -12,20 +12,6 @@ use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-/// What the hosts have to answer before the inventory can be read.
-#[derive(Serialize)]
-pub(crate) struct Incomplete<T> {
-    pub(crate) unresolved: T,
-}
-
-/// The hosts whose facts a variable may need.
-#[derive(Serialize)]
-pub(crate) struct MissingFacts<'a> {
-    pub(crate) names: [&'a str; 0],
-    pub(crate) hosts: Vec<&'a String>,
-    pub(crate) facts: bool,
-}
-
 /// The clusters and hosts of an inventory. Module `etcd_inventory` documents the fields.
 #[derive(Serialize)]
 pub(crate) struct InventoryReport<'a> {
@@ -44,8 +30,6 @@ pub(crate) struct InventoryReport<'a> {
     pub(crate) monitoring: Option<Monitoring>,
     pub(crate) monitors: Vec<Monitor>,
     pub(crate) tags: Vec<String>,
-    pub(crate) environments: BTreeMap<&'a str, File>,
-    pub(crate) proxies: &'a str,
     pub(crate) consumers: BTreeMap<String, Consumers>,
     pub(crate) steps: Steps,
 }

@@ -6,7 +6,7 @@
 use crate::identity::{Inventory, security};
 use crate::secrets::Secrets;
 use etcd_errors::{Failure, Fault, Findings, Playbook, Refusal, listed, refusal};
-use etcd_facts::{Cluster, GeneratedPassword, Steps};
+use etcd_facts::{Cluster, GeneratedPassword, Object, Steps};
 use etcd_os::files;
 use itertools::Itertools;
 use secrecy::{ExposeSecret, SecretString};
@@ -113,10 +113,8 @@ impl<'a> Search<'a> {
     /// The hosts that have to be asked for their password first.
     pub(crate) fn unasked_hosts(&self) -> Vec<String> {
         let clusters = self.inventory.cluster_hosts().filter(|_| self.run_dir.is_some());
-        clusters
-            .filter(|(name, hosts)| self.origin(name, hosts) == Origin::Unasked)
-            .flat_map(|(_, hosts)| hosts)
-            .collect()
+        let unasked = clusters.filter(|(name, hosts)| self.origin(name, hosts) == Origin::Unasked);
+        unasked.flat_map(|(_, hosts)| hosts).collect()
     }
 
     /// Gives each cluster without a password in the inventory its own.
@@ -185,12 +183,8 @@ impl<'a> Search<'a> {
     /// addresses asks for the password too, at no cost.
     fn seems_new(&self, hosts: &[String]) -> bool {
         let Inventory { play_hosts, authorities, .. } = self.inventory;
-        let lacks_authority = |host: &String| {
-            self.inventory
-                .hosts
-                .get(host)
-                .is_some_and(|own| security::read(own).issues() && authorities.is_missing(own))
-        };
+        let lacks = |own: &Object| security::read(own).issues() && authorities.is_missing(own);
+        let lacks_authority = |host: &String| self.inventory.hosts.get(host).is_some_and(lacks);
         let creates = self.inventory.converges() && self.steps.starts && !self.steps.clean && !self.has_members;
         creates
             && hosts.iter().all(|host| play_hosts.contains(host) && lacks_authority(host))

@@ -4,7 +4,7 @@
 use crate::parsing::is_set_by_play;
 use crate::unreadable::{self, Unreadable};
 use etcd_cluster::password;
-use etcd_errors::{Code, Failure, Fault, Refusal, listed, refusal};
+use etcd_errors::{Code, Failure, Refusal, listed, refusal};
 use etcd_variables::named;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
@@ -38,9 +38,8 @@ impl Secrets {
                 .as_object()
                 .ok_or_else(|| Failure::invalid_option(format!("secrets.{host} must be a dict")))?;
             for (name, text) in variables {
-                let value = text.as_str().and_then(decode).ok_or_else(|| {
-                    Failure::new(Fault::InvalidOption, format!("secrets.{host}.{name} is not JSON in hexadecimal"))
-                })?;
+                let invalid = || Failure::invalid_option(format!("secrets.{host}.{name} is not JSON in hexadecimal"));
+                let value = text.as_str().and_then(decode).ok_or_else(invalid)?;
                 // A password stays as it is, with its blanks.
                 let list = named(name).and_then(|variable| variable.parse(&value).ok()).filter(Value::is_array);
                 let is_empty_list = name != ROOT && name != PREVIOUS && value == "";
@@ -166,7 +165,5 @@ fn misread(password: &Value) -> Option<&'static str> {
 }
 
 fn decode(text: &str) -> Option<Value> {
-    let bytes: Option<Vec<u8>> =
-        (0..text.len()).step_by(2).map(|at| u8::from_str_radix(text.get(at..at + 2)?, 16).ok()).collect();
-    serde_json::from_slice(&bytes?).ok()
+    serde_json::from_slice(&base16ct::mixed::decode_vec(text).ok()?).ok()
 }

@@ -41,12 +41,8 @@ type Problem = (&'static str, String);
 
 /// Valid values that contradict each other or the role.
 fn contradictions(variables: &Object) -> impl Iterator<Item = (Problem, Code)> {
-    let others = [renewal(variables), archive(variables), snapshot_dir(variables)];
-    let others = others
-        .into_iter()
-        .flatten()
-        .chain(security::incomplete(variables))
-        .map(|problem| (problem, Code::InvalidVariable));
+    let others = [renewal(variables), archive(variables), snapshot_dir(variables)].into_iter().flatten();
+    let others = others.chain(security::incomplete(variables)).map(|problem| (problem, Code::InvalidVariable));
     let config = config(variables).into_iter().chain(schemes(variables)).map(|problem| (problem, Code::InvalidConfig));
     others.chain(quota(variables).zip(Some(Code::QuotaTooSmall))).chain(config)
 }
@@ -106,14 +102,8 @@ fn schemes(variables: &Object) -> Vec<Problem> {
         let is_apart = security.tls && !Opening::of_listeners(&urls).contains(&Opening::PlainClients);
         let serves_both = key == "listen-client-urls" && (security.plain_clients || is_apart) && has(wanted);
         let wrong = urls.iter().find(|url| url.starts_with(other)).filter(|_| !serves_both)?;
-        Some((
-            "etcd_config_extra",
-            format!(
-                ": {key} has {wrong}, but etcd_tls is {}: remove that key, or use {}",
-                security.tls,
-                wanted.trim_end_matches("://")
-            ),
-        ))
+        let next = format!("remove that key, or use {}", wanted.trim_end_matches("://"));
+        Some(("etcd_config_extra", format!(": {key} has {wrong}, but etcd_tls is {}: {next}", security.tls)))
     };
     ["listen-client-urls", "listen-peer-urls"].into_iter().filter_map(problem).collect()
 }

@@ -108,13 +108,8 @@ impl Locator<'_> {
         let peer =
             peers.as_ref().map(|given| self.endpoint(given, !listen.is_some_and(|at| at.is_unspecified()), true));
         let aliases = self.resolved.map(|resolved| resolved.loopback(host, &client.host)).unwrap_or_default();
-        Ok(Addresses {
-            peer: peer.transpose()?.unwrap_or_else(|| client.clone()),
-            client,
-            listen,
-            has_peer_network: peers.is_some(),
-            aliases,
-        })
+        let peer = peer.transpose()?.unwrap_or_else(|| client.clone());
+        Ok(Addresses { client, peer, listen, has_peer_network: peers.is_some(), aliases })
     }
 
     fn endpoint(&self, given: &Given, listens: bool, for_peers: bool) -> Result<Endpoint, Refusal> {
@@ -129,10 +124,8 @@ impl Locator<'_> {
                     refusal!(InvalidAddress, host; "the address of {host} is {text}, which other members cannot reach: set {variable} to the host's own address"),
                 );
             }
-            return Ok(Endpoint {
-                host: if text == "localhost" { text.clone() } else { address.to_string() },
-                address,
-            });
+            let host = if text == "localhost" { text.clone() } else { address.to_string() };
+            return Ok(Endpoint { host, address });
         }
         let Some((name, resolved)) = given.name().zip(self.resolved) else {
             return Err(

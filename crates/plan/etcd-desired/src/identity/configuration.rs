@@ -1,5 +1,6 @@
 //! The options of `etcd_conf` and `etcd_cert` for a member that serves.
 
+use super::Inventory;
 use super::security::PEER_FILES;
 use etcd_config::catalogue::normalise;
 use etcd_errors::Force;
@@ -9,14 +10,15 @@ use etcd_host::patching::drop_ins;
 use etcd_pki::ca::Authority;
 use etcd_variables::{config_keys, flag, text, text_or_default, value_or_default};
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
 
 /// The options of `etcd_conf` for the selected steps.
 pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Member, steps: Steps) -> Configuration {
     let mut directories = vec![Directory::new("/etc/etcd", "root", "0755")];
     directories.extend(data_directories(member));
-    let mut files = if steps.conf { unit(variables, member) } else { Vec::new() };
+    let mut files = Vec::new();
     if steps.conf {
+        // Before each start of the unit, the program checks that the data belongs to the member.
+        files.extend([File::program(), unit(variables, member), password()]);
         files.extend(drop_ins::of_member(flag(variables, "etcd_hold_packages") != Some(false)));
     }
     files.extend(steps.env.then(|| environment(cluster)));
@@ -36,24 +38,15 @@ pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Memb
     }
 }
 
-/// The unit with the files that it needs.
-fn unit(variables: &Object, member: &Member) -> Vec<File> {
-    let unit = rendered(
-        "/etc/systemd/system",
-        "etcd.service",
-        &json!({
-            "name": member.name,
-            "sandbox": flag(variables, "etcd_sandbox") != Some(false),
-            "tls": member.security.tls,
-            "peer_files": member.security.peer_files,
-        }),
-    );
-    vec![
-        // Before each start, it checks that the data belongs to the member.
-        File::program(),
-        unit.mode("0644"),
-        password(),
-    ]
+/// The unit of the member.
+fn unit(variables: &Object, member: &Member) -> File {
+    let values = json!({
+        "name": member.name,
+        "sandbox": flag(variables, "etcd_sandbox") != Some(false),
+        "tls": member.security.tls,
+        "peer_files": member.security.peer_files,
+    });
+    rendered("/etc/systemd/system", "etcd.service", &values).mode("0644")
 }
 
 /// The file with which jobs and etcdctl log in.
@@ -62,7 +55,7 @@ pub(crate) fn password() -> File {
 }
 
 /// The environment of `etcdctl` in a shell.
-pub(crate) fn environment(cluster: &Cluster) -> File {
+pub(super) fn environment(cluster: &Cluster) -> File {
     let tls = cluster.members.iter().all(|member| member.client_url.starts_with("https://"));
     // All hosts of a cluster have the same file.
     let named = cluster.members.first().and_then(|member| member.security.client.clone());
@@ -82,11 +75,8 @@ pub(crate) fn environment(cluster: &Cluster) -> File {
 
 /// It has no content if the template has a defect, for which `etcd_conf` then refuses it.
 fn rendered(directory: &str, name: &str, values: &Value) -> File {
-    File {
-        path: format!("{directory}/{name}").into(),
-        content: etcd_files::templates::render(name, values).ok(),
-        ..File::default()
-    }
+    let content = etcd_files::templates::render(name, values).ok();
+    File { path: format!("{directory}/{name}").into(), content, ..File::default() }
 }
 
 /// etcd's configuration file. A member that does not serve yet needs other `initial-` keys, which the plan has.
@@ -143,10 +133,9 @@ fn config(variables: &Object, cluster: &Cluster, member: &Member) -> Value {
 }
 
 /// Notes whom the configuration of each member lets in.
-pub(super) fn add_openings(hosts: &BTreeMap<String, Object>, cluster: &mut Cluster) {
-    let configs =
-        cluster.members.iter().map(|member| config(hosts.get(&member.host).unwrap_or(&Object::new()), cluster, member));
-    let configs: Vec<Value> = configs.collect();
+pub(super) fn add_openings(inventory: &Inventory, cluster: &mut Cluster) {
+    let of_member = |member: &Member| config(inventory.variables(&member.host), cluster, member);
+    let configs: Vec<Value> = cluster.members.iter().map(of_member).collect();
     for (member, config) in cluster.members.iter_mut().zip(configs) {
         member.security.openings =
             config.as_object().map(|config| Opening::all_of(&normalise(config))).unwrap_or_default();

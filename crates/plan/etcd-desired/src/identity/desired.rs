@@ -4,7 +4,7 @@ use super::{Inventory, configuration, jobs, security};
 use etcd_cluster::membership::address;
 use etcd_errors::Findings;
 use etcd_facts::desired::{Desired, Target};
-use etcd_facts::{Cluster, Member, Object, Steps};
+use etcd_facts::{Cluster, Member, Steps};
 use std::path::Path;
 
 /// The parts of it that these steps manage.
@@ -15,10 +15,8 @@ pub(crate) fn of(
     steps: Steps,
     findings: &mut Findings,
 ) -> Desired {
-    let empty = Object::new();
-    let [variables, in_tasks] =
-        [&inventory.hosts, &inventory.in_tasks].map(|of| of.get(&member.host).unwrap_or(&empty));
-    let jobs = jobs::of(variables, in_tasks, cluster, member, &inventory.role, steps);
+    let variables = inventory.variables(&member.host);
+    let jobs = jobs::of(inventory, cluster, member, steps);
     let mut configuration = configuration::configuration(variables, cluster, member, steps);
     configuration.files.extend(jobs::following(&jobs.member).filter(|_| steps.conf));
     let copies = security::copies(variables, member);

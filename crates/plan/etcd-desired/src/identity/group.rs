@@ -3,7 +3,7 @@
 use super::member::{is_local, token};
 use super::security;
 use super::{Inventory, cluster_of};
-use etcd_errors::{Refusal, listed, refusal};
+use etcd_errors::{Refusal, grouped, listed, refusal};
 use etcd_facts::{Cluster, Object};
 use etcd_variables::{flag, text_or_default};
 use itertools::Itertools;
@@ -68,11 +68,9 @@ pub(super) fn differing_settings(params: &Inventory, name: &str, hosts: &[String
 
 /// Members with the same number or name.
 pub(super) fn duplicates(cluster: &Cluster) -> Vec<Refusal> {
-    let mut sharing: BTreeMap<Result<u32, &str>, Vec<&str>> = BTreeMap::new();
-    for member in &cluster.members {
-        let is_numbered = |seq: &u32| cluster.members.iter().filter(|other| other.seq == Some(*seq)).count() > 1;
-        sharing.entry(member.seq.filter(is_numbered).ok_or(&member.name)).or_default().push(&member.host);
-    }
+    let is_shared = |seq: &u32| cluster.members.iter().filter(|other| other.seq == Some(*seq)).count() > 1;
+    let members = cluster.members.iter();
+    let sharing = grouped(members.map(|member| (member.seq.filter(is_shared).ok_or(&*member.name), &*member.host)));
     let name = &cluster.name;
     let refusal = |(shared, hosts): (Result<u32, &str>, Vec<&str>)| match shared {
         Ok(seq) => {

@@ -1,5 +1,6 @@
 //! The jobs that belong on a host.
 
+use super::Inventory;
 use etcd_errors::Force;
 use etcd_facts::{
     Cluster, DesiredJob, File, Job, JobMember, JobRole, JobRun, Jobs, Member, Object, Policy, Presence, Steps,
@@ -8,16 +9,10 @@ use etcd_variables::{named, text, text_or_default};
 use serde_json::Value;
 use std::net::{IpAddr, SocketAddr};
 
-/// The jobs that a role manages. `given` has their variables as a task of the play sees them on the host.
-pub(super) fn of(
-    variables: &Object,
-    given: &Object,
-    cluster: &Cluster,
-    member: &Member,
-    role: &str,
-    steps: Steps,
-) -> Jobs {
-    let own = match role {
+/// The jobs that the role of the run manages.
+pub(super) fn of(inventory: &Inventory, cluster: &Cluster, member: &Member, steps: Steps) -> Jobs {
+    let (variables, given) = (inventory.variables(&member.host), inventory.variables_in_tasks(&member.host));
+    let own = match inventory.role.as_str() {
         "etcd_backup" => Some(JobRole::Backup),
         "etcd_maintain" => Some(JobRole::Maintain),
         "etcd_monitor" => Some(JobRole::Monitor),
@@ -40,11 +35,8 @@ pub(super) fn of(
 }
 
 fn desired(job: Job, given: &Object, run: JobRun) -> DesiredJob {
-    let definitions = job
-        .variables()
-        .chain(job.schedule())
-        .filter_map(|name| Some((name.to_owned(), named(name)?.for_jobs())))
-        .collect();
+    let names = job.variables().chain(job.schedule());
+    let definitions = names.filter_map(|name| Some((name.to_owned(), named(name)?.for_jobs()))).collect();
     let mut desired =
         DesiredJob { job, presence: presence(job, given, run), variables: Object::new(), definitions, invalid: None };
     for name in job.variables() {
@@ -116,9 +108,8 @@ fn node_exporter(variables: &Object, member: &Member) -> Option<String> {
     let port = text_or_default(variables, "etcd_node_exporter_port").parse().ok().filter(|port| *port > 0)?;
     // Behind NAT, a host may not reach its own address.
     let address = text(variables, "etcd_listen_address").and_then(|address| address.parse().ok());
-    Some(
-        SocketAddr::new(address.filter(|at: &IpAddr| !at.is_unspecified()).unwrap_or(member.address), port).to_string(),
-    )
+    let address = address.filter(|at: &IpAddr| !at.is_unspecified()).unwrap_or(member.address);
+    Some(SocketAddr::new(address, port).to_string())
 }
 
 /// The keys about the member in the settings of installed jobs. They change in the same write as the member's configuration, so that

@@ -20,8 +20,7 @@ pub(super) fn read(
     host: &str,
     findings: &mut Findings,
 ) -> Option<Member> {
-    let empty = Object::new();
-    let variables = params.hosts.get(host).unwrap_or(&empty);
+    let variables = params.variables(host);
     let seq = sequence(params, hosts, host);
     let name = name(cluster, host, variables, seq.as_ref().ok().copied().flatten());
     let member = name.as_deref().unwrap_or(host);
@@ -55,18 +54,9 @@ pub(super) fn read(
     let authority = params.authorities.of(variables);
     let peer_name = authority::peer_name(cluster, authority).filter(|_| security.issues());
     let names = Names::of(host, &name, &addresses, variables, peer_name.as_deref());
-    if params.certifies {
-        findings.problems.extend(authority.and_then(|authority| names.problem(host, authority)));
-    }
-    let expired =
-        authority.filter(|found| !authority::renews(variables, found)).and_then(|found| found.expired.clone());
-    // Other runs, such as the status, name it as the cause of their trouble. Hosts share their CA.
-    if params.certifies {
-        let renew = Playbook::Etcd.run().force(Force::RenewCa).force(Force::Restart);
-        let expired = expired.map(|problem| Refusal::new(Code::CaExpired, "", problem).suggesting([renew]));
-        findings.problems.extend(expired.filter(|problem| !findings.problems.contains(problem)));
-    } else {
-        findings.warnings.extend(expired.filter(|problem| !findings.warnings.contains(problem)));
+    if let Some(authority) = authority {
+        findings.problems.extend(names.problem(host, authority).filter(|_| params.certifies));
+        report_expiry(authority, variables, params.certifies, findings);
     }
     // While a cluster moves to TLS, a member serves both to clients, and the run uses the scheme of its peer URL.
     let tls = security.tls && !params.plain_peers.iter().any(|plain| plain == host);
@@ -82,23 +72,18 @@ pub(super) fn read(
     let serves = |tls: &&bool| {
         **tls == security.tls || urls(variables, "listen-client-urls").is_none_or(|own| own.iter().any(is_public))
     };
+    let advertised = schemes.iter().filter(serves).map(|tls| url(*tls, &addresses.client.host, client_port));
+    let client_listener = url(tls, addresses.client_listener(), client_port);
+    let for_clients = urls(variables, "listen-client-urls").unwrap_or(vec![client_listener]);
+    let for_peers = urls(variables, "listen-peer-urls").unwrap_or(vec![listen_peer_url.clone()]);
+
     Some(Member {
         host: host.to_owned(),
         name,
         named_after_host: seq.is_none() && text(variables, "etcd_name").is_none(),
-        listens: [
-            ("listen-client-urls", &url(tls, addresses.client_listener(), client_port)),
-            ("listen-peer-urls", &listen_peer_url),
-        ]
-        .into_iter()
-        .flat_map(|(key, url)| urls(variables, key).unwrap_or_else(|| vec![url.clone()]))
-        .collect(),
+        listens: [for_clients, for_peers].concat(),
         metrics_url: metrics_url(variables, address, &client_url),
-        advertise_client_urls: schemes
-            .iter()
-            .filter(serves)
-            .map(|tls| url(*tls, &addresses.client.host, client_port))
-            .collect(),
+        advertise_client_urls: advertised.collect(),
         listen_client_urls,
         listen_peer_url,
         peer_address: Some(addresses.peer.address).filter(|peer| *peer != address),
@@ -132,14 +117,7 @@ pub(super) fn read(
         removes_packages: flag(variables, "etcd_rm_pkg") == Some(true),
         saves: flag(variables, "etcd_rm_snapshot") != Some(false),
         ca_dir: params.authorities.dir(variables).display().to_string(),
-        // An unusable authority still exists.
-        authority: (security.issues() && !params.authorities.is_missing(variables)).then(|| Trust {
-            description: authority.map(Authority::describe).unwrap_or_default(),
-            trusted: authority.map(Authority::fingerprints).unwrap_or_default(),
-            remaining_days: authority.map(|authority| authority.remaining_days),
-            rotation: authority.and_then(|authority| authority.rotation),
-            imported: authority.is_some_and(Authority::is_imported),
-        }),
+        authority: (security.issues() && !params.authorities.is_missing(variables)).then(|| trust(authority)),
         ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
         renews_ca: authority.is_some_and(|found| authority::renews(variables, found)),
         preflight: params
@@ -149,11 +127,35 @@ pub(super) fn read(
         unconfined: flag(variables, "etcd_sandbox") == Some(false),
         cert_names: names.allowed(authority),
         peer_name: peer_name.filter(|_| !security::has_own_peers(variables) && !security.peer_files),
-        jobs_on: jobs::turned(Presence::Present, params.in_tasks.get(host).unwrap_or(&empty)),
-        jobs_off: jobs::turned(Presence::Absent, params.in_tasks.get(host).unwrap_or(&empty)),
+        jobs_on: jobs::turned(Presence::Present, params.variables_in_tasks(host)),
+        jobs_off: jobs::turned(Presence::Absent, params.variables_in_tasks(host)),
         security,
         seq,
     })
+}
+
+/// The facts of a CA that exists. `authority` is `None` if it is unusable.
+fn trust(authority: Option<&Authority>) -> Trust {
+    Trust {
+        description: authority.map(Authority::describe).unwrap_or_default(),
+        trusted: authority.map(Authority::fingerprints).unwrap_or_default(),
+        remaining_days: authority.map(|authority| authority.remaining_days),
+        rotation: authority.and_then(|authority| authority.rotation),
+        imported: authority.is_some_and(Authority::is_imported),
+    }
+}
+
+/// Refuses an expired CA, unless the run renews it. Runs that certify nothing, such as the status, name it as the cause of their
+/// trouble. Hosts share their CA, so each is reported once.
+fn report_expiry(authority: &Authority, variables: &Object, certifies: bool, findings: &mut Findings) {
+    let Some(problem) = authority.expired.clone().filter(|_| !authority::renews(variables, authority)) else { return };
+    if certifies {
+        let renew = Playbook::Etcd.run().force(Force::RenewCa).force(Force::Restart);
+        let refusal = Refusal::new(Code::CaExpired, "", problem).suggesting([renew]);
+        findings.problems.extend((!findings.problems.contains(&refusal)).then_some(refusal));
+    } else if !findings.warnings.contains(&problem) {
+        findings.warnings.push(problem);
+    }
 }
 
 /// The value of a variable whose problems are already reported.
@@ -177,13 +179,10 @@ fn sequence(params: &Inventory, hosts: &[String], host: &str) -> Result<Option<u
     };
     let Some(wrong) = given(host).filter(|_| number(host).is_none()) else { return Ok(number(host)) };
     let highest = hosts.iter().filter_map(|host| number(host)).max().unwrap_or(0) as usize;
-    let before = hosts
-        .iter()
-        .take_while(|other| *other != host)
-        .filter(|other| given(other).is_some() && number(other).is_none());
-    Err(
-        refusal!(InvalidSeq, host; "etcd_seq of {host} is {wrong:?}, not a whole number: write {host}: {{ etcd_seq: {} }}", highest + before.count() + 1),
-    )
+    let earlier = hosts.iter().take_while(|other| *other != host);
+    let free = highest + earlier.filter(|other| given(other).is_some() && number(other).is_none()).count() + 1;
+    Err(refusal!(InvalidSeq, host;
+        "etcd_seq of {host} is {wrong:?}, not a whole number: write {host}: {{ etcd_seq: {free} }}"))
 }
 
 /// The member's name. It never depends on the host's position, which changes with the inventory.

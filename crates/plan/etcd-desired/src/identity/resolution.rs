@@ -18,6 +18,9 @@ pub(crate) struct Unresolved {
     /// Whether they are asked for root's password too.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) password: bool,
+    /// Whether they are asked for their facts instead.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) facts: bool,
 }
 
 /// The option `resolved`.
@@ -101,25 +104,20 @@ impl Resolved {
         let has = |address: &IpAddr| interfaces.as_ref().is_none_or(|interfaces| interfaces.contains(address));
         let fitting: BTreeSet<IpAddr> = named.iter().copied().filter(has).collect();
         // A member stays where it is, unless the name says otherwise.
-        if let Some(kept) =
-            configured.filter(|kept| has(kept) && (own.is_none() || named.is_empty() || fitting.contains(kept)))
-        {
+        let may_stay = |kept: &IpAddr| has(kept) && (own.is_none() || named.is_empty() || fitting.contains(kept));
+        if let Some(kept) = configured.filter(may_stay) {
             return Ok(kept);
         }
-        match &interfaces {
-            _ if !fitting.is_empty() => {
-                only(&fitting).ok_or_else(|| format!("{name} is ambiguous ({})", shown(&fitting)))
-            }
-            Some(interfaces) if !named.is_empty() => Err(format!(
-                "{name} is {}, and its interfaces have {} (behind NAT, set etcd_listen_address)",
-                shown(&named),
-                shown(interfaces)
-            )),
-            Some(interfaces) => only(interfaces).ok_or_else(|| {
-                format!("{name} is unknown or loopback on all hosts, and its interfaces have {}", shown(interfaces))
-            }),
-            None => Err(format!("it does not answer, and no other host knows {name}")),
+        if !fitting.is_empty() {
+            return only(&fitting).ok_or_else(|| format!("{name} is ambiguous ({})", shown(&fitting)));
         }
+
+        let interfaces = interfaces.ok_or_else(|| format!("it does not answer, and no other host knows {name}"))?;
+        let found = format!("its interfaces have {}", shown(&interfaces));
+        if !named.is_empty() {
+            return Err(format!("{name} is {}, and {found} (behind NAT, set etcd_listen_address)", shown(&named)));
+        }
+        only(&interfaces).ok_or_else(|| format!("{name} is unknown or loopback on all hosts, and {found}"))
     }
 }
 

@@ -205,19 +205,14 @@ pub(super) fn warnings(cluster: &Cluster) -> Vec<String> {
             "has no authentication (etcd_authentication), so each client can read and write all keys",
         ),
     ];
-    warnings
-        .into_iter()
-        .filter(|(applies, _)| *applies)
-        .map(|(_, what)| format!("cluster {} {what}", cluster.name))
-        .collect()
+    let applying = warnings.into_iter().filter(|(applies, _)| *applies);
+    applying.map(|(_, what)| format!("cluster {} {what}", cluster.name)).collect()
 }
 
 /// Whether `etcd_config_extra` says which peers pass, or gives them other certificates than the collection's.
 pub(crate) fn has_own_peers(variables: &Object) -> bool {
-    let Some(section) = variables.get("etcd_config_extra").and_then(|extra| extra.get(etcd_config::peers::SECTION))
-    else {
-        return false;
-    };
+    let extra = variables.get("etcd_config_extra");
+    let Some(section) = extra.and_then(|extra| extra.get(etcd_config::peers::SECTION)) else { return false };
     let other = |key: &&str| section.get(key).is_some_and(|file| file != "/etc/etcd/server.crt");
     let set = |key: &&str| section.get(key).is_some();
     !section.is_object()
