@@ -7,6 +7,7 @@ use crate::values::{text, urls};
 use etcd_config::catalogue::{Problem, ValueKind, coerce};
 use etcd_errors::{Playbook, Setting};
 use etcd_facts::Object;
+use itertools::Itertools;
 use serde_json::Value;
 use std::path::Path;
 
@@ -33,6 +34,7 @@ pub(crate) fn check(config: &Object) -> Vec<Problem> {
     crate::ciphers::check(config, &mut found.problems);
     found.timing();
     found.storage();
+    found.compaction();
     found.dangers();
     found.problems
 }
@@ -75,23 +77,18 @@ impl Found<'_> {
             }
             for url in &good {
                 if key.starts_with("listen-") && !url.is_listenable() {
-                    self.refuse(
-                        key,
-                        format_args!("has the host name {}, but etcd listens only on IP addresses", url.host),
-                    );
+                    self.refuse(key, format!("has the host name {}, but etcd listens only on IP addresses", url.host));
                 } else if !url.is_socket() && url.host.is_empty() {
                     self.refuse(key, format_args!("has no host in {}", url.text));
                 }
             }
-            if let Some(double) = good.iter().enumerate().find(|(index, url)| good[..*index].contains(url)) {
-                self.refuse(key, format_args!("has {} twice", double.1.text));
+            if let Some(double) = good.iter().duplicates().next() {
+                self.refuse(key, format_args!("has {} twice", double.text));
             }
         }
         if text(self.config, "listen-client-urls").is_some() && text(self.config, "advertise-client-urls").is_none() {
-            self.warn(
-                "advertise-client-urls",
-                "is not set, so clients that ask for the members' addresses get http://localhost:2379",
-            );
+            let effect = "clients that ask for the members' addresses get http://localhost:2379";
+            self.warn("advertise-client-urls", format!("is not set, so {effect}"));
         }
     }
 
@@ -188,31 +185,19 @@ impl Found<'_> {
     fn timing(&mut self) {
         let heartbeat = self.number("heartbeat-interval").unwrap_or(HEARTBEAT);
         let election = self.number("election-timeout").unwrap_or(ELECTION);
+        let (interval, timeout) = (Setting::HeartbeatInterval, Setting::ElectionTimeout);
         if heartbeat == 0 {
-            self.refuse(
-                "heartbeat-interval",
-                format!("must be more than 0 ms: correct {}", Setting::HeartbeatInterval),
-            );
+            self.refuse("heartbeat-interval", format!("must be more than 0 ms: correct {interval}"));
         }
+
+        let least = heartbeat.saturating_mul(5);
         if election > LONGEST_ELECTION {
-            self.refuse(
-                "election-timeout",
-                format_args!(
-                    "is {election} ms, but etcd accepts at most {LONGEST_ELECTION}: lower {limit}",
-                    limit = Setting::ElectionTimeout
-                ),
-            );
-        } else if election < heartbeat.saturating_mul(5) {
-            let least = heartbeat.saturating_mul(5);
-            self.refuse(
-                "election-timeout",
-                format_args!(
-                    "is {election} ms, but must be at least five times heartbeat-interval ({heartbeat} ms): set \
-                     {limit} to {least} or more, or lower {interval}",
-                    interval = Setting::HeartbeatInterval,
-                    limit = Setting::ElectionTimeout
-                ),
-            );
+            let what = format!("is {election} ms, but etcd accepts at most {LONGEST_ELECTION}: lower {timeout}");
+            self.refuse("election-timeout", what);
+        } else if election < least {
+            let rule = format!("must be at least five times heartbeat-interval ({heartbeat} ms)");
+            let next = format!("set {timeout} to {least} or more, or lower {interval}");
+            self.refuse("election-timeout", format!("is {election} ms, but {rule}: {next}"));
         }
     }
 
@@ -220,10 +205,7 @@ impl Found<'_> {
         if let (Some(data), Some(wal)) = (text(self.config, "data-dir"), text(self.config, "wal-dir"))
             && Path::new(data).components().eq(Path::new(wal).components())
         {
-            self.refuse(
-                "wal-dir",
-                format_args!("is the same directory as data-dir ({data}): use another one, or omit it"),
-            );
+            self.refuse("wal-dir", format!("is the same directory as data-dir ({data}): use another one, or omit it"));
         }
         for key in ["data-dir", "wal-dir"] {
             if text(self.config, key).is_some_and(|path| !Path::new(path).is_absolute()) {
@@ -231,45 +213,34 @@ impl Found<'_> {
             }
         }
         if let Some(quota) = self.number("quota-backend-bytes").filter(|quota| *quota < 0) {
-            let what = format!(
-                "is {quota}, which removes the size limit of the database: correct {setting}",
-                setting = Setting::Quota
-            );
+            let what = format!("is {quota}, which removes the size limit of the database: correct {}", Setting::Quota);
             self.refuse("quota-backend-bytes", what);
         }
-        let Some(retention) = text(self.config, "auto-compaction-retention") else { return };
+    }
+
+    fn compaction(&mut self) {
+        const KEY: &str = "auto-compaction-retention";
+        // A number suits both modes.
+        let Some(retention) = text(self.config, KEY).filter(|text| text.parse::<u64>().is_err()) else { return };
         let mode = text(self.config, "auto-compaction-mode").unwrap_or("periodic");
-        let number = retention.parse::<u64>().is_ok();
-        if mode == "revision" && !number {
-            self.refuse(
-                "auto-compaction-retention",
-                format_args!("is {retention}, but auto-compaction-mode revision requires a number of revisions"),
-            );
-        } else if mode == "periodic" && !number && coerce(ValueKind::Duration, &retention.into()).is_err() {
-            self.refuse(
-                "auto-compaction-retention",
-                format_args!("is {retention}, but auto-compaction-mode periodic requires a duration such as 24h"),
-            );
-        }
+        let required = match mode {
+            "revision" => "a number of revisions",
+            "periodic" if coerce(ValueKind::Duration, &retention.into()).is_err() => "a duration such as 24h",
+            _ => return,
+        };
+        self.refuse(KEY, format!("is {retention}, but auto-compaction-mode {mode} requires {required}"));
     }
 
     fn dangers(&mut self) {
         let value = |key: &str| self.config.get(key).and_then(Value::as_bool);
-        let (force, no_fsync, strict) =
-            (value("force-new-cluster"), value("unsafe-no-fsync"), value("strict-reconfig-check"));
-        if force == Some(true) {
-            self.refuse(
-                "force-new-cluster",
-                format!(
-                    "must not be in the file, because the member would leave its cluster at every start; use {}",
-                    Playbook::Recover
-                ),
-            );
+        if value("force-new-cluster") == Some(true) {
+            let what = "must not be in the file, because the member would leave its cluster at every start";
+            self.refuse("force-new-cluster", format!("{what}; use {}", Playbook::Recover));
         }
-        if no_fsync == Some(true) {
+        if value("unsafe-no-fsync") == Some(true) {
             self.warn("unsafe-no-fsync", "can lose acknowledged writes in a power failure");
         }
-        if strict == Some(false) {
+        if value("strict-reconfig-check") == Some(false) {
             self.warn("strict-reconfig-check", "is off, so etcd accepts member changes that lose the quorum");
         }
     }

@@ -1,12 +1,12 @@
 //! The desired configuration, checked and serialized.
 
-use crate::contradictions;
-use crate::params::Findings;
+use crate::params::{FilesRequest, Findings};
+use crate::{contradictions, merge, release};
 use etcd_config::catalogue::{Problem, Severity, check, normalise, translate};
 use etcd_config::file::to_yaml;
 use etcd_config::version::Version;
 use etcd_errors::Failure;
-use etcd_facts::Object;
+use etcd_facts::{Context, Object};
 
 /// The file's first line.
 pub(crate) const HEADER: &str = "# Managed by quorum.etcd: the next run undoes what is changed here.\n";
@@ -32,12 +32,36 @@ pub(crate) struct Desired {
 }
 
 impl Desired {
+    /// The configuration with the keys of the option `config`. `None` if they cannot be merged into the existing file, which is
+    /// added to the findings.
+    pub(crate) fn of(
+        given: &Object,
+        params: &FilesRequest,
+        context: &Context,
+        findings: &mut Findings,
+    ) -> Result<Option<Self>, Failure> {
+        let version =
+            release::determine(params.version.as_deref(), &params.etcd_binary, context, &mut findings.warnings)?;
+        if !params.merge {
+            return Self::checked(given, version, params.translate, findings).map(Some);
+        }
+        let read = merge::read(&params.config_file).map_err(|problem| findings.host.push(problem));
+        let Ok((text, present)) = read else { return Ok(None) };
+
+        let mut desired = Self::checked(&merge::merged(&present, given), version, params.translate, findings)?;
+        // If no value changes, the file is kept as it is, with its comments.
+        if normalise(&desired.config) == normalise(&present) {
+            desired.text = text;
+        }
+        Ok(Some(desired))
+    }
+
     /// Checks the configuration, and adds its problems to the findings.
     ///
     /// # Errors
     ///
     /// Returns a failure if the configuration cannot be written as YAML.
-    pub(crate) fn of(
+    fn checked(
         given: &Object,
         version: Option<Version>,
         in_its_terms: bool,

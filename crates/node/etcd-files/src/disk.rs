@@ -74,11 +74,9 @@ impl Disk {
     }
 
     fn inspect(&mut self, path: &Path, follow: bool, wanted: Option<&Content>) {
-        let entry = inspect(path, follow, wanted).unwrap_or_else(|error| match error.kind() {
-            io::ErrorKind::NotFound => Entry::Missing,
-            // A parent is a file, which is a problem only if something is to be created here.
-            io::ErrorKind::NotADirectory => Entry::Missing,
-            _ => Entry::Other(format!("cannot be read: {error}")),
+        let entry = inspect(path, follow, wanted).unwrap_or_else(|error| {
+            // A parent that is a file is a problem only if something is to be created here.
+            if files::is_missing(&error) { Entry::Missing } else { Entry::Other(format!("cannot be read: {error}")) }
         });
         self.entries.insert(path.to_owned(), entry);
     }

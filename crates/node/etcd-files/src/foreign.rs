@@ -90,11 +90,8 @@ impl Foreign {
         });
         let kept = kept.map(|what| format!("{what} stays as it is, because quorum.etcd has not written it"));
         let replaced = self.replaced.iter().filter_map(|found| {
-            Some(format!(
-                "quorum.etcd had not written {}: its copy is {}",
-                found.path.display(),
-                copies.get(&found.path)?.display()
-            ))
+            let (path, copy) = (found.path.display(), copies.get(&found.path)?.display());
+            Some(format!("quorum.etcd had not written {path}: its copy is {copy}"))
         });
         kept.chain(replaced).collect()
     }
@@ -102,13 +99,9 @@ impl Foreign {
 
 /// Refuses to install timers, which run the collection's executable as root, if another user could replace that.
 pub(crate) fn refuse_exposed(desired: &DesiredPaths) -> Result<(), Failure> {
-    let mut parts = desired
-        .files
-        .iter()
-        .filter(|file| file.present.is_some())
-        .filter_map(|file| Some((mark::part(&file.path)?, &file.path)));
-    let program = parts.find_map(|(part, path)| match part {
-        Part::Program => Some(path.as_path()),
+    let mut written = desired.files.iter().filter(|file| file.present.is_some());
+    let program = written.find_map(|file| match mark::part(&file.path)? {
+        Part::Program => Some(file.path.as_path()),
         Part::Job(_) => Some(Path::new(PROGRAM)),
         _ => None,
     });

@@ -47,14 +47,12 @@ mod tests;
 pub mod trial;
 /// The timers among the files.
 mod units;
-/// Sets keys in JSON files.
-mod update;
 /// URLs in the format that etcd accepts.
 mod url;
 /// Values in a configuration.
 mod values;
 
-pub use params::{FileSet, FilesRequest};
+pub use params::FilesRequest;
 pub use report::FilesReport;
 
 use crate::desired::Desired;
@@ -71,7 +69,7 @@ use std::path::Path;
 /// Does what the parameters ask for or, in check mode, predicts it.
 pub fn run(mut params: FilesRequest, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
     let certificate = params.certificate.take();
-    let mut outcome = Prepared::of(params, context)?.apply(context)?;
+    let mut outcome = params.prepare(context)?.apply(context)?;
     let Some(certificate) = certificate else { return Ok(outcome) };
     let request =
         etcd_pki::run(certificate.into(), context).map_err(|failure| failure.with("changed", outcome.changed))?;
@@ -100,17 +98,6 @@ pub fn set_keys(config_file: &Path, keys: Object, etcd_binary: &str) -> Result<O
     run(params, &Context::default())
 }
 
-impl FileSet {
-    /// Compares it with the host.
-    ///
-    /// # Errors
-    ///
-    /// Why it cannot be written.
-    pub fn prepare(self) -> Result<Prepared, Failure> {
-        Prepared::of(self.into(), &Context::default())
-    }
-}
-
 /// Checks the `OnCalendar` expression in a variable, unless it is empty.
 ///
 /// # Errors
@@ -128,24 +115,27 @@ pub struct Prepared {
     timers: units::UnitPlan,
 }
 
-impl Prepared {
-    fn of(params: FilesRequest, context: &Context) -> Result<Self, Failure> {
-        let mut comparison = compare(&params, context, false)?;
-        if params.foreign_files != Policy::Replace && !params.units.is_empty() {
+impl FilesRequest {
+    /// Checks it, and compares it with the host.
+    pub fn prepare(self, context: &Context) -> Result<Prepared, Failure> {
+        let mut comparison = compare(&self, context, false)?;
+        if self.foreign_files != Policy::Replace && !self.units.is_empty() {
             foreign::refuse_exposed(&comparison.wanted)?;
         }
         if let Some((desired, _)) = comparison.config() {
-            match trial::run(&desired.config, &comparison.restart_keys(), &params.etcd_binary) {
+            match trial::run(&desired.config, &comparison.restart_keys(), &self.etcd_binary) {
                 Ok(untried) => comparison.warnings.extend(untried),
                 Err(failure) => return Err(Failure { warnings: comparison.warnings, ..failure }),
             }
         }
         let Comparison { wanted, steps, foreign, .. } = &comparison;
-        let own_units: Vec<String> = params.units.iter().filter(|unit| !foreign.has_unit(unit)).cloned().collect();
+        let own_units: Vec<String> = self.units.iter().filter(|unit| !foreign.has_unit(unit)).cloned().collect();
         let timers = units::plan(&own_units, &wanted.files, steps, etcd_os::systemd::show_all)?;
-        Ok(Self { params, comparison, timers })
+        Ok(Prepared { params: self, comparison, timers })
     }
+}
 
+impl Prepared {
     /// The paths that change or, without any, the timers whose state does.
     #[must_use]
     pub fn changes(&self) -> Vec<String> {
@@ -165,12 +155,11 @@ impl Prepared {
     /// Changes the files, except in check mode. A reload of systemd takes longer than that, so several sets can share one.
     pub fn write(self, context: &Context) -> Result<WrittenFiles, Failure> {
         let Self { params, comparison, timers } = self;
-        let backups = if context.check_mode {
-            Default::default()
-        } else {
+        let mut backups = apply::Backups::new();
+        if !context.check_mode {
             timers.before(systemctl)?;
-            apply::apply(&comparison.steps)?
-        };
+            backups = apply::apply(&comparison.steps)?;
+        }
         let mut outcome = comparison.outcome(&backups);
         let actions = timers.descriptions();
         outcome.changed |= !actions.is_empty();
@@ -187,7 +176,8 @@ impl Prepared {
 
 /// Files that are written, and whose units have yet to be loaded and started.
 pub struct WrittenFiles {
-    outcome: Outcome<FilesReport>,
+    /// What has changed so far.
+    pub outcome: Outcome<FilesReport>,
     timers: units::UnitPlan,
 }
 
@@ -210,13 +200,6 @@ impl WrittenFiles {
     pub fn start(self) -> Result<Outcome<FilesReport>, Failure> {
         self.timers.start(systemctl).map_err(after_change)?;
         Ok(self.outcome)
-    }
-
-    /// Adds warnings to the result.
-    #[must_use]
-    pub fn warning(mut self, warnings: Vec<String>) -> Self {
-        self.outcome.warnings.extend(warnings);
-        self
     }
 }
 
@@ -259,14 +242,7 @@ struct Comparison {
 fn compare(params: &FilesRequest, context: &Context, is_preview: bool) -> Result<Comparison, Failure> {
     let mut findings = Findings::default();
     let desired = match &params.config {
-        Some(given) => {
-            let version = params.version.as_deref();
-            let version = release::determine(version, &params.etcd_binary, context, &mut findings.warnings)?;
-            match params.merge {
-                false => Some(Desired::of(given, version, params.translate, &mut findings)?),
-                true => merge::over(&params.config_file, given, version, params.translate, &mut findings)?,
-            }
-        }
+        Some(given) => Desired::of(given, params, context, &mut findings)?,
         None => None,
     };
     let text = desired.as_ref().map(|desired| desired.text.clone());
@@ -294,12 +270,9 @@ impl Findings {
         if problems.is_empty() {
             return Ok(self.warnings);
         }
-        let next = match self.extra_keys.join(", ") {
-            keys if keys.is_empty() => keys,
-            keys => format!("; correct {keys} in etcd_config_extra"),
-        };
-        let mut failure = Failure::new(kind, format!("nothing was written: {}{next}", problems.join("; ")));
-        failure.warnings = self.warnings;
-        Err(failure.with_problems(problems))
+        let keys = self.extra_keys.join(", ");
+        let next = if keys.is_empty() { keys } else { format!("; correct {keys} in etcd_config_extra") };
+        let failure = Failure::new(kind, format!("nothing was written: {}{next}", problems.join("; ")));
+        Err(Failure { warnings: self.warnings, ..failure }.with_problems(problems))
     }
 }

@@ -17,17 +17,15 @@ pub(crate) fn check(config: &Object, problems: &mut Vec<Problem>) {
     let Some(cluster) = text(config, KEY) else { return };
     let mut members: BTreeMap<String, Vec<Url>> = BTreeMap::new();
     let mut refuse = |what: String| problems.push(Problem::refusal(KEY, what));
-    let mut seen: Vec<Url> = Vec::new();
     let mut broken = false;
     for (name, url) in pairs(cluster) {
         match Url::parse(&url) {
             Err(_) if url.is_empty() => refuse(format!("has {name} without a URL; the format is name=URL,name=URL")),
             Err(error) => refuse(format!("is invalid for {name}: {error}")),
             Ok(url) => {
-                if seen.contains(&url) {
+                if members.values().flatten().contains(&url) {
                     refuse(format!("has {} twice", url.text));
                 }
-                seen.push(url.clone());
                 members.entry(name).or_default().push(url);
                 continue;
             }
@@ -62,14 +60,8 @@ fn mismatch(config: &Object, name: &str, own: &[Url]) -> Option<String> {
         advertised.extend(Url::parse(PEER_URL).ok());
     }
     let by_name = own.iter().chain(&advertised).any(|url| !url.is_ip());
-    let facts = |urls: &[Url]| {
-        let fact = |url: &Url| {
-            let host = if by_name { String::new() } else { url.host.clone() };
-            (url.scheme.clone(), host, url.port)
-        };
-        urls.iter().map(fact).sorted().collect_vec()
-    };
-    if facts(own) == facts(&advertised) {
+    let place = |url: &Url| (url.scheme.clone(), (!by_name).then(|| url.host.clone()), url.port);
+    if own.iter().map(place).counts() == advertised.iter().map(place).counts() {
         return None;
     }
     let list = |urls: &[Url]| urls.iter().map(|url| url.text.as_str()).join(",");

@@ -1,7 +1,7 @@
 //! The module's options, and their conversion to the desired state.
 
 use crate::content::Content;
-use crate::{templates, update};
+use crate::templates;
 use etcd_config::file;
 use etcd_errors::Playbook;
 use etcd_facts::desired::CertificateSettings;
@@ -23,50 +23,34 @@ const BINARY: &str = "@etcd_binary@";
 /// What stands for the password of etcd's user root.
 const PASSWORD: &str = "@root_password@";
 
-/// The options.
+/// Files, directories and timers that are written together.
 #[derive(Debug, Default, Deserialize)]
+#[expect(missing_docs, reason = "the options of etcd_conf document the fields")]
 pub struct FilesRequest {
     #[serde(default)]
-    pub(crate) directories: Vec<Directory>,
-    pub(crate) config_file: PathBuf,
-    pub(crate) config: Option<Object>,
-    pub(crate) config_state: Option<State>,
-    pub(crate) merge: bool,
-    pub(crate) owner: String,
-    pub(crate) group: String,
-    pub(crate) mode: Value,
-    #[serde(default)]
-    pub(crate) files: Vec<File>,
-    pub(crate) units: Vec<String>,
-    /// The schedules of timers, by the variable that sets them.
-    #[serde(default)]
-    pub(crate) schedules: BTreeMap<String, String>,
-    pub(crate) version: Option<String>,
-    pub(crate) etcd_binary: String,
-    pub(crate) root_password: Option<SecretString>,
-    pub(crate) translate: bool,
-    pub(crate) backup: bool,
-    pub(crate) foreign_files: Policy,
-    pub(crate) reserved: Vec<PathBuf>,
-    pub(crate) restarts_follow: bool,
-    pub(crate) certificate: Option<CertificateSettings>,
-}
-
-/// Files, directories and timers that another library writes together. The fields are the options of the same names.
-#[derive(Debug, Default)]
-#[expect(missing_docs, reason = "the options document the fields")]
-pub struct FileSet {
     pub directories: Vec<Directory>,
+    pub config_file: PathBuf,
+    pub config: Option<Object>,
+    pub config_state: Option<State>,
+    pub merge: bool,
+    pub owner: String,
+    pub group: String,
+    pub mode: Value,
+    #[serde(default)]
     pub files: Vec<File>,
     pub units: Vec<String>,
-    pub reserved: Vec<PathBuf>,
+    /// The schedules of timers, by the variable that sets them.
+    #[serde(default)]
+    pub schedules: BTreeMap<String, String>,
+    pub version: Option<String>,
+    pub etcd_binary: String,
+    pub root_password: Option<SecretString>,
+    pub translate: bool,
+    pub backup: bool,
     pub foreign_files: Policy,
-}
-
-impl From<FileSet> for FilesRequest {
-    fn from(FileSet { directories, files, units, reserved, foreign_files }: FileSet) -> Self {
-        Self { directories, files, units, reserved, foreign_files, ..Self::default() }
-    }
+    pub reserved: Vec<PathBuf>,
+    pub restarts_follow: bool,
+    pub certificate: Option<CertificateSettings>,
 }
 
 fn is_skipped(file: &File) -> bool {
@@ -172,9 +156,8 @@ impl FilesRequest {
             let existing = item.path.metadata().ok().filter(|_| item.preserve).map(|found| Attributes::of(&found));
             let attributes = (item.state == State::Present)
                 .then(|| existing.unwrap_or_else(|| read.attributes(&item.path, &item.owner, &item.group, &item.mode)));
-            let directory =
-                read.path(&item.path).map(|path| DesiredDirectory { path, attributes, recurse: item.recurse });
-            wanted.directories.extend(directory);
+            let path = read.path(&item.path);
+            wanted.directories.extend(path.map(|path| DesiredDirectory { path, attributes, recurse: item.recurse }));
         }
         for item in self.files.iter().filter(|item| !is_skipped(item)) {
             let present = (item.state == State::Present).then(|| {
@@ -265,15 +248,12 @@ impl Reader<'_> {
             self.findings.host.push(format!("{path} cannot be updated: {error}"));
             b"{}".into()
         });
-        update::keys(String::from_utf8_lossy(&present).into_owned(), values).map(String::into_bytes).unwrap_or_else(
-            |error| {
-                let next = format!("{} repairs it, or says what it needs", Playbook::Etcd.run().tag("etcd_jobs"));
-                self.findings
-                    .warnings
-                    .push(format!("{path} is not updated, because it is no JSON object ({error}): {next}"));
-                present
-            },
-        )
+        with_values(&String::from_utf8_lossy(&present), values).map(String::into_bytes).unwrap_or_else(|error| {
+            let next = format!("{} repairs it, or says what it needs", Playbook::Etcd.run().tag("etcd_jobs"));
+            let warning = format!("{path} is not updated, because it is no JSON object ({error}): {next}");
+            self.findings.warnings.push(warning);
+            present
+        })
     }
 
     fn attributes(&mut self, path: &Path, owner: &str, group: &str, mode: &Value) -> Attributes {
@@ -296,4 +276,12 @@ impl Reader<'_> {
     fn problem(&mut self, message: String) {
         self.findings.problems.push(message);
     }
+}
+
+/// A JSON object with these values for the keys that it has. It stays byte for byte if they are the same already.
+fn with_values(text: &str, values: &Object) -> Result<String, serde_json::Error> {
+    let present: Object = serde_json::from_str(text)?;
+    let mut updated = present.clone();
+    updated.extend(values.clone().into_iter().filter(|(key, _)| present.contains_key(key)));
+    if updated == present { Ok(text.to_owned()) } else { Ok(serde_json::to_string_pretty(&updated)? + "\n") }
 }

@@ -64,12 +64,8 @@ impl FilePlan {
             Entry::Directory(_) => {}
             Entry::Missing if made.contains(parent) => {}
             Entry::Missing => {
-                let missing = format!(
-                    "the directory {} for {} does not exist; add it to directories",
-                    parent.display(),
-                    file.path.display()
-                );
-                self.missing.push(missing);
+                let (parent, path) = (parent.display(), file.path.display());
+                self.missing.push(format!("the directory {parent} for {path} does not exist; add it to directories"));
             }
             Entry::File(..) => return self.problem(parent, "is a file, not a directory"),
             Entry::Other(what) => return self.problem(parent, what),

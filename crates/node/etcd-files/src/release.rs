@@ -5,7 +5,6 @@ use etcd_errors::{Failure, Setting, refused};
 use etcd_facts::Context;
 use etcd_os::log::Logged;
 use etcd_os::programs;
-use std::process::Stdio;
 
 /// The version in the options, otherwise that of the executable; none if there is no executable.
 ///
@@ -20,19 +19,16 @@ pub(crate) fn determine(
 ) -> Result<Option<Version>, Failure> {
     let version = match given.map(str::trim).filter(|text| !text.is_empty()) {
         Some(text) => {
-            Some(Version::requested(text).map_err(|error| Failure::invalid_option(format!("version {error}")))?)
+            Ok(Version::requested(text).map_err(|error| Failure::invalid_option(format!("version {error}")))?)
         }
-        None => ask(binary).unwrap_or_else(|error| {
-            if context.verbosity > 0 {
-                warnings.push(format!(
-                    "the version of etcd is unknown, so the keys of all versions are accepted: {error}; set {version}",
-                    version = Setting::Version
-                ));
-            }
-            None
-        }),
+        None => ask(binary),
     };
-    let Some(version) = version else { return Ok(None) };
+    if let Some(error) = version.as_ref().err().filter(|_| context.verbosity > 0) {
+        let effect = "the version of etcd is unknown, so the keys of all versions are accepted";
+        warnings.push(format!("{effect}: {error}; set {}", Setting::Version));
+    }
+    let Ok(version) = version else { return Ok(None) };
+
     let ((major, oldest), (_, newest)) = (KNOWN.oldest, KNOWN.newest);
     if version.series() < KNOWN.oldest {
         return Err(refused!(VersionTooOld as VersionGate;
@@ -47,12 +43,12 @@ pub(crate) fn determine(
     Ok(Some(version))
 }
 
-fn ask(binary: &str) -> Result<Option<Version>, String> {
+fn ask(binary: &str) -> Result<Version, String> {
     let path = etcd_host::executable::etcd(binary).map_or_else(|| binary.to_owned(), |path| path.display().to_string());
-    let output = programs::command(&path).arg("--version").stdin(Stdio::null()).logged().output();
+    let output = programs::command(&path).arg("--version").logged().output();
     let output = output.map_err(|error| format!("{binary} --version: {error}"))?;
     let version = Version::from_output(&String::from_utf8_lossy(&output.stdout));
-    version.map(Some).ok_or_else(|| format!("{binary} --version does not report a version"))
+    version.ok_or_else(|| format!("{binary} --version does not report a version"))
 }
 
 #[cfg(test)]

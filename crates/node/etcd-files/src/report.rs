@@ -88,8 +88,7 @@ impl Comparison {
             config: config.map(|file| PathReport { keys: self.keys_report(), ..file }),
             files: self.wanted.files.iter().map(|file| self.report(&file.path, backups)).collect(),
             directories: directories.map(|path| self.report(path, backups)).collect(),
-            actions: None,
-            certificate: None,
+            ..FilesReport::default()
         };
 
         let secrets = self.secrets();
@@ -129,10 +128,8 @@ impl Comparison {
         let path = step.path();
         let (before, after) = match step {
             Step::RemoveLeftover(_) => ("a temporary file of an interrupted run\n".into(), String::new()),
-            Step::CreateDirectory(_, attributes) => {
-                let lines = attributes.map(|attributes| lines(&attributes)).unwrap_or_default();
-                (String::new(), format!("directory\n{lines}"))
-            }
+            Step::CreateDirectory(_, None) => (String::new(), "directory\n".into()),
+            Step::CreateDirectory(_, Some(attributes)) => (String::new(), format!("directory\n{}", lines(attributes))),
             Step::SetAttributes(_, attributes) => self.attributes(path, attributes),
             Step::WriteFile { content, attributes, .. } => self.content(path, content, attributes),
             Step::RemoveFile { .. } => (self.removed(path), String::new()),

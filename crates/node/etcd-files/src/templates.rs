@@ -8,7 +8,7 @@ use minijinja::{Environment, UndefinedBehavior};
 use serde_json::Value;
 
 /// The variables that name a proxy. Go sends requests between members, and those of some clients, through any of them.
-pub const PROXIES: &str = "http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY";
+const PROXIES: &str = "http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY";
 
 /// For jobs with snapshots. systemd skips these if it lacks the capabilities, as in containers. There is no `PrivateTmp`, because snapshots
 /// in `/tmp` would be deleted with the service. What `ProtectSystem` mounts (`/usr`, `/boot`, `/etc`) looks like a mount point, but is

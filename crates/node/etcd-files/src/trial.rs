@@ -70,25 +70,20 @@ pub(crate) fn run(config: &Object, changed: &[String], binary: &str) -> Result<O
     }
     let Some(owner) = owner else { return Ok(None) };
     let Some(etcd) = etcd_host::executable::etcd(binary).filter(|_| !changed.is_empty()) else { return Ok(None) };
-    let problem = match unusable(config) {
-        Some(problem) => Some(problem),
-        None => match cause(config, changed, &etcd, owner) {
-            Ok(complaint) => complaint.map(|said| format!("etcd does not start with this configuration: {said}")),
-            Err(failure) => {
-                return Ok(Some(format!(
-                    "cannot test whether etcd starts with the new configuration: {}",
-                    failure.msg
-                )));
-            }
-        },
+    let refuse = |problem: String| {
+        let next = format!("this run changes {}: correct that in {}", changed.join(", "), Setting::Config);
+        Err(Failure::invalid_option(format!("nothing was written: {problem}; {next}")).with("problems", [problem]))
     };
-    let Some(problem) = problem else { return Ok(None) };
-    let msg = format!(
-        "nothing was written: {problem}; this run changes {}: correct that in {config}",
-        changed.join(", "),
-        config = Setting::Config
-    );
-    Err(Failure::new(Fault::InvalidOption, msg).with("problems", [problem]))
+    if let Some(problem) = unusable(config) {
+        return refuse(problem);
+    }
+    match cause(config, changed, &etcd, owner) {
+        Ok(None) => Ok(None),
+        Ok(Some(said)) => refuse(format!("etcd does not start with this configuration: {said}")),
+        Err(failure) => {
+            Ok(Some(format!("cannot test whether etcd starts with the new configuration: {}", failure.msg)))
+        }
+    }
 }
 
 /// Refuses files that the owner of the data, or without any the user etcd, cannot use. The test has its own logs.
@@ -113,12 +108,8 @@ fn cause(config: &Object, changed: &[String], etcd: &Path, owner: (u32, u32)) ->
         return Ok(Some(said));
     }
     let about_tls = |key: &String| TLS.iter().any(|tls| key.starts_with(tls));
-    Ok(changed.iter().any(about_tls).then(|| {
-        format!(
-            "{said}; it starts without the TLS files, so if one of them is damaged, replace it first: {}",
-            Playbook::Etcd.run().tag("etcd_cert")
-        )
-    }))
+    let next = format!("if one of them is damaged, replace it first: {}", Playbook::Etcd.run().tag("etcd_cert"));
+    Ok(changed.iter().any(about_tls).then(|| format!("{said}; it starts without the TLS files, so {next}")))
 }
 
 /// An rpm may have closed the directory of the configuration, which is opened again only after the test.
@@ -136,14 +127,15 @@ fn unusable(config: &Object) -> Option<String> {
             }
         }
     }
-    let outputs = config.get("log-outputs")?.as_array()?.iter().filter_map(Value::as_str);
-    let mut directories = outputs.filter(|output| is_file(output)).filter_map(|output| Path::new(output).parent());
+    let mut directories = log_files(config).filter_map(Path::parent);
     let missing = directories.find(|directory| directory.is_absolute() && !directory.is_dir())?;
     Some(format!("log-outputs needs the directory {}, which does not exist on this host", missing.display()))
 }
 
-fn is_file(output: &str) -> bool {
-    output.starts_with('/')
+/// The files among the outputs of its log.
+fn log_files(config: &Object) -> impl Iterator<Item = &Path> {
+    let outputs = config.get("log-outputs").and_then(Value::as_array).into_iter().flatten();
+    outputs.filter_map(Value::as_str).map(Path::new).filter(|output| output.is_absolute())
 }
 
 /// Starts etcd, and returns why it exits; none if it serves. Uses only the TLS files that `exists` confirms.
@@ -224,18 +216,13 @@ fn translated(config: &Object, [client, peer, metrics]: [u16; 3], exists: impl F
         ("unsafe-no-fsync", json!(true)),
     ];
     trial.extend(own.map(|(key, value)| (key.to_owned(), value)));
-    if let Some(outputs) = config.get("log-outputs").and_then(Value::as_array) {
-        trial.insert("log-outputs".into(), logs(outputs).into());
+    if config.get("log-outputs").is_some_and(Value::is_array) {
+        // Standard error, which this module reads, and temporary files in place of the member's. Their number is the
+        // same, because log rotation allows only one.
+        let files = (0..log_files(config).count()).map(|index| format!("{HERE}/{index}.log"));
+        trial.insert("log-outputs".into(), std::iter::once("stderr".to_owned()).chain(files).collect());
     }
     trial
-}
-
-/// Standard error, which this module reads, and temporary files in place of the member's. Their number is the same,
-/// because log rotation allows only one.
-fn logs(outputs: &[Value]) -> Vec<String> {
-    let files = outputs.iter().filter_map(Value::as_str).filter(|output| is_file(output)).enumerate();
-    let files = files.map(|(index, _)| format!("{HERE}/{index}.log"));
-    std::iter::once("stderr".to_owned()).chain(files).collect()
 }
 
 /// Creates a temporary directory with the configuration, which may contain secrets, so only its owner and root have

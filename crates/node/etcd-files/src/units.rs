@@ -31,14 +31,12 @@ pub(crate) fn unreadable(schedules: &BTreeMap<String, String>) -> Vec<String> {
     let wanted = schedules.iter().filter(|(_, time)| !time.is_empty());
     let problem = |(name, time): (&String, &String)| {
         if let Some(unquoted) = sexagesimal(time) {
-            return Some(format!(
-                "{name} is {time}, because YAML reads {unquoted} without quotes as that number: write '{unquoted} UTC', with the quotes"
-            ));
+            let cause = format!("YAML reads {unquoted} without quotes as that number");
+            return Some(format!("{name} is {time}, because {cause}: write '{unquoted} UTC', with the quotes"));
         }
         let reason = systemd::read_calendar(time).err()?;
-        Some(format!(
-            "{name} is not a valid OnCalendar expression ({reason}): see systemd.time(7), for example *-*-* 03:17:00 UTC"
-        ))
+        let next = "see systemd.time(7), for example *-*-* 03:17:00 UTC";
+        Some(format!("{name} is not a valid OnCalendar expression ({reason}): {next}"))
     };
     wanted.filter_map(problem).collect()
 }

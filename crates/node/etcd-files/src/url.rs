@@ -4,7 +4,7 @@ use etcd_http::address::{parts, split};
 use std::net::IpAddr;
 
 /// A URL that etcd listens on or advertises.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Url {
     pub(crate) text: String,
     pub(crate) scheme: String,

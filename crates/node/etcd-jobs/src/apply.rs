@@ -43,9 +43,8 @@ pub fn apply(request: HostJobsRequest, context: &Context) -> Result<Outcome<Jobs
     };
     let plans = compare(&jobs, &host);
     // A refusal comes before the first write.
-    if let Some(failure) =
-        plans.iter().find_map(|(_, plan)| plan.as_ref().err()).filter(|_| jobs.run == JobRun::OwnRole)
-    {
+    let refusal = plans.iter().find_map(|(_, plan)| plan.as_ref().err());
+    if let Some(failure) = refusal.filter(|_| jobs.run == JobRun::OwnRole) {
         return Err(failure.clone().with("changed", false));
     }
 
@@ -64,12 +63,8 @@ pub fn apply(request: HostJobsRequest, context: &Context) -> Result<Outcome<Jobs
         if jobs.run == JobRun::OwnRole {
             return Err(failure.with("changed", outcome.changed));
         }
-        outcome.warn(format!(
-            "{} of {} is not as the inventory has it: {}",
-            job.title(),
-            jobs.member.member,
-            failure.cause.unwrap_or(failure.msg)
-        ));
+        let cause = failure.cause.unwrap_or(failure.msg);
+        outcome.warn(format!("{} of {} is not as the inventory has it: {cause}", job.title(), jobs.member.member));
         outcome.values.left.push(job);
     }
     Ok(outcome)
@@ -88,8 +83,11 @@ struct Unstarted {
 impl Unstarted {
     fn write(jobs: &Jobs, job: Job, plan: Plan, context: &Context) -> Result<Self, Failure> {
         let is_named = jobs.desired.iter().any(|desired| desired.job == job && desired.presence == Presence::Present);
-        let exported = plan.metrics().filter(|_| job == Job::Metrics && is_named);
-        let recording = plan.status_dir().filter(|_| job == Job::Recorder && !context.check_mode);
+        let values = plan.values.as_ref();
+        let exported = values.and_then(|values| Some(values.metrics_dir.as_ref()?.join(job.spec().metrics)));
+        let exported = exported.filter(|_| job == Job::Metrics && is_named);
+        let recording = values.filter(|_| job == Job::Recorder && !context.check_mode);
+        let recording = recording.and_then(|values| values.status_dir.clone());
 
         let settings = std::fs::read(job.settings_file()).ok();
         let files = plan.write(context)?;

@@ -1,8 +1,7 @@
 //! What backups need beyond their row of the table: keys for object stores, and destinations that can work.
 
 use crate::installed::InstalledJobs;
-use crate::settings::Settings;
-use crate::values::Values;
+use crate::settings::{Settings, Values};
 use etcd_backup_program::DesiredCopies;
 use etcd_errors::Failure;
 use etcd_facts::{BACKUP_CREDENTIALS, File, Job, JobRun};
@@ -48,11 +47,8 @@ pub(crate) fn check(values: &Values, credentials: Option<&str>, run: JobRun) -> 
     let timeout = values.timeout.unwrap_or(PATIENCE);
     let timeout = if run == JobRun::OwnRole { timeout } else { timeout.min(PATIENCE) };
     let kept = installed_credentials();
-    let desired = DesiredCopies::read(
-        &values.copy_to,
-        credentials.or(kept.as_deref()).unwrap_or("[]"),
-        Duration::from_secs(timeout),
-    )?;
+    let keys = credentials.or(kept.as_deref()).unwrap_or("[]");
+    let desired = DesiredCopies::read(&values.copy_to, keys, Duration::from_secs(timeout))?;
     // The job's own role tries them with its first backup.
     desired.check(values.dir.as_deref(), &Job::Backup.settings_file(), run != JobRun::OwnRole)
 }

@@ -4,7 +4,7 @@ use crate::installed::InstalledJobs;
 use crate::settings::Settings;
 use etcd_errors::Failure;
 use etcd_facts::{Directory, File, Job, Policy};
-use etcd_files::FileSet;
+use etcd_files::FilesRequest;
 use etcd_files::templates::render;
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -15,25 +15,17 @@ pub(crate) fn present(
     settings: &Settings,
     text: String,
     installed: &InstalledJobs,
-) -> Result<FileSet, Failure> {
-    let mut set = FileSet {
-        units: vec![job.unit()],
-        reserved: metrics(job, settings.values.metrics_dir.as_deref()),
-        ..FileSet::default()
-    };
+) -> Result<FilesRequest, Failure> {
+    let reserved = metrics(job, settings.values.metrics_dir.as_deref());
+    let mut set = FilesRequest { units: vec![job.unit()], reserved, ..FilesRequest::default() };
     let mut values = json!(settings.keys);
     values["schedule"] = json!(settings.schedule);
     // The limit of the service: three members, one after the other, and their waits.
     values["timeout"] = json!(settings.values.timeout.unwrap_or_default().saturating_mul(3).saturating_add(300));
     if settings.is_writer {
-        let directories = [
-            (Some("/etc/etcd".into()), "0755"),
-            (settings.values.status_dir.clone(), "0755"),
-            (settings.values.dir.clone(), "0700"),
-        ];
-        for (directory, mode) in directories {
-            add_directory(&mut set, directory, mode);
-        }
+        add_directory(&mut set, Some("/etc/etcd".into()), "0755");
+        add_directory(&mut set, settings.values.status_dir.clone(), "0755");
+        add_directory(&mut set, settings.values.dir.clone(), "0700");
     }
     // Old metrics would raise alerts for ever.
     let former = metrics(job, installed.metrics_dir(job).as_deref());
@@ -46,14 +38,14 @@ pub(crate) fn present(
     Ok(set)
 }
 
-pub(crate) fn add_directory(set: &mut FileSet, path: Option<PathBuf>, mode: &str) {
+pub(crate) fn add_directory(set: &mut FilesRequest, path: Option<PathBuf>, mode: &str) {
     let new = path.filter(|path| set.directories.iter().all(|known| known.path != *path));
     set.directories.extend(new.map(|path| Directory::new(path, "root", mode).preserved()));
 }
 
 /// The files of a job that is removed. Snapshots and recordings stay.
 /// The settings go last, because only they know where the metrics are.
-pub(crate) fn absent(job: Job, installed: &InstalledJobs, with_settings: bool) -> FileSet {
+pub(crate) fn absent(job: Job, installed: &InstalledJobs, with_settings: bool) -> FilesRequest {
     let mut paths = metrics(job, installed.metrics_dir(job).as_deref());
     paths.extend(job.owned().flat_map(|owned| owned.spec().records).map(PathBuf::from));
     if job.is_base() && !with_settings && !installed.has(job) {
@@ -65,7 +57,7 @@ pub(crate) fn absent(job: Job, installed: &InstalledJobs, with_settings: bool) -
     paths.extend(timed(job).map(Job::service_file));
     paths.extend(with_settings.then(|| job.settings_file()));
     let files = paths.into_iter().map(File::absent).collect();
-    FileSet { files, units: vec![job.unit()], foreign_files: Policy::Keep, ..FileSet::default() }
+    FilesRequest { files, units: vec![job.unit()], foreign_files: Policy::Keep, ..FilesRequest::default() }
 }
 
 /// The jobs that it owns, and whose service a timer starts.

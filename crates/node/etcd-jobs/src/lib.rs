@@ -21,8 +21,6 @@ mod plan;
 mod recorder;
 /// The settings of a job.
 mod settings;
-/// The settings that an installation depends on.
-mod values;
 
 pub use apply::{HostJobsRequest, JobsReport, apply, remove_all};
 pub use etcd_backup_program::{look_for_bases, storage};

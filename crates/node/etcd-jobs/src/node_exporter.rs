@@ -72,8 +72,7 @@ fn textfile_directory() -> Result<PathBuf, String> {
 /// The metrics of the textfile collector at this address.
 fn text_files(address: &str) -> Result<String, String> {
     let client = HttpClient::new(Duration::from_secs(5), Duration::from_secs(20));
-    let response = client
-        .get_blocking(&format!("http://{address}/metrics?collect%5B%5D=textfile"))
-        .map_err(|error| error.to_string())?;
+    let url = format!("http://{address}/metrics?collect%5B%5D=textfile");
+    let response = client.get_blocking(&url).map_err(|error| error.to_string())?;
     if response.is_ok { Ok(String::from_utf8_lossy(&response.body).into_owned()) } else { Err(response.status_line) }
 }

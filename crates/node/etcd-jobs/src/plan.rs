@@ -1,12 +1,11 @@
 //! Compares each desired job with the host, and applies the result.
 
 use crate::installed::InstalledJobs;
-use crate::settings::Settings;
-use crate::values::Values;
+use crate::settings::{Settings, Values};
 use crate::{backup, files, node_exporter};
 use etcd_errors::{Code, Failure};
 use etcd_facts::{Context, DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE, Presence};
-use etcd_files::{FileSet, Prepared, WrittenFiles};
+use etcd_files::{FilesRequest, Prepared, WrittenFiles};
 use etcd_host::mark;
 use etcd_os::systemd;
 use serde_json::json;
@@ -28,8 +27,8 @@ pub struct JobHost<'a> {
 /// What a job needs.
 pub(crate) struct Plan {
     job: Job,
-    /// `None` if it is removed.
-    settings: Option<Settings>,
+    /// Its settings. `None` if it is removed.
+    pub(crate) values: Option<Values>,
     /// Whether its removal takes the file with the settings along.
     with_settings: bool,
     files: Prepared,
@@ -74,9 +73,8 @@ pub(crate) fn compare(jobs: &Jobs, host: &JobHost<'_>) -> Vec<(Job, Result<Plan,
     let known = own.or_inherited(&host.inherited);
     let jobs = &known.with_defaults(jobs, host.has_other_installer);
     let mut plans = Vec::new();
-    for job in
-        jobs.desired.iter().rev().filter(|desired| desired.presence == Presence::Absent).map(|desired| desired.job)
-    {
+    let removed = jobs.desired.iter().rev().filter(|desired| desired.presence == Presence::Absent);
+    for job in removed.map(|desired| desired.job) {
         let base = job.spec().base;
         let is_last_reader = job == base || own.has(job) && !own.has(base);
         let plan = Plan::removal(job, &own, is_last_reader && known.writer(jobs, base).is_none());
@@ -115,7 +113,7 @@ impl Installation<'_> {
     fn plan(&self) -> Result<Plan, Failure> {
         let (job, is_named) = (self.desired.job, self.desired.presence == Presence::Present);
         let settings = self.settings()?;
-        let files = self.files(&settings)?.prepare()?;
+        let files = self.files(&settings)?.prepare(&Context::default())?;
         let (mut differences, mut warnings) = (Vec::new(), Vec::new());
         let changes = files.changes();
         // These checks start programs and ask servers, which a run without changes does not wait for.
@@ -141,7 +139,7 @@ impl Installation<'_> {
         if is_named && !settings.unlisted.is_empty() {
             differences.push(Difference::Unlisted(settings.unlisted.clone()));
         }
-        Ok(Plan { job, settings: Some(settings), with_settings: false, files, differences, warnings })
+        Ok(Plan { job, values: Some(settings.values), with_settings: false, files, differences, warnings })
     }
 
     fn settings(&self) -> Result<Settings, Failure> {
@@ -166,7 +164,7 @@ impl Installation<'_> {
         ))
     }
 
-    fn files(&self, settings: &Settings) -> Result<FileSet, Failure> {
+    fn files(&self, settings: &Settings) -> Result<FilesRequest, Failure> {
         let job = self.desired.job;
         let mut set = files::present(job, settings, self.text(settings), self.own)?;
         set.foreign_files = self.jobs.foreign_files;
@@ -211,38 +209,29 @@ impl Plan {
     pub(crate) fn removal(job: Job, installed: &InstalledJobs, with_settings: bool) -> Result<Self, Failure> {
         let mut set = files::absent(job, installed, with_settings);
         set.files.splice(..0, (with_settings && job.spec().base == Job::Backup).then(File::no_backup_credentials));
-        let files = set.prepare()?;
+        let files = set.prepare(&Context::default())?;
         let differences = Vec::from_iter((!files.changes().is_empty()).then_some(Difference::Obsolete));
-        Ok(Self { job, settings: None, with_settings, files, differences, warnings: Vec::new() })
+        Ok(Self { job, values: None, with_settings, files, differences, warnings: Vec::new() })
     }
 
     /// Writes its files, or stops it and removes them.
     pub(crate) fn write(self, context: &Context) -> Result<WrittenFiles, Failure> {
-        let files = if self.settings.is_none() && !context.check_mode {
+        let files = if self.values.is_none() && !context.check_mode {
             // Until it ends, a service may write results that the comparison has not seen.
             self.stop()?;
             Self::removal(self.job, &InstalledJobs::read(), self.with_settings)?.files
         } else {
             self.files
         };
-        Ok(files.write(context)?.warning(self.warnings))
+        let mut written = files.write(context)?;
+        written.outcome.warnings.extend(self.warnings);
+        Ok(written)
     }
 
     fn stop(&self) -> Result<(), Failure> {
         let stoppable = self.job.owned().filter(|job| job.spec().is_stoppable);
         let units = stoppable.flat_map(|job| [(job.unit(), job.unit_file()), (job.service(), job.service_file())]);
-        units
-            .filter(|(_, file)| mark::is_ours(file))
-            .try_for_each(|(unit, _)| systemd::systemctl(&["stop", &unit]).map(drop))
-    }
-
-    /// The directory with its results. `None` if it is removed.
-    pub(crate) fn status_dir(&self) -> Option<PathBuf> {
-        self.settings.as_ref()?.values.status_dir.clone()
-    }
-
-    /// The file with its metrics.
-    pub(crate) fn metrics(&self) -> Option<PathBuf> {
-        Some(self.settings.as_ref()?.values.metrics_dir.as_ref()?.join(self.job.spec().metrics))
+        let mut ours = units.filter(|(_, file)| mark::is_ours(file));
+        ours.try_for_each(|(unit, _)| systemd::systemctl(&["stop", &unit]).map(drop))
     }
 }

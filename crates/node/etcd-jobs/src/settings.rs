@@ -1,8 +1,11 @@
 //! The settings and the schedule of a job, from its variables and from what is installed. Pure.
 
 use crate::installed::InstalledJobs;
+use etcd_errors::Failure;
 use etcd_facts::{DesiredJob, Job, JobVariable, Jobs, Object};
+use serde::Deserialize;
 use serde_json::Value;
+use std::path::PathBuf;
 
 /// What a job runs with.
 #[derive(Debug, Default)]
@@ -10,7 +13,7 @@ pub(crate) struct Settings {
     /// The content of its file.
     pub keys: Object,
     /// The keys as a type, once they are complete.
-    pub values: crate::values::Values,
+    pub values: Values,
     /// Empty if the template has one.
     pub schedule: String,
     /// The variables whose installed value changes.
@@ -19,6 +22,33 @@ pub(crate) struct Settings {
     pub unlisted: Vec<String>,
     /// Whether this job writes the file.
     pub is_writer: bool,
+}
+
+/// The settings on which the installation of a job depends. Its program reads all of them into a type of its own.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Values {
+    /// The directory of its snapshots.
+    pub dir: Option<PathBuf>,
+    /// The directory of its results.
+    pub status_dir: Option<PathBuf>,
+    /// The directory of its metrics.
+    pub metrics_dir: Option<PathBuf>,
+    /// Its time limit on one member, in seconds.
+    pub timeout: Option<u64>,
+    /// The destinations of its copies.
+    pub copy_to: Vec<Value>,
+}
+
+impl Values {
+    /// An empty string stands for an unset key.
+    pub(crate) fn of(keys: &Object) -> Result<Self, Failure> {
+        let set = keys.clone().into_iter().filter(|(_, value)| value != "");
+        serde_path_to_error::deserialize(Value::from_iter(set)).map_err(|error| {
+            let msg = format!("an installed setting is invalid ({error}): set its variable in the inventory");
+            Failure::invalid_option(msg)
+        })
+    }
 }
 
 impl Settings {

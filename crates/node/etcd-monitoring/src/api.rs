@@ -6,10 +6,10 @@ use crate::loaded;
 use etcd_facts::Monitored;
 use etcd_http::HttpClient;
 use etcd_os::exposition::samples;
+use itertools::Itertools;
 use jiff::Timestamp;
 use serde_json::Value;
 use std::collections::BTreeSet;
-use std::fmt::{self, Display, Formatter};
 use std::time::Duration;
 
 /// The prefixes of the servers' metrics about the configuration that we change.
@@ -43,13 +43,11 @@ impl Expected {
         let file = Value::from(etcd_config::file::parse(text).unwrap_or_default());
         self.alerts.extend(rules(&file).map(|(group, rule)| (group.to_owned(), rule.clone())));
     }
-}
 
-impl Display for Expected {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+    /// What is true once the server has all of it.
+    pub(crate) fn summary(&self) -> String {
         let parts = [(self.targets.len(), "targets are up"), (self.alerts.len(), "alerts are loaded")];
-        let parts = parts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}"));
-        formatter.write_str(&parts.collect::<Vec<_>>().join(", "))
+        parts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}")).join(", ")
     }
 }
 
@@ -60,11 +58,8 @@ pub(crate) fn client() -> HttpClient {
 /// Asks whether the server has scraped and evaluated all `since` that time. Fails with what is wrong.
 pub(crate) fn ask(url: &str, expected: &Expected, since: Timestamp) -> Result<Answer, Vec<String>> {
     let client = client();
-    let get = |path: &str| {
-        client
-            .get_blocking(&format!("{url}{path}"))
-            .map_err(|error| vec![format!("it does not answer at {url} ({error})")])
-    };
+    let silent = |error| vec![format!("it does not answer at {url} ({error})")];
+    let get = |path: &str| client.get_blocking(&format!("{url}{path}")).map_err(silent);
     let own = get("/metrics")?;
     if matches!(own.status, 400 | 401 | 403) {
         return Ok(Answer::Protected(own.status_line));
@@ -145,10 +140,8 @@ fn other_copies(found: &Value, expected: &Expected) -> Vec<String> {
     let groups = list(&found["groups"])
         .filter(|group| !word(&group["name"]).contains('/') && list(&group["rules"]).any(is_ours));
     let files: BTreeSet<&str> = groups.map(|group| word(&group["file"])).collect();
-    files
-        .iter()
-        .map(|file| format!("has alerts of the same names in {file}, which would fire twice: remove them there"))
-        .collect()
+    let warning = |file| format!("has alerts of the same names in {file}, which would fire twice: remove them there");
+    files.into_iter().map(warning).collect()
 }
 
 /// All rules of a file or an answer, each with the name of its group.

@@ -3,7 +3,7 @@
 use crate::MonitorRequest;
 use etcd_errors::Failure;
 use etcd_facts::{Context, Directory, File, Outcome, Policy};
-use etcd_files::{FileSet, FilesReport};
+use etcd_files::{FilesReport, FilesRequest};
 use etcd_host::mark;
 use etcd_os::files::entries;
 use nix::unistd::{getegid, geteuid};
@@ -12,6 +12,9 @@ use std::path::{Path, PathBuf};
 
 /// Where Grafana's packages read which directories have dashboards.
 const PROVIDERS: &str = "/etc/grafana/provisioning/dashboards";
+
+/// The first line of our files in YAML.
+pub(crate) const HEADER: &str = "# Managed by quorum.etcd: the next run overwrites changes.\n";
 
 /// A directory of the user who runs this.
 pub(crate) fn own_directory(path: &Path) -> Directory {
@@ -41,32 +44,29 @@ pub(crate) fn targets(params: &MonitorRequest) -> impl Iterator<Item = PathBuf> 
 
 pub(crate) fn write(params: &MonitorRequest, context: &Context) -> Result<Outcome<FilesReport>, Failure> {
     let keeps = !params.create && params.foreign_files == Policy::Refuse;
-    let mut set =
-        FileSet { foreign_files: if keeps { Policy::Keep } else { params.foreign_files }, ..FileSet::default() };
+    let foreign_files = if keeps { Policy::Keep } else { params.foreign_files };
+    let mut set = FilesRequest { foreign_files, ..FilesRequest::default() };
     if params.watches() {
         add_dashboard(params, &mut set);
     }
     if params.create || !params.targets.is_empty() {
         set.directories.push(own_directory(&params.targets_dir()).preserved());
     }
-    set.files.extend(
-        params.targets.iter().filter_map(|file| Some(own(File { path: target(params, file)?, ..file.clone() }))),
-    );
+    let placed = params.targets.iter().filter_map(|file| Some(File { path: target(params, file)?, ..file.clone() }));
+    set.files.extend(placed.map(own));
     set.files.extend(obsolete(params).filter(|_| !params.targets.is_empty()).map(File::absent));
-    set.prepare()?.apply(context)
+    set.prepare(&Context::default())?.apply(context)
 }
 
-fn add_dashboard(params: &MonitorRequest, set: &mut FileSet) {
+fn add_dashboard(params: &MonitorRequest, set: &mut FilesRequest) {
     let dashboards = params.root().join("dashboards");
-    set.directories.extend([
-        Directory { preserve: params.dir.is_some(), ..own_directory(params.root()) },
-        own_directory(&dashboards),
-    ]);
+    set.directories.push(Directory { preserve: params.dir.is_some(), ..own_directory(params.root()) });
+    set.directories.push(own_directory(&dashboards));
     // Its difference would fill many screens.
     set.files.push(own(File { sensitive: true, ..File::text(dashboard(params), crate::alerts::DASHBOARD) }));
     if has_grafana(params) {
         let content = format!(
-            "# Managed by quorum.etcd: the next run overwrites changes.\napiVersion: 1\nproviders:\n  - name: quorum.etcd\n    type: file\n    options: {{path: {}}}\n",
+            "{HEADER}apiVersion: 1\nproviders:\n  - name: quorum.etcd\n    type: file\n    options: {{path: {}}}\n",
             json!(dashboards)
         );
         set.files.push(own(File::text(Path::new(PROVIDERS).join("quorum-etcd.yaml"), content)));

@@ -121,12 +121,11 @@ pub fn run(mut params: MonitorRequest, context: &Context) -> Result<Outcome<Moni
     findings.report()?;
     let mut outcome = Outcome { warnings: findings.warnings, ..Outcome::default() };
     if !params.create && params.watches() && servers.is_empty() {
-        missing
-            .extend(missing.is_empty().then(|| "start Prometheus or VictoriaMetrics there, or install one".to_owned()));
-        outcome.warn(format!(
-            "etcd_monitoring is true, but a host of infra runs no server to configure: {}",
-            missing.join("; ")
-        ));
+        if missing.is_empty() {
+            missing.push("start Prometheus or VictoriaMetrics there, or install one".to_owned());
+        }
+        let next = missing.join("; ");
+        outcome.warn(format!("etcd_monitoring is true, but a host of infra runs no server to configure: {next}"));
     }
     outcome.add(files::write(&params, context)?);
     plans.iter().filter(|_| !context.check_mode).try_for_each(|plan| plan.announce(&params))?;
@@ -176,7 +175,7 @@ fn verify(
         match answer {
             Ok(api::Answer::Fine(warnings)) => {
                 outcome.warnings.extend(warnings.into_iter().map(|warning| format!("{unit} {warning}")));
-                report.push(format!("{unit} watches {}: {}", listed(&names), plan.expected));
+                report.push(format!("{unit} watches {}: {}", listed(&names), plan.expected.summary()));
             }
             Ok(api::Answer::Protected(status)) => outcome.warn(format!(
                 "{unit} is configured, but needs TLS or a login at {url} ({status}): check on its page of targets that those of etcd are up"

@@ -20,10 +20,8 @@ pub(crate) fn is_same(loaded: &Value, written: &Value) -> bool {
 fn numbers(expression: &str) -> Vec<f64> {
     let outside = expression.split('"').step_by(2).join(" ");
     let tokens = outside.split(|letter: char| !letter.is_alphanumeric() && !"_.+-".contains(letter));
-    tokens
-        .filter(|token| token.starts_with(|letter: char| letter.is_ascii_digit()))
-        .filter_map(|token| token.parse().ok())
-        .collect()
+    let numeric = tokens.filter(|token| token.starts_with(|letter: char| letter.is_ascii_digit()));
+    numeric.filter_map(|token| token.parse().ok()).collect()
 }
 
 /// A duration such as `1h30m`.

@@ -1,16 +1,16 @@
 //! What one server needs: certificates, entries in its configuration, files of rules, and then a reload.
 
-use crate::alerts::AlertScope;
+use crate::alerts::{self, AlertScope};
 use crate::api::Expected;
 use crate::entries::{self, Entry};
-use crate::files::{self, own_directory};
+use crate::files::{self, HEADER, own_directory};
 use crate::jobs::{self, Jobs};
 use crate::server::Server;
 use crate::{MonitorRequest, validate};
 use etcd_errors::{Failure, Findings, Refusal, refusal};
 use etcd_facts::desired::{CertificateFiles, CertificateSettings};
 use etcd_facts::{Context, Diff, File, Monitored, Object, Outcome, Policy, clock};
-use etcd_files::{FileSet, FilesReport};
+use etcd_files::{FilesReport, FilesRequest};
 use etcd_host::mark;
 use etcd_os::files::{existing, parent, remove, sync_dir, unwritten, write_atomic, write_public};
 use jiff::{SignedDuration, Timestamp};
@@ -66,12 +66,9 @@ impl<'a> ServerPlan<'a> {
             let settings = serde_json::from_value(cluster.alerts.clone()).map_err(
                 |error| refusal!(InvalidVariable, name; "the alerts of cluster {name} cannot be read: {error}"),
             )?;
-            let text = crate::alerts::rules(
-                AlertScope::Cluster { name, has_group: cluster.has_group, interval: cluster.interval },
-                &settings,
-            );
-            let (path, text) =
-                (rules.file(name), format!("# Managed by quorum.etcd: the next run overwrites changes.\n{text}"));
+            let scope = AlertScope::Cluster { name, has_group: cluster.has_group, interval: cluster.interval };
+            let text = format!("{HEADER}{}", alerts::rules(scope, &settings));
+            let path = rules.file(name);
             self.expected.add_rules(&text);
             if std::fs::read_to_string(&path).ok().as_ref() != Some(&text) {
                 let foreign = mark::foreign(&path).filter(|_| params.foreign_files != Policy::Backup);
@@ -210,9 +207,8 @@ impl<'a> ServerPlan<'a> {
         let rules = self.server.rules.iter().filter(|_| params.watches());
         directories.extend(rules.map(|rules| own_directory(&rules.directory).preserved()));
         let files = self.obsolete.iter().map(File::absent).collect();
-        let mut outcome = FileSet { directories, files, foreign_files: Policy::Replace, ..FileSet::default() }
-            .prepare()?
-            .apply(context)?;
+        let set = FilesRequest { directories, files, foreign_files: Policy::Replace, ..FilesRequest::default() };
+        let mut outcome = set.prepare(&Context::default())?.apply(context)?;
         let mark = self.mark(params);
         if self.config.is_none() && self.rules.is_empty() && !mark.exists() {
             return Ok(outcome);
@@ -220,22 +216,14 @@ impl<'a> ServerPlan<'a> {
         outcome.changed = true;
         outcome.diff.extend(self.diff.iter().cloned());
         for (path, text) in &self.rules {
-            outcome.diff.push(Diff::of(
-                path.display().to_string(),
-                std::fs::read_to_string(path).unwrap_or_default(),
-                text,
-            ));
+            let before = std::fs::read_to_string(path).unwrap_or_default();
+            outcome.diff.push(Diff::of(path.display().to_string(), before, text));
         }
         if context.check_mode {
             return Ok(outcome);
         }
-        let staged = self
-            .server
-            .config
-            .as_ref()
-            .zip(self.config.as_ref())
-            .map(|(path, text)| self.stage(path, text))
-            .transpose()?;
+        let config = self.server.config.as_ref().zip(self.config.as_ref());
+        let staged = config.map(|(path, text)| self.stage(path, text)).transpose()?;
         for (path, _) in self.rules.iter().filter(|(path, _)| mark::foreign(path).is_some()) {
             mark::keep(path).map_err(|error| unwritten(path, error))?;
         }
@@ -261,9 +249,8 @@ impl<'a> ServerPlan<'a> {
             present.map_or((None, 0o644), |file| (Some((file.uid(), file.gid())), file.mode() & 0o7777));
         let write = |beside: &Path| {
             let staged = beside.with_file_name(".quorum-etcd-new");
-            write_atomic(&staged, text.as_bytes(), owner, mode)
-                .map(|()| staged)
-                .map_err(|error| unwritten(beside, error))
+            write_atomic(&staged, text.as_bytes(), owner, mode).map_err(|error| unwritten(beside, error))?;
+            Ok::<_, Failure>(staged)
         };
         let tried = write(path)?;
         let problems = Vec::from_iter(validate::config(self.server, &tried).err());

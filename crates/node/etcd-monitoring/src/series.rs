@@ -2,12 +2,13 @@
 //! then no alert fires.
 
 use crate::MonitorRequest;
-use crate::api::{self};
+use crate::api;
 use crate::json::{list, word};
 use crate::server::Server;
 use etcd_errors::listed;
 use etcd_os::wait::Wait;
 use jiff::Timestamp;
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
 
 /// A series that each member has.
@@ -49,13 +50,11 @@ impl Series {
     /// A source that cannot be asked, as without a login, passes: the health of the rules shows whether the server reaches it.
     fn check(&self, url: &str, members: &[String], since: Timestamp) -> Result<(), String> {
         let query = format!("timestamp({}) >= {}", self.selector, since.as_second());
+        let query = utf8_percent_encode(&query, NON_ALPHANUMERIC);
         // Without nocache, VictoriaMetrics hides the last 30 seconds.
-        let response = api::client().get_blocking(&format!("{url}/api/v1/query?nocache=1&query={}", encoded(&query)));
-        let answer = response
-            .ok()
-            .filter(|response| response.is_ok)
-            .and_then(|response| serde_json::from_slice(&response.body).ok());
-        let Some::<Value>(answer) = answer else { return Ok(()) };
+        let response = api::client().get_blocking(&format!("{url}/api/v1/query?nocache=1&query={query}"));
+        let Some(response) = response.ok().filter(|response| response.is_ok) else { return Ok(()) };
+        let Ok(answer) = serde_json::from_slice::<Value>(&response.body) else { return Ok(()) };
         let present: Vec<&str> =
             list(&answer["data"]["result"]).map(|series| word(&series["metric"][self.member])).collect();
         let missing: Vec<&str> =
@@ -70,8 +69,4 @@ impl Series {
             listed(&missing)
         ))
     }
-}
-
-fn encoded(text: &str) -> String {
-    percent_encoding::utf8_percent_encode(text, percent_encoding::NON_ALPHANUMERIC).to_string()
 }

@@ -63,31 +63,21 @@ impl Server {
             }
             "vmalert" => {
                 let patterns = flags(&daemon, "rule");
-                let rules = patterns
-                    .iter()
-                    .flat_map(|list| list.split(','))
-                    .find_map(|one| Rules::matching(&daemon.directory.join(one)));
+                let mut patterns = patterns.iter().flat_map(|list| list.split(','));
+                let rules = patterns.find_map(|one| Rules::matching(&daemon.directory.join(one)));
                 let lack =
                     || format!("{unit} reads no directory of rules: start it with -rule='{ROOT}/rules/*.yml' too");
                 (None, Some(rules.ok_or_else(lack)?), victoria(8880))
             }
             program => {
                 let file = last("promscrape.config").filter(|file| !file.contains("://"));
-                let lack = || {
-                    format!(
-                        "{unit} reads no file of scrape jobs: create one, which may be empty, and start it with -promscrape.config=FILE"
-                    )
-                };
+                let next = "create one, which may be empty, and start it with -promscrape.config=FILE";
+                let lack = || format!("{unit} reads no file of scrape jobs: {next}");
                 (Some(file.ok_or_else(lack)?), None, victoria(if program == "vmagent" { 8429 } else { 8428 }))
             }
         };
-        Ok(Self {
-            name: unit,
-            config: config.map(|file| daemon.directory.join(file)),
-            rules,
-            url: Some(url),
-            daemon: Some(daemon),
-        })
+        let config = config.map(|file| daemon.directory.join(file));
+        Ok(Self { name: unit, config, rules, url: Some(url), daemon: Some(daemon) })
     }
 
     /// The beginning of the URLs that answer queries as its rules make them. `None` for an agent, and for a source that needs TLS.

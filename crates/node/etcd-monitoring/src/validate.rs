@@ -10,7 +10,7 @@ use std::fs::Permissions;
 use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 /// Checks a file with scrape jobs.
 pub(crate) fn config(server: &Server, path: &Path) -> Result<(), Refusal> {
@@ -19,15 +19,11 @@ pub(crate) fn config(server: &Server, path: &Path) -> Result<(), Refusal> {
         promtool(daemon, "config", path)?
     } else {
         let mut command = daemon.command(&daemon.executable);
-        command
-            .args(["-promscrape.config.dryRun", "-loggerLevel=ERROR"])
-            .arg(format!("-promscrape.config={}", path.display()));
-        command.args(
-            daemon
-                .arguments
-                .iter()
-                .filter(|flag| flag.contains("-promscrape.config.strictParse") || flag.contains("-envflag.enable")),
-        );
+        command.args(["-promscrape.config.dryRun", "-loggerLevel=ERROR"]);
+        command.arg(format!("-promscrape.config={}", path.display()));
+        let counts =
+            |flag: &&String| flag.contains("-promscrape.config.strictParse") || flag.contains("-envflag.enable");
+        command.args(daemon.arguments.iter().filter(counts));
         command.args(daemon.flags("envflag.prefix").iter().map(|prefix| format!("-envflag.prefix={prefix}")));
         command
     };
@@ -72,13 +68,8 @@ fn promtool(daemon: &Daemon, what: &str, path: &Path) -> Result<Command, Refusal
 
 /// What the program has said, if it fails.
 fn run(command: &mut Command) -> Result<(), String> {
-    let output = command
-        .stdin(Stdio::null())
-        .logged()
-        .output()
-        .map_err(|error| format!("{}: {error}", command.get_program().display()))?;
-    let said =
-        String::from_utf8_lossy(if output.stderr.is_empty() { &output.stdout } else { &output.stderr }).into_owned();
+    let output = command.logged().output().map_err(|error| format!("{}: {error}", command.get_program().display()))?;
+    let said = String::from_utf8_lossy(if output.stderr.is_empty() { &output.stdout } else { &output.stderr });
     let words: String = said.split_whitespace().join(" ").chars().take(600).collect();
     if output.status.success() { Ok(()) } else { Err(words) }
 }

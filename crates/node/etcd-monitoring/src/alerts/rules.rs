@@ -2,6 +2,7 @@
 
 use super::overrides::Override;
 use super::table::{Alert, alerts};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -92,11 +93,8 @@ fn rule(alert: &Alert, changes: Override, scope: AlertScope<'_>, settings: &Aler
     // The metrics of etcd itself have their cluster in the label of the targets.
     let has_cls = alert.group == "etcd";
     let cluster = if has_cls { "{{ $labels.cls }}" } else { "{{ $labels.cluster }}" };
-    let limit = if matches!(scope, AlertScope::Cluster { has_group: false, .. }) {
-        String::new()
-    } else {
-        format!(" -l {cluster}")
-    };
+    let lacks_group = matches!(scope, AlertScope::Cluster { has_group: false, .. });
+    let limit = if lacks_group { String::new() } else { format!(" -l {cluster}") };
     let mut words = vec![
         ("@threshold".to_owned(), changes.threshold.or(alert.threshold).unwrap_or_default().to_string()),
         ("@run".to_owned(), "ansible-playbook -i hosts.yml quorum.etcd".to_owned()),
@@ -120,10 +118,7 @@ fn rule(alert: &Alert, changes: Override, scope: AlertScope<'_>, settings: &Aler
         Some(format!("  description: {}", filled(&alert.description))),
         Some(format!("  runbook_url: {}", quoted(&format!("{page}#{}", alert.name.to_lowercase())))),
     ];
-    lines
-        .into_iter()
-        .flatten()
-        .fold(format!("      - alert: {}\n", alert.name), |text, line| format!("{text}        {line}\n"))
+    format!("      - alert: {}\n        {}\n", alert.name, lines.into_iter().flatten().join("\n        "))
 }
 
 /// A string in YAML and in PromQL.
