@@ -1,9 +1,9 @@
 //! The generated variables of role `etcd_common`: which variables `etcd_inventory` reads, and their parsed values for the tasks.
 
 use crate::{files, root};
-use ansible_protocol::{Default, Kind, Opt};
+use ansible_protocol::Opt;
 use anyhow::Result;
-use etcd_variables::{DefaultValue, Read, Variable, VariableType, read_as};
+use etcd_variables::{Read, Variable, VariableType, read_as};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -19,26 +19,7 @@ const PLAIN: &[Read] = &[Read::Role, Read::Host, Read::Play];
 
 /// The variable as an option of a role, in Ansible's terms.
 pub(super) fn option(variable: &Variable) -> Opt {
-    let default = variable.default.map(|default| match default {
-        DefaultValue::Str(text) => Default::Str(text),
-        DefaultValue::Int(number) => Default::Int(number),
-        DefaultValue::Bool(yes) => Default::Bool(yes),
-        DefaultValue::Strs(texts) => Default::Strs(texts),
-        DefaultValue::EmptyDict => Default::EmptyDict,
-    });
-    Opt { default, ..Opt::new(variable.name, kind(variable.kind), variable.doc).choices(variable.choices) }
-}
-
-fn kind(of_variable: VariableType) -> Kind {
-    match of_variable {
-        VariableType::Str => Kind::Str,
-        VariableType::Int => Kind::Int,
-        VariableType::Bool => Kind::Bool,
-        VariableType::Path => Kind::Path,
-        VariableType::Dict => Kind::Dict,
-        VariableType::List(item) => Kind::List(Box::leak(Box::new(kind(*item)))),
-        VariableType::Raw => Kind::Raw,
-    }
+    Opt { default: variable.default, ..Opt::new(variable.name, variable.kind, variable.doc).choices(variable.choices) }
 }
 
 /// The content of `roles/etcd_common/vars/main/variables.yml`.

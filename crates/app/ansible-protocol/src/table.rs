@@ -2,64 +2,8 @@
 
 use etcd_errors::Failure;
 use etcd_facts::{Context, Object, Outcome};
+pub use etcd_facts::{DefaultValue as Default, VariableType as Kind};
 use serde::de::DeserializeOwned;
-
-/// The type of an option, in Ansible's terms.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
-#[strum(serialize_all = "lowercase")]
-pub enum Kind {
-    /// A string. Numbers and booleans are converted, like in `AnsibleModule`.
-    Str,
-    /// An integer; a string of digits is accepted.
-    Int,
-    /// `yes`, `on`, `1`, `true`, `t`, `y` and their opposites are accepted.
-    Bool,
-    /// A path; `~` and `$VARIABLE` are expanded.
-    Path,
-    /// A mapping; a JSON string and `k=v, k=v` are accepted.
-    Dict,
-    /// A list; `a,b` and single values are accepted.
-    List(&'static Kind),
-    /// Any value, unchanged.
-    Raw,
-}
-
-impl Kind {
-    /// The name of the type in Ansible's documentation.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        self.into()
-    }
-}
-
-/// The default of an option.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Default {
-    /// A string.
-    Str(&'static str),
-    /// An integer.
-    Int(i64),
-    /// A boolean.
-    Bool(bool),
-    /// A list of strings.
-    Strs(&'static [&'static str]),
-    /// An empty mapping.
-    EmptyDict,
-}
-
-impl Default {
-    /// The default as JSON.
-    #[must_use]
-    pub fn to_value(self) -> serde_json::Value {
-        match self {
-            Self::Str(text) => text.into(),
-            Self::Int(number) => number.into(),
-            Self::Bool(yes) => yes.into(),
-            Self::Strs(texts) => texts.to_vec().into(),
-            Self::EmptyDict => serde_json::Value::Object(Object::new()),
-        }
-    }
-}
 
 /// One option of a module.
 #[derive(Clone, Copy, Debug)]

@@ -97,6 +97,8 @@ mod urgency;
 pub mod usage;
 /// Values as an inventory has them.
 mod value;
+/// The types of options and variables.
+mod variable_type;
 
 pub use cluster::{
     Alarm, AlarmKind, AuthState, ClusterClients, Contents, EndpointStatus, Hashes, KnownClient, Live, LiveLease,
@@ -139,3 +141,4 @@ pub use timer::{Timer, TimerObstacle};
 pub use unit::Unit;
 pub use urgency::Urgency;
 pub use value::{Object, abridged, boolean};
+pub use variable_type::{DefaultValue, VariableType};

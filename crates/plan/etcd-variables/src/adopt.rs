@@ -1,7 +1,6 @@
 //! The variables of role `etcd_adopt`.
 
-use crate::kind::VariableType;
-use crate::{Read, RoleSpec, Variable};
+use crate::{Read, RoleSpec, Variable, VariableType};
 
 pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_adopt",

@@ -1,7 +1,6 @@
 //! The variables of role `etcd_consumers`.
 
-use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, RoleSpec, Values, Variable};
+use crate::{DefaultValue, Read, RoleSpec, Values, Variable, VariableType};
 
 pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_consumers",

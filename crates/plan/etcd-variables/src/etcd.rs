@@ -1,7 +1,6 @@
 //! The variables of role `etcd`.
 
-use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, RoleSpec, Values, Variable, VariableUnit};
+use crate::{DefaultValue, Read, RoleSpec, Values, Variable, VariableType, VariableUnit};
 use etcd_errors::Force;
 
 pub(crate) const ROLE: RoleSpec = RoleSpec {

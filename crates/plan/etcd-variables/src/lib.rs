@@ -7,8 +7,6 @@ mod adopt;
 mod backup;
 mod consumers;
 mod etcd;
-/// The types of variables, and their defaults.
-mod kind;
 mod maintain;
 mod monitor;
 /// Parsing values into their types.
@@ -27,8 +25,8 @@ mod value;
 /// Windows of time.
 pub mod window;
 
-use etcd_facts::Object;
-pub use kind::{DefaultValue, VariableType};
+pub use etcd_facts::{DefaultValue, VariableType};
+use etcd_facts::{JobVariable, KeyNotation, Object};
 use serde_json::Value;
 pub use unit::VariableUnit;
 pub use value::{flag, full_path, plain, text, words};
@@ -157,14 +155,12 @@ impl Variable {
     /// The value that it has when it is not set. Null if it has no default.
     #[must_use]
     pub fn default_value(&self) -> Value {
-        self.default.map(Value::from).unwrap_or_default()
+        self.default.map(DefaultValue::to_value).unwrap_or_default()
     }
 
     /// What a job on a host has to know about it.
     #[must_use]
-    pub fn for_jobs(&self) -> etcd_facts::JobVariable {
-        use etcd_facts::KeyNotation;
-
+    pub fn for_jobs(&self) -> JobVariable {
         let notation = if self.values == Values::Window {
             KeyNotation::Window
         } else if self.unit == Some(VariableUnit::Megabytes) {
@@ -174,7 +170,7 @@ impl Variable {
         } else {
             KeyNotation::Plain
         };
-        etcd_facts::JobVariable { default: self.default_value(), notation }
+        JobVariable { default: self.default_value(), notation }
     }
 
     const fn read(mut self, read: Read) -> Self {

@@ -1,7 +1,6 @@
 //! The variables of role `etcd_monitor`.
 
-use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, RoleSpec, Values, Variable, VariableUnit};
+use crate::{DefaultValue, Read, RoleSpec, Values, Variable, VariableType, VariableUnit};
 
 pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_monitor",

@@ -1,9 +1,8 @@
 //! Parses the value of a variable into its type, from the notations that people use in YAML, in INI and with `-e`.
 
-use crate::kind::VariableType;
 use crate::unit::whole;
 use crate::value::{full_path, plain, words};
-use crate::{Values, Variable, named, window};
+use crate::{Values, Variable, VariableType, named, window};
 use etcd_errors::nearest;
 use etcd_facts::{Object, boolean};
 use itertools::Itertools;

@@ -1,7 +1,6 @@
 //! The variables of role `etcd_remove`.
 
-use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, RoleSpec, Variable};
+use crate::{DefaultValue, Read, RoleSpec, Variable, VariableType};
 
 pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_remove",

@@ -1,7 +1,6 @@
 //! The variables of role `etcd_restore`.
 
-use crate::kind::{DefaultValue, VariableType};
-use crate::{Read, RoleSpec, Values, Variable};
+use crate::{DefaultValue, Read, RoleSpec, Values, Variable, VariableType};
 
 /// Role `etcd_recover` has it too.
 pub(crate) const WORKERS: Variable = Variable::new(

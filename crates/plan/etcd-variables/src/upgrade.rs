@@ -1,7 +1,6 @@
 //! The variables of role `etcd_upgrade`.
 
-use crate::kind::{DefaultValue, VariableType};
-use crate::{RoleSpec, Variable};
+use crate::{DefaultValue, RoleSpec, Variable, VariableType};
 
 pub(crate) const ROLE: RoleSpec = RoleSpec {
     name: "etcd_upgrade",
