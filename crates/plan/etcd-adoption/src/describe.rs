@@ -37,6 +37,16 @@ impl Inspected {
     pub(crate) fn instances(&self) -> impl Iterator<Item = &Instance> {
         self.etcd.iter().flatten()
     }
+
+    /// Why the host has no member to describe.
+    fn lack(&self) -> String {
+        match &self.installer {
+            _ if self.etcd.is_none() => format!("it cannot be inspected: {}", self.msg.trim()),
+            Some(Installer::K3s { .. }) => "its etcd is a part of k3s, whose settings cannot be read".to_owned(),
+            Some(installer) => format!("{installer} is down"),
+            None => "no member runs there".to_owned(),
+        }
+    }
 }
 
 pub(crate) const EXTRA: &str = "etcd_config_extra";
@@ -70,14 +80,11 @@ pub(crate) fn run(request: &DescribeRequest, context: &Context) -> Result<Outcom
     let mut refused = Vec::new();
     for (name, members) in &clusters {
         let hosts = hosts(name, members, request, &mut lines);
-        refused.extend(etcd_desired::try_cluster(name, &hosts));
+        let problems = etcd_desired::try_cluster(name, &hosts).into_iter();
+        refused.extend(problems.map(|why| format!("the playbooks refuse this inventory until it is corrected: {why}")));
         groups.insert(name.clone(), group(hosts, &mut lines));
     }
     lines.extend(remarks);
-    let refused: Vec<String> = refused
-        .iter()
-        .map(|problem| format!("the playbooks refuse this inventory until it is corrected: {problem}"))
-        .collect();
     lines.extend(refused.iter().cloned());
     let inventory = if clusters.len() == 1 {
         groups
@@ -109,11 +116,8 @@ pub(crate) fn run(request: &DescribeRequest, context: &Context) -> Result<Outcom
                 .map_err(|error| files::unwritten(&path, error))?;
         }
     }
-    lines.push(format!(
-        "the inventory {} {}; nothing was changed on the hosts",
-        if context.check_mode { "would be" } else { "is" },
-        path.display()
-    ));
+    let verb = if context.check_mode { "would be" } else { "is" };
+    lines.push(format!("the inventory {verb} {}; nothing was changed on the hosts", path.display()));
     if refused.is_empty() {
         lines.extend(next_steps(&clusters, &path));
     }
@@ -168,34 +172,16 @@ pub(crate) fn clusters<'a>(
                 &instance.data_dir,
             )
         });
-        match instances.split_first() {
-            None if inspected.etcd.is_some() => {
-                let cause = match &inspected.installer {
-                    Some(Installer::K3s { .. }) => {
-                        "its etcd is a part of k3s, whose settings cannot be read".to_owned()
-                    }
-                    Some(installer) => format!("{installer} is down"),
-                    None => "no member runs there".to_owned(),
-                };
-                remarks.push(format!("{host} is left out, because {cause}"));
-            }
-            None => {
-                remarks.push(format!("{host} is left out, because it cannot be inspected: {}", inspected.msg.trim()));
-            }
-            Some((instance, others)) => {
-                let joined =
-                    found.extract_if(.., |members| members.values().any(|other| belong_together(instance, other)));
-                let members = joined.flatten().chain([(host.as_str(), *instance)]).collect();
-                found.push(members);
-                let second = |other: &&Instance| {
-                    format!(
-                        "a second instance on {host} is left alone: {}, with {}",
-                        other.unit.as_deref().unwrap_or("no unit"),
-                        other.data_dir.display()
-                    )
-                };
-                remarks.extend(others.iter().map(second));
-            }
+        let Some((instance, others)) = instances.split_first() else {
+            remarks.push(format!("{host} is left out, because {}", inspected.lack()));
+            continue;
+        };
+        let joined = found.extract_if(.., |members| members.values().any(|other| belong_together(instance, other)));
+        let members = joined.flatten().chain([(host.as_str(), *instance)]).collect();
+        found.push(members);
+        for other in others {
+            let (unit, data_dir) = (other.unit.as_deref().unwrap_or("no unit"), other.data_dir.display());
+            remarks.push(format!("a second instance on {host} is left alone: {unit}, with {data_dir}"));
         }
     }
     let is_alone = found.len() == 1;
@@ -259,31 +245,11 @@ fn hosts(
     let mut remarks: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     let authentication = authentication(members);
     for ((host, instance), described) in members.iter().zip(variables_of(members).into_values()) {
-        let lost = variables::of(instance).1;
         let mut all = request.connections.get(*host).cloned().unwrap_or_default();
         all.insert("etcd_cluster".into(), name.into());
         all.extend(described);
         hosts.insert((*host).to_owned(), all);
-        let obstacles = instance.obstacles().into_iter().map(|why| format!("cannot be taken over, because {why}"));
-        let unknown = instance.authentication.unknown().filter(|_| authentication.is_none());
-        let unknown = unknown.map(|why| {
-            format!("set etcd_authentication yourself, because the member does not say whether it is on ({why})")
-        });
-        let ignored = instance.ignored.iter().map(|name| format!("{name} is left out, because this etcd ignores it"));
-        let lost = lost.into_iter().map(|what| format!("not carried over: {what}"));
-        let denied = instance.denied.iter().map(|denied| format!("after a takeover, {denied}"));
-        let unusable = instance.unusable.iter().map(|problem| format!("cannot be taken over with {problem}"));
-        let managed = instance.managed.then(|| MANAGED.to_owned());
-        for remark in down(instance)
-            .into_iter()
-            .chain(lost)
-            .chain(ignored)
-            .chain(obstacles)
-            .chain(unusable)
-            .chain(denied)
-            .chain(unknown)
-            .chain(managed)
-        {
+        for remark in remarks_about(instance, authentication.is_some()) {
             remarks.entry(remark).or_default().push(host);
         }
     }
@@ -292,15 +258,10 @@ fn hosts(
         format!("{} ({id}) on {host}", instance.text("name").unwrap_or("default"))
     };
     lines.push(format!("cluster {name} has the members {}", members.iter().map(member).join(", ")));
-    let listed_members =
-        members.values().map(|instance| &instance.members).max_by_key(|list| list.len()).into_iter().flatten();
-    for other in listed_members.filter(|other| !members.values().any(|instance| stands_for(instance, other))) {
-        lines.push(format!(
-            "its member {} ({}) at {} runs on none of these hosts: start it, or name its host too; then delete the inventory, and run this again",
-            other.name,
-            other.id,
-            other.peer_urls.join(",")
-        ));
+    for other in unfound(members) {
+        let (name, id, urls) = (&other.name, &other.id, other.peer_urls.join(","));
+        let next = "start it, or name its host too; then delete the inventory, and run this again";
+        lines.push(format!("its member {name} ({id}) at {urls} runs on none of these hosts: {next}"));
     }
     if members.values().any(|instance| instance.config.get("enable-v2") == Some(&json!(true))) {
         lines.push(format!("it may have {}: {}", etcd_facts::V2_KEYS, etcd_facts::V2_ADVICE));
@@ -311,15 +272,31 @@ fn hosts(
     hosts
 }
 
-/// The remark about a member that does not run.
-fn down(instance: &Instance) -> Option<String> {
+/// What the user has to know about a member. `knows_authentication` is whether any member says if that is on.
+fn remarks_about(instance: &Instance, knows_authentication: bool) -> Vec<String> {
     let cause = instance.failure.as_ref().map(|failure| format!(", and its log says: {failure}")).unwrap_or_default();
-    instance.down.then(|| format!("{} is down{cause}", instance.unit.as_deref().unwrap_or("the pod of etcd")))
+    let unit = instance.unit.as_deref().unwrap_or("the pod of etcd");
+    let mut all = Vec::from_iter(instance.down.then(|| format!("{unit} is down{cause}")));
+
+    all.extend(variables::of(instance).1.iter().map(|what| format!("not carried over: {what}")));
+    all.extend(instance.ignored.iter().map(|name| format!("{name} is left out, because this etcd ignores it")));
+    all.extend(instance.obstacles().iter().map(|why| format!("cannot be taken over, because {why}")));
+    all.extend(instance.unusable.iter().map(|problem| format!("cannot be taken over with {problem}")));
+    all.extend(instance.denied.iter().map(|denied| format!("after a takeover, {denied}")));
+    if let Some(why) = instance.authentication.unknown().filter(|_| !knows_authentication) {
+        all.push(format!("set etcd_authentication yourself, because the member does not say whether it is on ({why})"));
+    }
+    all.extend(instance.managed.then(|| MANAGED.to_owned()));
+    all
 }
 
-/// Whether this is that member, or one with its definition that has lost the data of it.
-pub(crate) fn stands_for(instance: &Instance, member: &Listed) -> bool {
-    instance.member_id == member.id || instance.is_defined() && instance.peer_urls() == member.peer_urls
+/// The members that these know, and that none of them is. One that has lost its data counts by its definition.
+pub(crate) fn unfound<'a>(members: &Members<'a>) -> Vec<&'a Listed> {
+    let stands_for = |instance: &Instance, member: &Listed| {
+        instance.member_id == member.id || instance.is_defined() && instance.peer_urls() == member.peer_urls
+    };
+    let longest = members.values().map(|instance| &instance.members).max_by_key(|list| list.len());
+    longest.into_iter().flatten().filter(|member| !members.values().any(|one| stands_for(one, member))).collect()
 }
 
 /// The group of these hosts. Variables that all have in common stand once.

@@ -1,6 +1,6 @@
 //! The variables of the members that a repair finds on hosts which the inventory only names. They last for one run, and no file has them.
 
-use crate::describe::{EXTRA, Inspected, Members, clusters, is_loopback, stands_for, variables_of};
+use crate::describe::{EXTRA, Inspected, Members, clusters, is_loopback, unfound, variables_of};
 use crate::report::AdoptionReport;
 use crate::unsupervised;
 use etcd_cluster::membership::address::parts;
@@ -101,7 +101,8 @@ fn describe(
     let mut report = Vec::from_iter(members.iter().map(|(host, instance)| format!("found: {}", line(host, instance))));
 
     let hosts = Vec::from_iter(observed.keys().filter(|host| !members.contains_key(host.as_str())));
-    let mut missing = missing(members);
+    let mut missing = unfound(members);
+    missing.retain(|member| !member.name.is_empty() && !members.values().any(|instance| is_at(instance, member)));
     let mut model = variables.values().next().cloned().unwrap_or_default();
     model.retain(|name, _| !OWN.contains(&name.as_str()));
 
@@ -140,15 +141,6 @@ fn keep_for_repair(variables: &mut Object) {
 fn line(host: &str, instance: &Instance) -> String {
     let (name, data_dir) = (instance.text("name").unwrap_or("default"), instance.data_dir.display());
     format!("member {name} on {host}, as {}, in {data_dir}", instance.unit.as_deref().unwrap_or("a static pod"))
-}
-
-/// The members that the others know, and that were not found.
-fn missing<'a>(members: &Members<'a>) -> Vec<&'a Listed> {
-    let longest = members.values().map(|instance| &instance.members).max_by_key(|list| list.len());
-    let listed = longest.into_iter().flatten().filter(|member| !member.name.is_empty());
-    listed
-        .filter(|member| !members.values().any(|instance| stands_for(instance, member) || is_at(instance, member)))
-        .collect()
 }
 
 /// Whether the host has the name or the address of the member.

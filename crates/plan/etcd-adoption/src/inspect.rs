@@ -79,12 +79,14 @@ fn add_unit(all: &mut Vec<Instance>, supervisor: &dyn Supervisor) -> Result<(), 
     instance.unit = Some(supervisor.unit().to_owned());
     instance.binary = supervisor.etcd("etcd")?.and_then(|program| unusual(program.canonicalize().ok()?));
     instance.drop_ins = unit_file::own_drop_ins(&systemd::show(supervisor.unit())?);
-    instance
-        .drop_ins
-        .retain(|path| !std::fs::read_to_string(path).is_ok_and(|text| text.starts_with(unit_file::HEADER)));
+    instance.drop_ins.retain(|path| !has_our_header(path));
     instance.authentication = stored_authentication(&data_dir);
     all.push(instance);
     Ok(())
+}
+
+fn has_our_header(path: impl AsRef<Path>) -> bool {
+    std::fs::read_to_string(path).is_ok_and(|text| text.starts_with(unit_file::HEADER))
 }
 
 fn stored_authentication(data_dir: &Path) -> Fact<bool> {
@@ -144,13 +146,12 @@ fn instance(mut running: RunningEtcd) -> Result<Option<Instance>, Failure> {
     let (mut config, untranslated) = flags::split(version, &given);
     make_absolute(&mut config, &directory);
     let unit = process.unit.as_deref().map(systemd::show).transpose()?;
-    let text = unit.as_ref().and_then(|unit| std::fs::read_to_string(&unit.fragment_path).ok());
     let members = member::listed(&data_dir, wal_dir.as_deref());
     let mut instance = Instance {
         static_pod: process.unit.is_none()
             && MemberPod::find().is_none()
             && matches!(installer::kubernetes(), Some(Installer::StaticPod { .. })),
-        managed: text.is_some_and(|text| text.starts_with(unit_file::HEADER)),
+        managed: unit.as_ref().is_some_and(|unit| has_our_header(&unit.fragment_path)),
         drop_ins: unit.as_ref().map(unit_file::own_drop_ins).unwrap_or_default(),
         binary: binary(&executable).filter(|_| process.unit.is_some()),
         unit: process.unit,
@@ -212,9 +213,7 @@ fn unfollowed(instance: &Instance) -> Vec<PathBuf> {
 
 /// Replaces the links that a takeover has made with the user's files, which an inventory names.
 fn name_originals(config: &mut Object) {
-    for (section, key) in
-        flags::SECTIONS.into_iter().flat_map(|section| [(section, "cert-file"), (section, "key-file")])
-    {
+    for (section, key) in flags::SECTIONS.into_iter().cartesian_product(["cert-file", "key-file"]) {
         let Some(value) = config.get_mut(section).and_then(|section| section.get_mut(key)) else { continue };
         let link = value.as_str().map(Path::new).filter(|path| path.parent() == Some(Path::new("/etc/etcd")));
         if let Some(original) = link.and_then(|link| link.read_link().ok()).filter(|original| original.is_absolute()) {
@@ -239,11 +238,9 @@ async fn ask(instance: &mut Instance) -> Result<bool, Failure> {
     instance.learner = client.is_learner().await?;
     if let Ok(view) = ClusterView::observe(&session).await {
         let live = view.facts();
-        instance.members = live
-            .members
-            .into_iter()
-            .map(|member| Listed { id: member.id, name: member.name, peer_urls: member.peer_urls })
-            .collect();
+        let listed =
+            live.members.into_iter().map(|one| Listed { id: one.id, name: one.name, peer_urls: one.peer_urls });
+        instance.members = listed.collect();
         if live.auth == Some(AuthState::Off) {
             return Ok(false);
         }

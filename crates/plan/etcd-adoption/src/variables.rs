@@ -21,11 +21,8 @@ struct Place {
 impl Place {
     /// The one that other hosts would use, with TLS if there is a choice.
     fn best(urls: &[&str]) -> Option<Self> {
-        let places = urls.iter().filter_map(|url| parts(url).ok()).map(|(scheme, host, port)| Self {
-            tls: scheme == "https",
-            host,
-            port,
-        });
+        let parsed = urls.iter().filter_map(|url| parts(url).ok());
+        let places = parsed.map(|(scheme, host, port)| Self { tls: scheme == "https", host, port });
         places.min_by_key(|place| (!place.is_public(), !place.tls))
     }
 
@@ -104,11 +101,8 @@ fn addresses(instance: &Instance, variables: &mut Value, extra: &mut Object) -> 
         extra.retain(|key, _| !(key == "listen-peer-urls" && is_address(&peer) && for_peers == peer.at(&peer.host)));
     }
     let kept = [client.at(&client.host), join("http", &client.host, client.port)];
-    advertised
-        .iter()
-        .filter(|url| !kept.iter().any(|kept| kept == *url))
-        .map(|url| format!("the advertised URL {url}"))
-        .collect()
+    let lost = advertised.iter().filter(|url| !kept.iter().any(|kept| kept == *url));
+    lost.map(|url| format!("the advertised URL {url}")).collect()
 }
 
 /// The peer URLs of a member: those in its data, or those of its unit if it is down and its host has got a new address.
