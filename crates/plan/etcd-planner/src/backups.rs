@@ -7,11 +7,12 @@ pub mod catalogue;
 /// The newest snapshot of each cluster.
 pub mod fetching;
 
-use crate::common::answers::{HostResults, read};
+use crate::common::answers::HostResults;
+use crate::common::cluster::ClusterFacts;
 use crate::common::hosts::{self, Purpose};
 use crate::common::jobs;
 use crate::common::kubernetes::Release;
-use crate::common::observed::{Observed, members_seen, runs};
+use crate::common::observed::{Observed, runs};
 use crate::common::steps::{RoleSteps, StepList, Tag};
 use action::Action;
 use etcd_errors::{Failure, Findings, Playbook, Refusal, listed, refusal};
@@ -91,8 +92,8 @@ pub fn plan<'a>(
 fn replacements(request: &BackupPlanRequest) -> BTreeMap<&str, BTreeMap<PathBuf, String>> {
     let mut by_host = BTreeMap::new();
     for cluster in request.clusters.values() {
-        let members = read(cluster, &request.observed, &mut Findings::default());
-        by_host.extend(members.iter().map(|(host, observed)| (*host, jobs::replacements(&members, observed))));
+        let members = ClusterFacts::read(cluster, &request.observed, &mut Findings::default());
+        by_host.extend(members.seen.iter().map(|(host, observed)| (*host, jobs::replacements(&members, observed))));
     }
     by_host
 }
@@ -101,17 +102,18 @@ fn replacements(request: &BackupPlanRequest) -> BTreeMap<&str, BTreeMap<PathBuf,
 fn check(request: &BackupPlanRequest, starts: bool, findings: &mut Findings) {
     for cluster in request.clusters.values().filter(|cluster| !cluster.turns_off(Job::Backup)) {
         let name = &cluster.name;
-        let seen = read(cluster, &request.observed, findings);
+        let facts = ClusterFacts::read(cluster, &request.observed, findings);
+        let seen = &facts.seen;
         let is_guest = seen.values().any(|seen| seen.unmanaged().is_some());
         let parts = [Part::Job(Job::Backup), Part::Program].into_iter().chain(is_guest.then_some(Part::Password));
-        findings.problems.extend(hosts::paths::all_unwritable(cluster, &seen, &Vec::from_iter(parts)));
-        findings.problems.extend(misnamed(cluster, &seen));
+        findings.problems.extend(hosts::paths::all_unwritable(&facts, &Vec::from_iter(parts)));
+        findings.problems.extend(misnamed(&facts));
         let new = || seen.iter().filter(|(_, seen)| seen.backups.is_none());
         if new().next().is_none() {
             continue;
         }
         let cannot = format!("cannot set up backups of cluster {name}, because");
-        if let Some(plain) = hosts::plain(cluster, &seen) {
+        if let Some(plain) = hosts::plain(&facts) {
             findings.problems.push(refusal!(BackupImpossible, name; "{cannot} {plain}").suggesting(plain.remedies));
             continue;
         }
@@ -120,11 +122,11 @@ fn check(request: &BackupPlanRequest, starts: bool, findings: &mut Findings) {
         let is_down = |seen: &Observed| serves && seen.host.dormant().is_some();
         let is_bare =
             |seen: &Observed| !(seen.is_set_up() || seen.serving && seen.unmanaged().is_some() || is_down(seen));
-        let bare: BTreeMap<&str, Observed> =
-            new().filter(|(_, seen)| is_bare(seen)).map(|(host, seen)| (*host, seen.clone())).collect();
-        let mut foreign = hosts::problems(cluster, &bare, Purpose::Repair);
+        let mut bare = facts.clone();
+        bare.seen.retain(|_, seen| seen.backups.is_none() && is_bare(seen));
+        let mut foreign = hosts::problems(&bare, Purpose::Repair);
         if foreign.is_empty() && seen.values().all(|seen| seen.foreign_unit().is_some() && !seen.serving) {
-            foreign.extend(hosts::not_taken_over(cluster, &seen));
+            foreign.extend(hosts::not_taken_over(&facts));
         }
         let unreached = new().find_map(|(host, seen)| Some((host, seen.connection_error.as_ref()?)));
         let problem = if let Some((host, error)) = unreached {
@@ -135,8 +137,8 @@ fn check(request: &BackupPlanRequest, starts: bool, findings: &mut Findings) {
                 .suggesting(foreign.into_iter().flat_map(|problem| problem.remedies))
         } else if !starts {
             continue;
-        } else if !bare.is_empty() {
-            let hosts: Vec<&str> = bare.into_keys().collect();
+        } else if !bare.seen.is_empty() {
+            let hosts: Vec<&str> = bare.seen.into_keys().collect();
             refusal!(BackupImpossible, name, converge = Playbook::Etcd, recover = Playbook::Recover;
                 "{cannot} it has no member on {}: run {converge} first, or {recover} if a member's data is lost", listed(&hosts))
         } else if seen.len() == cluster.members.len() && !seen.values().any(|seen| runs(seen) || seen.serving) {
@@ -150,13 +152,13 @@ fn check(request: &BackupPlanRequest, starts: bool, findings: &mut Findings) {
 }
 
 /// Refuses an inventory whose names are not those of the running members. Each backup would fail, because it looks for its own member.
-fn misnamed(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    members_seen(cluster, seen).find_map(|(member, seen)| {
+fn misnamed(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    facts.members_seen().find_map(|(member, seen)| {
         let process = seen.host.processes.known()?.iter().find(|process| process.place == ProcessPlace::Here)?;
         let running = &process.settings.known()?.name;
         let is_listed = seen.listed().iter().any(|listed| listed.name == member.name);
         (*running != member.name && !is_listed).then(|| {
-            refusal!(BackupImpossible, &cluster.name, converge = Playbook::Etcd;
+            refusal!(BackupImpossible, &facts.cluster.name, converge = Playbook::Etcd;
                 "the member on {} runs as {running}, but this inventory names it {}, so its backups would fail: use the current inventory; \
                  if this is it, first run {converge}", member.host, member.name)
         })

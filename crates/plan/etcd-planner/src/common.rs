@@ -7,6 +7,8 @@ pub(crate) mod answers;
 pub(crate) mod applications;
 /// The certificate authorities of members.
 pub(crate) mod authorities;
+/// A cluster with the facts of its hosts.
+pub(crate) mod cluster;
 /// Free space for a step.
 pub(crate) mod disk_space;
 /// Data that its members do not use.
@@ -31,7 +33,7 @@ pub(crate) mod logins;
 pub(crate) mod monitors;
 /// Members with a new address.
 pub(crate) mod moved;
-/// The facts of hosts and clusters.
+/// The facts of one host.
 pub(crate) mod observed;
 /// What new members would allow.
 pub(crate) mod openings;
@@ -43,8 +45,6 @@ pub(crate) mod restore_record;
 pub(crate) mod shutdowns;
 /// The steps of a plan.
 pub(crate) mod steps;
-/// What starts a member.
-pub(crate) mod supervision;
 /// Keys that no snapshot holds.
 pub(crate) mod v2;
 /// What clients notice when members restart.

@@ -11,15 +11,15 @@ mod updates;
 
 pub use request::ConsumersRequest;
 
-use crate::common::answers::read;
 use crate::common::applications::Inspected;
 use crate::common::authorities;
-use crate::common::observed::{LiveMember, Observed};
+use crate::common::cluster::ClusterFacts;
+use crate::common::observed::Observed;
 use crate::common::restore_record::restored_at;
 use crate::common::steps::{RoleSteps, StepList};
 use ending::Ending;
 use etcd_errors::{Failure, Findings, Refusal};
-use etcd_facts::{AuthState, Cluster, Context};
+use etcd_facts::{AuthState, Context, LiveMember};
 use itertools::Itertools;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -43,14 +43,14 @@ pub fn plan<'a>(
 ) -> Result<ConsumersPlan<'a>, Failure> {
     let (mut plans, mut steps, check_mode) = (BTreeMap::new(), StepList::default(), context.check_mode);
     for (name, cluster) in &request.clusters {
-        let seen = read(cluster, &request.observed, findings);
-        let mut plan = updates(request, cluster, &seen, check_mode);
+        let facts = ClusterFacts::read(cluster, &request.observed, findings);
+        let mut plan = updates(request, &facts, check_mode);
         let applications = request.applications.get(name);
         let first = cluster.members.iter().find(|member| request.batch.contains(&member.host));
         if let Some(first) = first {
             let places = applications.map(|applications| applications.hosts.as_slice()).unwrap_or_default();
-            let ending = Ending { request, cluster, first, places };
-            findings.problems.extend(applications.and_then(|_| decide(&ending, &seen, check_mode, &mut plan)));
+            let ending = Ending { request, facts: &facts, first, places };
+            findings.problems.extend(applications.and_then(|_| decide(&ending, check_mode, &mut plan)));
             steps::add(&ending, &plan, check_mode, &mut steps);
         }
         plans.insert(name.as_str(), plan);
@@ -61,27 +61,22 @@ pub fn plan<'a>(
 }
 
 /// The endpoints of a cluster, and the applications that are due for an update.
-fn updates<'a>(
-    request: &'a ConsumersRequest,
-    cluster: &Cluster,
-    seen: &BTreeMap<&str, Observed>,
-    check_mode: bool,
-) -> Plan<'a> {
+fn updates<'a>(request: &'a ConsumersRequest, facts: &ClusterFacts<'_>, check_mode: bool) -> Plan<'a> {
     // An isolated member may have an old member list.
-    let views = seen.values().filter_map(|seen| seen.cluster.as_ref()).max_set_by_key(|live| live.leader.is_some());
+    let views = facts.views().max_set_by_key(|live| live.leader.is_some());
     let voters: Vec<&LiveMember> =
         views.iter().flat_map(|live| &live.members).filter(|member| !member.is_learner).collect();
 
-    let applications = request.applications.get(&cluster.name);
+    let applications = request.applications.get(&facts.cluster.name);
     let desired = applications.map(|desired| desired.endpoints.clone()).unwrap_or_default();
     let mut endpoints = desired.clone();
     endpoints.retain(|url| voters.iter().any(|voter| voter.client_urls.contains(url)));
     let serving: BTreeSet<&String> =
         voters.iter().filter(|voter| voter.healthy).flat_map(|voter| &voter.client_urls).collect();
     let auth = views.last().and_then(|live| live.auth);
-    let newest = seen.values().filter_map(Observed::release).max();
+    let newest = facts.seen.values().filter_map(Observed::release).max();
 
-    let results = request.consumers.on(&cluster.hosts);
+    let results = request.consumers.on(&facts.cluster.hosts);
     let hosts = |has: fn(&Inspected) -> bool| -> BTreeSet<&str> {
         results.iter().filter(|result| has(result)).map(|result| result.item.host.as_str()).collect()
     };
@@ -92,10 +87,10 @@ fn updates<'a>(
     Plan {
         endpoints: if endpoints.is_empty() { desired } else { endpoints },
         serving: serving.into_iter().cloned().collect(),
-        restored_at: seen.values().find_map(restored_at).unwrap_or_default(),
+        restored_at: facts.seen.values().find_map(restored_at).unwrap_or_default(),
         etcd_version: newest.map(|version| version.to_string()).unwrap_or_default(),
         // In check mode, the cluster may not exist yet. Authentication that is off stays off.
-        creates_users: !check_mode && auth != Some(AuthState::Off) && cluster.authenticates(),
+        creates_users: !check_mode && auth != Some(AuthState::Off) && facts.cluster.authenticates(),
         deletes_users: !check_mode || auth == Some(AuthState::On),
         due: due.map(|result| Due { item: &result.item, certify: result.certify, actions: &result.actions }).collect(),
         controller: applications.map(|desired| desired.controller.as_slice()).unwrap_or_default(),
@@ -109,18 +104,13 @@ fn updates<'a>(
 }
 
 /// Completes the plan for what the run is about to do. Returns the refusal that ends the run on all hosts.
-fn decide<'a>(
-    ending: &Ending<'a>,
-    seen: &BTreeMap<&str, Observed>,
-    check_mode: bool,
-    plan: &mut Plan<'a>,
-) -> Option<Refusal> {
+fn decide<'a>(ending: &Ending<'a, '_>, check_mode: bool, plan: &mut Plan<'a>) -> Option<Refusal> {
     let (request, name) = (ending.request, &ending.cluster.name);
     if !request.moving.is_empty() {
-        return ending.change_port(seen, plan);
+        return ending.change_port(plan);
     }
     let unsigned = plan.without_authority(name, &request.missing_authorities).filter(|_| !check_mode);
-    let foreign = authorities::not_of_the_members(ending.cluster, seen, "the applications");
+    let foreign = authorities::not_of_the_members(ending, "the applications");
     let unsigned = unsigned.or(foreign.filter(|_| plan.certifies()));
     if request.leaving.is_empty() {
         if unsigned.is_some() {

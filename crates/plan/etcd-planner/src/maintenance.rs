@@ -14,13 +14,12 @@ mod steps;
 pub use request::MaintenanceRequest;
 
 use crate::common::live::Listing;
-use crate::common::observed::{Live, LiveMember};
 use crate::common::steps::{Name, Row, Tag, Task};
 use crate::common::{disk_space, hosts};
 use crate::health::{DEFRAG_MIN_UNUSED_PERCENT, MemberStatus};
 use crate::status::ClusterStatus;
 use etcd_errors::{Command, Failure, Findings, Force, Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, Context, KnownClient, Member, size};
+use etcd_facts::{AlarmKind, Context, KnownClient, Live, LiveMember, Member, size};
 use itertools::Itertools;
 use serde::Serialize;
 use steps::{Action, ClusterWork, Maintenance};
@@ -73,12 +72,12 @@ fn plan_clusters(request: &MaintenanceRequest, findings: &mut Findings) -> Maint
     }
     for cluster in request.clusters.values() {
         let planner = ClusterStatus::new(cluster, &request.observed, findings);
-        if let Some(unmanaged) = hosts::not_taken_over(cluster, &planner.seen).filter(|_| whole.is_some()) {
+        if let Some(unmanaged) = hosts::not_taken_over(&planner).filter(|_| whole.is_some()) {
             findings.problems.push(unmanaged);
             continue;
         }
         if whole.is_some() {
-            findings.problems.extend(hosts::paths::all_unstartable(cluster, &planner.seen));
+            findings.problems.extend(hosts::paths::all_unstartable(&planner));
             findings
                 .problems
                 .extend(planner.seen.iter().filter_map(|(host, seen)| hosts::replaced_release(host, seen)));
@@ -130,7 +129,7 @@ impl ClusterStatus<'_> {
                     }
                     findings.problems.extend(self.obstacles(live));
                     turn.defragment = true;
-                    turn.space = disk_space::spaces(self.cluster, &self.seen, live);
+                    turn.space = disk_space::spaces(self, live);
                     turn.unused_above = self
                         .cluster
                         .members

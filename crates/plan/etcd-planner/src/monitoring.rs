@@ -1,6 +1,7 @@
 //! Plans `state=monitor`: the members' timer, and the monitoring servers.
 
-use crate::common::answers::{HostResults, read};
+use crate::common::answers::HostResults;
+use crate::common::cluster::ClusterFacts;
 use crate::common::monitors::{Servers, Update};
 use crate::common::steps::{RoleSteps, StepList, Tag};
 use crate::common::{authorities, jobs};
@@ -72,8 +73,8 @@ fn check(request: &MonitoringRequest, findings: &mut Findings) {
                 first.ca_dir));
             continue;
         }
-        let observed = read(cluster, &request.observed, findings);
-        findings.problems.extend(authorities::not_of_the_members(cluster, &observed, "the monitoring servers"));
+        let facts = ClusterFacts::read(cluster, &request.observed, findings);
+        findings.problems.extend(authorities::not_of_the_members(&facts, "the monitoring servers"));
     }
 }
 

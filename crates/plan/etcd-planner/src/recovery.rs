@@ -189,14 +189,14 @@ fn repair(
     if request.unsupervised {
         return planner.unsupervised(recovery);
     }
-    let of_hosts = hosts::problems(cluster, &planner.seen, Purpose::Repair);
+    let of_hosts = hosts::problems(&planner, Purpose::Repair);
     if !of_hosts.is_empty() || planner.finishes_salvage(recovery) {
         return of_hosts;
     }
 
     // These options are checked against the state of the cluster first.
     let replaces_data = request.passes() == 0 && !(request.from.is_empty() && request.snapshot.is_empty());
-    let restoring = under_way(cluster, &planner.seen);
+    let restoring = under_way(&planner);
     if let Some(displaced) = planner.displaced().filter(|_| restoring.is_none()) {
         return vec![displaced];
     }

@@ -85,12 +85,12 @@ fn plan_clusters(request: &RemovalRequest, findings: &mut Findings) -> Removal {
             planner.steps(&mut removal);
             continue;
         }
-        findings.problems.extend(hosts::problems(cluster, &planner.seen, Purpose::Remove));
+        findings.problems.extend(hosts::problems(&planner, Purpose::Remove));
         // Further advice would be to start such a member with a run.
         if planner.seen.values().any(|seen| seen.host.dormant().is_some()) {
             continue;
         }
-        findings.warnings.extend(hosts::left_drop_ins(cluster, &planner.seen));
+        findings.warnings.extend(hosts::left_drop_ins(&planner));
         if planner.going().count() == cluster.members.len() {
             planner.end(&mut removal, findings);
         } else {

@@ -36,7 +36,8 @@ pub(crate) use checks::without;
 pub use request::RestoreRequest;
 pub use tasks::RestorePlan;
 
-use crate::common::answers::{HostResults, read};
+use crate::common::answers::HostResults;
+use crate::common::cluster::ClusterFacts;
 use crate::common::hosts::{self, Purpose};
 use crate::common::restore_record;
 use cluster::ClusterRestore;
@@ -90,22 +91,22 @@ fn plan_cluster(request: &RestoreRequest, findings: &mut Findings) -> Plan {
             names.join(" and ")));
         return Plan::default();
     };
-    let seen = read(cluster, observed, findings);
+    let facts = ClusterFacts::read(cluster, observed, findings);
     findings.problems.extend(hosts::one_machine(observed));
-    findings.problems.extend(hosts::problems(cluster, &seen, Purpose::Repair));
-    findings.problems.extend(hosts::paths::all_unwritable(cluster, &seen, &[etcd_facts::Part::Restore]));
+    findings.problems.extend(hosts::problems(&facts, Purpose::Repair));
+    findings.problems.extend(hosts::paths::all_unwritable(&facts, &[etcd_facts::Part::Restore]));
     if !request.rollback {
-        findings.problems.extend(hosts::paths::all_untrusted_tools(cluster, &seen));
+        findings.problems.extend(hosts::paths::all_untrusted_tools(&facts));
     }
     let mut notes = BTreeMap::new();
-    for (host, seen) in &seen {
+    for (host, seen) in &facts.seen {
         match restore_record::read(seen.restore.as_ref()) {
             Ok(note) => notes.extend(note.map(|note| (*host, note))),
             Err(problem) => findings.problems.push(refusal!(RestoreRecordUnreadable, host;
                 "cannot read the record of a restore on {host} ({problem}): check /var/lib/etcd-restore/restore.json there, and delete it only if no restore was in progress")),
         }
     }
-    let planner = ClusterRestore { cluster, request, seen, notes };
+    let planner = ClusterRestore { facts, request, notes };
     findings.problems.extend(planner.guarded().into_iter().chain(planner.incomplete()).chain(planner.unfit()));
     planner.check_control_plane(findings);
     if request.rollback { planner.roll_back(findings) } else { planner.restore(findings) }

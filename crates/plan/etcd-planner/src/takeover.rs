@@ -5,7 +5,6 @@ mod comparison;
 
 use crate::common::answers::HostResults;
 use crate::common::hosts::{self, Purpose, WITHOUT_TAKEOVER};
-use crate::common::observed::Live;
 use crate::common::steps::{RoleSteps, StepList};
 use crate::common::waves::interruptions;
 use crate::common::{disk_space, displaced};
@@ -13,7 +12,7 @@ use crate::status::ClusterStatus;
 use comparison::Running;
 use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
 use etcd_facts::desired::{Configuration, Desired};
-use etcd_facts::{Cluster, Context, Directory, Instance, UNIT_FILE, size};
+use etcd_facts::{Cluster, Context, Directory, Instance, Live, UNIT_FILE, size};
 use etcd_host::unit_file::TAKEOVER;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -74,7 +73,7 @@ pub fn plan<'a>(
             .unwrap_or("etcd-cluster");
         let mut due: Vec<_> = members.into_iter().filter(|(_, _, instance)| !instance.managed).collect();
         findings.problems.extend(comparison::problems(cluster, &due, &request.desired));
-        findings.problems.extend(displaced::refusal(cluster, &status.seen).filter(|_| !due.is_empty()));
+        findings.problems.extend(displaced::refusal(&status).filter(|_| !due.is_empty()));
         let Some(live) = status.live.as_ref().filter(|_| !due.is_empty()) else {
             findings.problems.extend(status.outage().into_iter().filter(|_| !due.is_empty()));
             continue;
@@ -158,7 +157,7 @@ fn members<'a, 'b>(
     request: &'a TakeoverRequest,
     status: &'b ClusterStatus<'a>,
 ) -> Result<Vec<Running<'a, 'b>>, Vec<Refusal>> {
-    if let Some(problem) = hosts::manual_repair(status.cluster, &status.seen).or_else(|| down(status)) {
+    if let Some(problem) = hosts::manual_repair(status).or_else(|| down(status)) {
         return Err(vec![problem]);
     }
 
@@ -178,9 +177,7 @@ fn members<'a, 'b>(
             refuse(format!("the host {why}: run it for all hosts of the cluster"), false);
             continue;
         };
-        let Some(instance) =
-            instances.iter().find(|instance| seen.data.member_id.as_ref() == Some(&instance.member_id))
-        else {
+        let Some(instance) = instances.iter().find(|instance| seen.has_data_of(&instance.member_id)) else {
             refuse(
                 format!(
                     "no etcd runs with the data in {}: start the member, or have an inventory written that describes it: {}",
@@ -207,14 +204,14 @@ fn members<'a, 'b>(
 /// Why no member of a cluster that serves may restart.
 fn unfit(status: &ClusterStatus<'_>, live: &Live) -> Vec<Refusal> {
     let name = &status.cluster.name;
-    let mut problems = hosts::problems(status.cluster, &status.seen, Purpose::Repair);
+    let mut problems = hosts::problems(status, Purpose::Repair);
     // The takeover moves the drop-ins of the old unit away.
     problems.retain(|problem| !matches!(problem.code, Code::NotTakenOver | Code::DropIn));
     // The comparison of each instance has the same in more detail.
     problems.retain(|problem| !matches!(problem.code, Code::ManifestDiffers | Code::ManifestUnusable));
     // Also for members of other installers, which may run as root so far.
     problems.retain(|problem| !matches!(problem.code, Code::ClosedDirectory | Code::UntrustedProgram));
-    problems.extend(hosts::paths::all_unstartable(status.cluster, &status.seen));
+    problems.extend(hosts::paths::all_unstartable(status));
     problems.extend(status.alarms());
     let down = live.members.iter().filter(|listed| !listed.healthy);
     problems.extend(down.map(|listed| refusal!(TakeoverImpossible, name; "{} of cluster {name} does not serve: bring it back first", listed.label())));

@@ -22,16 +22,16 @@ mod tools;
 
 pub use request::UpgradeRequest;
 
-use crate::common::answers::read;
+use crate::common::cluster::ClusterFacts;
 use crate::common::hosts::{self, Purpose};
 use crate::common::live::{Listing, leading, together};
-use crate::common::observed::{Live, Observed, runs};
+use crate::common::observed::{Observed, runs};
 use crate::common::restore_record::under_way;
 use crate::common::steps::{Task, table};
 use crate::common::{force_new_cluster, logins};
 use cluster::{Candidate, ClusterUpgrade};
 use etcd_errors::{Failure, Findings, Force, Manual, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Context, DataState, Member};
+use etcd_facts::{Cluster, Context, Live, Member};
 use plan::{Action, ClusterPlan, HostPlan, Upgrade};
 use route::Route;
 use serde::Serialize;
@@ -96,9 +96,9 @@ impl<'a> ClusterUpgrade<'a> {
         check_mode: bool,
         findings: &mut Findings,
     ) -> Result<Self, Refusal> {
-        let seen = read(cluster, &request.observed, findings);
-        let live = leading(cluster, &seen)?.and_then(|host| together(&seen, host));
-        Ok(Self { cluster, request, seen, live, check_mode })
+        let facts = ClusterFacts::read(cluster, &request.observed, findings);
+        let live = leading(&facts)?.and_then(|host| together(&facts, host));
+        Ok(Self { facts, request, live, check_mode })
     }
 
     /// Adds the next step of the cluster, or the problems that prevent it.
@@ -139,16 +139,16 @@ impl<'a> ClusterUpgrade<'a> {
 
     /// Problems with the hosts themselves.
     fn on_hosts(&self) -> Vec<Refusal> {
-        let mut problems = hosts::problems(self.cluster, &self.seen, Purpose::Upgrade);
-        problems.extend(under_way(self.cluster, &self.seen));
-        problems.extend(force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some()));
+        let mut problems = hosts::problems(self, Purpose::Upgrade);
+        problems.extend(under_way(self));
+        problems.extend(force_new_cluster::interrupted(self, self.live.is_some()));
         problems
     }
 
     /// The members of the inventory that are in the cluster, by `etcd_seq`.
     fn candidates<'b>(&'b self, live: &'b Live) -> Vec<Candidate<'b>> {
         let candidate = |member: &'b Member| {
-            let seen = self.seen.get(member.host.as_str());
+            let seen = self.seen(member);
             let listed = live.of_host(member, seen)?;
             let running = listed.status.as_ref().map(|status| status.version.as_str());
             let version = running.or_else(|| {
@@ -164,9 +164,8 @@ impl<'a> ClusterUpgrade<'a> {
     /// `etcd_force` does not have `outage`. An interrupted outage may have started some of them.
     fn stopped(&self) -> Option<Live> {
         let stays_down = |seen: &Observed| !runs(seen) || seen.upgrading && !seen.serving;
-        let down = |host: &String| {
-            self.seen.get(host.as_str()).is_some_and(|seen| seen.data.state == DataState::Member && stays_down(seen))
-        };
+        let down =
+            |host: &String| self.seen.get(host.as_str()).is_some_and(|seen| seen.has_member_data() && stays_down(seen));
         let stopped =
             self.live.is_none() && self.cluster.is_forced(Force::Outage) && self.cluster.hosts.iter().all(down);
         self.seen.values().filter(|_| stopped).find_map(Observed::cluster_by_data)
@@ -189,7 +188,7 @@ impl<'a> ClusterUpgrade<'a> {
             "cannot find out who leads cluster {name} ({}): bring it back first ({converge}, or {recover})",
             reasons.join("; "));
 
-        if self.seen.values().any(|seen| seen.data.state != DataState::Member) {
+        if self.seen.values().any(|seen| !seen.has_member_data()) {
             return refusal;
         }
         refusal.or(

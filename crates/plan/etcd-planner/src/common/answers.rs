@@ -1,13 +1,10 @@
 //! The results that a task registered on each host.
 
-use super::observed::{Observed, job_files};
-use etcd_errors::{Findings, refusal};
-use etcd_facts::{Cluster, Difference};
+use super::observed::Observed;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
 
 /// The facts that a module such as `etcd_info` returned on each host, and the errors of hosts without facts.
 #[derive(Clone, Debug, Deserialize)]
@@ -102,31 +99,6 @@ impl<T: DeserializeOwned> HostResults<T> {
             }
         }
     }
-}
-
-/// The facts of a cluster's hosts. Hosts without facts are left out.
-pub(crate) fn read<'a>(
-    cluster: &'a Cluster,
-    observed: &HostResults,
-    findings: &mut Findings,
-) -> BTreeMap<&'a str, Observed> {
-    let hosts = || cluster.members.iter().map(|member| member.host.as_str());
-    findings.problems.extend(hosts().filter_map(|host| {
-        Some(refusal!(UnexpectedFacts, host; "{host} returned unexpected facts: {}", observed.unexpected.get(host)?))
-    }));
-    let mut all: BTreeMap<&str, Observed> =
-        hosts().filter_map(|host| Some((host, observed.found.get(host)?.clone().with_present_scheme()))).collect();
-    // What another member has, a run puts back.
-    let sources: BTreeMap<PathBuf, &str> =
-        job_files(&all).into_iter().map(|(file, (host, _))| (file.clone(), host)).collect();
-    for (_, difference) in all.values_mut().flat_map(|seen| &mut seen.0.job_differences) {
-        if let Difference::Blocked { lost: Some(file), .. } = difference
-            && let Some(source) = sources.get(file)
-        {
-            *difference = Difference::Outdated(vec![format!("{} (the values of {source})", file.display())]);
-        }
-    }
-    all
 }
 
 #[cfg(test)]

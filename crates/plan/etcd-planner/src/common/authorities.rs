@@ -1,11 +1,11 @@
 //! Compares the certificate authorities of a cluster's members.
 
+use super::cluster::ClusterFacts;
 use super::live::Listing;
-use super::observed::{Live, Observed, hosts_unseen, members_seen};
+use super::observed::Observed;
 use etcd_errors::{Findings, Force, Manual, Playbook, Refusal, grouped, listed, refusal};
-use etcd_facts::{Cluster, DataState, Fact, Installed, Issuer, Member};
+use etcd_facts::{Installed, Issuer, Live, Member};
 use itertools::Itertools;
-use std::collections::BTreeMap;
 
 /// `etcd_force=renew_ca` renews a CA that expires in fewer days than this.
 const CA_RENEWAL_DAYS: i64 = etcd_facts::Trust::SOON_DAYS;
@@ -14,7 +14,7 @@ const CA_RENEWAL_DAYS: i64 = etcd_facts::Trust::SOON_DAYS;
 pub(crate) struct ForeignCertificates<'a>(pub(crate) Vec<(&'a Member, &'a Installed)>);
 
 impl<'a> ForeignCertificates<'a> {
-    pub(crate) fn of(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> Self {
+    pub(crate) fn of(facts: &'a ClusterFacts<'_>) -> Self {
         let stray = |(member, seen): (&'a Member, &'a Observed)| {
             let installed = seen.installed().filter(|certificate| certificate.valid)?;
             let is_stray = match &installed.issued_by {
@@ -24,7 +24,7 @@ impl<'a> ForeignCertificates<'a> {
             };
             is_stray.then_some((member, installed))
         };
-        Self(members_seen(cluster, seen).filter(|(member, _)| member.security.issues()).filter_map(stray).collect())
+        Self(facts.members_seen().filter(|(member, _)| member.security.issues()).filter_map(stray).collect())
     }
 
     pub(crate) fn hosts(&self) -> Vec<&'a str> {
@@ -46,12 +46,12 @@ impl<'a> ForeignCertificates<'a> {
 
     /// What is wrong if they alone have to change: all hosts answer, and the members that serve have certificates of the CA that
     /// issues new ones, so they reject these.
-    pub(crate) fn rejected(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+    pub(crate) fn rejected(&self, facts: &ClusterFacts<'_>) -> Option<Refusal> {
         let hosts = self.hosts();
-        if hosts_unseen(cluster, seen).next().is_some() {
+        if !facts.has_all_hosts() {
             return None;
         }
-        let mut serving = members_seen(cluster, seen).filter(|(_, seen)| seen.serving).peekable();
+        let mut serving = facts.members_seen().filter(|(_, seen)| seen.serving).peekable();
         serving.peek()?;
         // The first one in ca.crt issues certificates. Others there are trusted until members have changed.
         let fits = |(member, seen): (&Member, &Observed)| {
@@ -60,7 +60,7 @@ impl<'a> ForeignCertificates<'a> {
         };
         (!hosts.is_empty() && serving.all(|member| fits(member) == Some(true))).then(|| {
             refusal!(ForeignCa, hosts.join(","),
-                converge = Playbook::Etcd.run().limit(&cluster.name).force(Force::ForeignCa);
+                converge = Playbook::Etcd.run().limit(&facts.cluster.name).force(Force::ForeignCa);
                 "the members that serve reject the certificate of {}, because another CA issued it, {}: replace it with {converge}",
                 listed(&hosts), self.issuers())
         })
@@ -68,10 +68,14 @@ impl<'a> ForeignCertificates<'a> {
 }
 
 /// The hosts that cannot join before there is a CA: they have no data, or the running cluster does not list them.
-pub(crate) fn waiting<'a>(cluster: &'a Cluster, seen: &BTreeMap<&str, Observed>, live: &Live) -> Vec<&'a Member> {
-    let has_no_data =
-        |member: &Member| seen.get(member.host.as_str()).is_some_and(|seen| seen.data.state == DataState::Absent);
-    cluster.members.iter().filter(|member| has_no_data(member) || live.by_url(&member.peer_url).is_none()).collect()
+pub(crate) fn waiting<'a>(facts: &ClusterFacts<'a>, live: &Live) -> Vec<&'a Member> {
+    let has_no_data = |member: &Member| facts.seen(member).is_some_and(|seen| seen.has_no_data());
+    facts
+        .cluster
+        .members
+        .iter()
+        .filter(|member| has_no_data(member) || live.by_url(&member.peer_url).is_none())
+        .collect()
 }
 
 /// Adds the way to a new CA. A run that changes what members trust needs all hosts to serve, so those in `waiting` join afterwards.
@@ -106,35 +110,33 @@ pub(crate) fn or_new_authority(refusal: Refusal, dir: &str, waiting: &[&Member],
 
 /// Refuses to certify clients with another CA than that of the members that serve, as with an old copy of the controller's files. Runs that
 /// change the CA have their own checks.
-pub(crate) fn not_of_the_members(
-    cluster: &Cluster,
-    observed: &BTreeMap<&str, Observed>,
-    clients: &str,
-) -> Option<Refusal> {
+pub(crate) fn not_of_the_members(facts: &ClusterFacts<'_>, clients: &str) -> Option<Refusal> {
     let forces = [Force::ForeignCa, Force::NewCa, Force::RenewCa];
-    if cluster.rotates || forces.into_iter().any(|force| cluster.is_forced(force)) {
+    if facts.cluster.rotates || forces.into_iter().any(|force| facts.cluster.is_forced(force)) {
         return None;
     }
-    let foreign = ForeignCertificates::of(cluster, observed).trusted_there();
+    let foreign = ForeignCertificates::of(facts).trusted_there();
     let hosts = foreign.hosts();
-    let serving: Vec<&str> = observed.iter().filter(|(_, host)| host.serving).map(|(host, _)| *host).collect();
+    let serving: Vec<&str> = facts.seen.iter().filter(|(_, host)| host.serving).map(|(host, _)| *host).collect();
     if serving.is_empty() || !serving.iter().all(|host| hosts.contains(host)) {
         return None;
     }
     let (first, _) = foreign.0.first()?;
-    Some(refusal!(ForeignCa, cluster.name, converge = Playbook::Etcd;
+    Some(refusal!(ForeignCa, facts.cluster.name, converge = Playbook::Etcd;
         "the certificates of cluster {} were issued by another CA, {}, than {} in {}, so its members would reject {clients}: put their CA there, or set etcd_pki_dir to its directory; if you are changing the CA, finish that first with {converge}",
-        cluster.name, foreign.issuers(), first.authority.as_ref()?.description, first.ca_dir))
+        facts.cluster.name, foreign.issuers(), first.authority.as_ref()?.description, first.ca_dir))
 }
 
 /// Before a rotation of a CA that another program has created. An installer has certainly issued certificates to clients with it, so that
 /// is refused. What a user has issued with their own is unknown, so that gets a warning.
-pub(crate) fn check_rotation(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, findings: &mut Findings) {
-    let mut authorities = cluster.members.iter().filter_map(|member| member.authority.as_ref());
+pub(crate) fn check_rotation(facts: &ClusterFacts<'_>, findings: &mut Findings) {
+    let mut authorities = facts.cluster.members.iter().filter_map(|member| member.authority.as_ref());
     let imported = authorities.find(|authority| authority.imported && authority.rotation.is_none());
-    let Some(authority) = imported.filter(|_| cluster.rotates && !cluster.is_forced(Force::InUse)) else { return };
-    let (name, description) = (&cluster.name, &authority.description);
-    if observed.values().any(|seen| seen.host.taken_over) {
+    let Some(authority) = imported.filter(|_| facts.cluster.rotates && !facts.cluster.is_forced(Force::InUse)) else {
+        return;
+    };
+    let (name, description) = (&facts.cluster.name, &authority.description);
+    if facts.seen.values().any(|seen| seen.host.taken_over) {
         findings.problems.push(refusal!(RotationUnsafe, name, converge = Playbook::Etcd, force = Force::InUse;
             "cluster {name} has the CA of its former installer, {description}, and clients with certificates from that installer would be locked out, such as Kubespray's kube-apiserver: name them in etcd_consumers, and run {converge} first; once all are there: {force}"));
     } else {
@@ -164,13 +166,6 @@ fn is_renewed(member: &Member, seen: &Observed, issuer: &Issuer) -> bool {
 
 fn days(member: &Member) -> Option<i64> {
     member.authority.as_ref()?.remaining_days
-}
-
-impl Observed {
-    /// The host's certificate, if it can be read.
-    pub(crate) fn installed(&self) -> Option<&Installed> {
-        self.certificate.as_ref().and_then(Fact::known)
-    }
 }
 
 /// The CAs that issued certificates to these hosts, for messages: pairs of host and CA.

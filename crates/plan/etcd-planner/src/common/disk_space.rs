@@ -1,9 +1,10 @@
 //! Whether the disks of members have room for a step. etcd exits when its disk is full.
 
+use super::cluster::ClusterFacts;
 use super::live::Listing;
-use super::observed::{Live, LiveMember, Observed, members_seen};
+use super::observed::Observed;
 use etcd_errors::{Refusal, refusal};
-use etcd_facts::{Cluster, Member, Space, WalSize, size};
+use etcd_facts::{Live, LiveMember, Member, Space, WalSize, size};
 use etcd_local::space::{self, WAL_FILE, WAL_RESERVE};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -23,12 +24,12 @@ pub(crate) fn free(bytes: u64) -> String {
 }
 
 /// The free space of the cluster's members.
-pub(crate) fn spaces(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, live: &Live) -> Spaces {
+pub(crate) fn spaces(facts: &ClusterFacts<'_>, live: &Live) -> Spaces {
     let of = |(member, seen): (&Member, &Observed)| {
         let listed = live.by_url(&member.peer_url).map(|listed| &listed.id);
         Some((listed.or(seen.data.member_id.as_ref())?.clone(), seen.space))
     };
-    members_seen(cluster, seen).filter_map(of).collect()
+    facts.members_seen().filter_map(of).collect()
 }
 
 /// The member's file systems on which etcd cannot go on for long: the free bytes of each, and a message.

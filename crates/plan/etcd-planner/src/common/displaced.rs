@@ -1,29 +1,28 @@
 //! Clusters whose data is on their hosts, but not where their members look for it.
 
-use super::observed::{Observed, members_seen};
+use super::cluster::ClusterFacts;
+use super::observed::Observed;
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Manual, Playbook, Refusal, quoted, refusal};
-use etcd_facts::{Cluster, DataState, DisplacedData, Listed, Member};
+use etcd_facts::{DataState, DisplacedData, Listed, Member};
 use itertools::{Either, Itertools};
-use std::collections::BTreeMap;
 use std::path::Path;
 
 /// Names that data, and says how to put it back. `None` if the other hosts have all of the cluster's data anyway.
-pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+pub(crate) fn refusal(facts: &ClusterFacts<'_>) -> Option<Refusal> {
     let (found, others): (Vec<_>, Vec<_>) =
-        members_seen(cluster, seen).partition_map(|(member, facts)| match of_member(member, facts) {
-            Some(data) => Either::Left((member, facts, data)),
-            None => Either::Right(facts),
+        facts.members_seen().partition_map(|(member, seen)| match of_member(member, seen) {
+            Some(data) => Either::Left((member, seen, data)),
+            None => Either::Right(seen),
         });
-    let others = others.into_iter().filter(|facts| facts.data.state == DataState::Member).collect_vec();
-    let has_quorum = others.len() >= quorum(cluster.members.len());
+    let others = others.into_iter().filter(|seen| seen.has_member_data()).collect_vec();
+    let has_quorum = others.len() >= quorum(facts.cluster.members.len());
 
     // A person has moved the data of another cluster away, or that of members which are to join again and have no keys of their own.
-    let knows = |data: &DisplacedData, other: &Observed| {
-        data.members.iter().any(|listed| other.data.member_id.as_ref() == Some(&listed.id))
-    };
-    let is_all_absent = found.iter().all(|(_, facts, _)| facts.data.state == DataState::Absent);
+    let knows =
+        |data: &DisplacedData, other: &Observed| data.members.iter().any(|listed| other.has_data_of(&listed.id));
+    let is_all_absent = found.iter().all(|(_, seen, _)| seen.has_no_data());
     let is_rejected =
         |other: &&Observed| is_all_absent && other.serving || !found.iter().any(|(.., data)| knows(data, other));
     let is_unique = found.iter().any(|(.., data)| !data.unshared_keys.is_empty());
@@ -31,21 +30,21 @@ pub(crate) fn refusal(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Opt
         return None;
     }
 
-    let places = found.iter().map(|(member, facts, data)| describe(member, facts, data)).join("; ");
+    let places = found.iter().map(|(member, seen, data)| describe(member, seen, data)).join("; ");
     let moves =
-        found.iter().map(|(member, facts, data)| format!("on {}: {}", member.host, moving_back(member, facts, data)));
-    let used = found.iter().filter(|(_, facts, _)| facts.data.state != DataState::Absent);
-    let put_back = used.rev().max_by_key(|(_, facts, _)| facts.data.log.map(|log| log.newness())).map(|(member, facts, _)| {
+        found.iter().map(|(member, seen, data)| format!("on {}: {}", member.host, moving_back(member, seen, data)));
+    let used = found.iter().filter(|(_, seen, _)| seen.data.state != DataState::Absent);
+    let put_back = used.rev().max_by_key(|(_, seen, _)| seen.data.log.map(|log| log.newness())).map(|(member, seen, _)| {
         format!(
             "; then copy the program quorum-etcd to {} if it lacks that, and see there which keys only the replaced data has, which may include deleted ones from an old snapshot, before you add them: quorum-etcd put-back --all --from {}",
             member.host,
-            aside(member, facts)
+            aside(member, seen)
         )
     });
-    Some(refusal!(DataDisplaced, cluster.name, recover = Playbook::Recover.run().after(Manual::RepairHost);
+    Some(refusal!(DataDisplaced, facts.cluster.name, recover = Playbook::Recover.run().after(Manual::RepairHost);
         "cluster {} has data that its members do not use, as after a directory was renamed or a path was changed: {places}; to use \
          it, stop etcd on these hosts at the same time, and run {}; then {recover}{}; if it is not needed, move it to a place for backups",
-        cluster.name, moves.format("; "), put_back.unwrap_or_default()))
+        facts.cluster.name, moves.format("; "), put_back.unwrap_or_default()))
 }
 
 /// The data on a host that has a member with its peer URL.
@@ -96,7 +95,7 @@ fn moving_back(member: &Member, facts: &Observed, data: &DisplacedData) -> Strin
         return [keep].into_iter().chain(log).chain(database).join(" && ");
     }
 
-    let make_room = if facts.data.state == DataState::Absent {
+    let make_room = if facts.has_no_data() {
         // A start that has failed leaves a directory without data.
         let stub = format!("(test ! -e {dir}/member || mv -T {dir}/member {})", aside(member, facts));
         format!("mkdir -p -m 700 {dir} && chown --reference={found} {dir} && {stub}")

@@ -1,37 +1,30 @@
 //! Data directories on which force-new-cluster was interrupted. Such a member may be a cluster of its own, so it is not
 //! started with the others.
 
-use super::observed::{Observed, members_seen};
+use super::cluster::ClusterFacts;
+use super::observed::Observed;
 use etcd_errors::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, DataState, Member};
+use etcd_facts::Member;
 use itertools::Itertools;
-use std::collections::BTreeMap;
-
-impl Observed {
-    /// Whether the data may belong to a cluster of its own, because force-new-cluster was interrupted.
-    pub(crate) fn may_be_own_cluster(&self) -> bool {
-        self.data.state == DataState::Member && self.data.alone && self.data.unmounted.is_none()
-    }
-}
 
 /// Refuses to start hosts on which force-new-cluster was interrupted, unless their members serve. The suggested steps
 /// depend on whether the cluster is known to have a quorum.
-pub(crate) fn interrupted(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, quorum: bool) -> Option<Refusal> {
+pub(crate) fn interrupted(facts: &ClusterFacts<'_>, quorum: bool) -> Option<Refusal> {
     let with = |wanted: &dyn Fn(&Observed) -> bool| -> Vec<&Member> {
-        members_seen(cluster, seen).filter(|(_, seen)| wanted(seen)).map(|(member, _)| member).collect()
+        facts.members_seen().filter(|(_, seen)| wanted(seen)).map(|(member, _)| member).collect()
     };
     let names = |members: &[&Member], by: &str| members.iter().map(|member| member.host.as_str()).join(by);
     let doubtful = with(&|seen| seen.may_be_own_cluster() && !seen.serving);
     let first = doubtful.first()?;
-    let others = with(&|seen| seen.data.state == DataState::Member && !seen.data.alone);
+    let others = with(&|seen| seen.has_member_data() && !seen.data.alone);
     let cause = format!(
         "force-new-cluster was interrupted or failed on {} of cluster {}: the data in {} may belong to a cluster of its own, and is not started with the other members",
         names(&doubtful, " and "),
-        cluster.name,
+        facts.cluster.name,
         first.data_dir
     );
     if quorum {
-        return Some(refusal!(ForceNewClusterInterrupted, cluster.name, recover = Playbook::Recover;
+        return Some(refusal!(ForceNewClusterInterrupted, facts.cluster.name, recover = Playbook::Recover;
             "{cause}; to recreate it from the running members: {recover}"));
     }
     let further: String = doubtful.iter().skip(1).flat_map(|member| [" or ", &member.host]).collect();
@@ -41,7 +34,7 @@ pub(crate) fn interrupted(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, qu
             "; to continue with the data of another host and keep this one under another name: use {hosts} instead"
         ),
     };
-    Some(refusal!(ForceNewClusterInterrupted, cluster.name,
+    Some(refusal!(ForceNewClusterInterrupted, facts.cluster.name,
         finish = Playbook::Recover.run().set("etcd_recover_from", &first.host);
         "{cause}; to finish it: {finish}{further}{instead}"))
 }

@@ -38,24 +38,22 @@ pub(crate) use standalone::standalone;
 pub(crate) use stopped::stopped;
 
 use super::answers::HostResults;
-use super::kubernetes;
-use super::observed::{Observed, members_seen};
+use super::cluster::ClusterFacts;
 use check::{HostCheck, UNIT};
 use etcd_errors::{Playbook, Refusal, listed, refusal};
-use etcd_facts::{Cluster, Machine, Part, Supervised};
-use std::collections::BTreeMap;
+use etcd_facts::{Machine, Part, Supervised};
 
 /// Finds the problems of a cluster's hosts.
-pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpose: Purpose) -> Vec<Refusal> {
+pub(crate) fn problems(facts: &ClusterFacts<'_>, purpose: Purpose) -> Vec<Refusal> {
     let keeps_data = |check: &HostCheck<'_>| purpose.writes() && check.member.clean != Some(true);
-    let suspect = checks(cluster, seen).filter(|check| check.is_unmanaged() || keeps_data(check));
-    let mut problems = Vec::from_iter(suspect.filter_map(|check| standalone(cluster, check.member, check.seen)));
+    let suspect = checks(facts).filter(|check| check.is_unmanaged() || keeps_data(check));
+    let mut problems = Vec::from_iter(suspect.filter_map(|check| standalone(facts.cluster, check.member, check.seen)));
     if !problems.is_empty() {
         return problems;
     }
 
     let repairs = purpose == Purpose::Repair;
-    for check in checks(cluster, seen) {
+    for check in checks(facts) {
         if let Some(problem) = check.not_root() {
             // Without root, the facts are incomplete.
             problems.push(problem);
@@ -65,42 +63,42 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
             problems.extend(check.supervised_problems(own));
             continue;
         }
-        problems.extend(check.without_manifest().filter(|_| repairs && kubernetes::is_kubeadm(cluster, seen)));
+        problems.extend(check.without_manifest().filter(|_| repairs && facts.is_kubeadm()));
         if check.is_unmanaged() {
             continue;
         }
         problems.extend(check.problems_of_ours(purpose));
     }
 
-    problems.extend(expired_files(&cluster.name, seen).filter(|_| repairs));
-    let others = checks(cluster, seen).filter(|check| !(repairs && check.seen.is_supervised()));
+    problems.extend(expired_files(facts).filter(|_| repairs));
+    let others = checks(facts).filter(|check| !(repairs && check.seen.is_supervised()));
     let unmanaged =
-        of_other_installer(&cluster.name, &Vec::from_iter(others)).map(|usual| or_repair(cluster, seen, usual));
-    let moves = purpose == Purpose::Converge && cluster.members.iter().all(|member| member.security.plain_clients);
-    problems.extend(plain(cluster, seen).filter(|_| !moves || unmanaged.is_some()).or(unmanaged));
-    problems.extend(schemes::weakened(cluster, &checks(cluster, seen).collect::<Vec<_>>()));
+        of_other_installer(&facts.cluster.name, &Vec::from_iter(others)).map(|usual| or_repair(facts, usual));
+    let moves =
+        purpose == Purpose::Converge && facts.cluster.members.iter().all(|member| member.security.plain_clients);
+    problems.extend(plain(facts).filter(|_| !moves || unmanaged.is_some()).or(unmanaged));
+    problems.extend(schemes::weakened(facts.cluster, &checks(facts).collect::<Vec<_>>()));
     problems
 }
 
 /// The message about members that use http, with the way to TLS.
-pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    schemes::plain(cluster, &checks(cluster, seen).collect::<Vec<_>>())
+pub(crate) fn plain(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    schemes::plain(facts.cluster, &checks(facts).collect::<Vec<_>>())
 }
 
 /// Refuses to change members that another installer has set up.
-pub(crate) fn not_taken_over(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    of_other_installer(&cluster.name, &Vec::from_iter(checks(cluster, seen)))
-        .map(|usual| or_repair(cluster, seen, usual))
+pub(crate) fn not_taken_over(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    of_other_installer(&facts.cluster.name, &Vec::from_iter(checks(facts))).map(|usual| or_repair(facts, usual))
 }
 
 /// The steps for a person, if another installer's cluster needs those first. Otherwise the usual advice.
-pub(crate) fn or_repair(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, usual: Refusal) -> Refusal {
-    manual_repair(cluster, seen).unwrap_or(usual)
+pub(crate) fn or_repair(facts: &ClusterFacts<'_>, usual: Refusal) -> Refusal {
+    manual_repair(facts).unwrap_or(usual)
 }
 
 /// What only a person can repair in the cluster of another installer.
-pub(crate) fn manual_repair(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    expired_files(&cluster.name, seen).or_else(|| by_hand::repair_by_hand(cluster, seen))
+pub(crate) fn manual_repair(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    expired_files(facts).or_else(|| by_hand::repair_by_hand(facts))
 }
 
 /// What else works if their units start etcd itself.
@@ -132,22 +130,22 @@ pub(crate) fn unmanaged(observed: &HostResults) -> Vec<&str> {
 }
 
 /// Warnings that every run repeats.
-pub(crate) fn warnings(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<String> {
-    let exposed = seen.iter().filter_map(|(host, seen)| paths::exposed(host, seen));
-    checks(cluster, seen).filter_map(|check| check.drop_ins()).chain(exposed).collect()
+pub(crate) fn warnings(facts: &ClusterFacts<'_>) -> Vec<String> {
+    let exposed = facts.seen.iter().filter_map(|(host, seen)| paths::exposed(host, seen));
+    checks(facts).filter_map(|check| check.drop_ins()).chain(exposed).collect()
 }
 
 /// Warnings about drop-ins that remain after a removal.
-pub(crate) fn left_drop_ins(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<String> {
-    let left = checks(cluster, seen).filter_map(|check| Some((check.member, check.own_drop_ins()?)));
+pub(crate) fn left_drop_ins(facts: &ClusterFacts<'_>) -> Vec<String> {
+    let left = checks(facts).filter_map(|check| Some((check.member, check.own_drop_ins()?)));
     let warnings = left.map(|(member, paths)| {
         format!("drop-ins of {UNIT} stay on {}, and apply to any later unit of that name: {paths}", member.host)
     });
     warnings.collect()
 }
 
-fn checks<'a>(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> impl Iterator<Item = HostCheck<'a>> {
-    members_seen(cluster, seen).map(|(member, seen)| HostCheck { member, seen, facts: &seen.host })
+fn checks<'a>(facts: &'a ClusterFacts<'_>) -> impl Iterator<Item = HostCheck<'a>> {
+    facts.members_seen().map(|(member, seen)| HostCheck { member, seen })
 }
 
 impl HostCheck<'_> {
@@ -187,7 +185,7 @@ impl HostCheck<'_> {
     }
 
     fn not_root(&self) -> Option<Refusal> {
-        let uid = self.facts.uid;
+        let uid = self.seen.host.uid;
         (uid != 0).then(|| {
             refusal!(NotRoot, self.member.host;
                 "{} was inspected as user {uid}, who can neither read nor change a member's files: run as root (ansible_become: true in the inventory, or become: true in a play of your own)",

@@ -1,7 +1,7 @@
 //! Determines which member a host is or was, from its record and its configuration, and the token of its cluster.
 
 use super::observed::Observed;
-use etcd_facts::{Cluster, DataState, Fact, Founding, Member, Mismatch, Note};
+use etcd_facts::{Cluster, DataState, Fact, Founding, Member};
 use etcd_local::datadir;
 use itertools::Itertools;
 
@@ -24,16 +24,6 @@ impl Observed {
             Fact::Unknown(error) => Some(format!("its configuration cannot be read, {error}")),
         })
     }
-
-    /// The record of the host's member, if it can be read.
-    pub(crate) fn note(&self) -> Option<&Note> {
-        self.note.as_ref()?.known()
-    }
-
-    /// Whether the data contradicts the record in this way.
-    pub(crate) fn contradicts(&self, how: Mismatch) -> bool {
-        self.note().is_some_and(|note| note.contradiction == Some(how))
-    }
 }
 
 /// The token of a cluster: the one in the inventory, or else the most common one in the configuration of hosts with
@@ -55,7 +45,7 @@ pub(crate) fn token<'a>(
         let most = configured.counts().into_iter().max_by_key(|(token, count)| (*count, std::cmp::Reverse(*token)));
         most.map(|(token, _)| token.to_owned())
     };
-    let has_data = |seen: &Observed, _: &Founding| seen.data.state == DataState::Member;
+    let has_data = |seen: &Observed, _: &Founding| seen.has_member_data();
     let founds = |_: &Observed, founding: &Founding| founding.initial_cluster_state.as_deref() == Some("new");
     of(has_data).or_else(|| of(founds)).or_else(|| of(|_, _| true).filter(|_| !again))
 }

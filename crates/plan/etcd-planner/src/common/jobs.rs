@@ -1,13 +1,12 @@
 //! The differences of jobs that hosts have reported, as the steps and refusals of a run, and as findings.
 
-use super::answers::{HostResults, read};
+use super::answers::HostResults;
+use super::cluster::{ClusterFacts, job_files};
 use super::hosts::paths;
-use super::observed::{Observed, job_files, members_seen};
+use super::observed::Observed;
 use super::steps::{Row, StepList};
 use etcd_errors::{Code, Command, Findings, Playbook, Refusal, grouped, listed};
-use etcd_facts::{Cluster, DataState, Difference, Job, JobRole, Part};
-use serde::Deserialize;
-use serde_json::json;
+use etcd_facts::{Cluster, Difference, Job, JobRole, Part};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -20,15 +19,15 @@ pub(crate) fn plan<A: Copy + Ord>(
 ) -> StepList<A> {
     let mut steps = StepList::default();
     for cluster in clusters.values() {
-        let observed = read(cluster, answers, findings);
+        let facts = ClusterFacts::read(cluster, answers, findings);
         let mut blocked: BTreeMap<(Code, &str), Vec<&str>> = BTreeMap::new();
-        for (member, facts) in members_seen(cluster, &observed) {
-            steps.add(apply, &member.host).rows(changes(&member.host, facts));
-            for (job, difference) in &facts.job_differences {
+        for (member, seen) in facts.members_seen() {
+            steps.add(apply, &member.host).rows(changes(&member.host, seen));
+            for (job, difference) in &seen.job_differences {
                 let Difference::Blocked { cause, code, .. } = difference else { continue };
-                match paths::unwritable(member, facts, &[Part::Job(*job), Part::Program]) {
+                match paths::unwritable(member, seen, &[Part::Job(*job), Part::Program]) {
                     refusals if refusals.is_empty() => {
-                        let code = Code::deserialize(json!(code)).unwrap_or(Code::InvalidVariable);
+                        let code = code.unwrap_or(Code::InvalidVariable);
                         blocked.entry((code, cause)).or_default().push(&member.host);
                     }
                     refusals => findings.problems.extend(refusals),
@@ -43,11 +42,11 @@ pub(crate) fn plan<A: Copy + Ord>(
 }
 
 /// For a member whose jobs a run installs or repairs, their files on the members of the run, in case that it lacks some.
-pub(crate) fn replacements(members: &BTreeMap<&str, Observed>, observed: &Observed) -> BTreeMap<PathBuf, String> {
+pub(crate) fn replacements(facts: &ClusterFacts<'_>, observed: &Observed) -> BTreeMap<PathBuf, String> {
     let due = observed.job_differences.iter();
     let due = due.filter(|(_, found)| matches!(found, Difference::Missing | Difference::Outdated(_)));
     let files: Vec<PathBuf> = due.flat_map(|(job, _)| [job.settings_file(), job.unit_file()]).collect();
-    let intact = job_files(members).into_iter().filter(|(file, _)| files.contains(file));
+    let intact = job_files(&facts.seen).into_iter().filter(|(file, _)| files.contains(file));
     intact.map(|(file, (_, text))| (file.clone(), text.clone())).collect()
 }
 
@@ -62,11 +61,11 @@ fn installing(cluster: &Cluster, job: Job) -> Command {
 }
 
 /// The command that repairs a job.
-pub(crate) fn repairing(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, job: Job) -> Command {
-    let converge = Playbook::Etcd.run().limit(&cluster.name);
-    if observed.values().any(|facts| facts.host.has_other_installer()) {
-        installing(cluster, job)
-    } else if observed.values().any(|facts| facts.configuration_changes.as_ref().is_some_and(|all| !all.is_empty())) {
+pub(crate) fn repairing(facts: &ClusterFacts<'_>, job: Job) -> Command {
+    let converge = Playbook::Etcd.run().limit(&facts.cluster.name);
+    if facts.seen.values().any(|seen| seen.host.has_other_installer()) {
+        installing(facts.cluster, job)
+    } else if facts.seen.values().any(|seen| seen.configuration_changes.as_ref().is_some_and(|all| !all.is_empty())) {
         // Jobs need the member's files too, such as the password.
         converge
     } else {
@@ -75,20 +74,19 @@ pub(crate) fn repairing(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, 
 }
 
 /// The advice for a job in which the members differ, and of which the inventory says nothing.
-pub(crate) fn naming(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, job: Job) -> String {
-    format!("set {} in the inventory, and run {}", job.spec().named_by[0], repairing(cluster, observed, job))
+pub(crate) fn naming(facts: &ClusterFacts<'_>, job: Job) -> String {
+    format!("set {} in the inventory, and run {}", job.spec().named_by[0], repairing(facts, job))
 }
 
 /// The messages about members without a job that others have, and of which the inventory says nothing.
-pub(crate) fn unscheduled(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Vec<String> {
+pub(crate) fn unscheduled(facts: &ClusterFacts<'_>) -> Vec<String> {
     let mut messages = Vec::new();
-    for job in Job::ALL.into_iter().filter(|job| !cluster.turns_off(*job)) {
-        let members =
-            observed.iter().filter(|(_, facts)| facts.data.state == DataState::Member && !differs(facts, job));
-        let (with, without): (Vec<_>, Vec<_>) = members.partition(|(_, facts)| facts.has_job(job));
+    for job in Job::ALL.into_iter().filter(|job| !facts.cluster.turns_off(*job)) {
+        let members = facts.seen.iter().filter(|(_, seen)| seen.has_member_data() && !differs(seen, job));
+        let (with, without): (Vec<_>, Vec<_>) = members.partition(|(_, seen)| seen.has_job(job));
         if !with.is_empty() && !without.is_empty() {
             let hosts = listed(&Vec::from_iter(without.into_iter().map(|(host, _)| *host)));
-            let (what, name, next) = (job.spec().noun, &cluster.name, naming(cluster, observed, job));
+            let (what, name, next) = (job.spec().noun, &facts.cluster.name, naming(facts, job));
             let state = if job.is_service() { "installed" } else { "scheduled" };
             messages
                 .push(format!("no {what} is {state} on {hosts}, unlike on the other hosts of cluster {name}: {next}"));
@@ -142,17 +140,13 @@ pub(crate) fn remains(observed: &Observed, _: Job, difference: &Difference) -> b
 }
 
 /// A message for each difference that `counts` selects, with all hosts that have it.
-pub(crate) fn findings(
-    cluster: &Cluster,
-    observed: &BTreeMap<&str, Observed>,
-    counts: impl Fn(&Observed, Job, &Difference) -> bool,
-) -> Vec<String> {
-    let found = observed.iter().flat_map(|(host, facts)| {
-        let counted = facts.job_differences.iter().filter(|(job, difference)| counts(facts, *job, difference));
+pub(crate) fn findings(facts: &ClusterFacts<'_>, counts: impl Fn(&Observed, Job, &Difference) -> bool) -> Vec<String> {
+    let found = facts.seen.iter().flat_map(|(host, seen)| {
+        let counted = seen.job_differences.iter().filter(|(job, difference)| counts(seen, *job, difference));
         counted.map(|found| (found, *host))
     });
     let message = |((job, difference), hosts): (&(Job, Difference), Vec<&str>)| {
-        finding(&repairing(cluster, observed, *job), *job, difference, &hosts)
+        finding(&repairing(facts, *job), *job, difference, &hosts)
     };
     grouped(found).into_iter().map(message).collect()
 }

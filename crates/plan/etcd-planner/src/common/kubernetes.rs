@@ -1,46 +1,26 @@
 //! What the planners share about Kubernetes: which clusters are kubeadm's, and the advice for them.
 
-use super::observed::{Observed, members_seen};
+use super::cluster::ClusterFacts;
+use super::observed::Observed;
 use etcd_cluster::membership::address::{self, same_url};
 use etcd_config::version::Version;
 use etcd_errors::{Manual, Playbook, Refusal, listed, refusal};
-use etcd_facts::kubernetes::{Pod, PodObstacle};
+use etcd_facts::kubernetes::PodObstacle;
 use etcd_facts::{Cluster, Member};
 use itertools::Itertools;
 use serde::Serialize;
-use std::collections::BTreeMap;
 
 /// How kubeadm's certificates are renewed. etcd reads the new ones by itself.
 pub(crate) const RENEW: &str = "run kubeadm certs renew all there, and restart the other pods of the control plane";
 /// How a host without a manifest becomes a member.
 pub(crate) const JOIN: &str = "kubeadm join --control-plane";
 
-impl Observed {
-    /// The member, if it is a static pod of kubeadm.
-    pub(crate) fn pod(&self) -> Option<&Pod> {
-        self.host.pod.as_ref()
-    }
-
-    /// Whether the host has neither a manifest nor a unit that would start a member.
-    pub(crate) fn is_bare(&self) -> bool {
-        !self.host.has_other_installer() && self.configured.is_none()
-    }
-}
-
-/// Whether the members are static pods. If all manifests are gone, the place of the CA still shows it.
-pub(crate) fn is_kubeadm(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> bool {
-    let has_its_ca =
-        cluster.members.iter().all(|member| member.security.files.ca_cert == "/etc/kubernetes/pki/etcd/ca.crt");
-    let is_described = has_its_ca && cluster.members.iter().all(|member| member.seq.is_none());
-    observed.values().any(|facts| facts.pod().is_some()) || is_described && observed.values().all(Observed::is_bare)
-}
-
 /// The members whose pods have lost their data, and have created empty clusters. A manifest that lists only its own node does that:
 /// the one of the first node, and after `kubeadm upgrade` each one. The new cluster may have the ID of the real one.
-pub(crate) fn bootstrapped<'a>(cluster: &'a Cluster, observed: &'a BTreeMap<&str, Observed>) -> Vec<&'a Member> {
-    let lost = members_seen(cluster, observed).filter(|(member, facts)| {
-        let is_known = observed.iter().any(|(host, other)| *host != member.host && knows(other, member));
-        facts.pod().is_some_and(|pod| pod.bootstrapped && (is_known || pod.contradicted_by.is_some()))
+pub(crate) fn bootstrapped<'a>(facts: &'a ClusterFacts<'_>) -> Vec<&'a Member> {
+    let lost = facts.members_seen().filter(|(member, seen)| {
+        let is_known = facts.seen.iter().any(|(host, other)| *host != member.host && knows(other, member));
+        seen.pod().is_some_and(|pod| pod.bootstrapped && (is_known || pod.contradicted_by.is_some()))
     });
     lost.map(|(member, _)| member).collect()
 }
@@ -54,9 +34,9 @@ fn knows(facts: &Observed, member: &Member) -> bool {
 }
 
 /// The sentence about such members.
-pub(crate) fn bootstrapped_cause(members: &[&Member], observed: &BTreeMap<&str, Observed>) -> String {
+pub(crate) fn bootstrapped_cause(members: &[&Member], facts: &ClusterFacts<'_>) -> String {
     let hosts = members.iter().map(|member| &member.host).join(", and that on ");
-    let record = observed.values().exactly_one().ok().and_then(|facts| facts.pod()?.contradicted_by.as_ref());
+    let record = facts.seen.values().exactly_one().ok().and_then(|seen| seen.pod()?.contradicted_by.as_ref());
     let unless =
         record.map(|path| format!(" (if you have run kubeadm init to start afresh, delete {} there)", path.display()));
     format!(
@@ -66,25 +46,19 @@ pub(crate) fn bootstrapped_cause(members: &[&Member], observed: &BTreeMap<&str, 
 }
 
 /// Refuses pods that each run a cluster of their own, as after `etcdutl snapshot restore` without the other members.
-pub(crate) fn apart(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    let alone =
-        observed.iter().filter(|(_, facts)| facts.pod().is_some() && facts.serving && facts.listed().len() == 1);
-    let hosts: Vec<&str> = alone.map(|(host, _)| *host).collect();
+pub(crate) fn apart(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    let hosts = facts.hosts_where(|seen| seen.pod().is_some() && seen.serving && seen.listed().len() == 1)?;
     (hosts.len() > 1).then(|| {
-        refusal!(SplitCluster, cluster.name, restore = Playbook::Restore.run().set("etcd_snapshot", "FILE");
+        refusal!(SplitCluster, facts.cluster.name, restore = Playbook::Restore.run().set("etcd_snapshot", "FILE");
             "the pods on {} each run a cluster of their own, so their API servers have different objects: restore all of \
              them from one snapshot: {restore}", listed(&hosts))
     })
 }
 
 /// Refuses pods whose certificates have expired.
-pub(crate) fn expired(observed: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    let pods = observed.iter().filter(|(_, facts)| facts.pod().is_some());
-    let expired = pods.filter(|(_, facts)| facts.certificate_days().is_some_and(|days| days < 0));
-    let hosts: Vec<&str> = expired.map(|(host, _)| *host).collect();
-    (!hosts.is_empty()).then(
-        || refusal!(CertificateExpired, hosts.join(","); "the certificate of {} has expired: {RENEW}", listed(&hosts)),
-    )
+pub(crate) fn expired(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    let hosts = facts.hosts_where(|seen| seen.pod().is_some() && seen.has_expired_certificate())?;
+    Some(refusal!(CertificateExpired, hosts.join(","); "the certificate of {} has expired: {RENEW}", listed(&hosts)))
 }
 
 /// Refuses a pod whose node no longer has the address in its manifest. That and the certificates are kubeadm's, so a person moves it.

@@ -1,13 +1,13 @@
 //! Queries on the view of a live cluster that several planners need.
 
+use super::cluster::ClusterFacts;
 use super::observed::Observed;
 use etcd_cluster::alarms;
 use etcd_cluster::membership::address;
 use etcd_errors::{ErrorKind, Playbook, Refusal, grouped, listed, refusal};
-use etcd_facts::{AlarmKind, Cluster, Live, LiveMember, Member};
+use etcd_facts::{AlarmKind, Live, LiveMember, Member};
 use itertools::Itertools;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::path::Path;
 
 /// Queries on the member list.
@@ -88,8 +88,8 @@ pub(crate) fn tells_of(known: &LiveMember, kind: AlarmKind) -> bool {
 
 /// The host whose view has the most healthy members. `None` if no host knows a leader. Fails if the hosts belong to two
 /// running clusters.
-pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>) -> Result<Option<&'a str>, Refusal> {
-    let views = seen.iter().filter_map(|(host, seen)| Some((*host, seen.cluster.as_ref()?)));
+pub(crate) fn leading<'a>(facts: &ClusterFacts<'a>) -> Result<Option<&'a str>, Refusal> {
+    let views = facts.seen.iter().filter_map(|(host, seen)| Some((*host, seen.cluster.as_ref()?)));
     let led = views.filter(|(_, live)| live.leader.is_some());
     let clusters = grouped(led.map(|(host, live)| (live.id.as_str(), (host, live))));
     let mut largest = clusters.values().max_set_by_key(|views| views.len()).into_iter();
@@ -106,18 +106,17 @@ pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>)
         let all = clusters.get(side.id.as_str()).into_iter().flatten();
         listed(&Vec::from_iter(all.filter(|(_, view)| view.leader == side.leader).map(|(host, _)| *host)))
     };
-    let (hosts, other_hosts, aside) = (side(live), side(other), seen[host].aside("DIRECTORY"));
-    Err(refusal!(SplitCluster, cluster.name, recover = Playbook::Recover;
+    let (hosts, other_hosts, aside) = (side(live), side(other), facts.seen[host].aside("DIRECTORY"));
+    Err(refusal!(SplitCluster, facts.cluster.name, recover = Playbook::Recover;
         "the hosts of cluster {} belong to two running clusters: {hosts} to one (ID {}, leader {}), {other_hosts} to the other (ID {}, leader {}): decide which one to keep; on all hosts of the other one, stop etcd and move its data directory: mv DIRECTORY {aside}; then run {recover} again",
-        cluster.name, live.id, live.leader.as_deref().unwrap_or_default(), other.id,
+        facts.cluster.name, live.id, live.leader.as_deref().unwrap_or_default(), other.id,
         other.leader.as_deref().unwrap_or_default()))
 }
 
 /// Combines the view of this host with those of the others: a member is healthy if any host can reach it, such as its own.
-pub(crate) fn together(seen: &BTreeMap<&str, Observed>, host: &str) -> Option<Live> {
-    let mut live = seen.get(host)?.cluster.clone()?;
-    let others = seen.values().filter_map(|seen| seen.cluster.as_ref());
-    for other in others.filter(|other| other.id == live.id) {
+pub(crate) fn together(facts: &ClusterFacts<'_>, host: &str) -> Option<Live> {
+    let mut live = facts.seen.get(host)?.cluster.clone()?;
+    for other in facts.views().filter(|other| other.id == live.id) {
         for known in &mut live.members {
             let Some(same) = other.by_id(Some(&known.id)) else { continue };
             let corrupt = known.corrupt || same.corrupt;

@@ -1,10 +1,11 @@
 //! Problems with the logins on the members of a cluster, for the status, for recoveries and for refusals.
 
+use super::cluster::ClusterFacts;
 use super::observed::Observed;
 use etcd_errors::{ErrorKind, Force, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Fact, Logins, Urgency};
+use etcd_facts::{Fact, Logins, Urgency};
 use itertools::Itertools;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// A problem, with the hosts whose members have it.
 #[derive(Debug, PartialEq, Eq)]
@@ -26,10 +27,10 @@ pub(crate) enum Problem {
 }
 
 /// The problems of the members that serve.
-pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<Problem> {
+pub(crate) fn problems(facts: &ClusterFacts<'_>) -> Vec<Problem> {
     let mut problems = Vec::new();
     let mut checked: Vec<(&str, &Logins)> = Vec::new();
-    for (host, seen) in seen {
+    for (host, seen) in &facts.seen {
         match &seen.logins {
             Some(Fact::Known(logins)) => checked.push((host, logins)),
             Some(Fact::Unknown(reason)) => {
@@ -52,7 +53,8 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Ve
     if let Some(hosts) = hosts(&checked, |logins| !logins.empty_password.is_empty()) {
         problems.push(Problem::Empty { hosts, users: open.iter().join(", ") });
     }
-    problems.retain(|problem| cluster.authenticates() || !matches!(problem, Problem::NotSetUp | Problem::Disabled));
+    problems
+        .retain(|problem| facts.cluster.authenticates() || !matches!(problem, Problem::NotSetUp | Problem::Disabled));
     let rejecting = hosts(&checked, |logins| logins.enabled && !logins.accepted);
     if let Some(hosts) = rejecting.filter(|_| !open.contains("root")) {
         let partly = all().any(|logins| logins.accepted);

@@ -1,13 +1,13 @@
 //! Members whose address or peer port in the inventory differs from the one in their data.
 
+use super::cluster::ClusterFacts;
 use super::hosts::standalone;
-use super::observed::{Observed, members_seen};
+use super::observed::Observed;
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address;
 use etcd_errors::{Force, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, DataState, Member};
+use etcd_facts::{Cluster, Member};
 use itertools::Itertools;
-use std::collections::BTreeMap;
 
 /// The members of a cluster that the inventory moves.
 pub(crate) struct Moved<'a> {
@@ -18,14 +18,13 @@ pub(crate) struct Moved<'a> {
 }
 
 impl<'a> Moved<'a> {
-    pub(crate) fn of(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> Self {
-        let with_data: Vec<_> =
-            members_seen(cluster, seen).filter(|(_, seen)| seen.data.state == DataState::Member).collect();
+    pub(crate) fn of(facts: &'a ClusterFacts<'_>) -> Self {
+        let with_data: Vec<_> = facts.with_data().collect();
         let is_moved = |(member, seen): &(&Member, &Observed)| {
             let urls = old_urls(seen);
             !urls.is_empty() && !urls.iter().any(|url| address::same_url(url, &member.peer_url))
         };
-        Self { cluster, members: with_data.iter().copied().filter(is_moved).collect(), with_data }
+        Self { cluster: facts.cluster, members: with_data.iter().copied().filter(is_moved).collect(), with_data }
     }
 
     /// The only member of its cluster, which can start anywhere and then change its own peer URL.

@@ -1,19 +1,16 @@
-//! The facts of the hosts and their clusters.
-
-pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log};
+//! The facts of one host: its member, its data, and the supervisor that starts it.
 
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
-use etcd_errors::{Code, ErrorKind, Force, Refusal, refusal};
+use etcd_errors::{ErrorKind, Refusal, refusal};
+use etcd_facts::kubernetes::Pod;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_facts::{
-    Cluster, ClusterClients, EtcdProcess, Fact, Facts, Job, Listed, Member, Mismatch, Object, ProcessPlace, Settings,
+    DataState, EtcdProcess, Fact, Facts, ForeignUnit, Installed, Job, Listed, Live, LiveMember, Member, Mismatch, Note,
+    ProcessPlace, Settings, Supervised,
 };
-use itertools::Itertools;
 use serde::Deserialize;
-use std::collections::BTreeMap;
 use std::net::IpAddr;
-use std::path::PathBuf;
 
 /// The facts that `etcd_info` returned for a host.
 #[derive(Clone, Debug, Deserialize, derive_more::Deref)]
@@ -21,6 +18,80 @@ use std::path::PathBuf;
 pub(crate) struct Observed(pub(super) Facts);
 
 impl Observed {
+    /// Whether the data directory holds the data of a member.
+    pub(crate) fn has_member_data(&self) -> bool {
+        self.data.state == DataState::Member
+    }
+
+    /// Whether the data directory holds nothing. Data that cannot be read counts as something.
+    pub(crate) fn has_no_data(&self) -> bool {
+        self.data.state == DataState::Absent
+    }
+
+    /// Whether the data belongs to the member with this ID.
+    pub(crate) fn has_data_of(&self, id: &str) -> bool {
+        self.data.member_id.as_deref() == Some(id)
+    }
+
+    /// The processes of etcd on the host, as far as they can be listed.
+    pub(crate) fn processes(&self) -> impl Iterator<Item = &EtcdProcess> {
+        self.host.processes.known().into_iter().flatten()
+    }
+
+    /// Whether the member's certificate has expired.
+    pub(crate) fn has_expired_certificate(&self) -> bool {
+        self.certificate_days().is_some_and(|days| days < 0)
+    }
+
+    /// The member, if it is a static pod of kubeadm.
+    pub(crate) fn pod(&self) -> Option<&Pod> {
+        self.host.pod.as_ref()
+    }
+
+    /// Whether the host has neither a manifest nor a unit that would start a member.
+    pub(crate) fn is_bare(&self) -> bool {
+        !self.host.has_other_installer() && self.configured.is_none()
+    }
+
+    /// The record of the host's member, if it can be read.
+    pub(crate) fn note(&self) -> Option<&Note> {
+        self.note.as_ref()?.known()
+    }
+
+    /// Whether the data contradicts the record in this way.
+    pub(crate) fn contradicts(&self, how: Mismatch) -> bool {
+        self.note().is_some_and(|note| note.contradiction == Some(how))
+    }
+
+    /// The host's certificate, if it can be read.
+    pub(crate) fn installed(&self) -> Option<&Installed> {
+        self.certificate.as_ref().and_then(Fact::known)
+    }
+
+    /// Whether the data may belong to a cluster of its own, because force-new-cluster was interrupted.
+    pub(crate) fn may_be_own_cluster(&self) -> bool {
+        self.data.state == DataState::Member && self.data.alone && self.data.unmounted.is_none()
+    }
+
+    /// The cluster according to the member's database, for runs that did not query the cluster.
+    pub(crate) fn cluster_by_data(&self) -> Option<Live> {
+        let member = |listed: &Listed| LiveMember {
+            id: listed.id.clone(),
+            name: listed.name.clone(),
+            peer_urls: listed.peer_urls.clone(),
+            started: !listed.name.is_empty(),
+            ..LiveMember::default()
+        };
+        let members: Vec<LiveMember> = self.listed().iter().map(member).collect();
+        let id = self.data.cluster_id.clone().unwrap_or_default();
+        (!members.is_empty()).then(|| Live { id, members, ..Live::default() })
+    }
+
+    /// A sort key: the greater, the newer. `None` if it is unknown.
+    pub(crate) fn newness(&self) -> Option<(Option<u64>, u64, u64)> {
+        self.data.log.map(|log| log.newness())
+    }
+
     /// Whether the member serves with its current configuration, starts at boot, and is a voter unless it should stay a learner.
     pub(crate) fn is_settled(&self, member: &Member) -> bool {
         let unit = &self.unit;
@@ -49,7 +120,7 @@ impl Observed {
 
     /// Days until its certificate expires. Negative once it has expired.
     pub(crate) fn certificate_days(&self) -> Option<i64> {
-        Some(self.certificate.as_ref()?.known()?.certificate.remaining_days)
+        Some(self.installed()?.certificate.remaining_days)
     }
 
     /// The process that runs with the member's data, if another installer has set it up.
@@ -78,7 +149,7 @@ impl Observed {
 
     /// The host's own entry in that list. Its configuration file may be wrong, or newer than what the other members know.
     pub(crate) fn listed_itself(&self) -> Option<&Listed> {
-        self.listed().iter().find(|listed| self.data.member_id.as_ref() == Some(&listed.id))
+        self.listed().iter().find(|listed| self.has_data_of(&listed.id))
     }
 
     /// The last known peer URLs of the host's member, from its database or else from its configuration file.
@@ -108,9 +179,8 @@ impl Observed {
     /// The instruction for moving a data directory, which includes stopping a process that uses it.
     pub(crate) fn moving(&self, data_dir: &str) -> String {
         let aside = self.aside(data_dir);
-        let mut processes = self.host.processes.known().into_iter().flatten();
-        if processes.any(|process| process.place != ProcessPlace::Elsewhere) || self.is_active() || self.is_supervised()
-        {
+        let is_used = self.processes().any(|process| process.place != ProcessPlace::Elsewhere);
+        if is_used || self.is_active() || self.is_supervised() {
             let stop = self.supervised().map_or("systemctl stop etcd", |own| &own.stop_command);
             return format!(
                 "if its data is not needed, stop the etcd that uses it ({stop}), then move it: mv {data_dir} {aside}"
@@ -172,6 +242,69 @@ impl Observed {
         let installed = self.version.as_deref();
         installed.zip(wanted).is_some_and(|(installed, wanted)| !is_wanted_version(installed, wanted))
     }
+
+    /// The member, if another tool configures it. Its supervisor also provides etcd and its tools.
+    pub(crate) fn supervised(&self) -> Option<&Supervised> {
+        self.host.supervised.as_ref()
+    }
+
+    /// The member that another tool configures, if it has the name and the peer URL of this member, wherever its data is.
+    pub(crate) fn supervised_as(&self, member: &Member) -> Option<&Supervised> {
+        let own = self.supervised().filter(|own| own.settings.name == member.name)?;
+        own.settings.advertise_peer_urls.iter().any(|url| address::same_url(url, &member.peer_url)).then_some(own)
+    }
+
+    /// Whether a repair takes the member as it is, and writes none of its files.
+    pub(crate) fn is_supervised(&self) -> bool {
+        self.supervised().is_some()
+    }
+
+    /// The unit of such a member, if it has one.
+    pub(crate) fn foreign_unit(&self) -> Option<&ForeignUnit> {
+        self.supervised()?.unit.as_ref()
+    }
+
+    /// Whether runs write the member's files, at least after a takeover.
+    pub(crate) fn is_configurable(&self) -> bool {
+        !self.is_supervised() || self.foreign_unit().is_some()
+    }
+
+    /// The `ActiveState` of the unit that would run the member.
+    pub(crate) fn unit_status(&self) -> &str {
+        self.foreign_unit().map_or(&self.unit.active_state, |unit| &unit.status)
+    }
+
+    /// Why the member is down, as the end of a sentence. Empty if that is not known.
+    pub(crate) fn logged_failure(&self) -> String {
+        let failure = self.supervised().and_then(|own| own.failure.as_ref());
+        failure.map(|failure| format!(", and its log says: {failure}")).unwrap_or_default()
+    }
+
+    /// Whether its supervisor has the member running.
+    pub(crate) fn is_active(&self) -> bool {
+        self.supervised().map_or(self.unit.is_active(), |own| own.runs)
+    }
+
+    /// The state in which its supervisor has the member, for messages.
+    pub(crate) fn activity(&self) -> String {
+        let Some(own) = self.supervised() else { return format!("systemd: {}", self.unit.active_state) };
+        let state = match &own.unit {
+            Some(unit) => format!("{} is {}", unit.name, unit.status),
+            None => format!("its {} {}", own.kind, if own.runs { "runs" } else { "does not run" }),
+        };
+        let has_wrong_owners = own.unit.as_ref().is_some_and(|unit| unit.has_wrong_owners);
+        let owners = if has_wrong_owners {
+            "; its data has another owner than the unit's user, which its start corrects"
+        } else {
+            ""
+        };
+        format!("{state}{}{owners}", self.logged_failure())
+    }
+
+    /// Whether a run or a person has seen to it that no boot starts the member.
+    pub(crate) fn is_disabled(&self) -> bool {
+        self.supervised().map_or(self.unit.unit_file_state == "disabled", |own| own.stopped)
+    }
 }
 
 /// Why no member of the list could be queried. Then it is unknown whether they have a leader.
@@ -190,69 +323,6 @@ pub(crate) fn runs(seen: &Observed) -> bool {
 /// Whether the installed version is the requested one, or belongs to the requested series.
 pub(crate) fn is_wanted_version(installed: &str, wanted: &str) -> bool {
     installed == wanted || installed.strip_prefix(wanted).is_some_and(|rest| rest.starts_with('.'))
-}
-
-/// Each file of a job with the first host on which it is intact, and its content there.
-pub(crate) fn job_files<'a, 'b>(all: &'a BTreeMap<&'b str, Observed>) -> BTreeMap<&'a PathBuf, (&'b str, &'a String)> {
-    let files =
-        all.iter().rev().flat_map(|(host, facts)| facts.schedules.iter().map(|(file, text)| (file, (*host, text))));
-    let is_settings = |file: &PathBuf| Job::ALL.iter().any(|job| job.settings_file() == *file);
-    files.filter(|(file, (_, text))| !is_settings(file) || serde_json::from_str::<Object>(text).is_ok()).collect()
-}
-
-/// The members whose hosts have facts, in the order of the inventory.
-pub(crate) fn members_seen<'a>(
-    cluster: &'a Cluster,
-    seen: &'a BTreeMap<&str, Observed>,
-) -> impl Iterator<Item = (&'a Member, &'a Observed)> {
-    cluster.members.iter().filter_map(|member| Some((member, seen.get(member.host.as_str())?)))
-}
-
-/// The hosts without facts, in the order of the inventory.
-pub(crate) fn hosts_unseen<'a>(cluster: &'a Cluster, seen: &BTreeMap<&str, Observed>) -> impl Iterator<Item = &'a str> {
-    cluster.hosts.iter().map(String::as_str).filter(|host| !seen.contains_key(host))
-}
-
-/// The ID of the cluster whose data most hosts have. If there are several, prefers `founding`, the ID of a new cluster
-/// of this inventory.
-pub(crate) fn most_common<'a>(seen: &'a BTreeMap<&str, Observed>, founding: &str) -> Option<&'a str> {
-    let counts = seen.values().filter_map(|seen| seen.data.cluster_id.as_deref()).counts();
-    counts.into_iter().max_by_key(|(id, count)| (*count, *id == founding, *id)).map(|(id, _)| id)
-}
-
-/// The watchers of a cluster without the recorders of these hosts, each of which has one on its own member.
-pub(crate) fn client_watchers<'a>(usage: &ClusterClients, hosts: impl Iterator<Item = &'a Observed>) -> u64 {
-    let recorders = hosts.filter(|facts| facts.serving).filter_map(Observed::recorder);
-    usage.watchers.saturating_sub(recorders.filter(|status| status.is_watching || status.is_recording).count() as u64)
-}
-
-/// The message about the clients of a cluster, unless `etcd_force` has `in_use`. `act` is the operation that they prevent, such as
-/// `remove it`.
-pub(crate) fn in_use(code: Code, cluster: &Cluster, seen: &BTreeMap<&str, Observed>, act: &str) -> Option<Refusal> {
-    if cluster.is_forced(Force::InUse) {
-        return None;
-    }
-    let name = &cluster.name;
-    let anyway = |message| Refusal::new(code, name, message).or(&format!("to {act} anyway:"), Force::InUse);
-    let Some(usage) = seen.values().find_map(|seen| seen.cluster.as_ref()?.usage.as_ref()) else {
-        // A stopped cluster has no clients, a running one may have some.
-        let (host, seen) = seen.iter().find(|(_, seen)| seen.is_active())?;
-        let failed = seen.cluster_error.as_ref().map(|error| error.reason.as_str());
-        let reason = failed.or_else(|| seen.cluster_trouble()).unwrap_or("it does not answer");
-        return Some(anyway(format!(
-            "etcd runs on {host}, but the clients of cluster {name} are unknown ({reason}): correct that, or stop etcd first"
-        )));
-    };
-    let watchers = client_watchers(usage, seen.values());
-    let live = [(usage.leases.count as u64, "live lease"), (watchers, "watcher"), (usage.writes, "recent write")];
-    let live = live.into_iter().filter(|(count, _)| *count > 0);
-    let live: Vec<String> =
-        live.map(|(count, what)| format!("{count} {what}{}", if count == 1 { "" } else { "s" })).collect();
-    // Keys stay when their clients stop.
-    let next =
-        if live.is_empty() { "it has their keys, although no client is active now" } else { "stop its clients first" };
-    let users = [usage.clients.clone(), live].concat().join(", ");
-    (!users.is_empty()).then(|| anyway(format!("cluster {name} is in use by {users}: {next}")))
 }
 
 #[cfg(test)]

@@ -1,18 +1,18 @@
 //! Compares what new members would allow with what the others do. Each member serves all keys.
 
+use super::cluster::ClusterFacts;
 use super::observed::Observed;
 use etcd_errors::{Force, Refusal, refusal};
 use etcd_facts::{Member, Opening};
-use std::collections::BTreeMap;
 
-/// Refuses `new` members of the cluster `name` that would allow what no `old` one does. `kept` has the hosts whose configuration stays.
-pub(crate) fn wider(name: &str, new: &[&Member], old: &[&Member], kept: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    let model = &old.first()?.host;
+/// Refuses `new` members that would allow what no `old` one does. `kept` has the hosts whose configuration stays.
+pub(crate) fn wider(new: &[&Member], old: &[&Member], kept: &ClusterFacts<'_>) -> Option<Refusal> {
+    let (name, model) = (&kept.cluster.name, &old.first()?.host);
     let mut causes = Vec::new();
     let mut has_plain_clients = false;
     for member in new.iter().filter(|member| !member.is_forced(Force::Weaken)) {
         let mut more = member.security.openings.clone();
-        more.retain(|opening| !old.iter().any(|other| allows(other, kept.get(other.host.as_str()), *opening)));
+        more.retain(|opening| !old.iter().any(|other| allows(other, kept.seen(other), *opening)));
         let widest = more.iter().filter(|opening| opening.part_of().is_none_or(|wider| !more.contains(&wider)));
         let effects: Vec<&str> = widest.map(|opening| opening.effect()).collect();
         if !effects.is_empty() {

@@ -1,9 +1,9 @@
 //! The release of etcd on hosts that join a running cluster. It has to belong to a series that the cluster has.
 
-use super::observed::{Live, Observed};
+use super::observed::Observed;
 use etcd_config::version::Version;
 use etcd_errors::{Command, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, DataState, InstallMethod, Member};
+use etcd_facts::{Cluster, InstallMethod, Live, Member};
 use etcd_host::release;
 use std::collections::BTreeSet;
 
@@ -31,7 +31,7 @@ const LINKS: &str = "/usr/local/bin";
 /// Whether members run releases from archives. The distribution's packages may then have another series.
 pub(crate) fn from_archives<'a>(hosts: impl IntoIterator<Item = &'a Observed>) -> bool {
     let linked = |seen: &Observed| seen.binary.as_ref().is_some_and(|binary| binary.starts_with(LINKS));
-    hosts.into_iter().any(|seen| seen.data.state == DataState::Member && linked(seen))
+    hosts.into_iter().any(|seen| seen.has_member_data() && linked(seen))
 }
 
 /// Whether `etcd_archive` leads to an archive. With a placeholder for the version, that needs all three numbers.

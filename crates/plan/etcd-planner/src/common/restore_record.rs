@@ -1,5 +1,6 @@
 //! The record of a restore on a host, in `/var/lib/etcd-restore/restore.json`.
 
+use super::cluster::ClusterFacts;
 use super::observed::Observed;
 use etcd_catalog::Lineage;
 use etcd_cluster::guard::quorum;
@@ -8,7 +9,6 @@ use etcd_facts::timelines::Recipe;
 use etcd_facts::{Cluster, DataState, Phase, Salvaged};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The record of a restore on one host.
@@ -83,22 +83,21 @@ impl RestoreRecord {
     }
 
     /// The options that finish the restore.
-    pub(crate) fn same_again(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Command {
+    pub(crate) fn same_again(&self, facts: &ClusterFacts<'_>) -> Command {
         if let Some(Recipe { timeline, revision, .. }) = &self.rebuilt {
             // A whole command, because the last one may have another source.
-            let restore = Playbook::Restore.run().limit(&cluster.name);
+            let restore = Playbook::Restore.run().limit(&facts.cluster.name);
             return restore.set("etcd_restore_revision", revision).set("etcd_restore_timeline", timeline);
         }
-        let command =
-            Command::again().set("etcd_snapshot", self.moved(cluster, seen).as_ref().unwrap_or(&self.snapshot));
+        let command = Command::again().set("etcd_snapshot", self.moved(facts).as_ref().unwrap_or(&self.snapshot));
         if self.unhashed { command.force(Force::Unhashed) } else { command }
     }
 
     /// The new path of the snapshot, if it was a member's own database that has been moved with its data directory.
-    fn moved(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
+    fn moved(&self, facts: &ClusterFacts<'_>) -> Option<String> {
         let (host, path) = self.snapshot.split_once(":/")?;
-        let member = cluster.members.iter().find(|member| member.host == host)?;
-        let seen = seen.get(host)?;
+        let member = facts.cluster.members.iter().find(|member| member.host == host)?;
+        let seen = facts.seen.get(host)?;
         let own = read(seen.restore.as_ref()).ok()??;
         let aside = own.asides.first()?;
         if seen.data.member_id == own.former_member_id {
@@ -139,29 +138,28 @@ pub(crate) fn is_unchecked(seen: &Observed) -> bool {
 }
 
 /// The command that finishes a restore whose data all members have. It replaces no data.
-pub(crate) fn unfinished(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Command> {
-    let note = read(seen.values().find(|facts| is_unchecked(facts))?.restore.as_ref()).ok()??;
-    let is_current = note.initial_cluster == cluster.initial_cluster
-        && seen.values().all(|facts| facts.data.cluster_id.as_ref() == Some(&note.cluster_id));
-    is_current.then(|| Command { playbook: Some(Playbook::Restore), ..note.same_again(cluster, seen) })
+pub(crate) fn unfinished(facts: &ClusterFacts<'_>) -> Option<Command> {
+    let note = read(facts.seen.values().find(|seen| is_unchecked(seen))?.restore.as_ref()).ok()??;
+    let is_current = note.initial_cluster == facts.cluster.initial_cluster
+        && facts.seen.values().all(|seen| seen.data.cluster_id.as_ref() == Some(&note.cluster_id));
+    is_current.then(|| Command { playbook: Some(Playbook::Restore), ..note.same_again(facts) })
 }
 
 /// The result of a salvage, as `HOST:FILE`, if its restore was interrupted, and can go on.
-pub(crate) fn salvage_under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
-    let notes = seen.values().filter_map(|observed| read(observed.restore.as_ref()).ok()?);
+pub(crate) fn salvage_under_way(facts: &ClusterFacts<'_>) -> Option<String> {
+    let notes = facts.seen.values().filter_map(|observed| read(observed.restore.as_ref()).ok()?);
     let note =
         notes.filter(|note| note.phase != Phase::Restored).max_by_key(|note| (note.token.clone(), note.fenced()))?;
-    let is_sound = || seen.values().all(|observed| observed.data.damage.is_none());
-    let can_go_on =
-        note.phase == Phase::Restoring || !note.fenced() && unfinished(cluster, seen).is_some() && is_sound();
+    let is_sound = || facts.seen.values().all(|observed| observed.data.damage.is_none());
+    let can_go_on = note.phase == Phase::Restoring || !note.fenced() && unfinished(facts).is_some() && is_sound();
     (can_go_on && Salvaged::is_at(&note.snapshot)).then_some(note.snapshot)
 }
 
 /// Refuses while a restore is in progress on any host, because no other run may start the members.
-pub(crate) fn under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    let name = &cluster.name;
+pub(crate) fn under_way(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    let name = &facts.cluster.name;
     let mut notes = Vec::new();
-    for (host, observed) in seen {
+    for (host, observed) in &facts.seen {
         match read(observed.restore.as_ref()) {
             Ok(note) => notes.extend(note.map(|note| (*host, note))),
             Err(problem) => {
@@ -178,9 +176,9 @@ pub(crate) fn under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> O
             "a rollback of cluster {name} was interrupted on {host}: finish it first: {rollback}"));
     }
 
-    let rollback = note.rollback(cluster, notes.iter().map(|(_, note)| note));
+    let rollback = note.rollback(facts.cluster, notes.iter().map(|(_, note)| note));
     let refusal = refusal!(RestoreInterrupted, name,
-        finish = Command { playbook: Some(Playbook::Restore), ..note.same_again(cluster, seen) };
+        finish = Command { playbook: Some(Playbook::Restore), ..note.same_again(facts) };
         "a restore of cluster {name} was interrupted on {host}: finish it: {finish}{}", or_put_back(rollback.as_ref()));
     Some(refusal.suggesting(rollback))
 }

@@ -1,16 +1,15 @@
 //! Hosts that go down by themselves, without the cluster's lock.
 
-use super::observed::Observed;
+use super::cluster::ClusterFacts;
 use etcd_errors::{Refusal, listed, refusal};
 use jiff::civil::Time;
-use std::collections::BTreeMap;
 
 /// What a host is given to boot, and its member to catch up.
 const REBOOT_MINUTES: i64 = 15;
 
 /// One for each host whose shutdown is scheduled.
-pub(crate) fn scheduled(observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
-    let scheduled = observed.iter().filter_map(|(host, seen)| Some((*host, seen.host.scheduled_shutdown.as_ref()?)));
+pub(crate) fn scheduled(facts: &ClusterFacts<'_>) -> Vec<Refusal> {
+    let scheduled = facts.seen.iter().filter_map(|(host, seen)| Some((*host, seen.host.scheduled_shutdown.as_ref()?)));
     scheduled
         .map(|(host, time)| {
             refusal!(RebootUnsafe, host;
@@ -20,8 +19,8 @@ pub(crate) fn scheduled(observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
 }
 
 /// The hosts that unattended-upgrades may reboot together.
-pub(crate) fn automatic(observed: &BTreeMap<&str, Observed>) -> Option<String> {
-    let times = observed.iter().filter_map(|(host, seen)| Some((*host, seen.host.automatic_reboot.as_deref()?)));
+pub(crate) fn automatic(facts: &ClusterFacts<'_>) -> Option<String> {
+    let times = facts.seen.iter().filter_map(|(host, seen)| Some((*host, seen.host.automatic_reboot.as_deref()?)));
     let has_company =
         |(host, time): &(&str, &str)| times.clone().any(|(other, at)| other != *host && are_close(time, at));
     let (hosts, times): (Vec<_>, Vec<_>) = times.clone().filter(has_company).unzip();

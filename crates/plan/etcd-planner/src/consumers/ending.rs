@@ -3,31 +3,32 @@
 use super::request::ConsumersRequest;
 use super::updates::Plan;
 use crate::common::applications::Inspected;
-use crate::common::observed::Observed;
+use crate::common::cluster::ClusterFacts;
 use etcd_errors::{Code, ErrorKind, Force, Playbook, Refusal, refusal};
+use etcd_facts::Member;
 use etcd_facts::consumers::ConsumerTarget;
-use etcd_facts::{Cluster, Member};
-use std::collections::BTreeMap;
 
 /// A cluster that has applications, and hosts in the batch.
-pub(super) struct Ending<'a> {
+#[derive(derive_more::Deref)]
+pub(super) struct Ending<'a, 'b> {
     pub(super) request: &'a ConsumersRequest,
-    pub(super) cluster: &'a Cluster,
+    #[deref]
+    pub(super) facts: &'b ClusterFacts<'a>,
     /// The first of these hosts. It looks after the applications, so its `etcd_force` counts.
     pub(super) first: &'a Member,
     pub(super) places: &'a [ConsumerTarget],
 }
 
-impl<'a> Ending<'a> {
+impl<'a> Ending<'a, '_> {
     /// Before members restart with other client URLs. Applications get the new ones only at the end of the run.
-    pub(super) fn change_port(&self, seen: &BTreeMap<&str, Observed>, plan: &mut Plan<'a>) -> Option<Refusal> {
+    pub(super) fn change_port(&self, plan: &mut Plan<'a>) -> Option<Refusal> {
         let (name, host) = (&self.cluster.name, &self.first.host);
         let ending = &self.request.moving.get(host)?.ending_urls;
         if ending.is_empty() || self.first.is_forced(Force::InUse) {
             return None;
         }
         let stop = format!("members of cluster {name} would stop listening on {}", ending.join(", "));
-        if let Some(refusal) = self.unknown(seen, &stop) {
+        if let Some(refusal) = self.unknown(&stop) {
             return Some(refusal.or("to continue anyway:", Force::InUse));
         }
         // A cluster that does not serve has no clients to lose.
@@ -51,14 +52,14 @@ impl<'a> Ending<'a> {
     }
 
     /// The refusal for a cluster that may serve, and has not said where.
-    fn unknown(&self, seen: &BTreeMap<&str, Observed>, stop: &str) -> Option<Refusal> {
+    fn unknown(&self, stop: &str) -> Option<Refusal> {
         let name = &self.cluster.name;
         let found = |reason: &str| {
             format!(
                 "the {stop}, and it cannot be queried for the endpoints that remain ({reason}); no member was changed"
             )
         };
-        let reason = match seen.get(self.first.host.as_str()) {
+        let reason = match self.seen(self.first) {
             None => "the query has failed on its host",
             Some(seen) => {
                 let error = seen.cluster_error.as_ref()?;

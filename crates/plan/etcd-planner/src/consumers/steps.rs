@@ -24,7 +24,7 @@ pub(super) enum Action {
 }
 
 /// Adds those for one cluster.
-pub(super) fn add(ending: &Ending<'_>, plan: &Plan<'_>, check_mode: bool, steps: &mut StepList<Action>) {
+pub(super) fn add(ending: &Ending<'_, '_>, plan: &Plan<'_>, check_mode: bool, steps: &mut StepList<Action>) {
     let (request, host) = (ending.request, &ending.first.host);
     let waits = (Action::Wait, !plan.waits.is_empty());
     let due = match (request.inspected, request.leaving.is_empty()) {

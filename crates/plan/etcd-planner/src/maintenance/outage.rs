@@ -1,13 +1,13 @@
 //! Stops a whole cluster for work on its hosts, and starts it again.
 
 use super::steps::{Action, Maintenance};
+use crate::common::cluster::in_use;
 use crate::common::disk_space;
 use crate::common::force_new_cluster::interrupted;
-use crate::common::observed::{hosts_unseen, in_use, runs};
+use crate::common::observed::runs;
 use crate::common::restore_record::under_way;
 use crate::status::ClusterStatus;
 use etcd_errors::{Code, Command, Findings, Force, Playbook, refusal};
-use etcd_facts::DataState;
 
 impl ClusterStatus<'_> {
     /// Plans to stop all members together, after a snapshot.
@@ -25,7 +25,7 @@ impl ClusterStatus<'_> {
             return;
         }
         if !self.cluster.is_forced(Force::Unreachable) {
-            let unseen = hosts_unseen(self.cluster, &self.seen);
+            let unseen = self.unseen();
             findings.problems.extend(unseen.map(|host| {
                 refusal!(PartialStop, host, force = Force::Unreachable;
                     "{host} {}, so its member may go on: bring it back first; if it is down, stop the others with {force}",
@@ -34,10 +34,10 @@ impl ClusterStatus<'_> {
         }
         // Otherwise, a cluster that serves would stop without a snapshot.
         findings.problems.extend(self.unclear());
-        findings.problems.extend(under_way(self.cluster, &self.seen));
+        findings.problems.extend(under_way(self));
         // Without a leader, there is nobody whom it serves.
         if let Some(host) = self.host {
-            findings.problems.extend(in_use(Code::StopInUse, self.cluster, &self.seen, "stop it"));
+            findings.problems.extend(in_use(Code::StopInUse, self, "stop it"));
             let step = maintenance.steps.add(Action::Snapshot, host);
             step.changes("save a snapshot", format!("cluster {name} will be stopped"))
                 .announce(disk_space::saving(self.live.as_ref()));
@@ -60,19 +60,19 @@ impl ClusterStatus<'_> {
                 "cluster {name} cannot be started, because none of its hosts answers: bring them back first"));
             return;
         }
-        let unseen = hosts_unseen(self.cluster, &self.seen);
+        let unseen = self.unseen();
         findings.warnings.extend(unseen.filter(|host| self.observed.asked(host)).map(|host| {
             format!(
                 "{host} {}, so its member may not run: bring it back, and run the same command again",
                 self.observed.why_unknown(host)
             )
         }));
-        findings.problems.extend(under_way(self.cluster, &self.seen));
-        findings.problems.extend(interrupted(self.cluster, &self.seen, self.live.is_some()));
+        findings.problems.extend(under_way(self));
+        findings.problems.extend(interrupted(self, self.live.is_some()));
         for (host, seen) in self.seen.iter().filter(|(_, seen)| !runs(seen)) {
             if let Some(unmounted) = seen.unmounted(host) {
                 findings.problems.push(unmounted);
-            } else if seen.data.state != DataState::Member {
+            } else if !seen.has_member_data() {
                 findings.warnings.push(format!(
                     "{host} does not start, because it has no data that can be read: {status} says what it needs",
                     status = Playbook::Status

@@ -2,7 +2,8 @@
 
 use super::request::MaintenanceRequest;
 use super::steps::Action;
-use crate::common::answers::{HostResults, read};
+use crate::common::answers::HostResults;
+use crate::common::cluster::ClusterFacts;
 use crate::common::observed::Observed;
 use crate::common::steps::StepList;
 use crate::common::{hosts, kubernetes, shutdowns, waves};
@@ -127,8 +128,8 @@ impl ClusterStatus<'_> {
         }
         if !rebooting.is_empty() {
             findings.problems.extend(self.risks_of_reboots(&rebooting));
-            let others = read(self.cluster, outside, findings);
-            findings.problems.extend([&self.seen, &others].into_iter().flat_map(shutdowns::scheduled));
+            let others = ClusterFacts::read(self.cluster, outside, findings);
+            findings.problems.extend([&self.facts, &others].into_iter().flat_map(shutdowns::scheduled));
         }
     }
 
@@ -141,7 +142,7 @@ impl ClusterStatus<'_> {
 
     fn risks_of_reboots(&self, members: &[&Member]) -> Vec<Refusal> {
         let name = &self.cluster.name;
-        let mut problems = Vec::from_iter(hosts::paths::all_unstartable(self.cluster, &self.seen));
+        let mut problems = Vec::from_iter(hosts::paths::all_unstartable(self));
         for host in members.iter().map(|member| member.host.as_str()) {
             let obstacles = self.seen.get(host).and_then(Observed::pod).into_iter().flat_map(|pod| &pod.obstacles);
             problems.extend(obstacles.map(|obstacle| kubernetes::obstructed(host, obstacle)));

@@ -2,21 +2,19 @@
 
 use super::request::RecoveryRequest;
 use super::tasks::DataOwner;
-use crate::common::answers::read;
+use crate::common::cluster::ClusterFacts;
 use crate::common::displaced;
 use crate::common::live::{Listing, leading, skips_writes, together};
-use crate::common::observed::{Live, LiveMember, Observed, hosts_unseen};
 use etcd_errors::{Command, Findings, Playbook, Refusal};
-use etcd_facts::{Cluster, DataState, Member, Tried};
+use etcd_facts::{Cluster, DataState, Live, LiveMember, Member, Tried};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 /// A cluster of the run.
+#[derive(derive_more::Deref)]
 pub(super) struct ClusterRecovery<'a> {
-    pub(super) cluster: &'a Cluster,
+    #[deref]
+    pub(super) facts: ClusterFacts<'a>,
     pub(super) request: &'a RecoveryRequest,
-    /// The facts of hosts that answered.
-    pub(super) seen: BTreeMap<&'a str, Observed>,
     /// The combined view of all hosts that know a leader. `None` if there is none.
     pub(super) live: Option<Live>,
     /// The view of one of these hosts.
@@ -30,25 +28,21 @@ impl<'a> ClusterRecovery<'a> {
         request: &'a RecoveryRequest,
         findings: &mut Findings,
     ) -> Result<Self, Refusal> {
-        let seen = read(cluster, &request.observed, findings);
-        let leading = leading(cluster, &seen)?.filter(|host| !skips_writes(&seen[host]));
+        let facts = ClusterFacts::read(cluster, &request.observed, findings);
+        let leading = leading(&facts)?.filter(|host| !skips_writes(&facts.seen[host]));
         let view = leading.and_then(|host| request.observed.found.get(host)?.cluster.as_ref());
-        let live = leading.and_then(|host| together(&seen, host));
-        Ok(Self { cluster, request, seen, live, view })
-    }
-
-    pub(super) fn seen(&self, member: &Member) -> Option<&Observed> {
-        self.seen.get(member.host.as_str())
+        let live = leading.and_then(|host| together(&facts, host));
+        Ok(Self { facts, request, live, view })
     }
 
     /// Hosts that cannot be reached over SSH.
     pub(super) fn unreachable(&self) -> Vec<&'a str> {
-        hosts_unseen(self.cluster, &self.seen).filter(|host| self.failure(host).is_none()).collect()
+        self.unseen().filter(|host| self.failure(host).is_none()).collect()
     }
 
     /// Hosts that can be reached but not inspected.
     pub(super) fn failed(&self) -> Vec<&'a str> {
-        hosts_unseen(self.cluster, &self.seen).filter(|host| self.failure(host).is_some()).collect()
+        self.unseen().filter(|host| self.failure(host).is_some()).collect()
     }
 
     /// The error of a host that could not be inspected.
@@ -99,7 +93,7 @@ impl<'a> ClusterRecovery<'a> {
 
     /// Whether an inspected host has the data of the member with this ID.
     pub(super) fn has_data_of(&self, id: &str) -> bool {
-        self.seen.values().any(|seen| seen.data.member_id.as_deref() == Some(id))
+        self.seen.values().any(|seen| seen.has_data_of(id))
     }
 
     /// The members of the inventory that are at the addresses of a listed one.
@@ -113,8 +107,7 @@ impl<'a> ClusterRecovery<'a> {
     /// The data that the members do not use, unless the user has said with which data to continue.
     pub(super) fn displaced(&self) -> Option<Refusal> {
         let is_named = !self.request.from.is_empty() || !self.request.snapshot.is_empty();
-        let refusal =
-            displaced::refusal(self.cluster, &self.seen).filter(|_| !is_named && !self.request.has_repaired())?;
+        let refusal = displaced::refusal(self).filter(|_| !is_named && !self.request.has_repaired())?;
         let restore = if self.live.is_some() {
             self.restore("FILE")
         } else {

@@ -3,10 +3,9 @@
 use super::cluster::ClusterRecovery;
 use super::tasks::{Action, Recovery};
 use crate::common::live::{Listing, tells_of};
-use crate::common::observed::{Live, LiveMember};
 use crate::common::steps::Delegation;
 use etcd_errors::{Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, Hashes, Member};
+use etcd_facts::{AlarmKind, Hashes, Live, LiveMember, Member};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 

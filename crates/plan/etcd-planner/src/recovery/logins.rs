@@ -4,9 +4,8 @@ use super::cluster::ClusterRecovery;
 use super::tasks::{Action, Recovery};
 use crate::common::logins::{Problem, problems, unknown_password};
 use crate::common::observed::{Observed, runs};
-use crate::common::supervision::are_supervised;
 use etcd_errors::{Findings, Force, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Fact, Member};
+use etcd_facts::{Fact, Member};
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
@@ -14,11 +13,11 @@ impl ClusterRecovery<'_> {
     pub(super) fn logins(&self, recovery: &mut Recovery, findings: &mut Findings) -> Option<Vec<Refusal>> {
         let name = &self.cluster.name;
         let tried = recovery.logins_tried.contains(name);
-        let is_theirs = are_supervised(self.cluster, &self.seen);
+        let is_theirs = self.are_supervised();
         let has_default = self.cluster.members.iter().any(|member| member.has_default_password);
         let is_forced = self.cluster.is_forced(Force::RootPassword);
         let mut repairs = Vec::new();
-        for problem in problems(self.cluster, &self.seen) {
+        for problem in problems(self) {
             match &problem {
                 // The public password must not replace a password that somebody has chosen.
                 Problem::Rejected if is_forced && has_default || !is_forced && is_theirs => {
@@ -104,5 +103,5 @@ impl ClusterRecovery<'_> {
 /// Whether the member is stopped, and may be started with its data.
 fn is_stopped(seen: &Observed) -> bool {
     let enabled = seen.supervised().is_some() || seen.unit.unit_file_state == "enabled";
-    !runs(seen) && enabled && seen.data.state == DataState::Member && !seen.data.alone && seen.data.unmounted.is_none()
+    !runs(seen) && enabled && seen.has_member_data() && !seen.data.alone && seen.data.unmounted.is_none()
 }

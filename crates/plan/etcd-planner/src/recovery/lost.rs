@@ -6,8 +6,7 @@ use super::remains::{Found, Remains, with_logs};
 use super::tasks::Recovery;
 use crate::common::force_new_cluster;
 use crate::common::moved::Moved;
-use crate::common::observed::{Observed, hosts_unseen};
-use crate::common::supervision::are_supervised;
+use crate::common::observed::Observed;
 use crate::restore;
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Command, Force, Manual, Playbook, Refusal, refusal};
@@ -26,7 +25,7 @@ impl ClusterRecovery<'_> {
         }
 
         // Starting members would only fail, with errors that look like damage.
-        if let Some(problem) = Moved::of(self.cluster, &self.seen).all().filter(|_| self.request.snapshot.is_empty()) {
+        if let Some(problem) = Moved::of(self).all().filter(|_| self.request.snapshot.is_empty()) {
             return vec![problem];
         }
         // Without access, nothing shows whether there is a quorum.
@@ -40,8 +39,7 @@ impl ClusterRecovery<'_> {
         };
         // An interrupted force-new-cluster has to be finished or replaced before its member is started.
         let nobody_named = self.request.from.is_empty() && self.request.snapshot.is_empty();
-        if let Some(problem) = force_new_cluster::interrupted(self.cluster, &self.seen, false).filter(|_| nobody_named)
-        {
+        if let Some(problem) = force_new_cluster::interrupted(self, false).filter(|_| nobody_named) {
             return vec![problem];
         }
 
@@ -92,7 +90,7 @@ impl ClusterRecovery<'_> {
         recovery: &mut Recovery,
     ) -> Vec<Refusal> {
         // Members that cannot reach a quorum take minutes to fail, and then hosts that are away prevent the restore.
-        let absent: Vec<&str> = hosts_unseen(self.cluster, &self.seen).collect();
+        let absent: Vec<&str> = self.unseen().collect();
         let restores = hopeless && !self.request.snapshot.is_empty();
         if let Some(problem) = restore::without(&absent).filter(|_| restores) {
             return vec![problem];
@@ -219,7 +217,7 @@ impl ClusterRecovery<'_> {
         let name = &self.cluster.name;
         let away = self.away();
         let bare = |seen: &Observed| !seen.is_set_up() && !seen.data.left_wal;
-        let can_create = !are_supervised(self.cluster, &self.seen);
+        let can_create = !self.are_supervised();
         if can_create && self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
             return vec![refusal!(NoData, name, converge = Playbook::Etcd,
                 prepare = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config"),

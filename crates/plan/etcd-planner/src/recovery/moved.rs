@@ -6,11 +6,10 @@ use super::remains::{Found, Remains};
 use super::tasks::{Action, Recovery};
 use crate::common::live::Listing;
 use crate::common::moved::Moved;
-use crate::common::observed::Live;
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Force, Refusal, refusal};
-use etcd_facts::DEFAULT_PEER_URL;
+use etcd_facts::{DEFAULT_PEER_URL, Live};
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
@@ -42,7 +41,7 @@ impl ClusterRecovery<'_> {
     /// Plans to give our members the files for their new addresses, and to salvage their data, which the next pass restores there.
     /// Returns the problems, or `None` if the cluster does not need that, or the user has to ask for it.
     pub(super) fn readdress(&self, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
-        let moved = Moved::of(self.cluster, &self.seen);
+        let moved = Moved::of(self);
         let is_wanted =
             self.cluster.is_forced(Force::Salvage) || moved.is_certain() && self.request.snapshot.is_empty();
         if !(moved.needs_restore() && is_wanted && self.request.from.is_empty()) {

@@ -3,9 +3,9 @@
 use super::cluster::ClusterRecovery;
 use crate::common::kubernetes;
 use crate::common::live::Listing;
-use crate::common::observed::{Live, LiveMember, Observed, runs};
+use crate::common::observed::{Observed, runs};
 use etcd_errors::{Force, Manual, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Member};
+use etcd_facts::{DataState, Live, LiveMember, Member};
 
 /// The repair of a host.
 pub(super) enum Need<'a> {
@@ -116,7 +116,7 @@ impl ClusterRecovery<'_> {
     /// A host that is neither inspected nor a member, as after force-new-cluster without it.
     fn left_behind(&self, member: &Member) -> Refusal {
         let (host, name) = (&member.host, &self.cluster.name);
-        let node = if kubernetes::is_kubeadm(self.cluster, &self.seen) {
+        let node = if self.is_kubeadm() {
             format!(", run kubectl delete node {}, and add another node with {}", member.name, kubernetes::JOIN)
         } else {
             String::new()
@@ -242,7 +242,7 @@ impl ClusterRecovery<'_> {
         if let Some(sentence) = self.unmounted(member) {
             return Need::Left(sentence);
         }
-        if let Some(problem) = self.awaits_installer(member).filter(|_| seen.data.state == DataState::Absent) {
+        if let Some(problem) = self.awaits_installer(member).filter(|_| seen.has_no_data()) {
             return Need::Left(problem);
         }
         match (seen.data.state, seen.data.cluster_id.as_ref()) {

@@ -5,30 +5,30 @@ use super::cluster::ClusterRecovery;
 use super::need::Need;
 use super::request::RecoveryRequest;
 use super::tasks::{Action, Recovery};
-use crate::common::answers::read;
+use crate::common::cluster::ClusterFacts;
 use crate::common::hosts::{self, Purpose};
 use crate::common::kubernetes::{self, Release};
 use crate::common::live::Listing;
-use crate::common::observed::{Live, LiveMember, Observed};
+use crate::common::observed::Observed;
 use crate::common::restore_record::{is_unchecked, under_way};
 use etcd_errors::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, Cluster, DataState, Member};
+use etcd_facts::{AlarmKind, Cluster, Live, LiveMember, Member};
 
 /// Deals with what would falsify the views of the cluster. Returns the problems, or `None` if this pass can plan other repairs.
 pub(super) fn first(cluster: &Cluster, request: &RecoveryRequest, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
-    let seen = read(cluster, &request.observed, &mut Findings::default());
-    if let Some(expired) = kubernetes::expired(&seen) {
+    let facts = ClusterFacts::read(cluster, &request.observed, &mut Findings::default());
+    if let Some(expired) = kubernetes::expired(&facts) {
         return Some(vec![expired]);
     }
-    let planner = ClusterRecovery { cluster, request, seen, live: None, view: None };
-    let empty = kubernetes::bootstrapped(cluster, &planner.seen);
-    if empty.is_empty() || under_way(cluster, &planner.seen).is_some() {
-        return kubernetes::apart(cluster, &planner.seen).map(|refusal| vec![refusal]);
+    let planner = ClusterRecovery { facts, request, live: None, view: None };
+    let empty = kubernetes::bootstrapped(&planner);
+    if empty.is_empty() || under_way(&planner).is_some() {
+        return kubernetes::apart(&planner).map(|refusal| vec![refusal]);
     }
-    let mut problems = hosts::problems(cluster, &planner.seen, Purpose::Repair);
+    let mut problems = hosts::problems(&planner, Purpose::Repair);
     problems.extend(empty.iter().find_map(|member| planner.unmounted(member)).or_else(|| planner.undecided(&empty)));
     if problems.is_empty() {
-        recovery.found.push(kubernetes::bootstrapped_cause(&empty, &planner.seen));
+        recovery.found.push(kubernetes::bootstrapped_cause(&empty, &planner));
         for member in empty {
             recovery.intends.push(format!(
                 "{}: stop its control plane and its member, and rename its data directory; then repair it as one without data",
@@ -51,8 +51,8 @@ impl ClusterRecovery<'_> {
         }
         let refusal = refusal!(NoQuorum, self.cluster.name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
             "{}, and no other member of cluster {} serves; to restore a snapshot, which lacks all that was written after it: {restore}",
-            kubernetes::bootstrapped_cause(empty, &self.seen), self.cluster.name);
-        let with_data = others.iter().filter(|(_, facts)| facts.data.state == DataState::Member);
+            kubernetes::bootstrapped_cause(empty, self), self.cluster.name);
+        let with_data = others.iter().filter(|(_, facts)| facts.has_member_data());
         let Some((newest, _)) = with_data.max_by_key(|(_, facts)| facts.newness()) else { return Some(refusal) };
         let purpose = format!("to continue with the data of {}, which may lack the newest writes:", newest.host);
         Some(refusal.or(&purpose, Playbook::Recover.run().set("etcd_recover_from", &newest.host)))
@@ -60,7 +60,7 @@ impl ClusterRecovery<'_> {
 
     /// Whether the host is a node of kubeadm that was reinstalled or reset. Only kubeadm can give it a member.
     pub(super) fn awaits_kubeadm(&self, member: &Member) -> bool {
-        self.seen(member).is_some_and(Observed::is_bare) && kubernetes::is_kubeadm(self.cluster, &self.seen)
+        self.seen(member).is_some_and(Observed::is_bare) && self.is_kubeadm()
     }
 
     /// Adapts a repair to a member that another tool configures. It joins only while it is stopped and has no data.

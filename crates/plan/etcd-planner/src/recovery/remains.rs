@@ -2,10 +2,10 @@
 
 use super::cluster::ClusterRecovery;
 use crate::common::live::{Listing, skips_writes};
-use crate::common::observed::{Live, LiveMember, Log, Observed, members_seen};
+use crate::common::observed::Observed;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Command, Playbook, Refusal, grouped, refusal};
-use etcd_facts::{DataState, Listed, Member};
+use etcd_facts::{DataState, Listed, Live, LiveMember, Log, Member};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 
@@ -52,10 +52,6 @@ impl ClusterRecovery<'_> {
         let failed = self.tried(member).filter(|tried| tried.damaged).map(|tried| tried.msg.trim_end_matches('.'));
         let skipping = skips_writes(seen).then_some("its database is ahead of its log, so it completes no write");
         seen.data.damage.as_deref().or(skipping).or(failed).or(seen.data.reason.as_deref())
-    }
-
-    pub(super) fn members_seen(&self) -> impl Iterator<Item = Found<'_>> {
-        members_seen(self.cluster, &self.seen)
     }
 
     /// The ID of the cluster on the host that the user names, or else on most hosts.
@@ -127,7 +123,7 @@ impl ClusterRecovery<'_> {
     /// Members that answer, although their hosts cannot be inspected or are not in the inventory.
     pub(super) fn alive_elsewhere(&self) -> Vec<String> {
         let mut alive: BTreeMap<&str, String> = BTreeMap::new();
-        for live in self.seen.values().filter_map(|seen| seen.cluster.as_ref()) {
+        for live in self.views() {
             let here = |listed: &LiveMember| {
                 self.has_data_of(&listed.id) || self.members_at(live, listed).any(|member| self.seen(member).is_some())
             };
@@ -156,11 +152,6 @@ impl Observed {
     /// Whether the host has the files of a member, ours or those of another tool.
     pub(super) fn is_prepared(&self) -> bool {
         self.is_set_up() || self.is_supervised()
-    }
-
-    /// A sort key: the greater, the newer. `None` if it is unknown.
-    pub(crate) fn newness(&self) -> Option<(Option<u64>, u64, u64)> {
-        self.data.log.map(|log| log.newness())
     }
 
     pub(super) fn log(&self) -> String {

@@ -4,10 +4,9 @@ use super::cluster::ClusterRecovery;
 use super::tasks::{Action, Recovery};
 use crate::common::leaving::Leaving;
 use crate::common::live::Listing;
-use crate::common::observed::{Live, LiveMember};
 use etcd_cluster::membership::{Roster, Standing};
 use etcd_errors::{Code, Force, Refusal, refusal};
-use etcd_facts::Member;
+use etcd_facts::{Live, LiveMember, Member};
 
 impl ClusterRecovery<'_> {
     /// Plans to recreate these members. Fails if that is not safe.

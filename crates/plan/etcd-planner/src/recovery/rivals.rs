@@ -4,11 +4,11 @@
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, with_logs};
 use crate::common::live::Listing;
-use crate::common::observed::{Live, Observed};
+use crate::common::observed::Observed;
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, refusal};
-use etcd_facts::{DataState, Member};
+use etcd_facts::{Live, Member};
 use itertools::Itertools;
 use std::cmp::Reverse;
 
@@ -36,9 +36,8 @@ impl ClusterRecovery<'_> {
     /// Refuses a cluster that has begun again without members which do not serve. The units of other installers create a new cluster
     /// if most lose their data, with the old IDs, and so do a restore by hand and force-new-cluster.
     pub(super) fn started_afresh(&self, live: &Live) -> Option<Refusal> {
-        let has_own_keys = |seen: &Observed| {
-            !seen.serving && seen.data.state == DataState::Member && !seen.data.unshared_keys.is_empty()
-        };
+        let has_own_keys =
+            |seen: &Observed| !seen.serving && seen.has_member_data() && !seen.data.unshared_keys.is_empty();
         let left_out = self.members_seen().filter(|(_, seen)| is_left_out(seen, live) || has_own_keys(seen));
         let left_out = left_out.sorted_by_key(|(_, seen)| Reverse(seen.newness())).collect_vec();
 
@@ -53,9 +52,7 @@ impl ClusterRecovery<'_> {
 
     /// Refuses to give this member the data of the others, if it has keys that they never had.
     pub(super) fn has_unshared_keys(&self, member: &Member) -> Option<Refusal> {
-        let seen = self
-            .seen(member)
-            .filter(|seen| seen.data.state == DataState::Member && !seen.data.unshared_keys.is_empty())?;
+        let seen = self.seen(member).filter(|seen| seen.has_member_data() && !seen.data.unshared_keys.is_empty())?;
         let cause = format!(
             "{} has keys that the other members of cluster {} never had{}, as after a restore without it",
             member.host,

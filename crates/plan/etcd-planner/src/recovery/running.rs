@@ -6,11 +6,11 @@ use super::need::Need;
 use super::tasks::{Action, Recovery};
 use crate::common::hosts::paths;
 use crate::common::live::Listing;
-use crate::common::observed::{Live, LiveMember, Observed};
+use crate::common::observed::Observed;
 use crate::common::steps::Delegation;
 use crate::common::{authorities, disk_space, openings, releases};
 use etcd_errors::{Force, Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, Member, Part};
+use etcd_facts::{AlarmKind, Live, LiveMember, Member, Part};
 
 /// Below so many free bytes, a disk is a fault, and not only a risk for the status to report.
 const DISK_FULL_BYTES: u64 = 16 << 20;
@@ -131,14 +131,14 @@ impl ClusterRecovery<'_> {
             .or_else(no_space)
             .or_else(|| self.without_certificate(live, member, seen))
             .or_else(|| paths::unwritable(member, seen, &parts).into_iter().find(|_| is_protected))
-            .or_else(|| openings::wider(&self.cluster.name, &[member], staying, &self.seen).filter(|_| !seen.serving))
+            .or_else(|| openings::wider(&[member], staying, self).filter(|_| !seen.serving))
     }
 
     /// Why a member that joins again would get no certificate.
     fn without_certificate(&self, live: &Live, member: &Member, seen: &Observed) -> Option<Refusal> {
         let (host, recover) = (&member.host, Playbook::Recover);
         if member.security.issues() && member.authority.is_none() {
-            let mut waiting = authorities::waiting(self.cluster, &self.seen, live);
+            let mut waiting = authorities::waiting(self, live);
             waiting.extend(waiting.iter().all(|other| other.host != *host).then_some(member));
             let refusal = refusal!(CaMissing, host, recover = recover;
                 "{host} could not join again, because the CA is not in {}: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them, and run {recover} again",
@@ -249,7 +249,7 @@ impl ClusterRecovery<'_> {
         recovery.intends.push(format!(
             "cluster {name}: compact to the newest revision, which deletes earlier values of keys; defragment the members one by one, the leader last; then disarm the alarm if there is enough space"
         ));
-        recovery.disks.insert(name.clone(), disk_space::spaces(self.cluster, &self.seen, live));
+        recovery.disks.insert(name.clone(), disk_space::spaces(self, live));
         recovery.add(Action::FreeSpace, delegate, "compact, defragment and disarm NOSPACE");
         recovery.space.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
     }

@@ -4,7 +4,6 @@
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains};
 use super::tasks::{Action, Recovery};
-use crate::common::observed::hosts_unseen;
 use crate::common::restore_record;
 use crate::restore;
 use etcd_cluster::guard::quorum;
@@ -52,7 +51,7 @@ impl ClusterRecovery<'_> {
         recovery: &mut Recovery,
     ) -> Vec<Refusal> {
         let name = &self.cluster.name;
-        if let Some(problem) = restore::without(&hosts_unseen(self.cluster, &self.seen).collect_vec()) {
+        if let Some(problem) = restore::without(&self.unseen().collect_vec()) {
             return vec![problem];
         }
         if let alive @ [_, ..] = self.alive_elsewhere().as_slice() {
@@ -133,7 +132,7 @@ impl ClusterRecovery<'_> {
         let names_other =
             !request.from.is_empty() || !request.snapshot.is_empty() && !self.cluster.is_forced(Force::Salvage);
         let is_possible = !names_other && request.clusters.len() == 1;
-        let Some(file) = restore_record::salvage_under_way(self.cluster, &self.seen).filter(|_| is_possible) else {
+        let Some(file) = restore_record::salvage_under_way(self).filter(|_| is_possible) else {
             return false;
         };
 

@@ -5,7 +5,7 @@ use super::cluster::ClusterRecovery;
 use super::remains::Found;
 use super::request::RecoveryRequest;
 use super::tasks::Recovery;
-use crate::common::answers::read;
+use crate::common::cluster::ClusterFacts;
 use crate::common::hosts::{self, Purpose};
 use crate::common::restore_record::under_way;
 use etcd_errors::{Findings, Playbook, Refusal, refusal};
@@ -14,22 +14,17 @@ use itertools::Itertools;
 
 /// Leaves one of these clusters, which the other hosts join in the next pass. Returns the problems, or `None` if there is no such split.
 pub(super) fn first(cluster: &Cluster, request: &RecoveryRequest, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
-    let seen = read(cluster, &request.observed, &mut Findings::default());
-    let planner = ClusterRecovery { cluster, request, seen, live: None, view: None };
+    let facts = ClusterFacts::read(cluster, &request.observed, &mut Findings::default());
+    let planner = ClusterRecovery { facts, request, live: None, view: None };
     let (single, others): (Vec<_>, Vec<_>) = planner.members_seen().partition(|found| is_single(*found));
 
     let has_larger = others.iter().any(|(_, facts)| facts.serving);
     let is_replaced = !request.snapshot.is_empty() && single.iter().all(|(_, facts)| !facts.serving);
-    if single.len() < 2
-        || has_larger
-        || is_replaced
-        || request.unsupervised
-        || under_way(cluster, &planner.seen).is_some()
-    {
+    if single.len() < 2 || has_larger || is_replaced || request.unsupervised || under_way(&planner).is_some() {
         return None;
     }
 
-    let problems = hosts::problems(cluster, &planner.seen, Purpose::Repair);
+    let problems = hosts::problems(&planner, Purpose::Repair);
     if !problems.is_empty() {
         return Some(problems);
     }

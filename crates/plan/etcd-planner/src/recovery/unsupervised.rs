@@ -93,7 +93,7 @@ impl ClusterRecovery<'_> {
     /// The host's member in the snapshot. Only its log has the ID.
     fn saved_as<'b>(&self, (_, seen): Found<'_>, members: &'b [Listed]) -> Option<&'b Listed> {
         let is_only_one = members.len() == 1 && self.cluster.members.len() == 1;
-        members.iter().find(|saved| is_only_one || seen.data.member_id.as_ref() == Some(&saved.id))
+        members.iter().find(|saved| is_only_one || seen.has_data_of(&saved.id))
     }
 }
 

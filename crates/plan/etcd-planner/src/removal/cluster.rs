@@ -2,22 +2,20 @@
 
 use super::plan::HostRemoval;
 use super::request::RemovalRequest;
-use crate::common::answers::read;
+use crate::common::cluster::ClusterFacts;
 use crate::common::live::Listing;
-use crate::common::observed::{Live, Observed};
 use etcd_cluster::membership::{Peer, Roster};
 use etcd_errors::{Code, Command, Findings, Force, Refusal, refusal};
-use etcd_facts::{Cluster, DataState, Member};
+use etcd_facts::{Cluster, DataState, Live, Member};
 use itertools::Itertools;
-use std::collections::BTreeMap;
 
 /// A cluster of the run.
+#[derive(derive_more::Deref)]
 pub(super) struct ClusterRemoval<'a> {
-    pub(super) cluster: &'a Cluster,
+    #[deref]
+    pub(super) facts: ClusterFacts<'a>,
     pub(super) request: &'a RemovalRequest,
-    /// The facts of hosts in the run, and of members outside of it.
-    pub(super) seen: BTreeMap<&'a str, Observed>,
-    pub(super) outside: BTreeMap<&'a str, Observed>,
+    pub(super) outside: ClusterFacts<'a>,
     /// The view of a host that knows the leader.
     pub(super) view: Option<&'a Live>,
     pub(super) roster: Option<Roster>,
@@ -33,9 +31,9 @@ impl<'a> ClusterRemoval<'a> {
             findings.problems.push(Refusal::new(Code::UnexpectedFacts, &cluster.name, failure.msg));
             None
         });
-        let seen = read(cluster, observed, findings);
-        let outside = read(cluster, outside, findings);
-        Self { cluster, request, seen, outside, view, roster }
+        let facts = ClusterFacts::read(cluster, observed, findings);
+        let outside = ClusterFacts::read(cluster, outside, findings);
+        Self { facts, request, outside, view, roster }
     }
 
     /// The members to remove.
@@ -49,7 +47,7 @@ impl<'a> ClusterRemoval<'a> {
     }
 
     pub(super) fn peer(&self, member: &Member) -> Option<&Peer> {
-        let seen = self.seen.get(member.host.as_str()).or_else(|| self.outside.get(member.host.as_str()));
+        let seen = self.seen(member).or_else(|| self.outside.seen.get(member.host.as_str()));
         let id = seen.and_then(|seen| seen.data.member_id.as_deref());
         let holds = |peer: &Peer| id.is_some_and(|id| id == etcd_facts::hex(peer.id));
         self.roster.as_ref()?.peers.iter().find(|peer| peer.is_at(&member.peer_url) || holds(peer))
@@ -60,7 +58,7 @@ impl<'a> ClusterRemoval<'a> {
     }
 
     pub(super) fn host(&self, member: &Member, gone: bool, ends: bool) -> HostRemoval {
-        let seen = self.seen.get(member.host.as_str());
+        let seen = self.seen(member);
         HostRemoval {
             reachable: seen.is_some(),
             gone,
@@ -83,7 +81,7 @@ impl<'a> ClusterRemoval<'a> {
     pub(super) fn foreign_data(&self, own: Option<&str>) -> Vec<Refusal> {
         let deleted = self.going().filter(|member| self.request.deletes() && !member.keeps_data);
         let problems = deleted.filter_map(|member| {
-            let seen = self.seen.get(member.host.as_str())?;
+            let seen = self.seen(member)?;
             let (host, data_dir) = (&member.host, &member.data_dir);
             let cause = match (seen.data.state, seen.data.cluster_id.as_deref()) {
                 (DataState::Unreadable, _) => {

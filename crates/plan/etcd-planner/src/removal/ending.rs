@@ -2,24 +2,25 @@
 
 use super::cluster::{ClusterRemoval, labels};
 use super::plan::Removal;
+use crate::common::cluster::in_use;
 use crate::common::identity;
-use crate::common::observed::{Observed, in_use, most_common};
+use crate::common::observed::Observed;
 use crate::common::steps::Delegation;
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::Peer;
 use etcd_errors::{Code, Command, Findings, Force, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Member};
+use etcd_facts::Member;
 
 impl ClusterRemoval<'_> {
     /// Plans to remove all members.
     pub(super) fn end(&self, removal: &mut Removal, findings: &mut Findings) {
         findings.problems.extend(self.unknown_members());
         findings.problems.extend(self.out_of_reach());
-        findings.problems.extend(in_use(Code::RemoveInUse, self.cluster, &self.seen, "remove it"));
+        findings.problems.extend(in_use(Code::RemoveInUse, self, "remove it"));
         let token =
             identity::token(self.cluster, self.seen.values(), false).unwrap_or_else(|| self.cluster.name.clone());
         let founding = identity::founding_id(self.cluster, &token);
-        let id = self.id().or_else(|| most_common(&self.seen, &founding));
+        let id = self.id().or_else(|| self.most_common_id(&founding));
         findings.problems.extend(self.foreign_data(id));
         findings.problems.extend(self.save(id, removal).err());
         removal.hosts.extend(self.going().map(|member| (member.host.clone(), self.host(member, true, true))));
@@ -59,7 +60,7 @@ impl ClusterRemoval<'_> {
     /// Plans the last snapshot of the cluster with this ID: from a member that serves, or else from the data of the stopped ones.
     fn save(&self, id: Option<&str>, removal: &mut Removal) -> Result<(), Refusal> {
         let wants = self.request.saves() && self.going().any(|member| member.saves);
-        let holds = self.seen.values().any(|seen| seen.data.state == DataState::Member);
+        let holds = self.seen.values().any(|seen| seen.has_member_data());
         if !wants || !holds {
             return Ok(());
         }
@@ -79,7 +80,7 @@ impl ClusterRemoval<'_> {
     pub(super) fn saving_host(&self) -> Option<String> {
         let leader = self.roster.as_ref().and_then(|roster| roster.leader);
         let leads = |member: &Member| self.peer(member).is_some_and(|peer| Some(peer.id) == leader);
-        let serves = |member: &&Member| self.seen.get(member.host.as_str()).is_some_and(|seen| seen.serving);
+        let serves = |member: &&Member| self.seen(member).is_some_and(|seen| seen.serving);
         self.going().filter(serves).max_by_key(|member| leads(member)).map(|member| member.host.clone())
     }
 
@@ -89,9 +90,8 @@ impl ClusterRemoval<'_> {
             seen.data.had_leader && seen.version.is_some() && (self.request.stops() || !seen.is_active())
         };
         let voters = Vec::from_iter(self.going().filter(|member| self.cluster.votes(member)));
-        let usable = voters.iter().filter(|member| {
-            hosts.contains(&member.host) && self.seen.get(member.host.as_str()).is_some_and(is_usable)
-        });
+        let usable =
+            voters.iter().filter(|member| hosts.contains(&member.host) && self.seen(member).is_some_and(is_usable));
         usable.count() >= quorum(voters.len())
     }
 

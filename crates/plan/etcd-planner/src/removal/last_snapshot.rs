@@ -3,8 +3,9 @@
 //! Clients can write until the members stop, which is after that snapshot. So the members' logs are read then. If the newest one has
 //! later writes, its host saves the member's data, and the earlier snapshot is deleted.
 
-use crate::common::answers::{HostResults, LoopResults, read};
-use crate::common::observed::{Observed, members_seen};
+use crate::common::answers::{HostResults, LoopResults};
+use crate::common::cluster::ClusterFacts;
+use crate::common::observed::Observed;
 use crate::common::steps::{Delegation, StepList, Task};
 use etcd_errors::{Command, Failure, Findings, Refusal, refusal};
 use etcd_facts::{Cluster, Context, File, Log};
@@ -61,14 +62,14 @@ pub fn plan(
 ) -> Result<LastSnapshotPlan, Failure> {
     let (mut steps, mut report, mut outdated) = (StepList::default(), Vec::new(), BTreeMap::new());
     for (name, cluster) in &request.clusters {
-        let seen = read(cluster, &request.observed, findings);
+        let facts = ClusterFacts::read(cluster, &request.observed, findings);
         // Without a count of later writes, the cluster did not serve, and a result may be that of an earlier play.
-        let is_counted = seen.values().any(|facts| facts.data.later_writes.is_some());
+        let is_counted = facts.seen.values().any(|seen| seen.data.later_writes.is_some());
         let saved = request.saved.all().find(|saved| is_counted && saved.item.cluster == *name);
 
-        match (newest_log(cluster, &seen, saved), saved) {
+        match (newest_log(&facts, saved), saved) {
             (Some((host, _)), None) => _ = steps.add(Action::SaveData, host),
-            (Some((host, facts)), Some(saved)) if has_later_writes(facts) => {
+            (Some((host, seen)), Some(saved)) if has_later_writes(seen) => {
                 steps.add(Action::SaveData, host);
                 steps.add(Action::DeleteSnapshot, &saved.item.host);
                 outdated.insert(saved.item.host.clone(), File::absent(&saved.snapshot.path));
@@ -76,7 +77,7 @@ pub fn plan(
             (_, Some(Saved { item, snapshot })) => {
                 report.push(format!("cluster {name} is saved in {} on {}", snapshot.path.display(), item.host));
             }
-            (None, None) => findings.problems.extend((!seen.is_empty()).then(|| without_log(name))),
+            (None, None) => findings.problems.extend((!facts.seen.is_empty()).then(|| without_log(name))),
         }
     }
 
@@ -86,16 +87,12 @@ pub fn plan(
 
 /// The stopped member with the latest last entry, by term and then by index. Among a majority, its log has every acknowledged
 /// write (raft paper, section 5.4.1). Among equal ones, it is the one on the host of the snapshot.
-fn newest_log<'a>(
-    cluster: &'a Cluster,
-    seen: &'a BTreeMap<&str, Observed>,
-    saved: Option<&Saved>,
-) -> Option<(&'a str, &'a Observed)> {
-    let stopped = members_seen(cluster, seen).filter(|(_, facts)| !facts.is_active());
-    let logs = stopped.filter_map(|(member, facts)| Some((facts.data.log?, member.host.as_str(), facts)));
+fn newest_log<'a>(facts: &'a ClusterFacts<'_>, saved: Option<&Saved>) -> Option<(&'a str, &'a Observed)> {
+    let stopped = facts.members_seen().filter(|(_, seen)| !seen.is_active());
+    let logs = stopped.filter_map(|(member, seen)| Some((seen.data.log?, member.host.as_str(), seen)));
     let has_saved = |host: &str| saved.is_some_and(|saved| saved.item.host == host);
-    let (_, host, facts) = logs.max_by_key(|(Log { term, index, .. }, host, _)| (*term, *index, has_saved(host)))?;
-    Some((host, facts))
+    let (_, host, seen) = logs.max_by_key(|(Log { term, index, .. }, host, _)| (*term, *index, has_saved(host)))?;
+    Some((host, seen))
 }
 
 /// Whether the log has writes after the snapshot. Writes that could not be counted may exist.

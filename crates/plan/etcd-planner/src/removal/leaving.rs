@@ -82,7 +82,7 @@ impl<'a> ClusterRemoval<'a> {
         let roster = self.roster.as_ref()?;
         let last = removal.leaving.last().filter(|leaving| leaving.cluster == self.cluster.name)?;
         let peer = roster.peers.iter().find(|peer| etcd_facts::hex(peer.id) == last.id)?;
-        let token = identity::token(self.cluster, self.seen.values().chain(self.outside.values()), false);
+        let token = identity::token(self.cluster, self.seen.values().chain(self.outside.seen.values()), false);
         let founded = |peer: &Peer| {
             token.as_ref().is_some_and(|token| datadir::founding_member_id(&peer.peer_urls, token) == peer.id)
         };
@@ -109,7 +109,7 @@ impl<'a> ClusterRemoval<'a> {
 
     /// Refuses if the host's data and its address belong to different members.
     fn contradicted(&self, member: &Member, roster: &Roster) -> Option<Refusal> {
-        let seen = self.seen.get(member.host.as_str())?;
+        let seen = self.seen(member)?;
         let id = seen.data.member_id.as_deref()?;
         let of_data = roster.peers.iter().find(|peer| etcd_facts::hex(peer.id) == id)?;
         let contradicts = |other: &Member| {
@@ -159,12 +159,12 @@ impl<'a> ClusterRemoval<'a> {
         let mut members = self.cluster.members.iter();
         let stays = |member: &&Member| self.peer(member).is_some_and(|peer| peer.serves() && !going.contains(&peer.id));
         let answers =
-            |host: &str| self.outside.get(host).or_else(|| self.seen.get(host)).is_some_and(|seen| seen.serving);
+            |host: &str| self.outside.seen.get(host).or_else(|| self.seen.get(host)).is_some_and(|seen| seen.serving);
         members.find(|member| stays(member) && answers(&member.host)).map(|member| member.host.as_str())
     }
 
     fn unseen(&self) -> Refusal {
-        let hosts = || self.outside.iter().chain(&self.seen);
+        let hosts = || self.outside.seen.iter().chain(&self.seen);
         if let Some(rejection) = logins::rejection(&self.cluster.name, hosts().map(|(_, seen)| seen)) {
             return rejection;
         }

@@ -54,7 +54,7 @@ impl ClusterRemoval<'_> {
                 converge = converge.tag("etcd_register");
             }
             // A host that is not cleaned up yet has to stay in the inventory for that.
-            if self.seen.values().chain(self.outside.values()).any(|seen| seen.pod().is_some()) {
+            if self.seen.values().chain(self.outside.seen.values()).any(|seen| seen.pod().is_some()) {
                 results.push(
                     "delete the nodes of removed members from the inventory, and with kubectl delete node".to_owned(),
                 );

@@ -124,7 +124,7 @@ impl ClusterRestore<'_> {
                 refusal.or(&purpose, restore(&format!("{host}:{file}")).after(Manual::RepairHost))
             })
         } else {
-            refusal!(RollbackImpossible, empty.join(","), finish = self.same_again(note),
+            refusal!(RollbackImpossible, empty.join(","), finish = note.same_again(self),
                 restore = Command::again().set("etcd_snapshot", "FILE").force(Force::Restore);
                 "{cause}; finish the restore: {finish}, or restore another snapshot: {restore}")
         })

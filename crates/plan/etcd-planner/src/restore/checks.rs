@@ -1,7 +1,7 @@
 //! Checks whether the hosts, the cluster and the snapshot are ready for a restore. There is one function for each kind of risk.
 
 use super::cluster::{ClusterRestore, saved_members};
-use crate::common::observed::{hosts_unseen, in_use, members_seen};
+use crate::common::cluster::in_use;
 use crate::common::restore_record::RestoreRecord;
 use crate::common::{hosts, kubernetes};
 use etcd_catalog::Lineage;
@@ -50,8 +50,8 @@ impl ClusterRestore<'_> {
 
     /// All members are restored together, because a member that is left out would come back with the old data.
     pub(super) fn incomplete(&self) -> Vec<Refusal> {
-        let (silent, outside): (Vec<_>, Vec<_>) = hosts_unseen(self.cluster, &self.seen)
-            .partition(|host| self.request.hosts.iter().any(|other| other == host));
+        let (silent, outside): (Vec<_>, Vec<_>) =
+            self.unseen().partition(|host| self.request.hosts.iter().any(|other| other == host));
         let mut problems = Vec::new();
         if !outside.is_empty() {
             problems.push(refusal!(RestoreHostNotReady, outside.join(","), option = Command::again().limit(self.name());
@@ -66,11 +66,11 @@ impl ClusterRestore<'_> {
     pub(super) fn unfit(&self) -> Vec<Refusal> {
         let mut problems = Vec::new();
         let [mut bare, mut without, mut masked, mut unconfigured] = [const { Vec::new() }; 4];
-        let is_kubeadm = kubernetes::is_kubeadm(self.cluster, &self.seen);
+        let is_kubeadm = self.is_kubeadm();
         for (host, seen) in &self.seen {
             problems.extend(seen.unmounted(host));
             if is_kubeadm && seen.configured.is_none() || seen.is_supervised() {
-                problems.extend((seen.is_bare() && seen.data.state == DataState::Absent).then(|| without_pod(host)));
+                problems.extend((seen.is_bare() && seen.has_no_data()).then(|| without_pod(host)));
                 continue;
             }
             if seen.is_bare() && self.seen.values().any(|other| other.foreign_unit().is_some()) {
@@ -110,7 +110,7 @@ impl ClusterRestore<'_> {
 
     /// Whether the restore is refused for another installer's unit. So would be a run that prepares the hosts.
     fn is_theirs(&self) -> bool {
-        members_seen(self.cluster, &self.seen).any(|(member, seen)| {
+        self.members_seen().any(|(member, seen)| {
             !seen.is_supervised() && (seen.host.has_other_installer() || !hosts::stopped(member, seen).is_empty())
         })
     }
@@ -138,8 +138,7 @@ impl ClusterRestore<'_> {
     /// Refuses while clients use the cluster. A `leaderless` cluster, for example after an interrupted run, has no clients.
     pub(super) fn used(&self, leaderless: bool) -> Option<Refusal> {
         let known = self.seen.values().any(|seen| seen.cluster.as_ref().is_some_and(|live| live.usage.is_some()));
-        let used =
-            in_use(Code::RestoreInUse, self.cluster, &self.seen, self.verb()).filter(|_| known || !leaderless)?;
+        let used = in_use(Code::RestoreInUse, self, self.verb()).filter(|_| known || !leaderless)?;
         Some(self.used_by_kubernetes().unwrap_or(used))
     }
 

@@ -2,9 +2,10 @@
 
 use super::plan::Plan;
 use super::request::RestoreRequest;
-use crate::common::observed::{Live, Observed};
+use crate::common::cluster::ClusterFacts;
+use crate::common::observed::Observed;
 use crate::common::restore_record::RestoreRecord;
-use etcd_facts::{Cluster, DataState, Listed, Snapshot};
+use etcd_facts::{Listed, Live, Snapshot};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 
@@ -18,10 +19,11 @@ pub(super) fn saved_members(snapshot: &Snapshot) -> String {
 }
 
 /// A cluster with the facts and the restore records of its hosts.
+#[derive(derive_more::Deref)]
 pub(super) struct ClusterRestore<'a> {
-    pub(super) cluster: &'a Cluster,
+    #[deref]
+    pub(super) facts: ClusterFacts<'a>,
     pub(super) request: &'a RestoreRequest,
-    pub(super) seen: BTreeMap<&'a str, Observed>,
     pub(super) notes: BTreeMap<&'a str, RestoreRecord>,
 }
 
@@ -34,7 +36,7 @@ impl ClusterRestore<'_> {
     pub(super) fn common_plan(&self) -> Plan {
         let is_prepared = |seen: &Observed| {
             let state = seen.configured.as_ref().and_then(|file| file.known()?.initial_cluster_state.as_deref());
-            !seen.is_supervised() && seen.data.state != DataState::Member && state == Some("new")
+            !seen.is_supervised() && !seen.has_member_data() && state == Some("new")
         };
         let prepared = self.seen.iter().filter(|(_, seen)| is_prepared(seen));
         Plan {
@@ -52,7 +54,7 @@ impl ClusterRestore<'_> {
 
     /// The view of a host that knows the leader.
     pub(super) fn live(&self) -> Option<&Live> {
-        self.seen.values().filter_map(|seen| seen.cluster.as_ref()).find(|live| live.leader.is_some())
+        self.views().find(|live| live.leader.is_some())
     }
 
     /// Whether the host has data of this cluster.

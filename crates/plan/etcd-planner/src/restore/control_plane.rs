@@ -3,7 +3,6 @@
 use super::cluster::ClusterRestore;
 use super::plan::Kubernetes;
 use crate::common::kubernetes::{self, Release};
-use crate::common::observed::members_seen;
 use etcd_errors::{Command, Findings, Force, Refusal, grouped, listed, refusal};
 use etcd_facts::Snapshot;
 use etcd_facts::kubernetes::{ControlPlane, Keys};
@@ -58,7 +57,7 @@ impl ClusterRestore<'_> {
     }
 
     pub(super) fn kubernetes(&self) -> Kubernetes {
-        let pods = members_seen(self.cluster, &self.seen).filter(|(_, facts)| facts.pod().is_some());
+        let pods = self.members_seen().filter(|(_, facts)| facts.pod().is_some());
         let control_plane: Vec<String> = self.api_servers().map(|(host, _)| host.to_owned()).collect();
         let workers = self.cluster.kubernetes.workers.iter().flatten().filter(|host| !control_plane.contains(host));
         Kubernetes {
@@ -72,7 +71,7 @@ impl ClusterRestore<'_> {
     /// Checks that all API servers can be stopped.
     pub(super) fn check_control_plane(&self, findings: &mut Findings) {
         let answers = &self.request.control_planes;
-        findings.problems.extend(kubernetes::expired(&self.seen));
+        findings.problems.extend(kubernetes::expired(self));
         let hosts: BTreeSet<&String> = self.cluster.kubernetes.api_servers.keys().chain(&self.cluster.hosts).collect();
         for host in hosts.into_iter().filter(|host| answers.asked(host)) {
             let Some(found) = answers.found.get(host) else {

@@ -3,7 +3,7 @@
 use super::cluster::{ClusterRestore, saved_members};
 use super::interrupted::Continuation;
 use super::plan::Plan;
-use crate::common::observed::{Observed, members_seen};
+use crate::common::observed::Observed;
 use crate::common::restore_record::{RestoreRecord, or_put_back};
 use crate::common::{identity, kubernetes, moved, v2};
 use etcd_errors::{Command, Findings, Playbook, Refusal, refusal};
@@ -106,13 +106,13 @@ impl ClusterRestore<'_> {
                 snapshot.path, snapshot.alarms.join(" and "), recover = Playbook::Recover
             ));
         }
-        findings.warnings.extend(v2::lost_by_restore(self.cluster, &self.seen));
+        findings.warnings.extend(v2::lost_by_restore(self));
         self.check_keys(snapshot, findings);
 
         findings.problems.extend(self.too_old(snapshot));
         findings.problems.extend(self.too_large(snapshot));
         let unconfigured = |(member, seen)| moved::unconfigured(self.cluster, member, seen);
-        findings.problems.extend(members_seen(self.cluster, &self.seen).filter_map(unconfigured));
+        findings.problems.extend(self.members_seen().filter_map(unconfigured));
 
         if !matches!(continuation, Continuation::Continue(_)) {
             findings.problems.extend(self.unknown_members());
@@ -136,7 +136,7 @@ impl ClusterRestore<'_> {
             (Some(unverified), None) => unverified,
             (Some(unverified), Some(note)) => {
                 let finish = format!("to finish the interrupted restore of cluster {}:", self.name());
-                unverified.or(&finish, self.same_again(note))
+                unverified.or(&finish, note.same_again(self))
             }
         }
     }
@@ -182,7 +182,7 @@ impl ClusterRestore<'_> {
         let seen = self.seen.get(host);
         let mut data = seen.map(|seen| seen.data.clone()).unwrap_or_default();
         // A rollback must not start the empty cluster of a pod that has lost its data.
-        let is_lost = kubernetes::bootstrapped(self.cluster, &self.seen).iter().any(|member| member.host == host);
+        let is_lost = kubernetes::bootstrapped(self).iter().any(|member| member.host == host);
         if is_lost && self.cluster.members.len() > 1 {
             data = Data { state: DataState::Absent, ..Data::default() };
         }
@@ -204,7 +204,7 @@ impl ClusterRestore<'_> {
             former_cluster_id: data.cluster_id,
             former_alone: seen.is_some_and(Observed::may_be_own_cluster),
             former_apart: !is_lost
-                && kubernetes::apart(self.cluster, &self.seen).is_some()
+                && kubernetes::apart(self).is_some()
                 && seen.is_some_and(|seen| seen.listed().len() == 1),
             asides: Vec::new(),
             bump: 0,

@@ -91,7 +91,7 @@ impl ClusterRestore<'_> {
             return None;
         };
         let rollback = self.rollback(note);
-        let refusal = refusal!(OtherRestore, name, finish = self.same_again(note), force = Force::Restore;
+        let refusal = refusal!(OtherRestore, name, finish = note.same_again(self), force = Force::Restore;
             "the interrupted restore of cluster {name} has {cause}: finish it with {finish}{}, {replace} {force}",
             or_put_back(rollback.as_ref()));
         Some(refusal.suggesting(rollback))
@@ -112,11 +112,6 @@ impl ClusterRestore<'_> {
         })
     }
 
-    /// The options that finish the interrupted restore.
-    pub(super) fn same_again(&self, note: &RestoreRecord) -> Command {
-        note.same_again(self.cluster, &self.seen)
-    }
-
     /// The command that undoes the restore, if that is possible.
     pub(super) fn rollback(&self, note: &RestoreRecord) -> Option<Command> {
         note.rollback(self.cluster, self.notes.values())
@@ -129,7 +124,7 @@ impl ClusterRestore<'_> {
             Some(note) => format!(
                 "the interrupted restore of cluster {} is unchanged, and etcd stays down on its hosts until the restore is finished, with {}{}",
                 self.name(),
-                self.same_again(note),
+                note.same_again(self),
                 if self.rollback(note).is_some() { ", or undone, with -t etcd_rollback" } else { "" }
             ),
         }

@@ -5,14 +5,13 @@ use crate::common::observed::Observed;
 use etcd_catalog::recording::TimelineFile;
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Force, Playbook};
-use etcd_facts::{DataState, Snapshot};
+use etcd_facts::Snapshot;
 
 impl ClusterRestore<'_> {
     /// Says how many there are, and how to get them. Positions in a log mean something only for a snapshot of its own
     /// members. One that was rebuilt has the position of its base, and not each write after that has made a revision.
     pub(super) fn later_writes(&self, snapshot: &Snapshot) -> Option<String> {
-        let is_saved =
-            |seen: &Observed| snapshot.members.iter().any(|saved| seen.data.member_id.as_ref() == Some(&saved.id));
+        let is_saved = |seen: &Observed| snapshot.members.iter().any(|saved| seen.has_data_of(&saved.id));
         let own = self.seen.iter().filter(|(_, seen)| is_saved(seen));
         let counted = own.filter_map(|(host, seen)| Some((host, seen.data.later_writes?)));
         let (host, later) = counted.max_by_key(|(_, later)| (later.count, later.continue_it))?;
@@ -28,7 +27,7 @@ impl ClusterRestore<'_> {
         };
         let rollback = Playbook::Restore.run().tag("etcd_rollback");
         let salvage = Playbook::Recover.run().force(Force::Salvage);
-        let empty = self.seen.values().filter(|seen| seen.data.state == DataState::Absent).count();
+        let empty = self.seen.values().filter(|seen| seen.has_no_data()).count();
         let afterwards = if empty == 0 || self.seen.len() >= empty + quorum(self.seen.len()) {
             format!(", or after {rollback}")
         } else {

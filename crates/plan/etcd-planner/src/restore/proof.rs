@@ -1,13 +1,13 @@
 //! Checks whether the cluster has reached the requested state, after all its members were started.
 
 use super::plan::Plan;
-use crate::common::answers::{HostResults, read};
+use crate::common::answers::HostResults;
+use crate::common::cluster::ClusterFacts;
 use crate::common::jobs;
 use crate::common::logins::unknown_password;
-use crate::common::observed::{Contents, Live, Observed};
-use crate::common::supervision::are_supervised;
+use crate::common::observed::Observed;
 use etcd_errors::{ErrorKind, Failure, Findings, Force, Playbook, listed, refusal};
-use etcd_facts::{AuthState, Cluster, Job, Member, Snapshot};
+use etcd_facts::{AuthState, Cluster, Contents, Job, Live, Member, Snapshot};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -23,9 +23,8 @@ pub(crate) struct Proof {
 
 /// The state of the check.
 struct RestoredCluster<'a> {
-    cluster: &'a Cluster,
+    facts: ClusterFacts<'a>,
     plan: &'a Plan,
-    seen: BTreeMap<&'a str, Observed>,
     problems: Vec<String>,
     warnings: Vec<String>,
     /// The successful comparisons, for the message.
@@ -58,9 +57,9 @@ pub(crate) fn prove(
     findings: &mut Findings,
 ) -> Result<Proof, Failure> {
     let Some(cluster) = clusters.get(&plan.cluster) else { return Ok(Proof::default()) };
-    let seen = read(cluster, observed, findings);
+    let facts = ClusterFacts::read(cluster, observed, findings);
     let problems = findings.problems.drain(..).map(String::from).collect();
-    let mut planner = RestoredCluster { cluster, plan, seen, problems, warnings: Vec::new(), compared: Vec::new() };
+    let mut planner = RestoredCluster { facts, plan, problems, warnings: Vec::new(), compared: Vec::new() };
     planner.hosts();
     let password = planner.answers();
     findings.warnings.append(&mut planner.warnings);
@@ -104,20 +103,21 @@ impl Plan {
 impl<'a> RestoredCluster<'a> {
     /// The members that must serve.
     fn members(&self) -> impl Iterator<Item = &'a Member> + use<'a> {
-        self.cluster.members.iter().filter(|member| !self.plan.empty.contains(&member.host))
+        self.facts.cluster.members.iter().filter(|member| !self.plan.empty.contains(&member.host))
     }
 
     /// A restore installs no jobs, so hosts that replace lost ones have none.
     fn without_backups(&self) -> Option<String> {
-        if self.plan.rollback || self.cluster.turns_off(Job::Backup) {
+        if self.plan.rollback || self.facts.cluster.turns_off(Job::Backup) {
             return None;
         }
 
-        let without = self.seen.iter().filter(|(_, seen)| seen.backups.is_none()).map(|(host, _)| *host).collect_vec();
-        if without.len() == self.seen.len() {
-            return Some(jobs::without_backups(self.cluster));
+        let without =
+            self.facts.seen.iter().filter(|(_, seen)| seen.backups.is_none()).map(|(host, _)| *host).collect_vec();
+        if without.len() == self.facts.seen.len() {
+            return Some(jobs::without_backups(self.facts.cluster));
         }
-        let converge = Playbook::Etcd.run().limit(&self.cluster.name);
+        let converge = Playbook::Etcd.run().limit(&self.facts.cluster.name);
         (!without.is_empty() && self.plan.supervised.is_empty())
             .then(|| format!("{} take no backups yet: install their jobs with {converge}", listed(&without)))
     }
@@ -125,7 +125,7 @@ impl<'a> RestoredCluster<'a> {
     /// Checks the facts of each host.
     fn hosts(&mut self) {
         for member in self.members() {
-            let Some(seen) = self.seen.get(member.host.as_str()) else {
+            let Some(seen) = self.facts.seen(member) else {
                 self.problems.push(format!("{} returned no facts", member.host));
                 continue;
             };
@@ -142,11 +142,12 @@ impl<'a> RestoredCluster<'a> {
 
     /// Checks the view of the cluster. Returns whether it accepts the root password.
     fn answers(&mut self) -> bool {
-        let views = || self.seen.values().filter_map(|seen| seen.cluster.as_ref());
+        let views = || self.facts.views();
         let hashes = views().find_map(|live| live.hashes.clone());
         let contents = views().find_map(|live| live.contents.clone());
         let live = views().find(|live| live.leader.is_some()).cloned();
         let wrong = self
+            .facts
             .seen
             .values()
             .any(|seen| seen.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Auth));
@@ -156,7 +157,7 @@ impl<'a> RestoredCluster<'a> {
 
         let Some(live) = live else {
             if !wrong {
-                let reason = self.seen.values().find_map(Observed::cluster_trouble).unwrap_or("it has no leader");
+                let reason = self.facts.seen.values().find_map(Observed::cluster_trouble).unwrap_or("it has no leader");
                 self.problems.push(format!("it does not answer: {reason}"));
             }
             return hashes.is_some();
@@ -190,8 +191,8 @@ impl<'a> RestoredCluster<'a> {
 
     /// Reports that the data could not be compared, because the cluster rejects the inventory's root password.
     fn report_rejected_password(&mut self) {
-        let name = &self.cluster.name;
-        if are_supervised(self.cluster, &self.seen) {
+        let name = &self.facts.cluster.name;
+        if self.facts.are_supervised() {
             self.warnings.push(format!(
                 "cluster {name} serves, but its data could not be compared, because {}",
                 unknown_password(name)
@@ -210,7 +211,7 @@ impl<'a> RestoredCluster<'a> {
     }
 
     fn members_of(&mut self, live: &Live) {
-        let (cluster, plan) = (self.cluster, self.plan);
+        let (cluster, plan) = (self.facts.cluster, self.plan);
         if !plan.rollback && live.id != plan.cluster_id {
             self.problems.push(format!("its ID is {}, not {}", live.id, plan.cluster_id));
         }
@@ -243,7 +244,7 @@ impl<'a> RestoredCluster<'a> {
     fn alarms(&mut self, live: &Live) {
         let errors = live.members.iter().filter_map(|member| member.status.as_ref()).flat_map(|status| &status.errors);
         let errors: Vec<&String> = errors.collect();
-        let name = &self.cluster.name;
+        let name = &self.facts.cluster.name;
         let refused = [("NOSPACE", "rejects writes"), ("CORRUPT", "rejects all requests")];
         for (alarm, rejects) in
             refused.into_iter().filter(|(alarm, _)| errors.iter().any(|error| error.contains(alarm)))
@@ -257,12 +258,12 @@ impl<'a> RestoredCluster<'a> {
 
     /// Compares the cluster with the snapshot. If it served before this run, users and roles may have changed.
     fn holds(&mut self, live: &Live, contents: Option<&Contents>, snapshot: &Snapshot) {
-        let name = &self.cluster.name;
+        let name = &self.facts.cluster.name;
         let wanted = if snapshot.auth { "on" } else { "off" };
         let mut other = Vec::new();
         if live.auth.is_some_and(|auth| (auth == AuthState::On) != snapshot.auth) {
             other.push(format!("authentication is not {wanted} as in the snapshot"));
-        } else if !snapshot.auth && self.cluster.authenticates() && !are_supervised(self.cluster, &self.seen) {
+        } else if !snapshot.auth && self.facts.cluster.authenticates() && !self.facts.are_supervised() {
             self.warnings.push(format!(
                 "authentication is off in cluster {name}, as in the snapshot: to enable it: {converge}",
                 converge = Playbook::Etcd
@@ -303,7 +304,7 @@ impl<'a> RestoredCluster<'a> {
     }
 
     fn message(&self) -> String {
-        let name = &self.cluster.name;
+        let name = &self.facts.cluster.name;
         if self.plan.rollback {
             let down = if self.plan.empty.is_empty() {
                 String::new()

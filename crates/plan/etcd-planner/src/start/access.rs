@@ -2,10 +2,10 @@
 //! require of each other.
 
 use super::cluster::ClusterStart;
-use crate::common::observed::client_watchers;
+use crate::common::cluster::client_watchers;
 use crate::common::openings;
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
-use etcd_facts::{DataState, KnownClient, Member};
+use etcd_facts::{KnownClient, Member};
 
 impl ClusterStart<'_> {
     /// Whether the run enables authentication on a cluster that serves.
@@ -17,13 +17,13 @@ impl ClusterStart<'_> {
     /// Refuses that while the cluster has clients for which the inventory has no user.
     pub(super) fn locks_out(&self) -> Option<Refusal> {
         let cluster = self.cluster;
-        let usage = self.seen.values().find_map(|seen| seen.cluster.as_ref()?.usage.as_ref());
+        let usage = self.clients();
         let usage = usage.filter(|_| self.enables_authentication() && !cluster.is_forced(Force::InUse))?;
         let has_user =
             |client: &KnownClient| cluster.consumer_prefixes.iter().any(|prefix| client.prefix().starts_with(prefix));
         let mut clients: Vec<String> =
             usage.known.iter().filter(|client| !has_user(client)).map(ToString::to_string).collect();
-        let watchers = client_watchers(usage, self.seen.values().chain(self.others.values()));
+        let watchers = client_watchers(usage, self.seen.values().chain(self.others.seen.values()));
         let is_active = usage.leases.count > 0 || watchers > 0 || usage.writes > 0;
         if clients.is_empty() && is_active && !cluster.has_users && cluster.consumer_prefixes.is_empty() {
             clients.push(format!(
@@ -48,13 +48,13 @@ impl ClusterStart<'_> {
 
     /// Refuses new members that would allow what none of the others does. One outside of the run keeps its present configuration.
     pub(super) fn joins_more_open(&self) -> Option<Refusal> {
-        let (mut new, old): (Vec<&Member>, Vec<&Member>) = self.cluster.members.iter().partition(|member| {
-            self.seen
-                .get(member.host.as_str())
-                .is_some_and(|seen| seen.data.state == DataState::Absent && seen.note.is_none())
-        });
+        let (mut new, old): (Vec<&Member>, Vec<&Member>) = self
+            .cluster
+            .members
+            .iter()
+            .partition(|member| self.seen(member).is_some_and(|seen| seen.has_no_data() && seen.note.is_none()));
         new.retain(|member| member.joins);
-        openings::wider(&self.cluster.name, &new, &old, &self.others)
+        openings::wider(&new, &old, &self.others)
     }
 
     /// Refuses certificates without the name that running members require of each other.

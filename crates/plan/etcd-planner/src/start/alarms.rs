@@ -13,8 +13,7 @@ impl ClusterStart<'_> {
             .live
             .as_ref()
             .filter(|live| live.has_alarm(AlarmKind::NoSpace) && !live.has_alarm(AlarmKind::Corrupt))?;
-        let applies =
-            self.scope.starts && self.scope.steps.conf && self.scope.steps.launch && self.outside().next().is_none();
+        let applies = self.scope.starts && self.scope.steps.conf && self.scope.steps.launch && self.has_all_hosts();
         let quota = self.cluster.members.iter().map(|member| member.quota).filter(|quota| *quota >= 0).min();
         // etcd takes 0 for its default, and a negative quota for none.
         let quota = quota.map_or(i64::MAX, |quota| if quota == 0 { 2 << 30 } else { quota });

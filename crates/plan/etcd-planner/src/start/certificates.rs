@@ -5,7 +5,7 @@ use super::cluster::ClusterStart;
 use crate::common::authorities::{ForeignCertificates, issuers, or_new_authority, waiting};
 use crate::common::observed::Observed;
 use etcd_errors::{Command, Force, Playbook, Refusal, listed, refusal};
-use etcd_facts::{DataState, Member};
+use etcd_facts::Member;
 
 impl ClusterStart<'_> {
     /// Problems with issuing certificates.
@@ -28,13 +28,13 @@ impl ClusterStart<'_> {
     fn lost(&self, missing: &[(&Member, &Observed)]) -> Option<Refusal> {
         let (first, _) = missing.first()?;
         let certified = || self.members_seen().filter(|(_, seen)| seen.certificate.is_some());
-        let belongs = |(member, seen): &(&Member, &Observed)| member.joins || seen.data.state == DataState::Member;
+        let belongs = |(member, seen): &(&Member, &Observed)| member.joins || seen.has_member_data();
         if certified().next().is_none() && (self.migrates() || self.live.is_none() && !missing.iter().any(belongs)) {
             return None;
         }
-        let waiting = self.live.as_ref().map(|live| waiting(self.cluster, &self.seen, live)).unwrap_or_default();
+        let waiting = self.live.as_ref().map(|live| waiting(self, live)).unwrap_or_default();
         let all_forced = waiting.is_empty() && missing.iter().all(|(member, _)| member.is_forced(Force::NewCa));
-        let absent: Vec<&str> = self.outside().collect();
+        let absent: Vec<&str> = self.unseen().collect();
         let dir = &first.ca_dir;
         if all_forced && absent.is_empty() {
             return None;
@@ -55,16 +55,16 @@ impl ClusterStart<'_> {
 
     /// Refuses if members have valid certificates of another CA than the one in the directory.
     fn foreign(&self) -> Option<Refusal> {
-        let foreign_certificates = ForeignCertificates::of(self.cluster, &self.seen);
+        let foreign_certificates = ForeignCertificates::of(self);
         let forced = foreign_certificates.0.iter().all(|(member, _)| member.is_forced(Force::ForeignCa));
-        if let Some(rejected) = foreign_certificates.rejected(self.cluster, &self.seen) {
+        if let Some(rejected) = foreign_certificates.rejected(self) {
             return (!forced).then_some(rejected);
         }
         let foreign_certificates = foreign_certificates.trusted_there();
         let (first, _) = foreign_certificates.0.first()?;
         let runs = self.live.is_some() || self.seen.values().any(|seen| seen.unit.is_active());
         // A single member, or members that are all down, can change at once.
-        if forced && (self.cluster.members.len() == 1 || !runs && self.outside().next().is_none()) {
+        if forced && (self.cluster.members.len() == 1 || !runs && self.has_all_hosts()) {
             return None;
         }
         let present = first.authority.as_ref().map(|authority| authority.description.as_str()).unwrap_or_default();

@@ -34,11 +34,8 @@ impl ClusterStart<'_> {
     /// Makes all checks that the facts allow. `None` if they describe another directory than the members' own, so that these would seem
     /// to have lost their data, or to have moved.
     pub(super) fn check(&self, findings: &mut Findings) -> Option<Stage> {
-        let of_hosts = hosts::problems(
-            self.cluster,
-            &self.seen,
-            if self.scope.starts { Purpose::Converge } else { Purpose::Configure },
-        );
+        let purpose = if self.scope.starts { Purpose::Converge } else { Purpose::Configure };
+        let of_hosts = hosts::problems(self, purpose);
         findings.problems.extend(of_hosts.clone());
         if of_hosts.iter().any(|problem| matches!(problem.code, Code::DirectoryChanged | Code::ForeignData)) {
             return None;
@@ -49,7 +46,7 @@ impl ClusterStart<'_> {
             findings.problems.extend(self.unwritable());
         }
         findings.problems.extend(self.outdated_password());
-        authorities::check_rotation(self.cluster, &self.seen, findings);
+        authorities::check_rotation(self, findings);
         self.check_firewalls(findings);
         findings.problems.extend(self.exposed_copies());
         if self.scope.starts {
@@ -81,7 +78,7 @@ impl ClusterStart<'_> {
     /// Whether the facts are sufficient: all hosts serve as configured, or all have queried their cluster. After an
     /// interrupted join, a host serves although the configuration files of members outside of the run may not list it.
     fn is_known(&self) -> bool {
-        let all_in_run = self.outside().next().is_none();
+        let all_in_run = self.has_all_hosts();
         let settled = |member: &Member, seen: &Observed| {
             seen.is_settled(member) && (all_in_run || !member.joins) && hosts::replaced(member, seen).is_empty()
         };
@@ -97,7 +94,7 @@ impl ClusterStart<'_> {
     pub(super) fn ask(&self) -> impl Iterator<Item = String> {
         let joins = self.members_seen().any(|(member, seen)| member.joins && (!seen.serving || seen.learner));
         let asks = joins || self.needs_other_certificates();
-        self.outside().filter(move |_| asks).map(str::to_owned)
+        self.unseen().filter(move |_| asks).map(str::to_owned)
     }
 
     fn check_replacement(&self, findings: &mut Findings) {
@@ -156,8 +153,8 @@ impl ClusterStart<'_> {
 
     /// Work of other runs that is unfinished, and members that cannot start together.
     fn unready(&self) -> Vec<Refusal> {
-        let mut problems = Vec::from_iter(under_way(self.cluster, &self.seen));
-        problems.extend(force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some()));
+        let mut problems = Vec::from_iter(under_way(self));
+        problems.extend(force_new_cluster::interrupted(self, self.live.is_some()));
         problems.extend(self.several_learners());
         problems.extend(self.joins_other_installer());
         problems.extend(self.kept());
@@ -168,7 +165,7 @@ impl ClusterStart<'_> {
     /// A join changes the files of the members outside of the run too.
     fn joins_other_installer(&self) -> Option<Refusal> {
         let joins = self.members_seen().any(|(member, seen)| member.joins && !seen.serving);
-        hosts::not_taken_over(self.cluster, &self.others).filter(|_| joins)
+        hosts::not_taken_over(&self.others).filter(|_| joins)
     }
 
     /// Hosts without data. Without a running cluster, their plan depends on the others being in order.
@@ -194,14 +191,14 @@ impl ClusterStart<'_> {
         warnings.extend(self.version_warnings());
         warnings.extend(self.not_in_the_inventory());
         warnings.extend(self.unrestricted());
-        warnings.extend(jobs::findings(self.cluster, &self.seen, jobs::remains));
+        warnings.extend(jobs::findings(self, jobs::remains));
 
         // Hosts that join get the cluster's scheduled backups.
-        let mut members = self.seen.clone();
-        members.retain(|host, _| !self.joining.entries.contains_key(*host));
-        warnings.extend(hosts::warnings(self.cluster, &members));
-        members.extend(self.others.clone());
-        warnings.extend(jobs::unscheduled(self.cluster, &members));
+        let mut members = self.facts.clone();
+        members.seen.retain(|host, _| !self.joining.entries.contains_key(*host));
+        warnings.extend(hosts::warnings(&members));
+        members.seen.extend(self.others.seen.clone());
+        warnings.extend(jobs::unscheduled(&members));
     }
 }
 

@@ -20,7 +20,7 @@ impl ClusterStart<'_> {
 
     /// Refuses to replace only some members of a cluster.
     pub(super) fn partly_cleaned(&self) -> Option<Refusal> {
-        let out: Vec<&str> = self.outside().collect();
+        let out: Vec<&str> = self.unseen().collect();
         (!out.is_empty()).then(|| {
             refusal!(PartialClean, self.cluster.name;
                 "etcd_clean is true, which removes cluster {} and creates a new one, but {} is unreachable or left out by -l: run it for all its hosts, or leave etcd_clean unset",

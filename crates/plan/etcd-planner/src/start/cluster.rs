@@ -1,13 +1,12 @@
 //! A cluster with the facts of its hosts, and the scope of the run: what all checks and steps begin with.
 
 use super::joining::Joining;
-use crate::common::answers::{HostResults, read};
+use crate::common::answers::HostResults;
+use crate::common::cluster::ClusterFacts;
 use crate::common::identity;
 use crate::common::monitors::Servers;
-use crate::common::observed::{Live, Observed, hosts_unseen, members_seen};
 use etcd_errors::{Findings, Force, Work};
-use etcd_facts::{Cluster, DataState, Member, Steps};
-use std::collections::BTreeMap;
+use etcd_facts::{Cluster, DataState, Live, Member, Steps};
 
 /// The scope of the run.
 #[derive(Clone, Copy, Debug, Default)]
@@ -43,12 +42,13 @@ impl Scope<'_> {
 }
 
 /// A cluster of the inventory with the facts of its hosts.
+#[derive(derive_more::Deref)]
 pub(super) struct ClusterStart<'a> {
-    pub(super) cluster: &'a Cluster,
+    #[deref]
+    pub(super) facts: ClusterFacts<'a>,
     pub(super) scope: Scope<'a>,
-    pub(super) seen: BTreeMap<&'a str, Observed>,
     /// The facts of members outside of the run.
-    pub(super) others: BTreeMap<&'a str, Observed>,
+    pub(super) others: ClusterFacts<'a>,
     pub(super) live: Option<Live>,
     /// The member list of the running cluster, or else that in a member's database, preferably of a member that serves.
     pub(super) listed: Option<Live>,
@@ -67,35 +67,26 @@ impl<'a> ClusterStart<'a> {
         scope: Scope<'a>,
         findings: &mut Findings,
     ) -> Self {
-        let seen = read(cluster, observed, findings);
-        let others = read(cluster, outside, findings);
+        let facts = ClusterFacts::read(cluster, observed, findings);
+        let others = ClusterFacts::read(cluster, outside, findings);
 
         // Only a view with a leader counts. An isolated member may have an old member list.
-        let mut views = seen.values().chain(others.values()).filter_map(|seen| seen.cluster.as_ref());
-        let live = views.find(|live| live.leader.is_some()).cloned();
-        let by_data = || seen.values().filter(|seen| !seen.listed().is_empty()).max_by_key(|seen| seen.serving);
+        let live = facts.views().chain(others.views()).find(|live| live.leader.is_some()).cloned();
+        let by_data = || facts.seen.values().filter(|seen| !seen.listed().is_empty()).max_by_key(|seen| seen.serving);
         let listed = live.clone().or_else(|| by_data()?.cluster_by_data());
-        let joining = live.as_ref().map(|live| Joining::of(cluster, &seen, live)).unwrap_or_default();
+        let joining = live.as_ref().map(|live| Joining::of(&facts, live)).unwrap_or_default();
 
-        let forced = |member: &Member| member.is_forced(Force::Bootstrap) && seen.contains_key(member.host.as_str());
+        let forced = |member: &Member| member.is_forced(Force::Bootstrap) && facts.seen(member).is_some();
         let again = cluster.members.iter().any(forced);
-        let token = identity::token(cluster, seen.values().chain(others.values()), again).unwrap_or_else(|| {
-            let in_use = live.is_some() || seen.values().any(|seen| seen.data.state != DataState::Absent);
-            let joined = cluster.members.iter().all(|member| member.joins);
-            // Earlier releases used the cluster's name as its token.
-            if in_use || joined { cluster.name.clone() } else { format!("{}-{}", cluster.name, scope.unique) }
-        });
+        let token =
+            identity::token(cluster, facts.seen.values().chain(others.seen.values()), again).unwrap_or_else(|| {
+                let in_use = live.is_some() || facts.seen.values().any(|seen| seen.data.state != DataState::Absent);
+                let joined = cluster.members.iter().all(|member| member.joins);
+                // Earlier releases used the cluster's name as its token.
+                if in_use || joined { cluster.name.clone() } else { format!("{}-{}", cluster.name, scope.unique) }
+            });
         let founding = identity::founding_id(cluster, &token);
-        Self { cluster, scope, seen, others, live, listed, joining, token, founding }
-    }
-
-    /// Its hosts that are not in the run, or do not answer.
-    pub(super) fn outside(&self) -> impl Iterator<Item = &str> {
-        hosts_unseen(self.cluster, &self.seen)
-    }
-
-    pub(super) fn members_seen(&self) -> impl Iterator<Item = (&Member, &Observed)> {
-        members_seen(self.cluster, &self.seen)
+        Self { facts, scope, others, live, listed, joining, token, founding }
     }
 
     /// The initial member that starts before the others. A new member asks them, in the order of their peer URLs, whether it was in their
@@ -110,10 +101,6 @@ impl<'a> ClusterStart<'a> {
     pub(super) fn initial_cluster(&self, member: &Member) -> String {
         let entry = self.joining.entries.get(&member.host).filter(|entry| entry.starts);
         entry.map_or(&self.cluster.initial_cluster, |entry| &entry.initial_cluster).clone()
-    }
-
-    pub(super) fn with_data(&self) -> impl Iterator<Item = (&Member, &Observed)> {
-        self.members_seen().filter(|(_, seen)| seen.data.state == DataState::Member)
     }
 
     /// Whether the cluster has a leader, or a member of the run serves.
@@ -138,6 +125,6 @@ impl<'a> ClusterStart<'a> {
     /// A host whose member serves, preferably one of the run.
     pub(super) fn serving_host(&self) -> Option<&'a str> {
         let mut hosts = self.cluster.members.iter().map(|member| member.host.as_str());
-        self.delegate(true).or_else(|| hosts.find(|host| self.others.get(host).is_some_and(|seen| seen.serving)))
+        self.delegate(true).or_else(|| hosts.find(|host| self.others.seen.get(host).is_some_and(|seen| seen.serving)))
     }
 }

@@ -2,7 +2,7 @@
 
 use super::cluster::ClusterStart;
 use crate::common::live::Listing;
-use crate::common::observed::{Observed, most_common};
+use crate::common::observed::Observed;
 use etcd_errors::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member, Mismatch};
 
@@ -65,7 +65,7 @@ impl ClusterStart<'_> {
 
     /// The cluster ID that the hosts' data must have: that of the running cluster, or else the most common one.
     fn reference(&self) -> Option<&str> {
-        self.live.as_ref().map(|live| live.id.as_str()).or_else(|| most_common(&self.seen, &self.founding))
+        self.live.as_ref().map(|live| live.id.as_str()).or_else(|| self.most_common_id(&self.founding))
     }
 
     /// Refuses data of one member on two hosts, because the other members would accept votes from both.
@@ -74,9 +74,7 @@ impl ClusterStart<'_> {
             let listed = |other: &&Member| {
                 self.live.as_ref().and_then(|live| live.by_url(&other.peer_url)).is_some_and(|known| known.id == id)
             };
-            let holds = |other: &&Member| {
-                self.seen.get(other.host.as_str()).is_some_and(|seen| seen.data.member_id.as_deref() == Some(id))
-            };
+            let holds = |other: &&Member| self.seen(other).is_some_and(|seen| seen.has_data_of(id));
             self.cluster.members.iter().filter(|other| other.host != host).find(|other| listed(other) || holds(other))
         };
         let copy = |(member, seen): (&Member, &Observed)| {

@@ -5,7 +5,7 @@ use super::cluster::{ClusterStart, Scope};
 use crate::common::steps::{Row, StepList};
 use etcd_cluster::membership::address;
 use etcd_errors::{Command, Findings, Refusal, refusal};
-use etcd_facts::{DataState, Firewall, FirewallRule, Member};
+use etcd_facts::{Firewall, FirewallRule, Member};
 use etcd_host::firewall;
 use serde::Serialize;
 use std::collections::BTreeSet;
@@ -66,7 +66,7 @@ impl ClusterStart<'_> {
             self.members_seen().filter(|(member, _)| needs_ports(self.scope) && !member.opens_firewall)
         {
             let closed = seen.host.firewall.as_ref().and_then(|firewall| self.closed_ports(member, firewall));
-            let is_new = self.scope.starts && seen.data.state == DataState::Absent;
+            let is_new = self.scope.starts && seen.has_no_data();
             findings.refuse_if(is_new && self.cluster.members.len() > 1, closed);
         }
     }
@@ -106,7 +106,7 @@ impl ClusterStart<'_> {
         let (host, ports) = (member.host.as_str(), self.ports(member)?);
         let rules = self.firewall(member).map(|firewall| &ports.rules() - &firewall.zone(member.address).rules);
         let rules = rules.unwrap_or_default();
-        let is_reached = self.others.contains_key(host) && !self.joining.entries.is_empty();
+        let is_reached = self.others.seen.contains_key(host) && !self.joining.entries.is_empty();
         (is_reached || !rules.is_empty()).then(|| Change { host: host.to_owned(), state: State::Present, ports, rules })
     }
 
@@ -120,7 +120,7 @@ impl ClusterStart<'_> {
     }
 
     fn firewall(&self, member: &Member) -> Option<&Firewall> {
-        self.seen.get(member.host.as_str())?.host.firewall.as_ref()
+        self.seen(member)?.host.firewall.as_ref()
     }
 
     /// One host of the run adds the rules of all. In a recovery, only those that join run this role.

@@ -2,11 +2,11 @@
 
 use super::cluster::ClusterStart;
 use crate::common::live::Listing;
-use crate::common::observed::{Live, Observed};
+use crate::common::observed::Observed;
 use crate::common::{displaced, identity, logins};
 use etcd_cluster::guard;
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Member};
+use etcd_facts::{Live, Member};
 use itertools::Itertools;
 use std::path::Path;
 
@@ -42,14 +42,14 @@ impl ClusterStart<'_> {
         if fresh.is_empty() {
             return Vec::new();
         }
-        let members = self.with_data().map(|(_, seen)| seen).chain(self.others.values());
+        let members = self.with_data().map(|(_, seen)| seen).chain(self.others.seen.values());
         if let Some(rejection) = logins::rejection(&self.cluster.name, members) {
             return vec![rejection];
         }
         let names = fresh.iter().map(|member| member.host.as_str()).join(", ");
         if fresh.iter().any(|member| member.joins) {
             let reason = |(host, seen): (&&str, &Observed)| Some(format!("{host}: {}", seen.cluster_trouble()?));
-            let reasons = self.others.iter().filter_map(reason).join("; ");
+            let reasons = self.others.seen.iter().filter_map(reason).join("; ");
             let reasons = if reasons.is_empty() { reasons } else { format!(" ({reasons})") };
             return vec![refusal!(NoClusterToJoin, self.cluster.name;
                 "{names}: etcd_init is existing, but no running cluster {} can be reached{reasons}: start its members first, or leave etcd_init at new to create a cluster",
@@ -87,7 +87,7 @@ impl ClusterStart<'_> {
         let of = |(member, evidence): &(&Member, String)| format!("{} ({evidence})", member.host);
         let hosts: Vec<String> = former.iter().map(of).collect();
         let (first, _) = former.first()?;
-        let configured = self.seen.get(first.host.as_str()).and_then(Observed::configured);
+        let configured = self.seen(first).and_then(Observed::configured);
         if let Some(own) = configured.filter(|own| own.name != first.name && own.data_dir != Path::new(&first.data_dir))
         {
             return Some(refusal!(FormerMember, self.cluster.name;
@@ -96,7 +96,7 @@ impl ClusterStart<'_> {
                 of(&former[0]), own.name, own.data_dir.display()));
         }
 
-        if let Some(displaced) = displaced::refusal(self.cluster, &self.seen) {
+        if let Some(displaced) = displaced::refusal(self) {
             return Some(displaced.or("to create a new, empty cluster anyway:", Force::Bootstrap));
         }
         Some(refusal!(FormerMember, self.cluster.name, recover = Playbook::Recover,
@@ -107,7 +107,7 @@ impl ClusterStart<'_> {
 
     /// Refuses to create a cluster without all of its members.
     fn missing_founders(&self, fresh: &str) -> Option<Refusal> {
-        let absent: Vec<&str> = self.outside().collect();
+        let absent: Vec<&str> = self.unseen().collect();
         if absent.is_empty() {
             return None;
         }
@@ -170,7 +170,7 @@ impl ClusterStart<'_> {
     /// A cluster that does not run needs a quorum to start, and all its members to be created.
     pub(super) fn batches(&self) -> Option<Refusal> {
         let later: Vec<&str> =
-            self.outside().filter(|host| self.scope.batched.iter().any(|batched| batched == host)).collect();
+            self.unseen().filter(|host| self.scope.batched.iter().any(|batched| batched == host)).collect();
         let is_stuck = self.scope.starts && !self.serves() && !self.quorum_has_data() && !later.is_empty();
         let batch: Vec<&str> = self.seen.keys().copied().collect();
         is_stuck.then(|| batches(&self.cluster.name, &batch, &later))
@@ -188,7 +188,7 @@ impl ClusterStart<'_> {
     }
 
     fn fresh(&self) -> impl Iterator<Item = &Member> {
-        self.members_seen().filter(|(_, seen)| seen.data.state == DataState::Absent).map(|(member, _)| member)
+        self.members_seen().filter(|(_, seen)| seen.has_no_data()).map(|(member, _)| member)
     }
 }
 

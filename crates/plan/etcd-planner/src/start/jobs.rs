@@ -6,7 +6,7 @@ use crate::common::jobs;
 use crate::common::observed::Observed;
 use crate::common::steps::{Row, StepList};
 use etcd_errors::{Code, Playbook, Refusal, grouped};
-use etcd_facts::{DataState, Difference, Job, Member};
+use etcd_facts::{Difference, Job, Member};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -14,7 +14,7 @@ use std::path::PathBuf;
 impl ClusterStart<'_> {
     /// A host that joins gets its jobs in that step.
     pub(super) fn schedule(&self, member: &Member, observed: &Observed, steps: &mut StepList<Action>) {
-        let is_member = observed.data.state == DataState::Member || steps.has(Action::Start, &member.host);
+        let is_member = observed.has_member_data() || steps.has(Action::Start, &member.host);
         // The hosts have compared their jobs with those that `etcd_clean` removes.
         let changes = if self.cleans() { Vec::new() } else { jobs::changes(&member.host, observed) };
         if self.scope.steps.jobs && is_member && !self.joining.entries.contains_key(&member.host) && !changes.is_empty()
@@ -33,7 +33,7 @@ impl ClusterStart<'_> {
     /// Refuses new destinations for unencrypted copies. As a warning, like other problems of jobs, it would leave a green run without them.
     pub(super) fn exposed_copies(&self) -> Vec<Refusal> {
         // A host that joins with -l gets the installed destinations from members that it has not seen.
-        let can_tell = |observed: &Observed| observed.has_job(Job::Backup) || self.outside().next().is_none();
+        let can_tell = |observed: &Observed| observed.has_job(Job::Backup) || self.has_all_hosts();
         let hosts = self.seen.iter().filter(|(_, observed)| self.scope.steps.jobs && can_tell(observed));
         let causes = hosts.flat_map(|(host, observed)| {
             observed.job_differences.iter().filter_map(|(_, difference)| Some((jobs::exposure(difference)?, *host)))
@@ -69,7 +69,7 @@ impl ClusterStart<'_> {
         };
         let is_implied = self.members_seen().all(|(member, observed)| self.has_only_default_jobs(member, observed));
         let now = Playbook::Backup.run().limit(&self.cluster.name).tag("etcd_backup_run");
-        (!is_implied && self.outside().next().is_none() && self.seen.iter().all(gets))
+        (!is_implied && self.has_all_hosts() && self.seen.iter().all(gets))
             .then(|| format!("etcd-backup.timer takes the first backup at its time; to take it now: {now}"))
     }
 
@@ -77,13 +77,8 @@ impl ClusterStart<'_> {
     pub(super) fn inherited(&self, member: &Member) -> Option<&BTreeMap<PathBuf, String>> {
         self.joining.entries.get(&member.host)?;
         let members =
-            self.seen.iter().chain(&self.others).filter(|(host, _)| !self.joining.entries.contains_key(**host));
+            self.seen.iter().chain(&self.others.seen).filter(|(host, _)| !self.joining.entries.contains_key(**host));
         members.rev().map(|(_, observed)| &observed.schedules).max_by_key(|files| files.len())
-    }
-
-    /// For a member whose jobs a run installs or repairs, their files on the other members of the run, in case that it lacks some.
-    pub(super) fn replacements(&self, observed: &Observed) -> BTreeMap<PathBuf, String> {
-        jobs::replacements(&self.seen, observed)
     }
 
     /// The changes of jobs that the table and the summary show for a host that joins.

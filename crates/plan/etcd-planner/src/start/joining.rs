@@ -1,8 +1,9 @@
 //! Plans which hosts join a running cluster, in which order, and with which `initial-cluster`.
 
+use crate::common::cluster::ClusterFacts;
 use crate::common::live::Listing;
-use crate::common::observed::{Live, LiveMember, Observed, members_seen};
-use etcd_facts::{Cluster, DataState, Listed, Member};
+use crate::common::observed::Observed;
+use etcd_facts::{Cluster, DataState, Live, LiveMember, Member};
 use itertools::Itertools;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,12 +33,12 @@ pub(crate) struct Joining {
 
 impl Joining {
     /// Plans the joins. `seen` contains the hosts of the run.
-    pub(crate) fn of(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, live: &Live) -> Self {
+    pub(crate) fn of(facts: &ClusterFacts<'_>, live: &Live) -> Self {
         let candidate = |(member, seen): &(&Member, &Observed)| {
-            let absent = seen.data.state == DataState::Absent && member.joins && !has_started(live, member);
+            let absent = seen.has_no_data() && member.joins && !has_started(live, member);
             absent || seen.is_stale(member, live) || seen.only_learns(live) && !member.learns
         };
-        let mut candidates: Vec<_> = members_seen(cluster, seen).filter(candidate).collect();
+        let mut candidates: Vec<_> = facts.members_seen().filter(candidate).collect();
         // A cluster has at most one learner at a time, so permanent learners come last. The sort is stable, so the
         // order is otherwise that of `etcd_seq`.
         candidates.sort_by_key(|(member, _)| member.learns);
@@ -48,16 +49,16 @@ impl Joining {
             let stale = seen.is_stale(member, live);
             let entry = Entry {
                 wave,
-                starts: seen.data.state == DataState::Absent || stale,
+                starts: seen.has_no_data() || stale,
                 stale,
-                initial_cluster: initial_cluster(cluster, live, &urls),
+                initial_cluster: initial_cluster(facts.cluster, live, &urls),
             };
             joining.entries.insert(member.host.clone(), entry);
         }
         // Also update the files if all hosts have joined, because an earlier run may have been interrupted before that.
-        let has_joined = |member: &Member| member.joins && seen.contains_key(member.host.as_str());
-        if !joining.entries.is_empty() || cluster.members.iter().any(has_joined) {
-            let outside = cluster.members.iter().filter(|member| !seen.contains_key(member.host.as_str()));
+        let has_joined = |member: &Member| member.joins && facts.seen.contains_key(member.host.as_str());
+        if !joining.entries.is_empty() || facts.cluster.members.iter().any(has_joined) {
+            let outside = facts.cluster.members.iter().filter(|member| !facts.seen.contains_key(member.host.as_str()));
             joining.other_members =
                 outside.filter(|member| has_started(live, member)).map(|member| member.host.clone()).collect();
         }
@@ -91,20 +92,6 @@ impl Observed {
     /// Whether the host's member is a learner.
     fn only_learns(&self, live: &Live) -> bool {
         live.by_id(self.data.member_id.as_deref()).is_some_and(|known| known.is_learner)
-    }
-
-    /// The cluster according to the member's database, for runs that did not query the cluster.
-    pub(crate) fn cluster_by_data(&self) -> Option<Live> {
-        let member = |listed: &Listed| LiveMember {
-            id: listed.id.clone(),
-            name: listed.name.clone(),
-            peer_urls: listed.peer_urls.clone(),
-            started: !listed.name.is_empty(),
-            ..LiveMember::default()
-        };
-        let members: Vec<LiveMember> = self.listed().iter().map(member).collect();
-        let id = self.data.cluster_id.clone().unwrap_or_default();
-        (!members.is_empty()).then(|| Live { id, members, ..Live::default() })
     }
 }
 

@@ -14,7 +14,7 @@ use crate::common::live::Listing;
 use crate::common::observed::Observed;
 use crate::common::steps::StepList;
 use etcd_errors::{Playbook, Refusal, listed, refusal};
-use etcd_facts::{DataState, Member};
+use etcd_facts::Member;
 use std::collections::BTreeSet;
 
 /// For the summary of the round in which the last member gets TLS.
@@ -28,7 +28,7 @@ impl ClusterStart<'_> {
     fn is_plain(&self, member: &Member, seen: &Observed) -> bool {
         let listed = self.live.as_ref().and_then(|live| live.by_id(seen.data.member_id.as_deref()));
         let urls = listed.map_or_else(|| seen.last_peer_urls(), |listed| &listed.peer_urls);
-        member.security.plain_clients && seen.data.state == DataState::Member && urls.iter().any(|url| is_http(url))
+        member.security.plain_clients && seen.has_member_data() && urls.iter().any(|url| is_http(url))
     }
 
     fn plain(&self) -> Plain {
@@ -136,10 +136,10 @@ impl ClusterStart<'_> {
     pub(super) fn incomplete(&self) -> Option<Refusal> {
         let name = &self.cluster.name;
         let converge = Playbook::Etcd.run().limit(name);
-        let outside: Vec<&str> = self.outside().collect();
+        let outside: Vec<&str> = self.unseen().collect();
         let bare: Vec<&str> = self
             .members_seen()
-            .filter(|(_, seen)| seen.data.state != DataState::Member)
+            .filter(|(_, seen)| !seen.has_member_data())
             .map(|(member, _)| member.host.as_str())
             .collect();
         let cause = if !self.migrates() {

@@ -3,10 +3,10 @@
 use super::cluster::ClusterStart;
 use crate::common::live::{Listing, is_at};
 use crate::common::moved::Moved;
-use crate::common::observed::{Live, LiveMember, Observed};
+use crate::common::observed::Observed;
 use etcd_cluster::membership::address;
 use etcd_errors::{Force, Playbook, Refusal, refusal};
-use etcd_facts::Member;
+use etcd_facts::{Live, LiveMember, Member};
 use itertools::Itertools;
 
 impl ClusterStart<'_> {
@@ -62,9 +62,9 @@ impl ClusterStart<'_> {
         }
         let Some(live) = self.running() else {
             // Without a query, the other members may already know the new address.
-            let all = self.outside().next().is_none() || self.seen.values().any(Observed::looked);
+            let all = self.has_all_hosts() || self.seen.values().any(Observed::looked);
             // A restore needs the new addresses in the files.
-            let moved = Moved::of(self.cluster, &self.seen);
+            let moved = Moved::of(self);
             let is_meant = moved.is_final() || self.cluster.is_forced(Force::Salvage);
             return Vec::from_iter(moved.while_down().filter(|_| all && (self.scope.starts || !is_meant)));
         };
@@ -91,7 +91,7 @@ impl ClusterStart<'_> {
 
     /// Whether the run moves the only member: it is down, or an interrupted run has started it at the new address.
     pub(super) fn moves(&self, member: &Member) -> bool {
-        Moved::of(self.cluster, &self.seen).only_member().is_some_and(|(only, seen)| {
+        Moved::of(self).only_member().is_some_and(|(only, seen)| {
             only.host == member.host && (self.running().is_none() || seen.is_at(&member.peer_url))
         })
     }
@@ -102,7 +102,7 @@ impl ClusterStart<'_> {
         let known = |listed: &LiveMember| {
             // After a restore with etcd 3.4, the database also lists the previous members, which have the same addresses.
             let of = |member: &Member| is_at(listed, &member.peer_url);
-            let holds = |seen: &Observed| seen.data.member_id.as_ref() == Some(&listed.id);
+            let holds = |seen: &Observed| seen.has_data_of(&listed.id);
             self.cluster.members.iter().any(of) || self.seen.values().any(holds)
         };
         let strange: Vec<&LiveMember> = live.members.iter().filter(|listed| !known(listed)).collect();

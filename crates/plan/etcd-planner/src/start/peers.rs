@@ -66,18 +66,18 @@ impl ClusterStart<'_> {
     /// Whether only the certificates of members outside of the run can show that such members may require it.
     pub(super) fn needs_other_certificates(&self) -> bool {
         let open = |name| self.open(name).next().is_some() && !self.seen.values().any(|seen| seen.requires(name));
-        self.outside().next().is_some() && self.peer_name().is_some_and(open)
+        !self.has_all_hosts() && self.peer_name().is_some_and(open)
     }
 
     /// The hosts whose certificates get the name in this run, or else the members that may remain without it.
     fn awaited(&self, name: &str) -> Result<Vec<String>, Vec<String>> {
-        let proved = self.seen.values().chain(self.others.values()).any(|seen| seen.requires(name));
+        let proved = self.seen.values().chain(self.others.seen.values()).any(|seen| seen.requires(name));
         let is_listed =
             |member: &Member| self.listed.as_ref().is_none_or(|list| list.by_url(&member.peer_url).is_some());
         let (mut awaited, mut lacking) = (Vec::new(), Vec::new());
         for member in &self.cluster.members {
-            let own = self.seen.get(member.host.as_str());
-            let Some(seen) = own.or_else(|| self.others.get(member.host.as_str())) else {
+            let own = self.seen(member);
+            let Some(seen) = own.or_else(|| self.others.seen.get(member.host.as_str())) else {
                 lacking.extend((!proved && is_listed(member)).then(|| member.host.clone()));
                 continue;
             };
@@ -119,7 +119,7 @@ impl ClusterStart<'_> {
 
     /// Whether members get the requirement in a further round, because they first restart with other certificates for their peers.
     pub(super) fn restricts_next(&self) -> bool {
-        let restarts_all = self.scope.round == 0 && self.scope.steps.launch && self.outside().next().is_none();
+        let restarts_all = self.scope.round == 0 && self.scope.steps.launch && self.has_all_hosts();
         let is_open = |name| self.open(name).any(|(_, seen)| supports(seen));
         restarts_all && self.peer_name().is_some_and(is_open) && self.seen.values().any(Observed::presents_another)
     }

@@ -6,7 +6,7 @@ use crate::common::answers::HostResults;
 use crate::common::observed::Observed;
 use crate::common::steps::StepList;
 use etcd_errors::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, DataState, Fact};
+use etcd_facts::{Cluster, Fact};
 
 impl ClusterStart<'_> {
     /// Keeps a password that is new, or that only the members have, before etcd or any host gets it.
@@ -21,7 +21,7 @@ impl ClusterStart<'_> {
     /// Refuses a kept password that no member has, because the run would overwrite theirs.
     pub(super) fn outdated_password(&self) -> Option<Refusal> {
         let path = self.cluster.generated_password.as_ref()?.path.display();
-        let members: Vec<&Observed> = self.seen.values().filter(|seen| seen.data.state == DataState::Member).collect();
+        let members: Vec<&Observed> = self.seen.values().filter(|seen| seen.has_member_data()).collect();
         let is_outdated = !members.is_empty()
             && members.iter().all(|seen| seen.has_other_password && !accepts_password(seen))
             && self.cluster.authenticates()
@@ -38,7 +38,7 @@ impl ClusterStart<'_> {
 
 /// Whether the inventory has generated a password without asking the hosts, although one of them may have the cluster's.
 pub(super) fn is_presumed_wrongly(cluster: &Cluster, observed: &HostResults) -> bool {
-    let is_unused = |seen: &Observed| seen.data.state == DataState::Absent && !seen.has_other_password;
+    let is_unused = |seen: &Observed| seen.has_no_data() && !seen.has_other_password;
     cluster.generated_password.as_ref().is_some_and(|password| password.is_presumed)
         && !cluster.hosts.iter().all(|host| observed.found.get(host).is_some_and(is_unused))
 }

@@ -3,11 +3,11 @@
 use super::cluster::ClusterStart;
 use super::joining::Entry;
 use super::{passwords, peers};
-use crate::common::hosts;
 use crate::common::observed::Observed;
+use crate::common::{hosts, jobs};
 use etcd_errors::Force;
 use etcd_facts::desired::Configuration;
-use etcd_facts::{DataState, File, MEMBER_RECORD, Member, Object, PASSWORD_FILE, Policy};
+use etcd_facts::{File, MEMBER_RECORD, Member, Object, PASSWORD_FILE, Policy};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -69,7 +69,7 @@ pub(super) struct Writes {
 
 impl ClusterStart<'_> {
     pub(super) fn bootstraps(&self, member: &Member, seen: &Observed) -> bool {
-        seen.data.state == DataState::Absent && !member.joins
+        seen.has_no_data() && !member.joins
     }
 
     /// Whether it is started only after it was added to the running cluster.
@@ -123,7 +123,7 @@ impl ClusterStart<'_> {
             forces_restart_until_failure: predicts_start || member.is_forced(Force::Restart),
             joins: self.joining.entries.get(&member.host).cloned(),
             inherited: self.inherited(member).filter(|_| !self.joining_jobs(member, seen).is_empty()).cloned(),
-            replacements: self.replacements(seen),
+            replacements: jobs::replacements(self, seen),
             ending_urls: self.ending_urls(),
             writes: Writes::default(),
         }

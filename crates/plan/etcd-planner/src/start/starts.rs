@@ -7,7 +7,6 @@ use crate::common::hosts;
 use crate::common::observed::Observed;
 use crate::common::steps::StepList;
 use etcd_errors::{Findings, Refusal, Work, refusal};
-use etcd_facts::DataState;
 use etcd_os::systemd::OLDEST;
 
 impl ClusterStart<'_> {
@@ -24,10 +23,7 @@ impl ClusterStart<'_> {
             if !has(Action::Configure) && !has(Action::WriteDirectories) {
                 findings.refuse_if(starts, hosts::paths::closed_configuration(member, seen));
             }
-            findings.refuse_if(
-                seen.data.state == DataState::Absent,
-                blocking(&[Work::Start], old_systemd(&member.host, seen)),
-            );
+            findings.refuse_if(seen.has_no_data(), blocking(&[Work::Start], old_systemd(&member.host, seen)));
         }
     }
 }

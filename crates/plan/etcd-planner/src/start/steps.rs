@@ -6,7 +6,7 @@ use super::joining::Entry;
 use crate::common::live::Listing;
 use crate::common::observed::{Observed, runs};
 use crate::common::{disk_space, hosts};
-use etcd_facts::{DataState, Fact, InstallMethod, Member, Rotation, size};
+use etcd_facts::{Fact, InstallMethod, Member, Rotation, size};
 
 type StepList = crate::common::steps::StepList<Action>;
 
@@ -44,7 +44,7 @@ impl ClusterStart<'_> {
     /// What precedes the final plan.
     fn prepare(&self, member: &Member, seen: &Observed, queries: bool, steps: &mut StepList) {
         let host = &member.host;
-        if member.preflight && seen.data.state == DataState::Absent {
+        if member.preflight && seen.has_no_data() {
             steps.add(Action::Preflight, host);
         }
         // A host without a certificate gets one only after the installation, which is too late to find a wrong key.
@@ -93,7 +93,7 @@ impl ClusterStart<'_> {
         }
         let host = &member.host;
         if member.security.copies() {
-            let is_running = seen.data.state == DataState::Member && seen.configured().is_some();
+            let is_running = seen.has_member_data() && seen.configured().is_some();
             let action = if is_running { Action::CopyCertificatesFirst } else { Action::CopyCertificates };
             steps.add(action, host).changes("copy its certificate", "its files differ from yours");
         }
@@ -134,7 +134,7 @@ impl ClusterStart<'_> {
         }
         let step = steps.add(Action::Configure, host);
         // All files of a new member are new.
-        if seen.data.state == DataState::Member {
+        if seen.has_member_data() {
             if let Some(changes) = changes.filter(|changes| !changes.is_empty()) {
                 step.changes("write its files", format!("changes in {}", changes.join(", ")));
             }
@@ -151,7 +151,7 @@ impl ClusterStart<'_> {
         // One host has compared users, roles and permissions.
         let compared = || self.seen.values().filter_map(|seen| seen.authentication_changes.as_ref());
         let is_current = compared().any(Vec::is_empty);
-        let leaves_files = self.cluster.changes_password && (!self.scope.steps.conf || self.outside().next().is_some());
+        let leaves_files = self.cluster.changes_password && (!self.scope.steps.conf || !self.has_all_hosts());
         if !self.scope.steps.auth || !self.cluster.authenticates() || is_current && !leaves_files {
             return;
         }

@@ -1,12 +1,12 @@
 //! Checks the versions of etcd, and decides on which hosts it is installed.
 
 use super::cluster::ClusterStart;
-use crate::common::observed::{Live, Observed, is_wanted_version};
+use crate::common::observed::{Observed, is_wanted_version};
 use crate::common::{hosts, releases};
 use etcd_config::upgrade::{defect, without_defect};
 use etcd_config::version::{KNOWN, Version};
 use etcd_errors::{Command, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, InstallMethod, Member, UnitEtcd};
+use etcd_facts::{DataState, InstallMethod, Live, Member, UnitEtcd};
 use etcd_host::release;
 use std::collections::BTreeSet;
 
@@ -182,7 +182,7 @@ impl ClusterStart<'_> {
     /// Refuses hosts that would join the running cluster with another series of etcd.
     pub(super) fn other_series(&self, live: &Live) -> Vec<Refusal> {
         let joining = self.members_seen().filter(|(member, _)| self.starts_late(member));
-        let archives = releases::from_archives(self.seen.values().chain(self.others.values()));
+        let archives = releases::from_archives(self.seen.values().chain(self.others.seen.values()));
         joining.filter_map(|host| releases::other_series(self.cluster, live, archives, host)).collect()
     }
 

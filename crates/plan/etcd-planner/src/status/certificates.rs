@@ -5,7 +5,7 @@ use crate::common::authorities::ForeignCertificates;
 use crate::common::kubernetes::RENEW;
 use crate::common::observed::Observed;
 use etcd_errors::{Force, Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Member, Trust};
+use etcd_facts::{Member, Trust};
 
 impl ClusterStatus<'_> {
     /// A rotation of the CA that was interrupted.
@@ -36,7 +36,7 @@ impl ClusterStatus<'_> {
                 "the CA in {} has expired, so members accept no new connections: renew it and all certificates with {converge}",
                 member.ca_dir));
         }
-        let expired = self.seen.iter().filter(|(_, seen)| seen.certificate_days().is_some_and(|days| days < 0));
+        let expired = self.seen.iter().filter(|(_, seen)| seen.has_expired_certificate());
         let hosts: Vec<&str> = expired.map(|(host, _)| *host).collect();
         (!hosts.is_empty()).then(|| {
             refusal!(CertificateExpired, hosts.join(","), converge = Playbook::Etcd.run().tag("etcd_cert");
@@ -46,12 +46,11 @@ impl ClusterStatus<'_> {
 
     /// Members whose certificate, or the files beside it, the next run replaces.
     pub(super) fn certificates(&self) -> Vec<String> {
-        let foreign_certificates = ForeignCertificates::of(self.cluster, &self.seen);
-        let rejected = foreign_certificates.rejected(self.cluster, &self.seen);
+        let foreign_certificates = ForeignCertificates::of(self);
+        let rejected = foreign_certificates.rejected(self);
         let foreign_certificates = if rejected.is_some() { foreign_certificates.hosts() } else { Vec::new() };
-        let members = self
-            .managed()
-            .filter(|(host, seen)| seen.data.state == DataState::Member && !foreign_certificates.contains(*host));
+        let members =
+            self.managed().filter(|(host, seen)| seen.has_member_data() && !foreign_certificates.contains(*host));
         let (mut needed, mut messages) = (Vec::new(), Vec::from_iter(rejected.map(String::from)));
         for (host, request) in members.filter_map(|(host, seen)| Some((*host, seen.certificate_request.as_ref()?))) {
             match &request.error {

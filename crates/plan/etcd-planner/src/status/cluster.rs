@@ -1,20 +1,21 @@
 //! A cluster with the facts of its hosts.
 
-use crate::common::answers::{HostResults, read};
+use crate::common::answers::HostResults;
+use crate::common::cluster::ClusterFacts;
 use crate::common::hosts;
 use crate::common::live::{Listing, leading, together};
-use crate::common::observed::{Live, LiveMember, Observed, runs};
+use crate::common::observed::{Observed, runs};
 use crate::health::{self, DefragLimits, MemberRole, MemberStatus};
 use etcd_cluster::guard::quorum;
 use etcd_errors::{ErrorKind, Findings, Playbook, Refusal, refusal};
-use etcd_facts::{ClientFiles, Cluster, DataState, Member, ProcessPlace};
-use std::collections::BTreeMap;
+use etcd_facts::{ClientFiles, Cluster, Live, LiveMember, Member, ProcessPlace};
 
 /// A cluster with the facts of its hosts.
+#[derive(derive_more::Deref)]
 pub(crate) struct ClusterStatus<'a> {
-    pub(crate) cluster: &'a Cluster,
+    #[deref]
+    pub(crate) facts: ClusterFacts<'a>,
     pub(crate) observed: &'a HostResults,
-    pub(crate) seen: BTreeMap<&'a str, Observed>,
     /// The host with the most complete view of the cluster.
     pub(crate) host: Option<&'a str>,
     pub(crate) live: Option<Live>,
@@ -30,10 +31,10 @@ pub(crate) fn has_process(seen: &Observed) -> bool {
 
 impl<'a> ClusterStatus<'a> {
     pub(crate) fn new(cluster: &'a Cluster, observed: &'a HostResults, findings: &mut Findings) -> Self {
-        let seen = read(cluster, observed, findings);
-        let (host, two) = leading(cluster, &seen).map_or_else(|problem| (None, Some(problem)), |host| (host, None));
-        let live = host.and_then(|host| together(&seen, host));
-        Self { cluster, observed, seen, host, live, two }
+        let facts = ClusterFacts::read(cluster, observed, findings);
+        let (host, two) = leading(&facts).map_or_else(|problem| (None, Some(problem)), |host| (host, None));
+        let live = host.and_then(|host| together(&facts, host));
+        Self { facts, observed, host, live, two }
     }
 
     /// All hosts of the inventory, then the members that it lacks.
@@ -45,14 +46,14 @@ impl<'a> ClusterStatus<'a> {
     }
 
     pub(super) fn row(&self, member: Option<&Member>, listed: Option<&LiveMember>) -> MemberStatus {
-        let seen = member.and_then(|member| self.seen.get(member.host.as_str()));
+        let seen = member.and_then(|member| self.seen(member));
         // A member that the inventory lacks has the limits of another one.
         let like = member.or(self.cluster.members.first());
         let limits =
             like.map_or(DefragLimits::DEFAULT, |like| DefragLimits { percent: like.unused.0, bytes: like.unused.1 });
         let row = health::row(self.live.as_ref(), listed, like.map(|like| like.quota), limits);
 
-        let is_stopped = seen.is_some_and(|seen| seen.data.state == DataState::Member && !has_process(seen));
+        let is_stopped = seen.is_some_and(|seen| seen.has_member_data() && !has_process(seen));
         MemberStatus {
             name: member
                 .map(|member| member.name.clone())
@@ -70,7 +71,7 @@ impl<'a> ClusterStatus<'a> {
 
     /// The member of the cluster that is at the host's address, or whose data the host has.
     pub(crate) fn listed(&self, member: &Member) -> Option<&LiveMember> {
-        self.live.as_ref()?.of_host(member, self.seen.get(member.host.as_str()))
+        self.live.as_ref()?.of_host(member, self.seen(member))
     }
 
     /// Whether all hosts answer, and etcd runs on none of them.
@@ -109,7 +110,7 @@ impl<'a> ClusterStatus<'a> {
     /// Why members that run are not those that the inventory describes.
     pub(super) fn unmanaged(&self) -> Option<Refusal> {
         let name = &self.cluster.name;
-        let plain = hosts::plain(self.cluster, &self.seen).filter(|_| self.seen.values().any(has_process));
+        let plain = hosts::plain(self).filter(|_| self.seen.values().any(has_process));
         plain.or_else(|| {
             let others = self.seen.iter().filter(|(host, seen)| has_process(seen) && !runs(seen) && !seen.serving && !self.describes(host, seen));
             let hosts: Vec<&str> = others.map(|(host, _)| *host).collect();

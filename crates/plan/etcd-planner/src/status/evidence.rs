@@ -1,13 +1,14 @@
 //! What the hosts' facts and the inventory give the checks of health: the evidence, and the words for next steps.
 
 use super::cluster::{ClusterStatus, has_process};
-use crate::common::observed::{Observed, members_seen};
+use crate::common::cluster::ClusterFacts;
+use crate::common::observed::Observed;
 use crate::common::{disk_space, jobs};
 use crate::health::{
     CERTIFICATE_WARNING_DAYS, CertificateExpiry, Evidence, Finding, HostFacts, Inventory, Remedy, Witness,
 };
 use etcd_errors::Playbook;
-use etcd_facts::{DataState, Difference, Fact, Hashes, Job, Timer};
+use etcd_facts::{Difference, Fact, Hashes, Job, Timer};
 
 /// No run renews another tool's certificates, so the user needs time to plan that.
 const FOREIGN_CERTIFICATE_WARNING_DAYS: i64 = 30;
@@ -27,7 +28,7 @@ impl Inventory for Described<'_> {
     }
 
     fn next_step(&self, remedy: Remedy<'_>) -> String {
-        let ClusterStatus { cluster, seen, .. } = self.status;
+        let ClusterFacts { cluster, seen } = &self.status.facts;
         let name = &cluster.name;
         let recover = Playbook::Recover.run().limit(name);
         match remedy {
@@ -45,7 +46,7 @@ impl Inventory for Described<'_> {
                 format!("{} there", remedy.by_hand())
             }
             Remedy::RepairJob(job) | Remedy::EnableJob(_, &Timer { job, .. }) => {
-                jobs::repairing(cluster, seen, job).to_string()
+                jobs::repairing(self.status, job).to_string()
             }
             Remedy::MeasureRecorder => format!(
                 "check the disk of etcd_backup_dir, and its member with {}",
@@ -53,7 +54,7 @@ impl Inventory for Described<'_> {
             ),
             Remedy::ExtendRecording => format!(
                 "free space in etcd_backup_dir, or lower etcd_recording_keep and run {}",
-                jobs::repairing(cluster, seen, Job::Recorder)
+                jobs::repairing(self.status, Job::Recorder)
             ),
         }
     }
@@ -61,7 +62,7 @@ impl Inventory for Described<'_> {
 
 impl ClusterStatus<'_> {
     pub(super) fn evidence(&self) -> Evidence {
-        let with_data = members_seen(self.cluster, &self.seen).filter(|(_, seen)| seen.data.state == DataState::Member);
+        let with_data = self.with_data();
         let unread = self.cluster.members.iter().filter(|member| !self.seen.contains_key(member.host.as_str()));
         Evidence {
             name: self.cluster.name.clone(),
@@ -86,16 +87,14 @@ impl ClusterStatus<'_> {
     /// The voters that were removed from the cluster, and not from the inventory.
     fn removed_voters(&self) -> usize {
         let Some(live) = &self.live else { return 0 };
-        let were_members =
-            members_seen(self.cluster, &self.seen).filter(|(_, seen)| seen.data.cluster_id.as_ref() == Some(&live.id));
+        let were_members = self.members_seen().filter(|(_, seen)| seen.data.cluster_id.as_ref() == Some(&live.id));
         were_members.filter(|(member, _)| self.cluster.votes(member) && self.listed(member).is_none()).count()
     }
 
     /// The leader's host has compared the members.
     fn hashes(&self) -> Fact<Hashes> {
         let own = self.live.as_ref().map(|live| &live.id);
-        let mut views =
-            self.seen.values().filter_map(|seen| seen.cluster.as_ref()).filter(|live| Some(&live.id) == own);
+        let mut views = self.views().filter(|live| Some(&live.id) == own);
         let hashes = views.clone().find_map(|live| live.hashes.clone());
         let reason = views.find_map(|live| live.not_compared.clone());
         hashes.ok_or_else(|| reason.unwrap_or_else(|| "the leader's host was not read".to_owned())).into()

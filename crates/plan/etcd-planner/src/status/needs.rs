@@ -5,30 +5,29 @@ use super::{perf, pods};
 use crate::common::hosts::{self, Purpose};
 use crate::common::live::{Listing, is_at};
 use crate::common::moved::Moved;
-use crate::common::observed::{Live, LiveMember, Observed, runs};
+use crate::common::observed::{Observed, runs};
 use crate::common::restore_record::under_way;
-use crate::common::supervision::are_supervised;
 use crate::common::{displaced, force_new_cluster, jobs, kubernetes, releases, shutdowns, v2, zones};
 use crate::health::{Check, Finding, alarm_cause, alarm_kinds, version_range};
 use etcd_errors::{Code, Force, Playbook, Refusal, grouped, refusal};
-use etcd_facts::{AlarmKind, DataState, Job, Member, Urgency};
+use etcd_facts::{AlarmKind, Job, Live, LiveMember, Member, Urgency};
 use itertools::Itertools;
 
 impl ClusterStatus<'_> {
     /// All needs, in no particular order.
     pub(super) fn needs(&self) -> Vec<Finding> {
         let mut needs = self.slow();
-        needs.extend(super::logins::findings(self.cluster, &self.seen));
+        needs.extend(super::logins::findings(self));
         let mut add = |code, urgency, messages: Vec<String>| {
             needs.extend(messages.into_iter().map(|message| Finding::new(code, urgency, message)));
         };
 
         // First, because it is the cause of an outage, and a cluster that started empty has no other finding.
-        let displaced = displaced::refusal(self.cluster, &self.seen);
+        let displaced = displaced::refusal(self);
         add(Check::Members, Urgency::Critical, Refusal::messages(displaced.as_slice()));
 
         let (outage, alarms) = (self.outage(), self.alarms());
-        let by_hand = Vec::from_iter(hosts::manual_repair(self.cluster, &self.seen));
+        let by_hand = Vec::from_iter(hosts::manual_repair(self));
         for cause in &outage {
             add(check_of(cause), Urgency::Critical, vec![cause.message.clone()]);
         }
@@ -36,8 +35,8 @@ impl ClusterStatus<'_> {
         add(Check::Members, Urgency::Critical, Refusal::messages(&by_hand));
         let critical = [outage, alarms, by_hand].concat();
 
-        let mut of_hosts = hosts::problems(self.cluster, &self.seen, Purpose::Repair);
-        let unmanaged = hosts::not_taken_over(self.cluster, &self.seen);
+        let mut of_hosts = hosts::problems(self, Purpose::Repair);
+        let unmanaged = hosts::not_taken_over(self);
         of_hosts.retain(|problem| !critical.contains(problem) && Some(problem) != unmanaged.as_ref());
         let unmanaged = unmanaged.filter(|problem| !critical.contains(problem));
         add(Check::Inventory, Urgency::Note, unmanaged.into_iter().map(String::from).collect());
@@ -46,8 +45,8 @@ impl ClusterStatus<'_> {
         add(Check::Hosts, Urgency::Warning, self.pods());
         add(Check::Hosts, Urgency::Warning, self.external_control_plane().into_iter().collect());
         add(Check::Hosts, Urgency::Note, zones::risks(self.cluster, |_| true));
-        add(Check::Hosts, Urgency::Note, Refusal::messages(&shutdowns::scheduled(&self.seen)));
-        add(Check::Hosts, Urgency::Note, shutdowns::automatic(&self.seen).into_iter().collect());
+        add(Check::Hosts, Urgency::Note, Refusal::messages(&shutdowns::scheduled(self)));
+        add(Check::Hosts, Urgency::Note, shutdowns::automatic(self).into_iter().collect());
         add(Check::Disks, Urgency::Warning, self.small_disks());
 
         if !self.is_hidden() && self.split_pods().is_none() {
@@ -65,7 +64,7 @@ impl ClusterStatus<'_> {
 
         add(Check::Certificates, Urgency::Warning, self.rotating().into_iter().collect());
         // An expired CA issues nothing, and its renewal replaces all certificates. A move to TLS issues them too.
-        if self.with_expired_ca().is_none() && hosts::plain(self.cluster, &self.seen).is_none() {
+        if self.with_expired_ca().is_none() && hosts::plain(self).is_none() {
             add(Check::Certificates, Urgency::Warning, self.certificates());
         }
 
@@ -74,7 +73,7 @@ impl ClusterStatus<'_> {
             None => add(Check::Advisories, Urgency::Warning, self.insecure().into_iter().collect()),
         }
         add(Check::Jobs, Urgency::Warning, self.differing_jobs());
-        add(Check::Backups, Urgency::Warning, v2::finding(self.cluster, &self.seen).into_iter().collect());
+        add(Check::Backups, Urgency::Warning, v2::finding(self).into_iter().collect());
         add(Check::Backups, Urgency::Note, self.without_backups().into_iter().collect());
         add(Check::Inventory, Urgency::Note, self.pending());
         needs
@@ -82,8 +81,8 @@ impl ClusterStatus<'_> {
 
     /// Why the cluster does not serve, or must not be changed otherwise.
     pub(crate) fn outage(&self) -> Vec<Refusal> {
-        let restoring = under_way(self.cluster, &self.seen);
-        let alone = force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some());
+        let restoring = under_way(self);
+        let alone = force_new_cluster::interrupted(self, self.live.is_some());
         let mut urgent: Vec<Refusal> = restoring.into_iter().chain(alone).chain(self.unclear()).collect();
         if urgent.is_empty() {
             urgent.extend(self.leaderless().map(|usual| self.or_by_hand(usual)));
@@ -100,7 +99,7 @@ impl ClusterStatus<'_> {
             return self.two.clone().into_iter().chain([unmanaged]).collect();
         }
         // Members with expired certificates reject each other, and us.
-        let expired = kubernetes::expired(&self.seen).or_else(|| self.expired().map(|usual| self.or_by_hand(usual)));
+        let expired = kubernetes::expired(self).or_else(|| self.expired().map(|usual| self.or_by_hand(usual)));
         let denied = self.denied().filter(|_| expired.is_none() && self.live.is_none()).map(|reason| {
             let name = &self.cluster.name;
             if self.is_undescribed() {
@@ -125,22 +124,22 @@ impl ClusterStatus<'_> {
                 "nothing is known of cluster {name}, because none of its hosts answers: bring them back"));
         }
         let of_pod = self.seen.iter().find_map(|(host, seen)| kubernetes::lost_address(host, seen));
-        if let Some(moved) = of_pod.or_else(|| Moved::of(self.cluster, &self.seen).all()) {
+        if let Some(moved) = of_pod.or_else(|| Moved::of(self).all()) {
             return Some(moved);
         }
         if self.seen.values().any(|seen| seen.host.dormant().is_some() && !seen.is_supervised()) {
-            return hosts::not_taken_over(self.cluster, &self.seen);
+            return hosts::not_taken_over(self);
         }
-        let are_ours = self.seen.len() == self.cluster.members.len() && !are_supervised(self.cluster, &self.seen);
+        let are_ours = self.seen.len() == self.cluster.members.len() && !self.are_supervised();
         let all = |is: fn(&Observed) -> bool| are_ours && self.seen.values().all(is);
-        if all(|seen| seen.data.state == DataState::Absent && seen.note.is_none() && seen.data.unmounted.is_none()) {
-            let mut problems = hosts::problems(self.cluster, &self.seen, Purpose::Repair).into_iter();
+        if all(|seen| seen.has_no_data() && seen.note.is_none() && seen.data.unmounted.is_none()) {
+            let mut problems = hosts::problems(self, Purpose::Repair).into_iter();
             let other = problems.find(|problem| problem.code == Code::ForeignInstance);
             return other.or(Some(refusal!(NoLeader, name, converge = Playbook::Etcd, recover = Playbook::Recover;
                 "cluster {name} does not exist yet: create it with {converge}; if its hosts replace lost ones, see \
                  first what {recover} says")));
         }
-        if all(|seen| seen.data.state == DataState::Member && !has_process(seen)) {
+        if all(|seen| seen.has_member_data() && !has_process(seen)) {
             return Some(refusal!(NoLeader, name, converge = Playbook::Etcd;
                 "cluster {name} is stopped on all its hosts: start it with {converge}"));
         }
@@ -177,12 +176,12 @@ impl ClusterStatus<'_> {
 
     /// Advice that names a repair or, where that would refuse the members of another installer, the steps by hand.
     fn or_by_hand(&self, usual: Refusal) -> Refusal {
-        hosts::or_repair(self.cluster, &self.seen, usual)
+        hosts::or_repair(self, usual)
     }
 
     /// Operations that are too slow for etcd.
     fn slow(&self) -> Vec<Finding> {
-        let measured = |member: &Member| self.seen.get(member.host.as_str())?.perf.as_ref()?.known().cloned();
+        let measured = |member: &Member| self.seen(member)?.perf.as_ref()?.known().cloned();
         let perfs = self.cluster.members.iter().filter_map(|member| Some((member, Ok(measured(member)?))));
         perf::Measurements { perfs: perfs.collect(), compares: false }.findings()
     }
@@ -214,7 +213,7 @@ impl ClusterStatus<'_> {
         // Without a leader, the member list is unknown.
         let live = self.live.as_ref()?;
         let Some(listed) = listed else {
-            let rest = if are_supervised(self.cluster, &self.seen) {
+            let rest = if self.are_supervised() {
                 format!(": {} repairs that, or says how", Playbook::Recover)
             } else if self.seen.values().any(|seen| seen.unmanaged().is_some()) {
                 format!(", which another installer has set up: {}", hosts::JOIN)
@@ -234,7 +233,7 @@ impl ClusterStatus<'_> {
             };
             return Some(format!("{label} of cluster {name} is at {}, {rest}", listed.peer_urls.join(",")));
         }
-        let own = seen.data.member_id.as_ref() == Some(&listed.id);
+        let own = seen.has_data_of(&listed.id);
         match (healthy, own) {
             (true, false) => Some(format!(
                 "{label} serves on {host}, but {} there does not have its data, which may be lost when etcd stops: save a snapshot now with {backup}, then see what {recover} says",
@@ -269,7 +268,7 @@ impl ClusterStatus<'_> {
     pub(crate) fn mixed(&self) -> Option<Refusal> {
         let name = &self.cluster.name;
         let (oldest, newest) = &version_range(self.live.as_ref()?)?;
-        if kubernetes::is_kubeadm(self.cluster, &self.seen) {
+        if self.is_kubeadm() {
             return Some(refusal!(UpgradeUnfinished, name;
                 "the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with kubeadm upgrade node"));
         } else if self.managed().next().is_none() {
@@ -326,14 +325,14 @@ fn check_of(cause: &Refusal) -> Check {
 
 /// What brings back a member that does not serve.
 fn next_step_when_down(member: &Member, seen: &Observed, listed: &LiveMember, live: &Live) -> String {
-    let own = seen.data.member_id.as_ref() == Some(&listed.id);
+    let own = seen.has_data_of(&listed.id);
     // A member that was stopped because of its data must not start with that again.
     let starts = own && !runs(seen) && !seen.data.alone && !live.accuses(listed);
     if let Some(next) = pods::starting(seen) {
         next
     } else if seen.foreign_unit().is_some() {
         format!("{}; {} repairs it", seen.activity(), Playbook::Recover)
-    } else if seen.host.dormant().is_some() && seen.data.state == DataState::Absent {
+    } else if seen.host.dormant().is_some() && seen.has_no_data() {
         format!("its data is gone, so run etcdctl member remove {}; then {}", listed.id, hosts::JOIN)
     } else if let Some(installer) = seen.host.dormant() {
         installer.starting()

@@ -5,21 +5,19 @@ use crate::common::kubernetes;
 use crate::common::observed::Observed;
 use crate::common::restore_record::{under_way, unfinished};
 use etcd_errors::{Playbook, Refusal, refusal};
-use etcd_facts::DataState;
 
 impl ClusterStatus<'_> {
     /// Pods that run clusters of their own. Their IDs do not show that, because they may be the same.
     pub(super) fn split_pods(&self) -> Option<Refusal> {
-        let empty = kubernetes::bootstrapped(self.cluster, &self.seen);
-        let Some(member) = empty.first() else { return kubernetes::apart(self.cluster, &self.seen) };
+        let empty = kubernetes::bootstrapped(self);
+        let Some(member) = empty.first() else { return kubernetes::apart(self) };
         Some(refusal!(SplitCluster, member.host, recover = Playbook::Recover;
-            "{}, which its API server may serve: {recover} repairs it", kubernetes::bootstrapped_cause(&empty, &self.seen)))
+            "{}, which its API server may serve: {recover} repairs it", kubernetes::bootstrapped_cause(&empty, self)))
     }
 
     /// The status does not inspect the API servers of an external etcd, so only the record of a restore shows that they may be stopped.
     pub(super) fn external_control_plane(&self) -> Option<String> {
-        let finish =
-            unfinished(self.cluster, &self.seen).filter(|_| !self.cluster.kubernetes.api_servers.is_empty())?;
+        let finish = unfinished(self).filter(|_| !self.cluster.kubernetes.api_servers.is_empty())?;
         Some(format!(
             "a restore has not finished, so the control plane of Kubernetes may be stopped: finish it with {finish}"
         ))
@@ -28,7 +26,7 @@ impl ClusterStatus<'_> {
     /// Pods that are down.
     pub(super) fn pods(&self) -> Vec<String> {
         let mut messages = Vec::new();
-        let is_restoring = under_way(self.cluster, &self.seen).is_some();
+        let is_restoring = under_way(self).is_some();
         for (host, facts) in &self.seen {
             let Some(pod) = facts.pod() else { continue };
             if pod.control_plane_stopped && !is_restoring {
@@ -49,7 +47,7 @@ impl ClusterStatus<'_> {
 /// The next step for a pod that does not run.
 pub(super) fn starting(facts: &Observed) -> Option<String> {
     let (pod, recover) = (facts.pod().filter(|pod| !pod.runs)?, Playbook::Recover);
-    Some(if facts.data.state != DataState::Member {
+    Some(if !facts.has_member_data() {
         format!("the kubelet cannot start it without its data; {recover} repairs it")
     } else if pod.stopped {
         format!("a run has hidden its manifest from the kubelet; {recover} starts it")

@@ -4,7 +4,7 @@ use super::cluster::ClusterStatus;
 use crate::common::jobs;
 use crate::common::observed::Observed;
 use etcd_errors::Playbook;
-use etcd_facts::{DataState, Difference, Job};
+use etcd_facts::{Difference, Job};
 use itertools::Itertools;
 
 impl ClusterStatus<'_> {
@@ -26,9 +26,9 @@ impl ClusterStatus<'_> {
 
     /// Jobs that differ from the inventory, or between the members.
     pub(super) fn differing_jobs(&self) -> Vec<String> {
-        let mut messages = jobs::unscheduled(self.cluster, &self.seen);
+        let mut messages = jobs::unscheduled(self);
         messages.extend(self.out_of_step());
-        messages.extend(jobs::findings(self.cluster, &self.seen, is_news));
+        messages.extend(jobs::findings(self, is_news));
         messages
     }
 
@@ -37,7 +37,7 @@ impl ClusterStatus<'_> {
         let timers = self.seen.values().filter(|seen| !jobs::differs(seen, Job::Backup));
         let is_same = timers.filter_map(|seen| seen.schedules.get(&Job::Backup.unit_file())).all_equal();
         (!is_same).then(|| {
-            let next = jobs::naming(self.cluster, &self.seen, Job::Backup);
+            let next = jobs::naming(self, Job::Backup);
             format!("the members of cluster {} have different schedules for backups: {next}", self.cluster.name)
         })
     }
@@ -46,5 +46,5 @@ impl ClusterStatus<'_> {
 /// A timer that does not run has a finding with the cause.
 fn is_news(observed: &Observed, job: Job, difference: &Difference) -> bool {
     let is_idle = observed.timers.iter().flatten().any(|timer| timer.job == job && timer.obstacle().is_some());
-    observed.data.state == DataState::Member && !(is_idle && matches!(difference, Difference::Outdated(_)))
+    observed.has_member_data() && !(is_idle && matches!(difference, Difference::Outdated(_)))
 }

@@ -1,10 +1,10 @@
 //! A cluster with the facts of its hosts, and its members.
 
 use super::request::UpgradeRequest;
-use crate::common::observed::{Live, LiveMember, Observed};
+use crate::common::cluster::ClusterFacts;
+use crate::common::observed::Observed;
 use etcd_config::version::Version;
-use etcd_facts::{Cluster, Member};
-use std::collections::BTreeMap;
+use etcd_facts::{Live, LiveMember, Member};
 
 /// A host of the inventory and its member in the cluster.
 pub(super) struct Candidate<'a> {
@@ -17,10 +17,11 @@ pub(super) struct Candidate<'a> {
 }
 
 /// A cluster with the facts of its hosts.
+#[derive(derive_more::Deref)]
 pub(super) struct ClusterUpgrade<'a> {
-    pub(super) cluster: &'a Cluster,
+    #[deref]
+    pub(super) facts: ClusterFacts<'a>,
     pub(super) request: &'a UpgradeRequest,
-    pub(super) seen: BTreeMap<&'a str, Observed>,
     /// The combined view of all hosts that know a leader. `None` if there is none.
     pub(super) live: Option<Live>,
     pub(super) check_mode: bool,

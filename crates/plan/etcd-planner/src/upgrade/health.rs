@@ -2,9 +2,8 @@
 //! same data. Only one may be down, and is upgraded first.
 
 use super::cluster::{Candidate, ClusterUpgrade};
-use crate::common::observed::{Live, LiveMember};
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
-use etcd_facts::AlarmKind;
+use etcd_facts::{AlarmKind, Live, LiveMember};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 
@@ -111,7 +110,7 @@ impl ClusterUpgrade<'_> {
         if live.members.len() < 2 {
             return None;
         }
-        let mut views = self.seen.values().filter_map(|seen| seen.cluster.as_ref()).filter(|view| view.id == live.id);
+        let mut views = self.views().filter(|view| view.id == live.id);
         let Some(hashes) = views.find_map(|view| view.hashes.as_ref()) else {
             return Some(refusal!(NotCompared, name;
                 "the data of the members of cluster {name} could not be compared: run the same command again"));

@@ -6,7 +6,7 @@
 use super::cluster::ClusterUpgrade;
 use super::plan::{Action, ClusterPlan, HostPlan, Upgrade};
 use crate::common::observed::runs;
-use etcd_facts::{DataState, Member};
+use etcd_facts::Member;
 use std::collections::BTreeMap;
 
 impl ClusterUpgrade<'_> {
@@ -15,7 +15,7 @@ impl ClusterUpgrade<'_> {
     pub(super) fn interrupted(&self) -> Option<(&Member, &str)> {
         let mut found = None;
         for member in &self.cluster.members {
-            let seen = self.seen.get(member.host.as_str()).filter(|seen| seen.data.state == DataState::Member)?;
+            let seen = self.seen(member).filter(|seen| seen.has_member_data())?;
             match seen.upgrading && !seen.serving {
                 true if found.is_none() => found = Some((member, seen.version.as_deref()?)),
                 false if runs(seen) => {}

@@ -4,12 +4,12 @@ use super::cluster::{Candidate, ClusterUpgrade};
 use super::plan::{Action, ClusterPlan, HostPlan, Upgrade};
 use super::route::Route;
 use crate::common::disk_space;
-use crate::common::observed::Live;
 use crate::common::steps::Row;
 use crate::common::waves::awaits_consumers;
 use etcd_config::upgrade::{Gate, UpgradeStep};
 use etcd_config::version::Version;
 use etcd_errors::{Findings, grouped};
+use etcd_facts::Live;
 use std::collections::BTreeMap;
 
 /// The turn of a member. One that is down comes first, because the others have the quorum without it, and the leader

@@ -2,7 +2,6 @@
 
 use super::cluster::{Candidate, ClusterUpgrade};
 use crate::common::applications::Program;
-use crate::common::observed::Live;
 use crate::common::releases::archive;
 use etcd_config::upgrade::{
     Defect, Gate, KnownReleases, NoPath, UpgradeStep, advisories, defect, is_newer, path, security_floor,
@@ -10,7 +9,7 @@ use etcd_config::upgrade::{
 };
 use etcd_config::version::{KNOWN, Version};
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
-use etcd_facts::{AuthState, InstallMethod};
+use etcd_facts::{AuthState, InstallMethod, Live};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 

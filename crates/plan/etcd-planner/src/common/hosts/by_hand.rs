@@ -2,10 +2,10 @@
 //! down, and a takeover needs a cluster that serves, so advice that names a repair or a takeover would go in a circle.
 
 use super::check::HostCheck;
-use crate::common::observed::{Observed, members_seen};
+use crate::common::cluster::ClusterFacts;
+use crate::common::observed::Observed;
 use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, quoted, refusal};
-use etcd_facts::{AlarmKind, Cluster, DataState, Member};
-use std::collections::BTreeMap;
+use etcd_facts::{AlarmKind, Member};
 
 /// How a snapshot takes the place of a member's data.
 pub(crate) const RESTORE: &str = "stop all members, copy one snapshot to all, and on each: move its data directory \
@@ -26,14 +26,13 @@ pub(super) fn or_salvage(refusal: Refusal) -> Refusal {
 }
 
 /// The steps for a cluster of another installer that has running members, and does not work. `None` for any other.
-pub(super) fn repair_by_hand(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    let running = Vec::from_iter(
-        members_seen(cluster, seen).filter(|(_, seen)| seen.unmanaged().is_some() && !seen.is_supervised()),
-    );
+pub(super) fn repair_by_hand(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    let running =
+        Vec::from_iter(facts.members_seen().filter(|(_, seen)| seen.unmanaged().is_some() && !seen.is_supervised()));
     let (cause, steps) =
         expired(&running).or_else(|| split(&running)).or_else(|| alarm(&running)).or_else(|| no_quorum(&running))?;
 
-    let (name, takeover) = (&cluster.name, Playbook::Adopt.run().limit(&cluster.name).tag("etcd_takeover"));
+    let (name, takeover) = (&facts.cluster.name, Playbook::Adopt.run().limit(&facts.cluster.name).tag("etcd_takeover"));
     Some(refusal!(NotTakenOver, name, takeover = takeover.after(Manual::RepairHost);
         "another installer has set up cluster {name}, and {cause}, which no run repairs before a takeover: {steps}; \
          {}; once all members serve, this takes them over: {takeover}", etcdctl_options(running.first()?.0)))
@@ -42,8 +41,8 @@ pub(super) fn repair_by_hand(cluster: &Cluster, seen: &BTreeMap<&str, Observed>)
 /// How the members that are down under this unit serve again. Started as they are, those without data would found an empty cluster.
 pub(super) fn reviving(unit: &str, checks: &[HostCheck<'_>]) -> String {
     let unit = quoted(unit);
-    let down = Vec::from_iter(checks.iter().filter(|check| check.facts.dormant().is_some()));
-    let empty = down.iter().filter(|check| check.seen.data.state == DataState::Absent);
+    let down = Vec::from_iter(checks.iter().filter(|check| check.seen.host.dormant().is_some()));
+    let empty = down.iter().filter(|check| check.seen.has_no_data());
     let empty = Vec::from_iter(empty.map(|check| check.member.host.as_str()));
 
     let mut steps = Vec::new();
@@ -78,7 +77,7 @@ fn etcdctl_options(member: &Member) -> String {
 type Running<'a> = [(&'a Member, &'a Observed)];
 
 fn expired(running: &Running<'_>) -> Option<(String, String)> {
-    let expired = running.iter().filter(|(_, seen)| seen.certificate_days().is_some_and(|days| days < 0));
+    let expired = running.iter().filter(|(_, seen)| seen.has_expired_certificate());
     let hosts = Vec::from_iter(expired.map(|(member, _)| member.host.as_str()));
     let steps = "have the same CA issue new ones with the same names, which openssl x509 -text -in FILE shows, and put \
                  them in the places of cert-file and peer-cert-file; etcd reads them without a restart";

@@ -1,14 +1,14 @@
 //! Expired certificates of members with another installer's unit. No run writes their files, so the message has all that new ones need.
 
-use crate::common::observed::Observed;
+use crate::common::cluster::ClusterFacts;
 use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, refusal};
 use etcd_facts::{ExpiredCertificate, ForeignUnit};
 use itertools::Itertools;
-use std::collections::BTreeMap;
 
 /// `None` if none has expired.
-pub(crate) fn expired_files(name: &str, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    let units = || seen.iter().filter_map(|(host, seen)| Some((*host, seen.foreign_unit()?)));
+pub(crate) fn expired_files(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    let name = &facts.cluster.name;
+    let units = || facts.seen.iter().filter_map(|(host, seen)| Some((*host, seen.foreign_unit()?)));
     let files = grouped(units().flat_map(|(host, unit)| unit.expired.iter().map(move |file| (file, host))));
     if files.is_empty() {
         return None;

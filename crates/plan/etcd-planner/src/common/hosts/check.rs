@@ -1,7 +1,7 @@
 //! What all checks of a host begin with.
 
 use crate::common::observed::Observed;
-use etcd_facts::{Host, Member};
+use etcd_facts::Member;
 
 /// The unit of a member.
 pub(super) const UNIT: &str = "etcd.service";
@@ -32,7 +32,6 @@ impl Purpose {
 pub(super) struct HostCheck<'a> {
     pub(super) member: &'a Member,
     pub(super) seen: &'a Observed,
-    pub(super) facts: &'a Host,
 }
 
 /// What works for the members of another installer.

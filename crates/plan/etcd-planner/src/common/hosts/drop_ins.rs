@@ -8,7 +8,7 @@ use std::path::Path;
 impl HostCheck<'_> {
     pub(super) fn changed_by_drop_ins(&self) -> Vec<Refusal> {
         let host = &self.member.host;
-        let drop_ins = match &self.facts.drop_ins {
+        let drop_ins = match &self.seen.host.drop_ins {
             Fact::Known(drop_ins) => drop_ins,
             Fact::Unknown(reason) => {
                 return vec![refusal!(DropIn, host; "the drop-ins of {UNIT} on {host} cannot be read: {reason}")];
@@ -25,7 +25,7 @@ impl HostCheck<'_> {
 
     /// Drop-ins of this unit, without those for all services.
     pub(super) fn own_drop_ins(&self) -> Option<String> {
-        let drop_ins = self.facts.drop_ins.known()?.iter().filter(|drop_in| is_own(&drop_in.path));
+        let drop_ins = self.seen.host.drop_ins.known()?.iter().filter(|drop_in| is_own(&drop_in.path));
         let paths: Vec<String> = drop_ins.map(|drop_in| drop_in.path.display().to_string()).collect();
         (!paths.is_empty()).then(|| paths.join(", "))
     }

@@ -5,7 +5,7 @@ use super::check::{HostCheck, Purpose, UNIT, WITHOUT_TAKEOVER};
 use crate::common::observed::Observed;
 use etcd_cluster::membership::address;
 use etcd_errors::{Command, Force, Manual, Playbook, Refusal, listed, refusal};
-use etcd_facts::{Configured, DataState, EtcdProcess, Fact, Holds, Installer, Member, ProcessPlace, Settings};
+use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Installer, Member, ProcessPlace, Settings};
 use std::path::Path;
 
 /// The maximum length of a command line in messages.
@@ -16,7 +16,7 @@ pub(crate) fn replaced(member: &Member, seen: &Observed) -> Vec<String> {
     if !member.is_forced(Force::Foreign) {
         return Vec::new();
     }
-    let check = HostCheck { member, seen, facts: &seen.host };
+    let check = HostCheck { member, seen };
     let units = check
         .others()
         .filter(|process| is_without_keys(process) && !check.is_neighbour(process))
@@ -26,8 +26,8 @@ pub(crate) fn replaced(member: &Member, seen: &Observed) -> Vec<String> {
 
 /// The message about members of another installer that have no process. `None` if there are none.
 pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
-    let installer = checks.iter().find_map(|check| check.facts.dormant())?;
-    let same = checks.iter().filter(|check| check.facts.dormant() == Some(installer));
+    let installer = checks.iter().find_map(|check| check.seen.host.dormant())?;
+    let same = checks.iter().filter(|check| check.seen.host.dormant() == Some(installer));
     let hosts: Vec<&str> = same.map(|check| check.member.host.as_str()).collect();
     let (subject, hosts, start) = (hosts.join(","), listed(&hosts), installer.starting());
     Some(match installer {
@@ -57,7 +57,7 @@ pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
 pub(super) fn other_pod(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     checks.iter().filter(|check| check.is_unmanaged()).find_map(|check| {
         let pod =
-            check.facts.installer.as_ref().filter(|installer| matches!(installer, Installer::StaticPod { .. }))?;
+            check.seen.host.installer.as_ref().filter(|installer| matches!(installer, Installer::StaticPod { .. }))?;
         check.seen.unmanaged()?.unit.is_none().then(|| {
             refusal!(NotTakenOver, name;
                 "another installer has set up the members of cluster {name} as {pod}, which cannot be read as one of \
@@ -70,7 +70,7 @@ impl HostCheck<'_> {
     /// Refuses other instances, each with the next step.
     pub(super) fn foreign(&self, purpose: Purpose) -> Vec<Refusal> {
         let host = &self.member.host;
-        if let Fact::Unknown(reason) = &self.facts.processes {
+        if let Fact::Unknown(reason) = &self.seen.host.processes {
             return vec![refusal!(ForeignInstance, host; "cannot list the processes of {host}: {reason}")];
         }
         let mut problems = Vec::new();
@@ -83,7 +83,8 @@ impl HostCheck<'_> {
                 problems.push(self.another(process, purpose));
             }
         }
-        let beneath = self.processes().filter(|process| is_in_unit(process) && process.place == ProcessPlace::Beneath);
+        let beneath =
+            self.seen.processes().filter(|process| is_in_unit(process) && process.place == ProcessPlace::Beneath);
         if purpose.writes() {
             problems.extend(beneath.map(|process| self.beneath(process)));
         }
@@ -96,10 +97,6 @@ impl HostCheck<'_> {
         problems
     }
 
-    pub(super) fn processes(&self) -> impl Iterator<Item = &EtcdProcess> {
-        self.facts.processes.known().into_iter().flatten()
-    }
-
     /// Processes other than the member's.
     fn others(&self) -> impl Iterator<Item = &EtcdProcess> {
         let own = |process: &EtcdProcess| {
@@ -107,7 +104,7 @@ impl HostCheck<'_> {
             is_in_unit(process)
                 && (process.place == ProcessPlace::Beneath || process.place == ProcessPlace::Here && same)
         };
-        self.processes().filter(move |process| !own(process))
+        self.seen.processes().filter(move |process| !own(process))
     }
 
     /// Whether these are settings of the inventory's member. Either its name or its address may have changed.
@@ -122,7 +119,7 @@ impl HostCheck<'_> {
         let settings = self.seen.unmanaged().and_then(|process| process.settings.known());
         let fixed = self.seen.supervised().map(|own| &own.settings);
         let settings = settings.or(fixed.filter(|settings| settings.data_dir == Path::new(&self.member.data_dir)));
-        settings.is_some_and(|settings| self.is_same(settings)) || self.facts.dormant().is_some()
+        settings.is_some_and(|settings| self.is_same(settings)) || self.seen.host.dormant().is_some()
     }
 
     /// Whether a process belongs to a second cluster with its own unit, data and ports, beside one that exists.
@@ -141,7 +138,7 @@ impl HostCheck<'_> {
             && process.unit.is_some()
             && !is_in_unit(process)
             && process.config_file.as_deref() != Some(Path::new("/etc/etcd/etcd.conf"));
-        is_apart && has_own_files && (self.member.joins || self.seen.data.state == DataState::Member)
+        is_apart && has_own_files && (self.member.joins || self.seen.has_member_data())
     }
 
     /// Refuses to replace the executable of such a process.
@@ -150,7 +147,8 @@ impl HostCheck<'_> {
         let shares = |process: &&EtcdProcess| {
             self.is_neighbour(process) && process.command.first().is_some_and(|path| path == LINK)
         };
-        let unit = self.processes().find(shares).filter(|_| !self.member.is_forced(Force::Release))?.unit.as_ref()?;
+        let unit =
+            self.seen.processes().find(shares).filter(|_| !self.member.is_forced(Force::Release))?.unit.as_ref()?;
         let host = &self.member.host;
         Some(
             refusal!(SharedExecutable, host, force = Force::Release; "{unit} on {host} runs {LINK} too, and would start with the new release: give it a copy (install -D {LINK} /opt/{0}/etcd), name that in its ExecStart, and restart it; to upgrade anyway: {force}", unit.trim_end_matches(".service")),
@@ -202,7 +200,7 @@ impl HostCheck<'_> {
 
     /// The message about the member's own process if its files are no longer in its data directory.
     fn beneath(&self, process: &EtcdProcess) -> Refusal {
-        let mount = self.facts.data_mount.known().map(|mount| mount.display().to_string()).unwrap_or_default();
+        let mount = self.seen.host.data_mount.known().map(|mount| mount.display().to_string()).unwrap_or_default();
         refusal!(DiskNotMounted, self.member.host;
             "etcd on {} (process {}) uses files that are no longer in {}, because {mount} was mounted over them, or the directory was moved: its data is lost when the process ends; if you need it, save a snapshot (ETCDCTL_ENDPOINTS={} etcdctl snapshot save FILE); then stop etcd (systemctl stop etcd), and run the same command again",
             self.member.host, process.pid, self.member.data_dir, self.member.client_url)
@@ -212,9 +210,9 @@ impl HostCheck<'_> {
     fn configured(&self) -> Option<Refusal> {
         let host = &self.member.host;
         let own = self.seen.data.member_id.as_deref();
-        let configured = match &self.facts.configured {
+        let configured = match &self.seen.host.configured {
             Fact::Known(configured) => configured.as_ref()?,
-            Fact::Unknown(reason) if self.seen.data.state == DataState::Absent => {
+            Fact::Unknown(reason) if self.seen.has_no_data() => {
                 return Some(refusal!(ForeignInstance, host;
                     "cannot read the etcd configuration of {host} ({reason}), so another instance with data may be configured there: correct the file, or rename it"));
             }

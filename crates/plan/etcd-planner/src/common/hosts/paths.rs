@@ -1,13 +1,13 @@
 //! Checks the paths of the parts that a run writes or starts: files of others, closed directories, and who can change root's programs.
 
-use crate::common::observed::{Observed, members_seen};
+use crate::common::cluster::ClusterFacts;
+use crate::common::observed::Observed;
 use etcd_errors::{Force, Refusal, refusal};
-use etcd_facts::{Cluster, ForeignFile, Found, Member, Obstruction, Part};
+use etcd_facts::{ForeignFile, Found, Member, Obstruction, Part};
 use etcd_host::release::Releases;
 use etcd_host::{access, mark};
 use etcd_os::programs::quoted;
 use itertools::Itertools;
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// Refuses to write these parts on a host.
@@ -29,8 +29,8 @@ pub(crate) fn unwritable(member: &Member, observed: &Observed, parts: &[Part]) -
 }
 
 /// Refuses to write these parts on each host of a cluster where [`unwritable`] does.
-pub(crate) fn all_unwritable(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, parts: &[Part]) -> Vec<Refusal> {
-    members_seen(cluster, observed).flat_map(|(member, observed)| unwritable(member, observed, parts)).collect()
+pub(crate) fn all_unwritable(facts: &ClusterFacts<'_>, parts: &[Part]) -> Vec<Refusal> {
+    facts.members_seen().flat_map(|(member, observed)| unwritable(member, observed, parts)).collect()
 }
 
 /// Whether the user has asked to replace the file. To ask for another release is to ask that for the executables that the member has now.
@@ -57,8 +57,9 @@ pub(crate) fn closed_configuration(member: &Member, observed: &Observed) -> Opti
 }
 
 /// Refuses the hosts of a cluster on which the collection's unit could not start.
-pub(crate) fn all_unstartable(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
-    members_seen(cluster, observed)
+pub(crate) fn all_unstartable(facts: &ClusterFacts<'_>) -> Vec<Refusal> {
+    facts
+        .members_seen()
         .flat_map(|(member, observed)| {
             unstartable(member, observed).into_iter().chain(closed_configuration(member, observed))
         })
@@ -66,9 +67,9 @@ pub(crate) fn all_unstartable(cluster: &Cluster, observed: &BTreeMap<&str, Obser
 }
 
 /// Refuses the hosts of a cluster on which fapolicyd denies the tools of the member's release, which a restore runs outside of the sandbox.
-pub(crate) fn all_untrusted_tools(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
+pub(crate) fn all_untrusted_tools(facts: &ClusterFacts<'_>) -> Vec<Refusal> {
     // For the others, `unstartable` names the same programs.
-    let unwatched = members_seen(cluster, observed).filter(|(member, observed)| !is_watched(member, observed));
+    let unwatched = facts.members_seen().filter(|(member, observed)| !is_watched(member, observed));
     let refusals = unwatched.filter_map(|(member, observed)| {
         let mut paths = denied(observed, &[Part::Unit]);
         paths.retain(|path| path.starts_with(Releases::of_members().directory));

@@ -3,7 +3,7 @@
 use super::check::{HostCheck, Purpose};
 use etcd_cluster::membership::address::{self, is_link_local};
 use etcd_errors::{Refusal, refusal};
-use etcd_facts::{DataState, Fact};
+use etcd_facts::Fact;
 use itertools::Itertools;
 use std::net::IpAddr;
 use std::path::Path;
@@ -18,13 +18,13 @@ impl HostCheck<'_> {
 
     /// Refuses to give a host data that its next reboot would lose. A member that has its data there already is left alone.
     pub(super) fn in_memory(&self, purpose: Purpose) -> Option<Refusal> {
-        let is_absent = self.seen.data.state == DataState::Absent;
+        let is_absent = self.seen.has_no_data();
         let gets_data = match purpose {
             Purpose::Converge => is_absent || self.member.clean == Some(true),
             Purpose::Repair => is_absent,
             Purpose::Configure | Purpose::Upgrade | Purpose::Remove => false,
         };
-        let (directory, kind) = self.facts.paths.in_memory.first().filter(|_| gets_data)?;
+        let (directory, kind) = self.seen.host.paths.in_memory.first().filter(|_| gets_data)?;
 
         let is_data = directory == Path::new(&self.member.data_dir);
         let setting =
@@ -37,7 +37,7 @@ impl HostCheck<'_> {
     /// Checks that an interface has each listen address.
     fn no_interface(&self) -> Vec<Refusal> {
         let host = &self.member.host;
-        let there = match &self.facts.addresses {
+        let there = match &self.seen.host.addresses {
             Fact::Known(there) => there,
             Fact::Unknown(reason) => {
                 return vec![refusal!(AddressMissing, host; "the addresses of {host} cannot be read: {reason}")];
@@ -59,8 +59,8 @@ impl HostCheck<'_> {
     /// which fails for a mount point.
     fn log_on_a_mount_point(&self) -> Option<Refusal> {
         let wal_dir = self.member.wal_dir.as_deref()?;
-        let mount = self.facts.wal_mount.as_ref()?.known()?;
-        (self.seen.data.state == DataState::Absent && mount == Path::new(wal_dir)).then(|| {
+        let mount = self.seen.host.wal_mount.as_ref()?.known()?;
+        (self.seen.has_no_data() && mount == Path::new(wal_dir)).then(|| {
             let inside = Path::new(wal_dir).join("wal");
             refusal!(WalOnMountPoint, self.member.host;
                 "wal-dir of {} is {wal_dir}, which is itself a mount point, and etcd cannot create its log there: set wal-dir in etcd_config_extra to a subdirectory, such as {}",

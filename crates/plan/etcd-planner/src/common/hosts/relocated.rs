@@ -3,7 +3,7 @@
 use super::check::HostCheck;
 use super::foreign::is_in_unit;
 use etcd_errors::{Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Holds, ProcessPlace, Settings};
+use etcd_facts::{Holds, ProcessPlace, Settings};
 use etcd_local::datadir::wal;
 use etcd_os::programs::quoted;
 use std::path::Path;
@@ -17,8 +17,8 @@ impl HostCheck<'_> {
         let old_log = wal(old, settings.wal_dir.as_deref());
         let new_log = wal(new, member.wal_dir.as_deref().map(Path::new));
         // The member's data is at the new place too: under another path, or as a copy made while it was stopped.
-        let has_arrived = self.seen.data.state == DataState::Member
-            && self.processes().all(|process| !is_in_unit(process) || process.place != ProcessPlace::Elsewhere);
+        let has_arrived = self.seen.has_member_data()
+            && self.seen.processes().all(|process| !is_in_unit(process) || process.place != ProcessPlace::Elsewhere);
         if has_arrived || (old == new && old_log == new_log) {
             return None;
         }
@@ -31,7 +31,7 @@ impl HostCheck<'_> {
         if log_now != new_log {
             moves.push(format!("install -d {0} && mv {1}/*.wal {0}", word(&new_log), word(&log_now)));
         }
-        let occupied = old != new && self.seen.data.state == DataState::Member;
+        let occupied = old != new && self.seen.has_member_data();
         let (setting, old, new) = if old == new { ("wal-dir", &*old_log, &*new_log) } else { ("etcd_data", old, new) };
         let first = if occupied { format!("move the data in {} away, and ", new.display()) } else { String::new() };
         let (old, new, moves) = (old.display(), new.display(), moves.join(" && "));
@@ -43,13 +43,13 @@ impl HostCheck<'_> {
 
     /// The settings with which the member runs, or else is configured, if they lead to data.
     fn own_settings(&self) -> Option<&Settings> {
-        let found = match self.processes().find(|process| is_in_unit(process)) {
+        let found = match self.seen.processes().find(|process| is_in_unit(process)) {
             Some(process) => {
                 let is_ours = process.config_file.as_deref() == Some(Path::new("/etc/etcd/etcd.conf"));
                 (is_ours && is_member(&process.holds)).then_some(process.settings.known()?)
             }
             None => {
-                let configured = self.facts.configured.known()?.as_ref()?;
+                let configured = self.seen.host.configured.known()?.as_ref()?;
                 is_member(&configured.holds).then_some(&configured.settings)
             }
         };

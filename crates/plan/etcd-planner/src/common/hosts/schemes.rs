@@ -3,7 +3,7 @@
 use super::check::HostCheck;
 use super::foreign::shown;
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
-use etcd_facts::{Cluster, DataState, EtcdProcess, Opening, ProcessPlace};
+use etcd_facts::{Cluster, EtcdProcess, Opening, ProcessPlace};
 use itertools::Itertools;
 
 /// Refuses clusters without TLS, whose clients would be locked out.
@@ -20,7 +20,7 @@ pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refus
         process.map(|process| format!(", {}", shown(process))).unwrap_or_default()
     );
     let converge = Playbook::Etcd.run().limit(name);
-    Some(if plain.iter().any(|check| check.facts.has_other_installer()) {
+    Some(if plain.iter().any(|check| check.seen.host.has_other_installer()) {
         refusal!(PlainHttp, name, adopt = Playbook::Adopt.run().limit(name); "{found}: with TLS only for clients, no run repairs them, but the program quorum-etcd has status, usage and salvage; otherwise, have an inventory written that describes them, with which they can be backed up, taken over, and then moved to TLS: {adopt}")
     } else if first.member.security.plain_clients {
         refusal!(PlainHttp, name, converge = converge; "{found}: their move to TLS has to come first: {converge}")
@@ -34,7 +34,7 @@ pub(super) fn weakened(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Re
     let hosts = |has: fn(&HostCheck<'_>) -> bool| -> Vec<&str> {
         checks
             .iter()
-            .filter(|check| check.seen.data.state == DataState::Member && has(check))
+            .filter(|check| check.seen.has_member_data() && has(check))
             .map(|check| check.member.host.as_str())
             .collect()
     };
@@ -68,7 +68,7 @@ impl HostCheck<'_> {
     pub(super) fn uses_http(&self) -> bool {
         let settings = self.seen.supervised().map(|own| &own.settings).or(self.seen.configured());
         let plainly = settings.is_none_or(|settings| settings.plain_urls().next().is_some());
-        let bare = self.seen.data.state == DataState::Member && plainly;
+        let bare = self.seen.has_member_data() && plainly;
         let listed = bare && !is_http(&self.member.peer_url);
         self.plain().is_some() || listed && self.seen.last_peer_urls().iter().any(|url| is_http(url))
     }
@@ -80,13 +80,13 @@ impl HostCheck<'_> {
 
     fn has_tls(&self) -> bool {
         let clients = self.seen.configured().into_iter().flat_map(|settings| &settings.advertise_client_urls);
-        !self.facts.has_other_installer()
+        !self.seen.host.has_other_installer()
             && clients.chain(self.seen.last_peer_urls()).any(|url| url.starts_with("https://"))
     }
 
     /// The process on the member's data directory that uses http.
     fn plain(&self) -> Option<&EtcdProcess> {
-        self.processes().find(|process| self.is_plain(process))
+        self.seen.processes().find(|process| self.is_plain(process))
     }
 
     pub(super) fn is_plain(&self, process: &EtcdProcess) -> bool {
