@@ -182,7 +182,6 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     examples: include_str!("docs/examples.yml"),
     returns: &[
         Ret::new("next_round", "dict", "With O(state=start), while a cluster moves to TLS or its CA is rotated: the C(number) of the round that follows the steps, and the C(plain_peers) to read the inventory with. Otherwise null."),
-        Ret::new("unmanaged", "list", "With O(state=backup) and O(state=maintain), the hosts whose members another installer has set up."),
         Ret::new("chosen", "dict", "With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot; or of a timeline, with the C(selection) to read."),
         Ret::new("renamed", "bool", "With RV(scans), whether the cluster was also recorded under another name."),
         Ret::new("recorded_revision", "int", "With RV(chosen), the highest revision in the recordings of its history."),

@@ -709,11 +709,6 @@ next_round:
     that follows the steps, and the C(plain_peers) to read the inventory with. Otherwise null.
   type: dict
   returned: success
-unmanaged:
-  description: With O(state=backup) and O(state=maintain), the hosts whose members another installer has set up.
-  type: list
-  returned: success
-  elements: str
 chosen:
   description: >
     With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot; or

@@ -88,10 +88,11 @@ pub struct Restored {
 }
 
 /// The phase of a restore.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
 pub enum Phase {
     /// Not all hosts are known to have the restored data. etcd must not start.
+    #[default]
     Restoring,
     /// All hosts have the restored data. etcd may start.
     Starting,

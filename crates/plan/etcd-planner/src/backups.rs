@@ -40,8 +40,6 @@ pub struct BackupPlanRequest {
 pub struct BackupPlan<'a> {
     #[serde(flatten)]
     steps: RoleSteps<Action>,
-    /// The hosts whose members another installer has set up.
-    unmanaged: Vec<&'a str>,
     replacements: BTreeMap<&'a str, BTreeMap<PathBuf, String>>,
 }
 
@@ -81,11 +79,7 @@ pub fn plan<'a>(
         let release = request.observed.found.get(&member.host).and_then(|facts| Release::of(member, facts));
         steps.add_due(release.map(|release| (Action::UnpackPrograms { release }, installs || drills)), &member.host);
     }
-    Ok(BackupPlan {
-        steps: steps.for_role(context, Vec::new()),
-        unmanaged: hosts::unmanaged(&request.observed),
-        replacements: replacements(request),
-    })
+    Ok(BackupPlan { steps: steps.for_role(context, Vec::new()), replacements: replacements(request) })
 }
 
 /// For each host, the files of other members that stand in for those that it has lost.

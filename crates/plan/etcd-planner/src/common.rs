@@ -37,6 +37,8 @@ pub(crate) mod moved;
 pub(crate) mod observed;
 /// What new members would allow.
 pub(crate) mod openings;
+/// Refusals that end the plan of a cluster.
+pub(crate) mod refused;
 /// Releases of etcd on joining hosts.
 pub(crate) mod releases;
 /// The record of a restore on a host.

@@ -4,8 +4,6 @@
 mod ending;
 /// The request of `state=consumers`.
 mod request;
-/// The steps of the role.
-mod steps;
 /// What a run does for the applications of one cluster.
 mod updates;
 
@@ -16,14 +14,13 @@ use crate::common::authorities;
 use crate::common::cluster::ClusterFacts;
 use crate::common::observed::Observed;
 use crate::common::restore_record::restored_at;
-use crate::common::steps::{RoleSteps, StepList};
+use crate::common::steps::{RoleSteps, Row, StepList};
 use ending::Ending;
 use etcd_errors::{Failure, Findings, Refusal};
 use etcd_facts::{AuthState, Context, LiveMember};
 use itertools::Itertools;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
-use steps::Action;
 use updates::{Due, Plan};
 
 /// The result of `state=consumers`.
@@ -51,7 +48,7 @@ pub fn plan<'a>(
             let places = applications.map(|applications| applications.hosts.as_slice()).unwrap_or_default();
             let ending = Ending { request, facts: &facts, first, places };
             findings.problems.extend(applications.and_then(|_| decide(&ending, check_mode, &mut plan)));
-            steps::add(&ending, &plan, check_mode, &mut steps);
+            add_steps(&ending, &plan, check_mode, &mut steps);
         }
         plans.insert(name.as_str(), plan);
     }
@@ -126,4 +123,44 @@ fn decide<'a>(ending: &Ending<'a, '_>, check_mode: bool, plan: &mut Plan<'a>) ->
         return untold;
     }
     untold.or(unsigned).or_else(|| ending.leave(plan))
+}
+
+/// What a step does, in the order in which a run does it.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+enum Action {
+    /// First, because the files get the names of the users.
+    UpdateUsers,
+    Inspect,
+    PlanAgain,
+    Update,
+    /// Wait until the applications know an endpoint that remains, and refuse to go on otherwise.
+    Wait,
+    /// Delete the users of old passwords.
+    DeleteUsers,
+    /// Set the variables for later plays.
+    Export,
+    GiveUp,
+}
+
+/// Adds the steps for one cluster. Its first host takes them, because the applications' hosts need not be in the run.
+fn add_steps(ending: &Ending<'_, '_>, plan: &Plan<'_>, check_mode: bool, steps: &mut StepList<Action>) {
+    let (request, host) = (ending.request, &ending.first.host);
+    let waits = (Action::Wait, !plan.waits.is_empty());
+    let due = match (request.inspected, request.leaving.is_empty()) {
+        _ if !request.moving.is_empty() => vec![waits],
+        (false, all_stay) => vec![(Action::UpdateUsers, all_stay && plan.creates_users), (Action::Inspect, true)],
+        // A removal changes users only after it has found nothing to refuse.
+        (true, false) => vec![(Action::UpdateUsers, ending.loses_members() && !check_mode), waits],
+        (true, true) => vec![(Action::DeleteUsers, plan.deletes_users), (Action::Export, true)],
+    };
+    steps.add_due(due, host);
+    if steps.has(Action::Inspect, host) {
+        steps.add(Action::PlanAgain, host);
+    }
+    if request.inspected && !(plan.due.is_empty() && plan.controller.is_empty()) {
+        let row = |due: &Due<'_>| Row::new(&due.item.host, format!("update {}", due.item.name), due.actions.join(", "));
+        steps.add(Action::Update, host).rows(plan.due.iter().map(row));
+    }
+    steps.refuse(Action::GiveUp, host, plan.refusals.iter().filter(|_| request.inspected));
 }

@@ -26,30 +26,28 @@ use steps::{Action, ClusterWork, Maintenance};
 
 /// The result of `state=maintain`.
 #[derive(Debug, Serialize)]
-pub struct MaintenancePlan<'a> {
+pub struct MaintenancePlan {
     steps: Vec<Task<Action>>,
     table: Vec<String>,
     turns: Vec<ClusterWork>,
-    /// The hosts whose members another installer has set up.
-    unmanaged: Vec<&'a str>,
 }
 
 /// Plans `state=maintain`.
-pub fn plan<'a>(
-    request: &'a MaintenanceRequest,
+pub fn plan(
+    request: &MaintenanceRequest,
     context: &Context,
     findings: &mut Findings,
-) -> Result<MaintenancePlan<'a>, Failure> {
+) -> Result<MaintenancePlan, Failure> {
     let Maintenance { steps, turns } = plan_clusters(request, findings);
     findings.report()?;
     let mut tasks = Vec::from_iter(Task::printing(Name::Show, steps.table()));
     tasks.extend(steps.tasks(context.check_mode));
     let mut summary = steps.summary(|_| !context.check_mode);
-    summary.extend(
-        (request.reboots.is_some() && steps.rows().is_empty()).then(|| "no host has anything to do".to_owned()),
-    );
+    if request.reboots.is_some() && steps.rows().is_empty() {
+        summary.push("no host has anything to do".to_owned());
+    }
     tasks.extend(Task::printing(Name::Summarize, summary));
-    Ok(MaintenancePlan { steps: tasks, table: steps.table(), turns, unmanaged: hosts::unmanaged(&request.observed) })
+    Ok(MaintenancePlan { steps: tasks, table: steps.table(), turns })
 }
 
 /// Plans the maintenance of all clusters.
@@ -72,15 +70,13 @@ fn plan_clusters(request: &MaintenanceRequest, findings: &mut Findings) -> Maint
     }
     for cluster in request.clusters.values() {
         let planner = ClusterStatus::new(cluster, &request.observed, findings);
-        if let Some(unmanaged) = hosts::not_taken_over(&planner).filter(|_| whole.is_some()) {
-            findings.problems.push(unmanaged);
-            continue;
-        }
         if whole.is_some() {
-            findings.problems.extend(hosts::paths::all_unstartable(&planner));
-            findings
-                .problems
-                .extend(planner.seen.iter().filter_map(|(host, seen)| hosts::replaced_release(host, seen)));
+            if let Some(unmanaged) = hosts::not_taken_over(&planner) {
+                findings.problems.push(unmanaged);
+                continue;
+            }
+            let replaced = planner.seen.iter().filter_map(|(host, seen)| hosts::replaced_release(host, seen));
+            findings.problems.extend(hosts::paths::all_unstartable(&planner).into_iter().chain(replaced));
         }
         match whole {
             Some(Tag::EtcdStart) => planner.start(&mut maintenance, findings),
@@ -122,33 +118,15 @@ impl ClusterStatus<'_> {
                         rows.push(Row::new(host, format!("compact cluster {name}"), why));
                     }
                 },
-                Tag::EtcdDefrag => {
-                    let member_rows = self.member_rows();
-                    if !turn.compact && !member_rows.iter().any(|status| status.fragmented) {
-                        continue;
-                    }
-                    findings.problems.extend(self.obstacles(live));
-                    turn.defragment = true;
-                    turn.space = disk_space::spaces(self, live);
-                    turn.unused_above = self
-                        .cluster
-                        .members
-                        .first()
-                        .map_or(DEFRAG_MIN_UNUSED_PERCENT, |member| member.unused.0.min(DEFRAG_MIN_UNUSED_PERCENT))
-                        - 1;
-                    self.defragment(&member_rows, &turn, &mut rows, findings);
-                }
+                Tag::EtcdDefrag => self.defragment(live, &mut turn, &mut rows, findings),
                 Tag::EtcdDisarm => self.disarm(live, &mut turn, &mut rows, findings),
                 Tag::EtcdMoveLeader => match self.next_leader(live) {
                     Err(problem) => findings.problems.push(problem),
                     Ok(None) => {}
                     Ok(Some(next)) => {
                         turn.leader.clone_from(&next.id);
-                        rows.push(Row::new(
-                            host,
-                            format!("move the leader of cluster {name}"),
-                            format!("to {}", next.label()),
-                        ));
+                        let what = format!("move the leader of cluster {name}");
+                        rows.push(Row::new(host, what, format!("to {}", next.label())));
                     }
                 },
                 _ => {}
@@ -161,14 +139,18 @@ impl ClusterStatus<'_> {
     }
 
     /// Plans the defragmentation of the members whose disks have room for it.
-    fn defragment(
-        &self,
-        member_rows: &[MemberStatus],
-        turn: &ClusterWork,
-        rows: &mut Vec<Row>,
-        findings: &mut Findings,
-    ) {
-        for status in member_rows {
+    fn defragment(&self, live: &Live, turn: &mut ClusterWork, rows: &mut Vec<Row>, findings: &mut Findings) {
+        let member_rows = self.member_rows();
+        if !turn.compact && !member_rows.iter().any(|status| status.fragmented) {
+            return;
+        }
+        findings.problems.extend(self.obstacles(live));
+        let unused = self.cluster.members.first().map_or(DEFRAG_MIN_UNUSED_PERCENT, |member| member.unused.0);
+        turn.defragment = true;
+        turn.space = disk_space::spaces(self, live);
+        turn.unused_above = unused.min(DEFRAG_MIN_UNUSED_PERCENT) - 1;
+
+        for status in &member_rows {
             let Some(row) = defragmentation(status, turn.unused_above) else { continue };
             let member = self.cluster.members.iter().find(|member| status.host.as_ref() == Some(&member.host));
             let Some(member) = member.filter(|member| self.seen.contains_key(member.host.as_str())) else {
@@ -202,11 +184,8 @@ impl ClusterStatus<'_> {
         }
         if live.has_alarm(AlarmKind::NoSpace) {
             turn.disarm.push(AlarmKind::NoSpace);
-            rows.push(Row::new(
-                &turn.host,
-                format!("disarm NOSPACE of cluster {name}"),
-                "if its databases are smaller than their quota",
-            ));
+            let why = "if its databases are smaller than their quota";
+            rows.push(Row::new(&turn.host, format!("disarm NOSPACE of cluster {name}"), why));
         }
     }
 
@@ -253,8 +232,7 @@ impl ClusterStatus<'_> {
         });
         obstacles.extend(joining);
         obstacles.extend(self.unknown_members().filter(|listed| listed.is_learner).map(|listed| self.unknown(listed)));
-        let voters = live.members.iter().filter(|listed| !listed.is_learner).count();
-        if voters == 1 && !self.cluster.is_forced(Force::Restart) {
+        if live.voting().count() == 1 && !self.cluster.is_forced(Force::Restart) {
             obstacles.push(refusal!(SingleVoter, name, force = Force::Restart;
                 "cluster {name} has only one voting member, and does not answer while that is defragmented: to do it anyway: {force}"));
         }

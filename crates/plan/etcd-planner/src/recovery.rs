@@ -39,12 +39,14 @@ mod unsupervised;
 
 pub use request::RecoveryRequest;
 
+use crate::common::cluster::{ClusterFacts, non_empty};
 use crate::common::hosts::{self, Purpose};
+use crate::common::refused::{Refused, refuse};
 use crate::common::restore_record::under_way;
 use crate::common::steps::{Row, Task};
 use cluster::ClusterRecovery;
 use etcd_errors::{Command, Failure, Findings, Playbook, Refusal, refusal};
-use etcd_facts::Context;
+use etcd_facts::{Cluster, Context};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use tasks::{Action, DataOwner, Recovery};
@@ -126,9 +128,9 @@ fn diagnose(request: &RecoveryRequest, findings: &mut Findings) -> Recovery {
 
     let mut blocked = Vec::new();
     for cluster in clusters.values() {
-        blocked.extend(
-            repair(cluster, request, &mut recovery, findings).into_iter().map(|problem| (&cluster.name, problem)),
-        );
+        if let Err(Refused(problems)) = repair(cluster, request, &mut recovery, findings) {
+            blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
+        }
     }
 
     // After the first change, problems no longer stop the run, and problems of one cluster never prevent the repair of another one.
@@ -158,66 +160,57 @@ fn invalid(request: &RecoveryRequest) -> Vec<Refusal> {
     }
 
     // A host that is left out may have the newest data.
-    let left_out = Vec::from_iter(hosts.filter(|host| !request.hosts.contains(host)).map(String::as_str));
-    if left_out.is_empty() {
-        problems.extend(request.ambiguous());
-    } else {
+    if let Some(left_out) = non_empty(hosts.filter(|host| !request.hosts.contains(host)).map(String::as_str)) {
         problems.push(refusal!(InvalidRecovery, left_out.join(",");
             "a recovery inspects all hosts of a cluster, and the run leaves {} out: run it without -l",
             left_out.join(", ")));
+    } else {
+        problems.extend(request.ambiguous());
     }
     if problems.is_empty() { hosts::one_machine(&request.observed) } else { problems }
 }
 
-/// Checks one cluster, and adds the steps of this pass. Returns what blocks its repair.
+/// Checks one cluster, and adds the steps of this pass.
 fn repair(
-    cluster: &etcd_facts::Cluster,
+    cluster: &Cluster,
     request: &RecoveryRequest,
     recovery: &mut Recovery,
     findings: &mut Findings,
-) -> Vec<Refusal> {
-    if let Some(problems) = pods::first(cluster, request, recovery) {
-        return problems;
+) -> Result<(), Refused> {
+    let mut of_facts = Findings::default();
+    let facts = ClusterFacts::read(cluster, &request.observed, &mut of_facts);
+    let mut planner = ClusterRecovery { facts, request, live: None, view: None };
+    if planner.clears_empty_pods(recovery)? || planner.keeps_one_cluster(recovery)? {
+        return Ok(());
     }
-    if let Some(problems) = split::first(cluster, request, recovery) {
-        return problems;
-    }
-    let planner = match ClusterRecovery::new(cluster, request, findings) {
-        Ok(planner) => planner,
-        Err(problem) => return vec![problem],
-    };
+
+    findings.problems.extend(of_facts.problems);
+    planner.find_leader()?;
     if request.unsupervised {
         return planner.unsupervised(recovery);
     }
-    let of_hosts = hosts::problems(&planner, Purpose::Repair);
-    if !of_hosts.is_empty() || planner.finishes_salvage(recovery) {
-        return of_hosts;
+    refuse(hosts::problems(&planner, Purpose::Repair))?;
+    if planner.finishes_salvage(recovery) {
+        return Ok(());
     }
 
     // These options are checked against the state of the cluster first.
-    let replaces_data = request.passes() == 0 && !(request.from.is_empty() && request.snapshot.is_empty());
+    let replaces_data = request.passes() == 0 && request.names_data();
     let restoring = under_way(&planner);
-    if let Some(displaced) = planner.displaced().filter(|_| restoring.is_none()) {
-        return vec![displaced];
-    }
-    if !replaces_data
-        && restoring.is_none()
-        && let Some(problems) = planner.logins(recovery, findings)
-    {
-        return problems;
+    refuse(planner.displaced().filter(|_| restoring.is_none()))?;
+    if !replaces_data && restoring.is_none() && planner.repairs_logins(recovery, findings)? {
+        return Ok(());
     }
 
-    let problems = match (&planner.live, restoring) {
-        (None, Some(_)) if !request.snapshot.is_empty() => planner.finish_restore(recovery),
-        (_, Some(problem)) => vec![problem],
-        (Some(live), None) => Vec::from_iter(planner.running(live, recovery).err()),
-        (None, None) => planner.lost(recovery),
-    };
-    if problems.is_empty() {
-        planner.complete_for_pods(recovery, findings);
-        findings.warnings.extend(planner.unused());
+    match (&planner.live, restoring) {
+        (None, Some(_)) if !request.snapshot.is_empty() => planner.finish_restore(recovery)?,
+        (_, Some(problem)) => return Err(problem.into()),
+        (Some(live), None) => planner.running(live, recovery)?,
+        (None, None) => planner.lost(recovery)?,
     }
-    problems
+    planner.complete_for_pods(recovery, findings);
+    findings.warnings.extend(planner.unused());
+    Ok(())
 }
 
 impl Recovery {

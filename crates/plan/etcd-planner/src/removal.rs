@@ -116,14 +116,11 @@ fn plan_clusters(request: &RemovalRequest, findings: &mut Findings) -> Removal {
 
 /// Has one host delete the scrape targets of all removed members.
 fn add_deregistration(request: &RemovalRequest, removal: &mut Removal) {
-    if !removal.hosts.is_empty() || !removal.targets.is_empty() {
-        // With `run_once`, an unreachable monitoring host would end the run for all hosts.
-        let first = request.hosts.iter().find(|host| request.observed.asked(host));
-        if let Some(host) = first {
-            removal.hosts.entry(host.clone()).or_default().monitors.clone_from(&request.monitors);
-            if !request.monitors.is_empty() && (request.all || request.steps.deregister) {
-                removal.steps.add(Action::Deregister, host);
-            }
-        }
+    // With `run_once`, an unreachable monitoring host would end the run for all hosts.
+    let first = request.hosts.iter().find(|host| request.observed.asked(host));
+    let Some(host) = first.filter(|_| !removal.hosts.is_empty() || !removal.targets.is_empty()) else { return };
+    removal.hosts.entry(host.clone()).or_default().monitors.clone_from(&request.monitors);
+    if !request.monitors.is_empty() && (request.all || request.steps.deregister) {
+        removal.steps.add(Action::Deregister, host);
     }
 }

@@ -33,45 +33,20 @@ mod tasks;
 pub mod worker;
 
 pub(crate) use checks::without;
+pub use proof::{RestoreCheckRequest, check_result};
+pub use ready::{ReadinessRequest, check_hosts};
 pub use request::RestoreRequest;
 pub use tasks::RestorePlan;
 
-use crate::common::answers::HostResults;
 use crate::common::cluster::ClusterFacts;
 use crate::common::hosts::{self, Purpose};
 use crate::common::restore_record;
 use cluster::ClusterRestore;
 use etcd_errors::{Failure, Findings, Playbook, refusal};
-use etcd_facts::{Cluster, Context};
+use etcd_facts::Context;
 use plan::Plan;
-use proof::{Moved, Proof, prove};
-use ready::{Replies, ready};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use tasks::Progress;
-
-/// The parameters of `state=restore_ready`.
-#[derive(Debug, Deserialize)]
-pub struct ReadinessRequest {
-    pub(crate) restore: Plan,
-    /// The results of `etcd_snapshot` in check mode.
-    pub(crate) predicted: Replies,
-    /// The results of `etcd_data` in check mode, if previous data is put back.
-    pub(crate) returned: Replies,
-    /// The results of `etcd_send`.
-    pub(crate) sent: Replies,
-}
-
-/// The parameters of `state=restored`.
-#[derive(Debug, Deserialize)]
-pub struct RestoreCheckRequest {
-    pub(crate) clusters: BTreeMap<String, Cluster>,
-    pub(crate) observed: HostResults,
-    pub(crate) restore: Plan,
-    /// The results of `etcd_data` on hosts whose previous data was put back, and on those that had none.
-    pub(crate) returned: BTreeMap<String, Moved>,
-    pub(crate) emptied: BTreeMap<String, Moved>,
-}
 
 /// Plans `state=restore`.
 pub fn plan(request: &RestoreRequest, context: &Context, findings: &mut Findings) -> Result<RestorePlan, Failure> {
@@ -110,28 +85,4 @@ fn plan_cluster(request: &RestoreRequest, findings: &mut Findings) -> Plan {
     findings.problems.extend(planner.guarded().into_iter().chain(planner.incomplete()).chain(planner.unfit()));
     planner.check_control_plane(findings);
     if request.rollback { planner.roll_back(findings) } else { planner.restore(findings) }
-}
-
-/// Plans `state=restore_ready`: whether all hosts can take the snapshot, and the steps that follow.
-pub fn check_hosts(request: ReadinessRequest, context: &Context, findings: &mut Findings) -> RestorePlan {
-    let ReadinessRequest { restore, predicted, returned, sent } = request;
-    let (plan, refusal) = ready(restore, &predicted, &returned, &sent);
-    findings.warnings.extend(plan.announcement(!sent.is_empty()));
-
-    let progress = if sent.is_empty() { Progress::Predicted } else { Progress::Sent };
-    let mut plan = plan.for_role(progress, context);
-    plan.refusals = Some(Vec::from_iter(refusal));
-    plan
-}
-
-/// The result of `state=restored`.
-#[derive(Debug, Serialize)]
-pub struct RestoreResult {
-    proof: Proof,
-}
-
-/// Checks that a restored cluster has reached the requested state.
-pub fn check_result(request: &RestoreCheckRequest, findings: &mut Findings) -> Result<RestoreResult, Failure> {
-    let RestoreCheckRequest { clusters, observed, restore, returned, emptied } = request;
-    Ok(RestoreResult { proof: prove(clusters, restore, observed, [returned, emptied], findings)? })
 }

@@ -31,7 +31,7 @@ pub(crate) mod joining;
 mod migration;
 /// Names and addresses of members.
 mod names;
-/// Passwords that may not be set or written.
+/// The root password.
 mod passwords;
 /// Files of others.
 mod paths;
@@ -45,12 +45,8 @@ mod request;
 pub mod restart;
 /// The result of the module.
 mod result;
-/// The generated root password.
-mod root_password;
 /// The values for the steps on each host.
 mod settings;
-/// Hosts on which a start would go wrong.
-mod starts;
 /// The steps on each host.
 mod steps;
 /// Versions of etcd.

@@ -1,25 +1,21 @@
 //! How clusters are: their members as a table, and what they need, the most urgent first. It works with hosts that do not answer.
 
-/// The applications that use a cluster.
-mod applications;
 /// The CA and the certificates.
 mod certificates;
 /// A cluster with the facts of its hosts.
 mod cluster;
 /// What a run would change.
 mod differences;
-/// Free space.
-mod disks;
 /// What the checks of health get.
 mod evidence;
 /// What helps a full database.
 mod fullness;
 /// Findings about the logins on members.
 mod logins;
-/// Findings about the monitoring hosts.
-mod monitors;
 /// What a cluster needs.
 mod needs;
+/// The applications that use a cluster, and the monitoring hosts.
+mod other_hosts;
 /// How fast clusters are.
 pub mod perf;
 /// Static pods.
@@ -62,9 +58,9 @@ pub struct StatusRequest {
 pub fn of_clusters(asked: &StatusRequest, findings: &mut Findings) -> BTreeMap<String, HealthReport> {
     let status = |(name, cluster): (&String, &Cluster)| {
         let planner = ClusterStatus::new(cluster, &asked.observed, findings);
-        let mut of_other_hosts = applications::findings(cluster, &asked.consumers);
-        of_other_hosts.extend(applications::findings(cluster, &asked.local_consumers));
-        of_other_hosts.extend(asked.servers.all().filter_map(monitors::finding));
+        let mut of_other_hosts = other_hosts::of_applications(cluster, &asked.consumers);
+        of_other_hosts.extend(other_hosts::of_applications(cluster, &asked.local_consumers));
+        of_other_hosts.extend(asked.servers.all().filter_map(other_hosts::of_monitor));
         let inventory = Described { status: &planner, of_other_hosts };
         (name.clone(), planner.evidence().status_with(Some(&inventory)))
     };

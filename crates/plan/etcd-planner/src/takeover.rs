@@ -4,15 +4,17 @@
 mod comparison;
 
 use crate::common::answers::HostResults;
+use crate::common::cluster::{ClusterFacts, non_empty};
 use crate::common::hosts::{self, Purpose, WITHOUT_TAKEOVER};
+use crate::common::refused::{Refused, refuse};
 use crate::common::steps::{RoleSteps, StepList};
 use crate::common::waves::interruptions;
 use crate::common::{disk_space, displaced};
 use crate::status::ClusterStatus;
 use comparison::Running;
-use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
+use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, listed, refusal};
 use etcd_facts::desired::{Configuration, Desired};
-use etcd_facts::{Cluster, Context, Directory, Instance, Live, UNIT_FILE, size};
+use etcd_facts::{Cluster, Context, Directory, Instance, Live, Member, UNIT_FILE, size};
 use etcd_host::unit_file::TAKEOVER;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -61,21 +63,20 @@ pub fn plan<'a>(
         let status = ClusterStatus::new(cluster, &request.observed, findings);
         let members = match members(request, &status) {
             Ok(members) => members,
-            Err(problems) => {
+            Err(Refused(problems)) => {
                 findings.problems.extend(problems);
                 continue;
             }
         };
 
-        let token = members
-            .iter()
-            .find_map(|(_, _, instance)| instance.text("initial-cluster-token"))
-            .unwrap_or("etcd-cluster");
-        let mut due: Vec<_> = members.into_iter().filter(|(_, _, instance)| !instance.managed).collect();
+        let token = members.iter().find_map(|(_, _, instance)| instance.text("initial-cluster-token"));
+        let Some(mut due) = non_empty(members.into_iter().filter(|(_, _, instance)| !instance.managed)) else {
+            continue;
+        };
         findings.problems.extend(comparison::problems(cluster, &due, &request.desired));
-        findings.problems.extend(displaced::refusal(&status).filter(|_| !due.is_empty()));
-        let Some(live) = status.live.as_ref().filter(|_| !due.is_empty()) else {
-            findings.problems.extend(status.outage().into_iter().filter(|_| !due.is_empty()));
+        findings.problems.extend(displaced::refusal(&status));
+        let Some(live) = &status.live else {
+            findings.problems.extend(status.outage());
             continue;
         };
         findings.problems.extend(unfit(&status, live));
@@ -85,17 +86,15 @@ pub fn plan<'a>(
             let host = member.host.as_str();
             if wave == 0 {
                 let saving = format!("saving a snapshot of {}", size(disk_space::largest_database(live).unwrap_or(0)));
-                steps
-                    .add(Action::Snapshot, host)
-                    .changes(format!("save cluster {}", cluster.name), "before its first member restarts")
-                    .announce(saving);
+                let what = format!("save cluster {}", cluster.name);
+                steps.add(Action::Snapshot, host).changes(what, "before its first member restarts").announce(saving);
             }
             let why = format!("another installer has written {}", instance.unit.as_deref().unwrap_or_default());
             steps.add(Action::TakeOver { wave }, host).changes(format!("take over {}", member.name), why);
             // As a member of ours, it gets the default jobs.
             steps.add(Action::ApplyJobs, host);
             waves.insert(host.to_owned(), wave);
-            tokens.insert(host, cluster.token.as_deref().unwrap_or(token));
+            tokens.insert(host, cluster.token.as_deref().or(token).unwrap_or("etcd-cluster"));
         }
     }
 
@@ -109,19 +108,14 @@ pub fn plan<'a>(
 
 /// The lines at the end of the run.
 fn closing(steps: &StepList<Action>, check_mode: bool) -> Vec<String> {
+    let kept = "the old units and the files that were replaced are in /var/lib/etcd-takeover/before on each host";
+    let next = "stop running the old installer's tasks for etcd, which would undo this";
     if steps.is_empty() {
         vec!["all members have this collection's unit already".to_owned()]
     } else if check_mode {
         Vec::new()
     } else {
-        vec![
-            "the old units and the files that were replaced are in /var/lib/etcd-takeover/before on each host"
-                .to_owned(),
-            format!(
-                "stop running the old installer's tasks for etcd, which would undo this; from now on: {}",
-                Playbook::Etcd
-            ),
-        ]
+        vec![kept.to_owned(), format!("{next}; from now on: {}", Playbook::Etcd)]
     }
 }
 
@@ -142,63 +136,46 @@ const LOGIN_SHELLS: &str = "after a takeover, login shells on the members get en
                             etcdctl.sh, run in bash: unset ${!ETCDCTL_@}";
 
 /// Refuses members whose units do not have them running. Their instances are only what these units would start.
-fn down(status: &ClusterStatus<'_>) -> Option<Refusal> {
-    let down = status.seen.iter().filter(|(_, seen)| seen.foreign_unit().is_some() && !seen.is_active());
-    let (name, hosts) = (&status.cluster.name, Vec::from_iter(down.map(|(host, _)| *host)));
-    (!hosts.is_empty()).then(|| {
-        refusal!(TakeoverImpossible, hosts.join(","), recover = Playbook::Recover.run().limit(name);
-            "the member of cluster {name} on {} is down, and cannot be taken over: start or repair it first: {recover}",
-            etcd_errors::listed(&hosts))
-    })
+fn down(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    let hosts = facts.hosts_where(|seen| seen.foreign_unit().is_some() && !seen.is_active())?;
+    let name = &facts.cluster.name;
+    Some(refusal!(TakeoverImpossible, hosts.join(","), recover = Playbook::Recover.run().limit(name);
+        "the member of cluster {name} on {} is down, and cannot be taken over: start or repair it first: {recover}",
+        listed(&hosts)))
 }
 
 /// All members, or why some cannot be taken over.
-fn members<'a, 'b>(
-    request: &'a TakeoverRequest,
-    status: &'b ClusterStatus<'a>,
-) -> Result<Vec<Running<'a, 'b>>, Vec<Refusal>> {
-    if let Some(problem) = hosts::manual_repair(status).or_else(|| down(status)) {
-        return Err(vec![problem]);
-    }
+fn members<'a, 'b>(request: &'a TakeoverRequest, facts: &'b ClusterFacts<'a>) -> Result<Vec<Running<'a, 'b>>, Refused> {
+    refuse(hosts::manual_repair(facts).or_else(|| down(facts)))?;
 
-    let name = &status.cluster.name;
-    // By the cause, and whether an adoption helps.
+    // The hosts by the cause, and whether an adoption helps.
     let mut causes: BTreeMap<(String, bool), Vec<&str>> = BTreeMap::new();
-    let mut members = Vec::new();
-    for member in &status.cluster.members {
-        let host = member.host.as_str();
-        let mut refuse = |cause: String, is_undescribed| causes.entry((cause, is_undescribed)).or_default().push(host);
-        let Some((seen, instances)) = status.seen.get(host).zip(request.instances.found.get(host)) else {
-            let why = if request.instances.asked(host) {
-                request.instances.why_unknown(host)
-            } else {
-                "is left out by -l".to_owned()
-            };
-            refuse(format!("the host {why}: run it for all hosts of the cluster"), false);
+    let (results, mut members) = (&request.instances, Vec::new());
+    for member @ Member { host, data_dir, .. } in &facts.cluster.members {
+        let mut blame = |cause: String, is_undescribed| causes.entry((cause, is_undescribed)).or_default().push(host);
+        let Some((seen, instances)) = facts.seen(member).zip(results.found.get(host)) else {
+            let why = if results.asked(host) { results.why_unknown(host) } else { "is left out by -l".to_owned() };
+            blame(format!("the host {why}: run it for all hosts of the cluster"), false);
             continue;
         };
         let Some(instance) = instances.iter().find(|instance| seen.has_data_of(&instance.member_id)) else {
-            refuse(
-                format!(
-                    "no etcd runs with the data in {}: start the member, or have an inventory written that describes it: {}",
-                    member.data_dir,
-                    Playbook::Adopt
-                ),
-                true,
-            );
+            let next = "start the member, or have an inventory written that describes it";
+            blame(format!("no etcd runs with the data in {data_dir}: {next}: {}", Playbook::Adopt), true);
             continue;
         };
         for why in instance.obstacles().into_iter().filter(|_| !instance.managed) {
-            refuse(format!("{why}; {WITHOUT_TAKEOVER} work without a takeover"), false);
+            blame(format!("{why}; {WITHOUT_TAKEOVER} work without a takeover"), false);
         }
         members.push((member, seen, instance));
     }
-    let refusal = |((cause, is_undescribed), hosts): ((String, bool), Vec<&str>)| {
+
+    refuse(causes.into_iter().map(|((cause, is_undescribed), hosts)| {
         let refusal = refusal!(TakeoverImpossible, hosts.join(",");
-            "the member of cluster {name} on {} cannot be taken over: {cause}", etcd_errors::listed(&hosts));
+            "the member of cluster {} on {} cannot be taken over: {cause}",
+            facts.cluster.name, listed(&hosts));
         refusal.suggesting(is_undescribed.then_some(Playbook::Adopt))
-    };
-    if causes.is_empty() { Ok(members) } else { Err(causes.into_iter().map(refusal).collect()) }
+    }))?;
+    Ok(members)
 }
 
 /// Why no member of a cluster that serves may restart.

@@ -7,18 +7,16 @@ mod cluster;
 mod health;
 /// Interrupted upgrades of clusters that have no leader without the member.
 mod interrupted;
-/// Keys of the configuration that change with the version.
-mod keys;
 /// The order of the members, and their steps.
 mod order;
 /// The steps of an upgrade, and the versions of each cluster and host.
 mod plan;
+/// What a host needs for another version.
+mod preparation;
 /// The request of `state=upgrade`.
 mod request;
 /// The steps to the requested version, and their conditions.
 mod route;
-/// The etcdutl for members that lack it.
-mod tools;
 
 pub use request::UpgradeRequest;
 
@@ -30,8 +28,9 @@ use crate::common::restore_record::under_way;
 use crate::common::steps::{Task, table};
 use crate::common::{force_new_cluster, logins};
 use cluster::{Candidate, ClusterUpgrade};
-use etcd_errors::{Failure, Findings, Force, Manual, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Context, Live, Member};
+use etcd_errors::{Command, Failure, Findings, Force, Manual, Playbook, Refusal, refusal};
+use etcd_facts::{Context, Live, Member};
+use itertools::Itertools;
 use plan::{Action, ClusterPlan, HostPlan, Upgrade};
 use route::Route;
 use serde::Serialize;
@@ -52,8 +51,20 @@ pub struct UpgradePlan {
 
 /// Plans `state=upgrade`.
 pub fn plan(request: &UpgradeRequest, context: &Context, findings: &mut Findings) -> Result<UpgradePlan, Failure> {
-    let upgrade = plan_clusters(request, context.check_mode, findings);
+    let mut upgrade = Upgrade::default();
+    findings.problems.extend(hosts::one_machine(&request.observed));
+    for cluster in request.clusters.values() {
+        let facts = ClusterFacts::read(cluster, &request.observed, findings);
+        match leading(&facts) {
+            Ok(host) => {
+                let live = host.and_then(|host| together(&facts, host));
+                ClusterUpgrade { facts, request, live, check_mode: context.check_mode }.plan(&mut upgrade, findings);
+            }
+            Err(problem) => findings.problems.push(problem),
+        }
+    }
     findings.report()?;
+
     // After its last step, a run only checks the clusters.
     let acts = request.previous.is_none_or(|previous| previous.again) && !upgrade.steps.is_empty();
     let remains = upgrade.resumes || upgrade.clusters.values().any(|cluster| !cluster.remaining.is_empty());
@@ -75,32 +86,7 @@ pub fn plan(request: &UpgradeRequest, context: &Context, findings: &mut Findings
     })
 }
 
-/// Plans the next step of all clusters.
-fn plan_clusters(request: &UpgradeRequest, check_mode: bool, findings: &mut Findings) -> Upgrade {
-    let mut upgrade = Upgrade::default();
-    findings.problems.extend(hosts::one_machine(&request.observed));
-    for cluster in request.clusters.values() {
-        match ClusterUpgrade::new(cluster, request, check_mode, findings) {
-            Ok(planner) => planner.plan(&mut upgrade, findings),
-            Err(problem) => findings.problems.push(problem),
-        }
-    }
-    upgrade
-}
-
-impl<'a> ClusterUpgrade<'a> {
-    /// Fails if the hosts belong to two clusters.
-    fn new(
-        cluster: &'a Cluster,
-        request: &'a UpgradeRequest,
-        check_mode: bool,
-        findings: &mut Findings,
-    ) -> Result<Self, Refusal> {
-        let facts = ClusterFacts::read(cluster, &request.observed, findings);
-        let live = leading(&facts)?.and_then(|host| together(&facts, host));
-        Ok(Self { facts, request, live, check_mode })
-    }
-
+impl ClusterUpgrade<'_> {
     /// Adds the next step of the cluster, or the problems that prevent it.
     fn plan(&self, upgrade: &mut Upgrade, findings: &mut Findings) {
         let stopped = self.stopped();
@@ -177,29 +163,20 @@ impl<'a> ClusterUpgrade<'a> {
         if let Some(rejection) = logins::rejection(name, self.seen.values()) {
             return rejection;
         }
-        let mut reasons: Vec<String> = Vec::new();
-        for host in &self.cluster.hosts {
-            reasons.push(match self.seen.get(host.as_str()) {
-                Some(seen) => format!("{host}: {}", seen.cluster_trouble().unwrap_or("its cluster was not queried")),
-                None => format!("{host} {}", self.why_unseen(host)),
-            });
-        }
+        let observed = &self.request.observed;
+        let reason = |host: &String| match self.seen.get(host.as_str()) {
+            Some(seen) => format!("{host}: {}", seen.cluster_trouble().unwrap_or("its cluster was not queried")),
+            None if observed.asked(host) => format!("{host} {}", observed.why_unknown(host)),
+            None => format!("{host} is not in this run"),
+        };
         let refusal = refusal!(NoLeader, name, converge = Playbook::Etcd, recover = Playbook::Recover;
             "cannot find out who leads cluster {name} ({}): bring it back first ({converge}, or {recover})",
-            reasons.join("; "));
+            self.cluster.hosts.iter().map(reason).join("; "));
 
         if self.seen.values().any(|seen| !seen.has_member_data()) {
             return refusal;
         }
-        refusal.or(
-            "to upgrade a cluster that is stopped on all its hosts:",
-            etcd_errors::Command::from(Force::Outage).after(Manual::RepairHost),
-        )
-    }
-
-    /// Why there are no facts of a host, as the rest of a sentence that starts with its name.
-    fn why_unseen(&self, host: &str) -> String {
-        let asked = self.request.observed.asked(host);
-        if asked { self.request.observed.why_unknown(host) } else { "is not in this run".to_owned() }
+        let outage = Command::from(Force::Outage).after(Manual::RepairHost);
+        refusal.or("to upgrade a cluster that is stopped on all its hosts:", outage)
     }
 }

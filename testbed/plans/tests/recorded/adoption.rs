@@ -138,7 +138,7 @@ fn jobs_do_not_depend_on_whether_a_foreign_member_runs() {
             facts["host"]["installer"] = json!({ "kind": "static_pod", "path": "/etcd.yaml" });
         }
     });
-    assert_eq!(run.backup().accepted()["unmanaged"], json!(HOSTS));
+    run.backup().accepted();
 }
 
 #[test]
@@ -198,7 +198,7 @@ fn only_a_takeover_changes_them() {
     run.remove().refused(&[Code::NotTakenOver], &[]);
     run.recover().refused(&[Code::NotTakenOver], &[]);
     run.maintain("etcd_stop").refused(&[Code::NotTakenOver], &[]);
-    assert_eq!(run.backup().accepted()["unmanaged"], json!(HOSTS));
+    run.backup().accepted();
 }
 
 #[test_case("etcd_authentication", json!(false), "etcd_authentication must be true"; "authentication")]

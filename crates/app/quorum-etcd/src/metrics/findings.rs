@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 /// finding is left out unless it was made completely.
 pub(crate) fn levels(settings: &Settings, facts: &Facts, memory: &Memory) -> Vec<(String, u8)> {
     let status = evidence(settings, facts, memory).status();
-    Check::GENERAL.into_iter().filter_map(|code| Some((code.to_string(), level(&status, code)?))).collect()
+    Check::general().filter_map(|code| Some((code.to_string(), level(&status, code)?))).collect()
 }
 
 fn level(status: &HealthReport, code: Check) -> Option<u8> {

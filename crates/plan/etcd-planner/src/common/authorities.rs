@@ -69,13 +69,9 @@ impl<'a> ForeignCertificates<'a> {
 
 /// The hosts that cannot join before there is a CA: they have no data, or the running cluster does not list them.
 pub(crate) fn waiting<'a>(facts: &ClusterFacts<'a>, live: &Live) -> Vec<&'a Member> {
-    let has_no_data = |member: &Member| facts.seen(member).is_some_and(|seen| seen.has_no_data());
-    facts
-        .cluster
-        .members
-        .iter()
-        .filter(|member| has_no_data(member) || live.by_url(&member.peer_url).is_none())
-        .collect()
+    let has_no_data = |member: &Member| facts.seen(member).is_some_and(Observed::has_no_data);
+    let members = facts.cluster.members.iter();
+    members.filter(|member| has_no_data(member) || live.by_url(&member.peer_url).is_none()).collect()
 }
 
 /// Adds the way to a new CA. A run that changes what members trust needs all hosts to serve, so those in `waiting` join afterwards.
@@ -117,11 +113,8 @@ pub(crate) fn not_of_the_members(facts: &ClusterFacts<'_>, clients: &str) -> Opt
     }
     let foreign = ForeignCertificates::of(facts).trusted_there();
     let hosts = foreign.hosts();
-    let serving: Vec<&str> = facts.seen.iter().filter(|(_, host)| host.serving).map(|(host, _)| *host).collect();
-    if serving.is_empty() || !serving.iter().all(|host| hosts.contains(host)) {
-        return None;
-    }
-    let (first, _) = foreign.0.first()?;
+    let serving = facts.hosts_where(|seen| seen.serving)?;
+    let (first, _) = foreign.0.first().filter(|_| serving.iter().all(|host| hosts.contains(host)))?;
     Some(refusal!(ForeignCa, facts.cluster.name, converge = Playbook::Etcd;
         "the certificates of cluster {} were issued by another CA, {}, than {} in {}, so its members would reject {clients}: put their CA there, or set etcd_pki_dir to its directory; if you are changing the CA, finish that first with {converge}",
         facts.cluster.name, foreign.issuers(), first.authority.as_ref()?.description, first.ca_dir))
@@ -132,9 +125,8 @@ pub(crate) fn not_of_the_members(facts: &ClusterFacts<'_>, clients: &str) -> Opt
 pub(crate) fn check_rotation(facts: &ClusterFacts<'_>, findings: &mut Findings) {
     let mut authorities = facts.cluster.members.iter().filter_map(|member| member.authority.as_ref());
     let imported = authorities.find(|authority| authority.imported && authority.rotation.is_none());
-    let Some(authority) = imported.filter(|_| facts.cluster.rotates && !facts.cluster.is_forced(Force::InUse)) else {
-        return;
-    };
+    let needs_check = facts.cluster.rotates && !facts.cluster.is_forced(Force::InUse);
+    let Some(authority) = imported.filter(|_| needs_check) else { return };
     let (name, description) = (&facts.cluster.name, &authority.description);
     if facts.seen.values().any(|seen| seen.host.taken_over) {
         findings.problems.push(refusal!(RotationUnsafe, name, converge = Playbook::Etcd, force = Force::InUse;
@@ -159,21 +151,24 @@ fn is_renewed(member: &Member, seen: &Observed, issuer: &Issuer) -> bool {
     let subject = issuer.description.split(&issuer.fingerprint).next().unwrap_or_default();
     let named = member.authority.as_ref().is_some_and(|authority| authority.description.starts_with(subject));
     // These runs replace any certificate, so the host reports no error.
-    let renews = member.is_forced(Force::RenewCa) && days(member).is_some_and(|days| days < CA_RENEWAL_DAYS);
+    let days = member.authority.as_ref().and_then(|authority| authority.remaining_days);
+    let renews = member.is_forced(Force::RenewCa) && days.is_some_and(|days| days < CA_RENEWAL_DAYS);
     let verified = seen.certificate_request.as_ref().is_some_and(|request| request.error.is_none());
     named && verified && !renews && !member.is_forced(Force::ForeignCa)
-}
-
-fn days(member: &Member) -> Option<i64> {
-    member.authority.as_ref()?.remaining_days
 }
 
 /// The CAs that issued certificates to these hosts, for messages: pairs of host and CA.
 pub(crate) fn issuers<'a>(issued: impl Iterator<Item = (&'a str, &'a str)>) -> String {
     let issuers = grouped(issued.map(|(host, issuer)| (issuer, host)));
     let one = issuers.len() == 1;
-    let texts = issuers.into_iter().map(|(description, hosts)| {
+    let mut texts = issuers.into_iter().map(|(description, hosts)| {
         if one { description.to_owned() } else { format!("{description} of {}", listed(&hosts)) }
     });
-    texts.collect::<Vec<_>>().join(" and ")
+    texts.join(" and ")
+}
+
+/// Refuses a host that has reported why it cannot get its certificate.
+pub(crate) fn unissuable(member: &Member, seen: &Observed) -> Option<Refusal> {
+    let error = seen.certificate_request.as_ref()?.error.as_ref()?;
+    Some(refusal!(CertificateFailed, member.host; "{}: {error}", member.host))
 }

@@ -70,6 +70,18 @@ impl<'a> ClusterFacts<'a> {
         non_empty(self.seen.iter().filter(|(_, seen)| matches(seen)).map(|(host, _)| *host))
     }
 
+    /// The hosts of the members that match, in the order of the inventory. `None` if there are none.
+    pub(crate) fn member_hosts_where(&self, matches: impl Fn(&Member, &Observed) -> bool) -> Option<Vec<&str>> {
+        let members = self.members_seen().filter(|(member, seen)| matches(member, seen));
+        non_empty(members.map(|(member, _)| member.host.as_str()))
+    }
+
+    /// The smallest quota of the members' databases. etcd takes 0 for its default, and a negative quota for none.
+    pub(crate) fn smallest_quota(&self) -> Option<u64> {
+        let quotas = self.cluster.members.iter().filter_map(|member| u64::try_from(member.quota).ok());
+        quotas.map(|quota| if quota == 0 { etcd_cluster::quota::DEFAULT } else { quota }).min()
+    }
+
     /// The cluster as each host that could query it sees it.
     pub(crate) fn views(&self) -> impl Iterator<Item = &Live> + Clone {
         self.seen.values().filter_map(|seen| seen.cluster.as_ref())

@@ -60,7 +60,7 @@ pub(crate) fn for_defragmentation(member: &Member, seen: &Observed, listed: &Liv
 
 /// The size of the largest database of the cluster.
 pub(crate) fn largest_database(live: &Live) -> Option<i64> {
-    live.members.iter().filter_map(|listed| Some(listed.status.as_ref()?.db_size)).max()
+    live.statuses().map(|status| status.db_size).max()
 }
 
 /// Why a host cannot become a member, which gets the largest database of the cluster and creates two WAL files.
@@ -84,7 +84,7 @@ pub(crate) fn for_snapshot<'a>(
     live: &Live,
 ) -> Option<(&'a Member, &'a Path)> {
     let snapshot = u64::try_from(largest_database(live)?).ok()?;
-    let in_use = live.members.iter().filter_map(|listed| Some(listed.status.as_ref()?.db_size_in_use)).max()?;
+    let in_use = live.statuses().map(|status| status.db_size_in_use).max()?;
 
     let places =
         hosts.flat_map(|(member, seen)| seen.host.snapshot_room.iter().enumerate().map(move |place| (member, place)));

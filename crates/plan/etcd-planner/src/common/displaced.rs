@@ -34,7 +34,7 @@ pub(crate) fn refusal(facts: &ClusterFacts<'_>) -> Option<Refusal> {
     let moves =
         found.iter().map(|(member, seen, data)| format!("on {}: {}", member.host, moving_back(member, seen, data)));
     let used = found.iter().filter(|(_, seen, _)| seen.data.state != DataState::Absent);
-    let put_back = used.rev().max_by_key(|(_, seen, _)| seen.data.log.map(|log| log.newness())).map(|(member, seen, _)| {
+    let put_back = used.rev().max_by_key(|(_, seen, _)| seen.newness()).map(|(member, seen, _)| {
         format!(
             "; then copy the program quorum-etcd to {} if it lacks that, and see there which keys only the replaced data has, which may include deleted ones from an old snapshot, before you add them: quorum-etcd put-back --all --from {}",
             member.host,
@@ -71,14 +71,9 @@ fn describe(member: &Member, facts: &Observed, data: &DisplacedData) -> String {
         [] => String::new(),
         keys => format!(", with writes of {} that the cluster lacks", keys.join(", ")),
     };
-    format!(
-        "{} on {} has {} entries{keys}, written until {}, and {} {used}",
-        data.path.display(),
-        member.host,
-        data.applied,
-        data.written_at,
-        member.data_dir
-    )
+    let (Member { host, data_dir, .. }, DisplacedData { path, applied, written_at, .. }) = (member, data);
+    let path = path.display();
+    format!("{path} on {host} has {applied} entries{keys}, written until {written_at}, and {data_dir} {used}")
 }
 
 /// The commands that put the data into the data directory, and keep what is there.

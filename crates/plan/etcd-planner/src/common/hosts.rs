@@ -30,17 +30,17 @@ mod supervised;
 
 pub(crate) use by_hand::{JOIN, RESTORE};
 pub(crate) use certificates::expired_files;
-pub(crate) use check::{Purpose, WITHOUT_TAKEOVER};
+pub(crate) use check::{Purpose, WITHOUT_TAKEOVER, takeover};
 pub(crate) use executable::{other_release, replaced_release};
 pub(crate) use foreign::replaced;
-pub(crate) use schemes::is_http;
+pub(crate) use schemes::{is_http, plain};
 pub(crate) use standalone::standalone;
 pub(crate) use stopped::stopped;
 
 use super::answers::HostResults;
-use super::cluster::ClusterFacts;
-use check::{HostCheck, UNIT};
-use etcd_errors::{Playbook, Refusal, listed, refusal};
+use super::cluster::{ClusterFacts, non_empty};
+use check::{HostCheck, UNIT, checks};
+use etcd_errors::{Refusal, listed, refusal};
 use etcd_facts::{Machine, Part, Supervised};
 
 /// Finds the problems of a cluster's hosts.
@@ -77,13 +77,8 @@ pub(crate) fn problems(facts: &ClusterFacts<'_>, purpose: Purpose) -> Vec<Refusa
     let moves =
         purpose == Purpose::Converge && facts.cluster.members.iter().all(|member| member.security.plain_clients);
     problems.extend(plain(facts).filter(|_| !moves || unmanaged.is_some()).or(unmanaged));
-    problems.extend(schemes::weakened(facts.cluster, &checks(facts).collect::<Vec<_>>()));
+    problems.extend(schemes::weakened(facts));
     problems
-}
-
-/// The message about members that use http, with the way to TLS.
-pub(crate) fn plain(facts: &ClusterFacts<'_>) -> Option<Refusal> {
-    schemes::plain(facts.cluster, &checks(facts).collect::<Vec<_>>())
 }
 
 /// Refuses to change members that another installer has set up.
@@ -116,17 +111,11 @@ fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     if let Some(refusal) = foreign::dormant(name, checks).or_else(|| foreign::other_pod(name, checks)) {
         return Some(refusal);
     }
-    let hosts: Vec<&str> =
-        checks.iter().filter(|check| check.is_unmanaged()).map(|check| check.member.host.as_str()).collect();
+    let hosts = non_empty(checks.iter().filter(|check| check.is_unmanaged()).map(|check| check.member.host.as_str()))?;
     let repairs = if checks.iter().any(|check| check.seen.is_supervised()) { WITH_UNITS } else { "" };
-    (!hosts.is_empty()).then(|| {
-        refusal!(NotTakenOver, hosts.join(","), takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up the members of cluster {name} on {}, so only {repairs}{WITHOUT_TAKEOVER} work; all else needs a takeover: {takeover}", listed(&hosts))
-    })
-}
-
-/// The hosts of such members, which have none of the collection's files.
-pub(crate) fn unmanaged(observed: &HostResults) -> Vec<&str> {
-    observed.found.iter().filter(|(_, seen)| seen.host.has_other_installer()).map(|(host, _)| host.as_str()).collect()
+    Some(refusal!(NotTakenOver, hosts.join(","), takeover = takeover(name);
+        "another installer has set up the members of cluster {name} on {}, so only {repairs}{WITHOUT_TAKEOVER} work; all else needs a takeover: {takeover}",
+        listed(&hosts)))
 }
 
 /// Warnings that every run repeats.
@@ -137,15 +126,10 @@ pub(crate) fn warnings(facts: &ClusterFacts<'_>) -> Vec<String> {
 
 /// Warnings about drop-ins that remain after a removal.
 pub(crate) fn left_drop_ins(facts: &ClusterFacts<'_>) -> Vec<String> {
-    let left = checks(facts).filter_map(|check| Some((check.member, check.own_drop_ins()?)));
-    let warnings = left.map(|(member, paths)| {
-        format!("drop-ins of {UNIT} stay on {}, and apply to any later unit of that name: {paths}", member.host)
-    });
-    warnings.collect()
-}
-
-fn checks<'a>(facts: &'a ClusterFacts<'_>) -> impl Iterator<Item = HostCheck<'a>> {
-    facts.members_seen().map(|(member, seen)| HostCheck { member, seen })
+    let left = checks(facts).filter_map(|check| Some((&check.member.host, check.own_drop_ins()?)));
+    let warning =
+        |(host, paths)| format!("drop-ins of {UNIT} stay on {host}, and apply to any later unit of that name: {paths}");
+    left.map(warning).collect()
 }
 
 impl HostCheck<'_> {

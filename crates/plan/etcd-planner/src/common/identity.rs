@@ -50,17 +50,13 @@ pub(crate) fn token<'a>(
     of(has_data).or_else(|| of(founds)).or_else(|| of(|_, _| true).filter(|_| !again))
 }
 
-/// The ID of an initial member of a cluster with this token.
-pub(crate) fn founding_member_id(member: &Member, token: &str) -> String {
-    etcd_facts::hex(founder(member, token))
-}
-
 /// The ID of a cluster that is created from the current inventory with this token.
 pub(crate) fn founding_id(cluster: &Cluster, token: &str) -> String {
     let ids: Vec<u64> = cluster.members.iter().map(|member| founder(member, token)).collect();
     etcd_facts::hex(datadir::founding_cluster_id(&ids))
 }
 
-fn founder(member: &Member, token: &str) -> u64 {
+/// The ID of an initial member of a cluster with this token.
+pub(crate) fn founder(member: &Member, token: &str) -> u64 {
     datadir::founding_member_id(std::slice::from_ref(&member.peer_url), token)
 }

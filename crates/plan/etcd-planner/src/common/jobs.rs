@@ -20,21 +20,19 @@ pub(crate) fn plan<A: Copy + Ord>(
     let mut steps = StepList::default();
     for cluster in clusters.values() {
         let facts = ClusterFacts::read(cluster, answers, findings);
-        let mut blocked: BTreeMap<(Code, &str), Vec<&str>> = BTreeMap::new();
+        let mut blocked = Vec::new();
         for (member, seen) in facts.members_seen() {
             steps.add(apply, &member.host).rows(changes(&member.host, seen));
             for (job, difference) in &seen.job_differences {
                 let Difference::Blocked { cause, code, .. } = difference else { continue };
-                match paths::unwritable(member, seen, &[Part::Job(*job), Part::Program]) {
-                    refusals if refusals.is_empty() => {
-                        let code = code.unwrap_or(Code::InvalidVariable);
-                        blocked.entry((code, cause)).or_default().push(&member.host);
-                    }
-                    refusals => findings.problems.extend(refusals),
+                let refusals = paths::unwritable(member, seen, &[Part::Job(*job), Part::Program]);
+                if refusals.is_empty() {
+                    blocked.push(((code.unwrap_or(Code::InvalidVariable), cause), member.host.as_str()));
                 }
+                findings.problems.extend(refusals);
             }
         }
-        for ((code, cause), hosts) in blocked {
+        for ((code, cause), hosts) in grouped(blocked) {
             findings.problems.push(Refusal::new(code, hosts.join(","), format!("{}: {cause}", listed(&hosts))));
         }
     }

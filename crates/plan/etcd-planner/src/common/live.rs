@@ -4,10 +4,12 @@ use super::cluster::ClusterFacts;
 use super::observed::Observed;
 use etcd_cluster::alarms;
 use etcd_cluster::membership::address;
+use etcd_config::version::Version;
 use etcd_errors::{ErrorKind, Playbook, Refusal, grouped, listed, refusal};
-use etcd_facts::{AlarmKind, Live, LiveMember, Member};
+use etcd_facts::{AlarmKind, EndpointStatus, Live, LiveMember, Member};
 use itertools::Itertools;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Queries on the member list.
@@ -17,6 +19,10 @@ pub(crate) trait Listing {
     /// The member that already has the name of this member in the inventory.
     fn named(&self, member: &Member) -> Option<&LiveMember>;
     fn healthy(&self) -> usize;
+    /// The members that are no learners.
+    fn voting(&self) -> impl Iterator<Item = &LiveMember>;
+    /// The statuses of the members that answer.
+    fn statuses(&self) -> impl Iterator<Item = &EndpointStatus>;
     /// The member with this ID.
     fn by_id(&self, id: Option<&str>) -> Option<&LiveMember>;
     /// The member that is at the host's address, or else the one whose data the host has.
@@ -53,6 +59,14 @@ impl Listing for Live {
         self.members.iter().filter(|member| member.healthy).count()
     }
 
+    fn voting(&self) -> impl Iterator<Item = &LiveMember> {
+        self.members.iter().filter(|member| !member.is_learner)
+    }
+
+    fn statuses(&self) -> impl Iterator<Item = &EndpointStatus> {
+        self.members.iter().filter_map(|member| member.status.as_ref())
+    }
+
     fn by_id(&self, id: Option<&str>) -> Option<&LiveMember> {
         self.members.iter().find(|member| Some(member.id.as_str()) == id)
     }
@@ -60,9 +74,8 @@ impl Listing for Live {
     fn of_host(&self, member: &Member, seen: Option<&Observed>) -> Option<&LiveMember> {
         let known = self.by_url(&member.peer_url).or_else(|| self.by_id(seen?.data.member_id.as_deref()));
         // A restore by hand gives it another ID and peer URL, and the inventory may still name the old data.
-        let relocated = seen
-            .and_then(|seen| seen.supervised_as(member))
-            .filter(|own| own.settings.data_dir != Path::new(&member.data_dir));
+        let own = seen.and_then(|seen| seen.supervised_as(member));
+        let relocated = own.filter(|own| own.settings.data_dir != Path::new(&member.data_dir));
         known.or_else(|| relocated.and(self.named(member)))
     }
 
@@ -132,4 +145,14 @@ pub(crate) fn together(facts: &ClusterFacts<'_>, host: &str) -> Option<Live> {
         }
     }
     Some(live)
+}
+
+/// The releases that the members report.
+pub(crate) fn versions(live: &Live) -> BTreeSet<Version> {
+    live.statuses().filter_map(|status| status.version.parse().ok()).collect()
+}
+
+/// The name, the ID and the peer URLs of a member, for messages.
+pub(crate) fn located(listed: &LiveMember) -> String {
+    format!("{} ({}) at {}", listed.name, listed.id, listed.peer_urls.join(","))
 }

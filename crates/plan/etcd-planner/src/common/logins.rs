@@ -29,18 +29,15 @@ pub(crate) enum Problem {
 /// The problems of the members that serve.
 pub(crate) fn problems(facts: &ClusterFacts<'_>) -> Vec<Problem> {
     let mut problems = Vec::new();
-    let mut checked: Vec<(&str, &Logins)> = Vec::new();
     for (host, seen) in &facts.seen {
-        match &seen.logins {
-            Some(Fact::Known(logins)) => checked.push((host, logins)),
-            Some(Fact::Unknown(reason)) => {
-                problems.push(Problem::Unchecked { host: (*host).to_owned(), reason: reason.clone() });
-            }
-            None => {}
+        if let Some(Fact::Unknown(reason)) = &seen.logins {
+            problems.push(Problem::Unchecked { host: (*host).to_owned(), reason: reason.clone() });
         }
     }
-    let all = || checked.iter().map(|(_, logins)| *logins);
-    if let Some(hosts) = hosts(&checked, |logins| !logins.enabled) {
+
+    let all = || facts.seen.values().filter_map(Observed::logins);
+    let hosts = |has: fn(&Logins) -> bool| Some(facts.hosts_where(|seen| seen.logins().is_some_and(has))?.join(", "));
+    if let Some(hosts) = hosts(|logins| !logins.enabled) {
         problems.push(if all().any(|logins| logins.enabled) {
             Problem::PartlyDisabled(hosts)
         } else if all().any(|logins| logins.has_root) {
@@ -50,22 +47,17 @@ pub(crate) fn problems(facts: &ClusterFacts<'_>) -> Vec<Problem> {
         });
     }
     let open: BTreeSet<&str> = all().flat_map(|logins| &logins.empty_password).map(String::as_str).collect();
-    if let Some(hosts) = hosts(&checked, |logins| !logins.empty_password.is_empty()) {
+    if let Some(hosts) = hosts(|logins| !logins.empty_password.is_empty()) {
         problems.push(Problem::Empty { hosts, users: open.iter().join(", ") });
     }
-    problems
-        .retain(|problem| facts.cluster.authenticates() || !matches!(problem, Problem::NotSetUp | Problem::Disabled));
-    let rejecting = hosts(&checked, |logins| logins.enabled && !logins.accepted);
+    let is_off = |problem: &Problem| matches!(problem, Problem::NotSetUp | Problem::Disabled);
+    problems.retain(|problem| facts.cluster.authenticates() || !is_off(problem));
+    let rejecting = hosts(|logins| logins.enabled && !logins.accepted);
     if let Some(hosts) = rejecting.filter(|_| !open.contains("root")) {
         let partly = all().any(|logins| logins.accepted);
         problems.push(if partly { Problem::PartlyRejected(hosts) } else { Problem::Rejected });
     }
     problems
-}
-
-fn hosts(checked: &[(&str, &Logins)], has_problem: fn(&Logins) -> bool) -> Option<String> {
-    let hosts: Vec<&str> = checked.iter().filter(|(_, logins)| has_problem(logins)).map(|(host, _)| *host).collect();
-    (!hosts.is_empty()).then(|| hosts.join(", "))
 }
 
 /// The refusal of a change for which the cluster has to be queried, if it has rejected the login on one of these hosts.

@@ -6,8 +6,8 @@ use etcd_errors::{ErrorKind, Refusal, refusal};
 use etcd_facts::kubernetes::Pod;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_facts::{
-    DataState, EtcdProcess, Fact, Facts, ForeignUnit, Installed, Job, Listed, Live, LiveMember, Member, Mismatch, Note,
-    ProcessPlace, Settings, Supervised,
+    DataState, EtcdProcess, Fact, Facts, ForeignUnit, Installed, Job, Listed, Live, LiveMember, Logins, Member,
+    Mismatch, Note, ProcessPlace, Settings, Supervised,
 };
 use serde::Deserialize;
 use std::net::IpAddr;
@@ -61,6 +61,11 @@ impl Observed {
     /// Whether the data contradicts the record in this way.
     pub(crate) fn contradicts(&self, how: Mismatch) -> bool {
         self.note().is_some_and(|note| note.contradiction == Some(how))
+    }
+
+    /// Whom the member lets in, if that was checked.
+    pub(crate) fn logins(&self) -> Option<&Logins> {
+        self.logins.as_ref()?.known()
     }
 
     /// The host's certificate, if it can be read.

@@ -1,11 +1,11 @@
 //! The release of etcd on hosts that join a running cluster. It has to belong to a series that the cluster has.
 
+use super::live::versions;
 use super::observed::Observed;
 use etcd_config::version::Version;
 use etcd_errors::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, InstallMethod, Live, Member};
 use etcd_host::release;
-use std::collections::BTreeSet;
 
 /// An example of `etcd_archive` for the architecture of these hosts, in which the role replaces the version.
 pub(crate) fn archive<'a>(hosts: impl IntoIterator<Item = &'a Observed>) -> String {
@@ -47,8 +47,7 @@ pub(crate) fn other_series(
     archives: bool,
     (member, seen): (&Member, &Observed),
 ) -> Option<Refusal> {
-    let reported = live.members.iter().filter_map(|listed| listed.status.as_ref()?.version.parse::<Version>().ok());
-    let reported: BTreeSet<Version> = reported.collect();
+    let reported = versions(live);
     let newest = reported.last()?;
     let fits = |version: &str| {
         let series = version.parse::<Version>().map(Version::series);

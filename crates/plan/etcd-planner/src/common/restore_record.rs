@@ -12,7 +12,7 @@ use serde_json::Value;
 use std::path::Path;
 
 /// The record of a restore on one host.
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub(crate) struct RestoreRecord {
     pub(crate) cluster: String,
     pub(crate) phase: Phase,
@@ -98,7 +98,7 @@ impl RestoreRecord {
         let (host, path) = self.snapshot.split_once(":/")?;
         let member = facts.cluster.members.iter().find(|member| member.host == host)?;
         let seen = facts.seen.get(host)?;
-        let own = read(seen.restore.as_ref()).ok()??;
+        let own = record_of(seen)?;
         let aside = own.asides.first()?;
         if seen.data.member_id == own.former_member_id {
             return None;
@@ -121,25 +121,30 @@ pub(crate) fn read(noted: Option<&Value>) -> Result<Option<RestoreRecord>, Strin
     serde_json::from_value(noted.clone()).map(Some).map_err(|error| error.to_string())
 }
 
+/// The record on a host, if it has one that can be read.
+fn record_of(seen: &Observed) -> Option<RestoreRecord> {
+    read(seen.restore.as_ref()).ok()?
+}
+
 /// The time in the host's record of a restore, once its members may serve.
 pub(crate) fn restored_at(seen: &Observed) -> Option<String> {
-    let note = read(seen.restore.as_ref()).ok()??;
+    let note = record_of(seen)?;
     matches!(note.phase, Phase::Starting | Phase::Restored).then_some(note.time)
 }
 
 /// Whether the host is in the middle of a restore or a rollback. The record of a finished restore stays.
 pub(crate) fn is_in_progress(seen: &Observed) -> bool {
-    read(seen.restore.as_ref()).ok().flatten().is_some_and(|note| note.phase != Phase::Restored)
+    record_of(seen).is_some_and(|note| note.phase != Phase::Restored)
 }
 
 /// Whether the host's member may serve restored data, although the restore has not finished.
 pub(crate) fn is_unchecked(seen: &Observed) -> bool {
-    read(seen.restore.as_ref()).ok().flatten().is_some_and(|note| note.phase == Phase::Starting)
+    record_of(seen).is_some_and(|note| note.phase == Phase::Starting)
 }
 
 /// The command that finishes a restore whose data all members have. It replaces no data.
 pub(crate) fn unfinished(facts: &ClusterFacts<'_>) -> Option<Command> {
-    let note = read(facts.seen.values().find(|seen| is_unchecked(seen))?.restore.as_ref()).ok()??;
+    let note = facts.seen.values().filter_map(record_of).find(|note| note.phase == Phase::Starting)?;
     let is_current = note.initial_cluster == facts.cluster.initial_cluster
         && facts.seen.values().all(|seen| seen.data.cluster_id.as_ref() == Some(&note.cluster_id));
     is_current.then(|| Command { playbook: Some(Playbook::Restore), ..note.same_again(facts) })
@@ -147,9 +152,8 @@ pub(crate) fn unfinished(facts: &ClusterFacts<'_>) -> Option<Command> {
 
 /// The result of a salvage, as `HOST:FILE`, if its restore was interrupted, and can go on.
 pub(crate) fn salvage_under_way(facts: &ClusterFacts<'_>) -> Option<String> {
-    let notes = facts.seen.values().filter_map(|observed| read(observed.restore.as_ref()).ok()?);
-    let note =
-        notes.filter(|note| note.phase != Phase::Restored).max_by_key(|note| (note.token.clone(), note.fenced()))?;
+    let notes = facts.seen.values().filter_map(record_of).filter(|note| note.phase != Phase::Restored);
+    let note = notes.max_by_key(|note| (note.token.clone(), note.fenced()))?;
     let is_sound = || facts.seen.values().all(|observed| observed.data.damage.is_none());
     let can_go_on = note.phase == Phase::Restoring || !note.fenced() && unfinished(facts).is_some() && is_sound();
     (can_go_on && Salvaged::is_at(&note.snapshot)).then_some(note.snapshot)

@@ -3,7 +3,7 @@
 use super::request::ConsumersRequest;
 use super::updates::Plan;
 use crate::common::applications::Inspected;
-use crate::common::cluster::ClusterFacts;
+use crate::common::cluster::{ClusterFacts, non_empty};
 use etcd_errors::{Code, ErrorKind, Force, Playbook, Refusal, refusal};
 use etcd_facts::Member;
 use etcd_facts::consumers::ConsumerTarget;
@@ -54,11 +54,8 @@ impl<'a> Ending<'a, '_> {
     /// The refusal for a cluster that may serve, and has not said where.
     fn unknown(&self, stop: &str) -> Option<Refusal> {
         let name = &self.cluster.name;
-        let found = |reason: &str| {
-            format!(
-                "the {stop}, and it cannot be queried for the endpoints that remain ({reason}); no member was changed"
-            )
-        };
+        let unknown = format!("the {stop}, and it cannot be queried for the endpoints that remain");
+        let found = |reason: &str| format!("{unknown} ({reason}); no member was changed");
         let reason = match self.seen(self.first) {
             None => "the query has failed on its host",
             Some(seen) => {
@@ -114,8 +111,7 @@ impl<'a> Ending<'a, '_> {
         let results: Vec<&Inspected> = self.request.waited.on(&self.cluster.hosts).into_iter().filter(counts).collect();
         let all_away = results.iter().all(|result| result.unreachable);
         let code = if all_away { Code::ConsumerUnreachable } else { Code::ConsumerStranded };
-        let causes: Vec<String> =
-            results.iter().map(|result| format!("on {}: {}", result.item.host, result.msg.trim())).collect();
-        (!causes.is_empty()).then(|| (code, causes.join("; ")))
+        let causes = non_empty(results.iter().map(|result| format!("on {}: {}", result.item.host, result.msg.trim())))?;
+        Some((code, causes.join("; ")))
     }
 }

@@ -4,6 +4,7 @@ use super::checks::{Check, Checks};
 use super::evidence::HostFacts;
 use super::limits::SECONDS_PER_DAY;
 use super::remedy::Remedy;
+use crate::common::cluster::non_empty;
 use etcd_errors::{grouped, listed};
 use etcd_facts::{Backups, Job, Timer, TimerObstacle, Urgency, clock};
 use itertools::Itertools;
@@ -51,23 +52,16 @@ impl Checks<'_> {
         };
         let has_read_all = self.evidence.has_all_hosts && known.len() == self.evidence.hosts.len();
         let was_taken = known.iter().any(|(_, backups)| backups.taken_at.is_some());
-        (has_read_all && was_taken && known.iter().all(|(_, backups)| is_empty(backups))).then(|| {
-            format!(
-                "no host of cluster {} has a snapshot any more: take one now with {}",
-                self.evidence.name,
-                self.next_step(Remedy::BackUp)
-            )
-        })
+        let is_lost = has_read_all && was_taken && known.iter().all(|(_, backups)| is_empty(backups));
+        let (name, next) = (&self.evidence.name, self.next_step(Remedy::BackUp));
+        is_lost.then(|| format!("no host of cluster {name} has a snapshot any more: take one now with {next}"))
     }
 
     fn only_local(&self, known: &[(&HostFacts, &Backups)]) -> Option<String> {
-        let storages = Vec::from_iter(known.iter().filter_map(|(_, backups)| backups.storage.as_ref()));
-        (!storages.is_empty() && storages.iter().all(|storage| storage.is_local)).then(|| {
-            format!(
-                "no backup of cluster {} leaves its hosts: name a destination in etcd_backup_copy_to",
-                self.evidence.name
-            )
-        })
+        let storages = non_empty(known.iter().filter_map(|(_, backups)| backups.storage.as_ref()))?;
+        let cause = format!("no backup of cluster {} leaves its hosts", self.evidence.name);
+        let is_local = storages.iter().all(|storage| storage.is_local);
+        is_local.then(|| format!("{cause}: name a destination in etcd_backup_copy_to"))
     }
 
     fn old_copies(&self, known: &[(&HostFacts, &Backups)]) -> Vec<String> {
@@ -81,11 +75,8 @@ impl Checks<'_> {
                 Some(days) => format!("for {days} days"),
                 None => "yet".to_owned(),
             };
-            messages.push(format!(
-                "no backup of cluster {} has arrived in {destination} {since}: try it with {}",
-                self.evidence.name,
-                self.next_step(Remedy::Copy)
-            ));
+            let cause = format!("no backup of cluster {} has arrived in {destination} {since}", self.evidence.name);
+            messages.push(format!("{cause}: try it with {}", self.next_step(Remedy::Copy)));
         }
         messages
     }

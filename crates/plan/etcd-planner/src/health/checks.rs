@@ -3,11 +3,13 @@
 
 use super::evidence::Evidence;
 use super::remedy::Remedy;
+use derive_more::Display;
 use etcd_facts::{Live, Urgency};
 use serde::{Deserialize, Serialize};
+use strum::{EnumIter, IntoEnumIterator};
 
 /// A check of health.
-#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, Display, EnumIter)]
 #[serde(rename_all = "snake_case")]
 #[display(rename_all = "snake_case")]
 pub enum Check {
@@ -60,25 +62,10 @@ pub enum Check {
 }
 
 impl Check {
-    /// The checks that need no inventory.
-    pub const GENERAL: [Self; 16] = [
-        Self::Leader,
-        Self::Split,
-        Self::Alarms,
-        Self::Data,
-        Self::Quorum,
-        Self::Members,
-        Self::Quota,
-        Self::Fragmentation,
-        Self::Versions,
-        Self::Advisories,
-        Self::Certificates,
-        Self::Disks,
-        Self::Clocks,
-        Self::Backups,
-        Self::Jobs,
-        Self::Recording,
-    ];
+    /// The checks that need no inventory, without the one that only the report of usage makes.
+    pub fn general() -> impl Iterator<Item = Self> {
+        Self::iter().filter(|check| !Self::OF_INVENTORY.contains(check) && *check != Self::Usage)
+    }
 
     /// The checks that compare with an inventory, or take their limits from it.
     pub const OF_INVENTORY: [Self; 6] =
@@ -95,7 +82,7 @@ pub struct NotChecked {
 }
 
 /// Something that a cluster needs: what, why, and the next step.
-#[derive(Clone, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+#[derive(Clone, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, Display)]
 #[display("{urgency}: {message}")]
 pub struct Finding {
     /// How urgent it is.

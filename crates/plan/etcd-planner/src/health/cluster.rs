@@ -2,6 +2,7 @@
 
 use super::checks::{Check, Checks, NOT_SERVING};
 use super::remedy::{Remedy, etcdctl, usage, without_quorum};
+use crate::common::live::{Listing, stalled, versions};
 use etcd_cluster::guard::quorum;
 use etcd_config::upgrade::advisories;
 use etcd_config::version::Version;
@@ -12,13 +13,13 @@ use std::collections::BTreeSet;
 
 const PROXIED: &str = "a gRPC proxy hides the members";
 
-impl Checks<'_> {
+impl<'a> Checks<'a> {
     pub(super) fn leader(&mut self) {
         let has_cause = self.findings.iter().any(|finding| finding.urgency == Urgency::Critical);
         if self.evidence.serves == Some(true) || has_cause {
             return;
         }
-        if let Some(member) = self.evidence.live.as_ref().and_then(crate::common::live::stalled) {
+        if let Some(member) = self.evidence.live.as_ref().and_then(stalled) {
             let message = format!(
                 "{} completes no write: unless its disk hangs, it was started with a log that was deleted or cut; stop it, and make a \
                  snapshot of its data with quorum-etcd salvage DATA_DIR rescued.db, which prints the steps that restore it",
@@ -56,14 +57,13 @@ impl Checks<'_> {
     /// A cluster that was built to survive the loss of a voter, and no longer does.
     pub(super) fn quorum(&mut self) {
         let Some(live) = self.listed_cluster(Check::Quorum) else { return };
-        let voters = Vec::from_iter(live.members.iter().filter(|listed| !listed.is_learner));
+        let voters = Vec::from_iter(live.voting());
         let serving = voters.iter().filter(|listed| listed.healthy).count();
         let built = voters.len() + self.evidence.removed_voters;
         if serving <= quorum(voters.len()) && built > quorum(built) {
+            let (name, next) = (&self.evidence.name, self.next_step(Remedy::RestoreVoters));
             let message = format!(
-                "cluster {} has no spare voter: {serving} of {built} serve, and it stops if one more fails: {}",
-                self.evidence.name,
-                self.next_step(Remedy::RestoreVoters)
+                "cluster {name} has no spare voter: {serving} of {built} serve, and it stops if one more fails: {next}"
             );
             self.add(Check::Quorum, Urgency::Critical, [message]);
         }
@@ -117,9 +117,7 @@ impl Checks<'_> {
         });
         self.add(Check::Advisories, Urgency::Note, message);
     }
-}
 
-impl<'a> Checks<'a> {
     /// The current member list, for a check that needs all members in it.
     pub(super) fn listed_cluster(&mut self, code: Check) -> Option<&'a Live> {
         if self.evidence.is_proxied {
@@ -132,13 +130,10 @@ impl<'a> Checks<'a> {
 
 /// The voter with the longest log among those that still answer.
 fn survivor(live: &Live) -> Option<&LiveMember> {
-    let voters = live.members.iter().filter(|member| !member.is_learner);
-    let answering = voters.filter(|member| member.status.is_some() || has_error(member, ErrorKind::NoLeader));
+    let has_no_leader =
+        |member: &LiveMember| member.error.as_ref().is_some_and(|error| error.kind == ErrorKind::NoLeader);
+    let answering = live.voting().filter(|member| member.status.is_some() || has_no_leader(member));
     answering.max_by_key(|member| member.status.as_ref().map(|status| status.raft_index))
-}
-
-fn has_error(member: &LiveMember, kind: ErrorKind) -> bool {
-    member.error.as_ref().is_some_and(|error| error.kind == kind)
 }
 
 fn down(member: &LiveMember, has_quorum: bool) -> String {
@@ -169,10 +164,6 @@ pub(crate) fn alarm_cause(cluster: &str, kind: AlarmKind) -> String {
         AlarmKind::Unknown => "etcd has stopped some of its work",
     };
     format!("cluster {cluster} has the alarm {kind}, so {effect}")
-}
-
-fn versions(live: &Live) -> BTreeSet<Version> {
-    live.members.iter().filter_map(|listed| listed.status.as_ref()?.version.parse().ok()).collect()
 }
 
 /// The oldest and the newest release of the members, if they differ.

@@ -12,7 +12,7 @@ impl Checks<'_> {
     /// etcd gives no hash of a learner.
     pub(super) fn data(&mut self) {
         let Some(live) = self.listed_cluster(Check::Data) else { return };
-        let voters = Vec::from_iter(live.members.iter().filter(|listed| !listed.is_learner));
+        let voters = Vec::from_iter(live.voting());
         if voters.len() < 2 {
             return;
         }
@@ -45,12 +45,8 @@ impl Checks<'_> {
         }
         let differing = others.concat();
         if let Some(ahead) = differing.iter().find(|other| hashes.lacks_revisions_of(&majority[0][0].id, &other.id)) {
-            return format!(
-                "{} of cluster {name} lack revisions that {} has, as after older databases were put back: {}",
-                labels(&majority[0]),
-                ahead.label(),
-                self.next_step(Remedy::ChooseData)
-            );
+            let cause = format!("{} of cluster {name} lack revisions that {} has", labels(&majority[0]), ahead.label());
+            return format!("{cause}, as after older databases were put back: {}", self.next_step(Remedy::ChooseData));
         }
         format!(
             "the data of {} differs from that of the other members of cluster {name} at revision {revision}, so clients get wrong answers there: {}",

@@ -1,9 +1,9 @@
 //! Certificates that expire, disks that are full, and clocks that differ.
 
-use super::MemberDisks;
 use super::checks::{Check, Checks};
 use super::evidence::CertificateExpiry;
 use super::remedy::Remedy;
+use crate::common::disk_space::MemberDisks;
 use etcd_facts::Urgency;
 use etcd_local::space::WAL_FILE;
 use itertools::Itertools;
@@ -17,9 +17,8 @@ impl Checks<'_> {
         if !evidence.unknown_certificates.is_empty() {
             self.skip(Check::Certificates, format!("unknown for {}", evidence.unknown_certificates.join(", ")));
         }
-        for CertificateExpiry { holder, days, .. } in
-            evidence.certificates.iter().filter(|one| one.days < one.warning_days)
-        {
+        let expiring = evidence.certificates.iter().filter(|one| one.days < one.warning_days);
+        for CertificateExpiry { holder, days, .. } in expiring {
             let next = self.next_step(Remedy::Renew(holder));
             if *days >= 0 {
                 let message = format!("the certificate of {holder} expires in {days} days: {next}");

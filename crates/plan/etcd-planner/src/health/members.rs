@@ -1,6 +1,7 @@
 //! The rows of the status: what each member does, and how full its database is.
 
 use super::limits::DefragLimits;
+use crate::common::live::Listing;
 use etcd_facts::{Live, LiveMember};
 use serde::{Deserialize, Serialize};
 
@@ -73,8 +74,7 @@ pub(crate) fn row(
         Some(_) => MemberRole::Follower,
         None => MemberRole::Unknown,
     };
-    let statuses = live.iter().flat_map(|live| &live.members).filter_map(|member| member.status.as_ref());
-    let newest = statuses.map(|status| status.raft_index).max();
+    let newest = live.into_iter().flat_map(Live::statuses).map(|status| status.raft_index).max();
     let name = listed.map(|listed| if listed.name.is_empty() { listed.label() } else { listed.name.clone() });
     MemberStatus {
         name: name.unwrap_or_default(),

@@ -77,10 +77,8 @@ impl Checks<'_> {
         messages.extend(status.destinations.iter().filter_map(|shipped| unshipped(host, shipped)));
         if status.is_shortened {
             let oldest = status.oldest.as_ref().map(|time| format!(", and begins at {time}")).unwrap_or_default();
-            messages.push(format!(
-                "the recording on {host} was shortened for lack of room{oldest}: {}",
-                self.next_step(Remedy::ExtendRecording)
-            ));
+            let next = self.next_step(Remedy::ExtendRecording);
+            messages.push(format!("the recording on {host} was shortened for lack of room{oldest}: {next}"));
         }
         messages
     }

@@ -2,7 +2,6 @@
 
 use crate::common::answers::HostResults;
 use crate::common::jobs;
-use crate::common::steps::RoleSteps;
 use etcd_errors::{Failure, Findings};
 use etcd_facts::{Cluster, Context};
 use serde::{Deserialize, Serialize};
@@ -23,16 +22,9 @@ enum Action {
     ApplyJobs,
 }
 
-/// The result of `state=jobs`.
-#[derive(Debug, Serialize)]
-pub struct JobsPlan {
-    #[serde(flatten)]
-    steps: RoleSteps<Action>,
-}
-
 /// Plans `state=jobs`.
-pub fn plan(request: &JobsPlanRequest, context: &Context, findings: &mut Findings) -> Result<JobsPlan, Failure> {
+pub fn plan(request: &JobsPlanRequest, context: &Context, findings: &mut Findings) -> Result<impl Serialize, Failure> {
     let steps = jobs::plan(Action::ApplyJobs, &request.clusters, &request.observed, findings);
     findings.report()?;
-    Ok(JobsPlan { steps: steps.for_role(context, Vec::new()) })
+    Ok(steps.for_role(context, Vec::new()))
 }

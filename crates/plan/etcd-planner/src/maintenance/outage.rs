@@ -1,7 +1,7 @@
 //! Stops a whole cluster for work on its hosts, and starts it again.
 
 use super::steps::{Action, Maintenance};
-use crate::common::cluster::in_use;
+use crate::common::cluster::{in_use, non_empty};
 use crate::common::disk_space;
 use crate::common::force_new_cluster::interrupted;
 use crate::common::observed::runs;
@@ -16,17 +16,14 @@ impl ClusterStatus<'_> {
         if self.rests() {
             return;
         }
-        let left_out: Vec<&str> =
-            self.cluster.hosts.iter().filter(|host| !hosts.contains(host)).map(String::as_str).collect();
-        if !left_out.is_empty() {
+        if let Some(left_out) = non_empty(self.cluster.hosts.iter().filter(|host| !hosts.contains(host)).cloned()) {
             findings.problems.push(refusal!(PartialStop, name, option = Command::again().limit(name);
                 "cluster {name} is stopped as a whole, and {} would go on: use {option}; to stop a single member: systemctl stop etcd on its host",
                 left_out.join(", ")));
             return;
         }
         if !self.cluster.is_forced(Force::Unreachable) {
-            let unseen = self.unseen();
-            findings.problems.extend(unseen.map(|host| {
+            findings.problems.extend(self.unseen().map(|host| {
                 refusal!(PartialStop, host, force = Force::Unreachable;
                     "{host} {}, so its member may go on: bring it back first; if it is down, stop the others with {force}",
                     self.observed.why_unknown(host))
@@ -42,9 +39,8 @@ impl ClusterStatus<'_> {
             step.changes("save a snapshot", format!("cluster {name} will be stopped"))
                 .announce(disk_space::saving(self.live.as_ref()));
         } else {
-            findings
-                .warnings
-                .push(format!("no snapshot of cluster {name} is saved before it stops, because it has no leader"));
+            let warning = format!("no snapshot of cluster {name} is saved before it stops, because it has no leader");
+            findings.warnings.push(warning);
         }
         for (host, _) in self.seen.iter().filter(|(_, seen)| runs(seen)) {
             let why = format!("until {}, or the next boot", Playbook::Maintain.run().tag("etcd_start"));
@@ -60,13 +56,10 @@ impl ClusterStatus<'_> {
                 "cluster {name} cannot be started, because none of its hosts answers: bring them back first"));
             return;
         }
-        let unseen = self.unseen();
-        findings.warnings.extend(unseen.filter(|host| self.observed.asked(host)).map(|host| {
-            format!(
-                "{host} {}, so its member may not run: bring it back, and run the same command again",
-                self.observed.why_unknown(host)
-            )
-        }));
+        for host in self.unseen().filter(|host| self.observed.asked(host)) {
+            let cause = format!("{host} {}, so its member may not run", self.observed.why_unknown(host));
+            findings.warnings.push(format!("{cause}: bring it back, and run the same command again"));
+        }
         findings.problems.extend(under_way(self));
         findings.problems.extend(interrupted(self, self.live.is_some()));
         for (host, seen) in self.seen.iter().filter(|(_, seen)| !runs(seen)) {

@@ -4,13 +4,14 @@ use super::request::MaintenanceRequest;
 use super::steps::Action;
 use crate::common::answers::HostResults;
 use crate::common::cluster::ClusterFacts;
+use crate::common::live::Listing;
 use crate::common::observed::Observed;
 use crate::common::steps::StepList;
 use crate::common::{hosts, kubernetes, shutdowns, waves};
 use crate::status::ClusterStatus;
 use etcd_errors::{Command, Findings, Force, Playbook, Refusal, grouped, listed, refusal};
-use etcd_facts::Member;
 use etcd_facts::reboot::{Inspection, RebootProgress, When};
+use etcd_facts::{Live, Member};
 use etcd_host::patching;
 
 pub(super) fn steps(request: &MaintenanceRequest, findings: &mut Findings) -> StepList<Action> {
@@ -115,13 +116,14 @@ impl ClusterStatus<'_> {
         if due.iter().any(|(_, Inspection { work, .. }, _)| !work.is_empty()) {
             findings.problems.extend(self.mixed());
         }
+        let leader = self.live.as_ref().and_then(|live| live.leader.as_ref());
+        let leads = |member: &Member| self.listed(member).is_some_and(|listed| leader == Some(&listed.id));
         // A host that was interrupted may still hold the lock.
-        due.sort_by_key(|(member, inspection, _)| (inspection.progress.is_none(), self.leads(member)));
+        due.sort_by_key(|(member, inspection, _)| (inspection.progress.is_none(), leads(member)));
         let mut rebooting = Vec::new();
         for (wave, (member, inspection, (what, why))) in due.into_iter().enumerate() {
-            findings
-                .problems
-                .extend(inspection.obstacles.iter().map(|obstacle| patching::refusal(&member.host, obstacle)));
+            let obstacles = inspection.obstacles.iter().map(|obstacle| patching::refusal(&member.host, obstacle));
+            findings.problems.extend(obstacles);
             rebooting.extend((inspection.work.reboot_when != When::Never).then_some(member));
             steps.add_due([(Action::AwaitConsumers, waves::awaits_consumers(self.cluster))], &member.host);
             steps.add(Action::MaintainHost { wave }, &member.host).changes(format!("{what} in wave {}", wave + 1), why);
@@ -133,16 +135,9 @@ impl ClusterStatus<'_> {
         }
     }
 
-    fn leads(&self, member: &Member) -> bool {
-        self.live
-            .as_ref()
-            .zip(self.listed(member))
-            .is_some_and(|(live, listed)| live.leader.as_ref() == Some(&listed.id))
-    }
-
     fn risks_of_reboots(&self, members: &[&Member]) -> Vec<Refusal> {
         let name = &self.cluster.name;
-        let mut problems = Vec::from_iter(hosts::paths::all_unstartable(self));
+        let mut problems = hosts::paths::all_unstartable(self);
         for host in members.iter().map(|member| member.host.as_str()) {
             let obstacles = self.seen.get(host).and_then(Observed::pod).into_iter().flat_map(|pod| &pod.obstacles);
             problems.extend(obstacles.map(|obstacle| kubernetes::obstructed(host, obstacle)));
@@ -155,7 +150,7 @@ impl ClusterStatus<'_> {
                 "{} started before the changes of {pending}, and a reboot would apply them unchecked: first run {converge}",
                 listed(&hosts)));
         }
-        let voters = self.live.iter().flat_map(|live| &live.members).filter(|listed| !listed.is_learner).count();
+        let voters = self.live.iter().flat_map(Live::voting).count();
         let has_voter = members.iter().filter_map(|member| self.listed(member)).any(|listed| !listed.is_learner);
         if voters < 3 && has_voter && !self.cluster.is_forced(Force::Restart) {
             problems.push(refusal!(SingleVoter, name, force = Force::Restart;

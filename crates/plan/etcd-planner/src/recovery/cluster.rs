@@ -5,8 +5,8 @@ use super::tasks::DataOwner;
 use crate::common::cluster::ClusterFacts;
 use crate::common::displaced;
 use crate::common::live::{Listing, leading, skips_writes, together};
-use etcd_errors::{Command, Findings, Playbook, Refusal};
-use etcd_facts::{Cluster, DataState, Live, LiveMember, Member, Tried};
+use etcd_errors::{Command, Playbook, Refusal};
+use etcd_facts::{DataState, Live, LiveMember, Member, Tried};
 use std::cmp::Reverse;
 
 /// A cluster of the run.
@@ -22,17 +22,12 @@ pub(super) struct ClusterRecovery<'a> {
 }
 
 impl<'a> ClusterRecovery<'a> {
-    /// Fails if the hosts belong to two clusters.
-    pub(super) fn new(
-        cluster: &'a Cluster,
-        request: &'a RecoveryRequest,
-        findings: &mut Findings,
-    ) -> Result<Self, Refusal> {
-        let facts = ClusterFacts::read(cluster, &request.observed, findings);
-        let leading = leading(&facts)?.filter(|host| !skips_writes(&facts.seen[host]));
-        let view = leading.and_then(|host| request.observed.found.get(host)?.cluster.as_ref());
-        let live = leading.and_then(|host| together(&facts, host));
-        Ok(Self { facts, request, live, view })
+    /// Fills in the views of the cluster. Fails if the hosts belong to two clusters.
+    pub(super) fn find_leader(&mut self) -> Result<(), Refusal> {
+        let leading = leading(self)?.filter(|host| !skips_writes(&self.seen[host]));
+        self.view = leading.and_then(|host| self.request.observed.found.get(host)?.cluster.as_ref());
+        self.live = leading.and_then(|host| together(self, host));
+        Ok(())
     }
 
     /// Hosts that cannot be reached over SSH.
@@ -98,16 +93,14 @@ impl<'a> ClusterRecovery<'a> {
 
     /// The members of the inventory that are at the addresses of a listed one.
     pub(super) fn members_at(&self, live: &Live, listed: &LiveMember) -> impl Iterator<Item = &'a Member> {
-        self.cluster
-            .members
-            .iter()
-            .filter(|member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id))
+        let is_at = |member: &&Member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id);
+        self.cluster.members.iter().filter(is_at)
     }
 
     /// The data that the members do not use, unless the user has said with which data to continue.
     pub(super) fn displaced(&self) -> Option<Refusal> {
-        let is_named = !self.request.from.is_empty() || !self.request.snapshot.is_empty();
-        let refusal = displaced::refusal(self).filter(|_| !is_named && !self.request.has_repaired())?;
+        let is_decided = self.request.names_data() || self.request.has_repaired();
+        let refusal = displaced::refusal(self).filter(|_| !is_decided)?;
         let restore = if self.live.is_some() {
             self.restore("FILE")
         } else {

@@ -38,10 +38,9 @@ type Held = (u32, Option<i64>);
 impl ClusterRecovery<'_> {
     pub(super) fn compared<'b>(&'b self, live: &'b Live, recovery: &mut Recovery) -> Compared<'b> {
         let name = &self.cluster.name;
-        let voters = || live.members.iter().filter(|listed| !listed.is_learner);
         // A single voter has nothing to be compared with. If there are more, a quorum means that at least two serve, even if only one can
         // be reached.
-        if voters().count() < 2 && !live.has_alarm(AlarmKind::Corrupt) {
+        if live.voting().count() < 2 && !live.has_alarm(AlarmKind::Corrupt) {
             return Compared::Known(Sameness::default());
         }
 
@@ -63,14 +62,11 @@ impl ClusterRecovery<'_> {
             Some(Ok(hashes)) => hashes,
         };
 
-        let held: BTreeMap<&str, Held> = live
-            .members
-            .iter()
-            .filter_map(|listed| Some((listed.id.as_str(), held_by(&hashes, live, listed)?)))
-            .collect();
+        let of_member = |listed: &'b LiveMember| Some((listed.id.as_str(), held_by(&hashes, live, listed)?));
+        let held: BTreeMap<&str, Held> = live.members.iter().filter_map(of_member).collect();
         let each = describe(&hashes, live);
-        let counts = voters().filter_map(|listed| held.get(listed.id.as_str()).copied()).counts();
-        let right = counts.iter().find(|(_, count)| **count > voters().count() / 2).map(|(held, _)| *held);
+        let counts = live.voting().filter_map(|listed| held.get(listed.id.as_str()).copied()).counts();
+        let right = counts.iter().find(|(_, count)| **count > live.voting().count() / 2).map(|(held, _)| *held);
         if right.is_none() && counts.len() > 1 {
             return Compared::Unclear(refusal!(NoMajority, name, restore = self.restore("FILE");
                 "the members of cluster {name} hold different data, and no majority agrees ({each}), so nothing shows which data is right: restore a snapshot: {restore}; to keep the data of one member, first save that FILE with etcdctl snapshot save at its endpoint"));
@@ -119,15 +115,11 @@ impl ClusterRecovery<'_> {
         self.choice_against_others(&cause, &[member])
     }
 
-    pub(super) fn report_differing(sameness: &Sameness<'_>, recovery: &mut Recovery) {
-        recovery.found.extend(sameness.odd.iter().map(|(member, listed)| {
-            format!(
-                "the data of {} on {} differs from that of the others ({})",
-                listed.label(),
-                member.host,
-                sameness.hashes
-            )
-        }));
+    pub(super) fn report_differing(Sameness { odd, hashes, .. }: &Sameness<'_>, recovery: &mut Recovery) {
+        for (Member { host, .. }, listed) in odd {
+            let label = listed.label();
+            recovery.found.push(format!("the data of {label} on {host} differs from that of the others ({hashes})"));
+        }
     }
 
     /// Plans to disarm the `CORRUPT` alarm if all remaining members have the same data. The members in `gone` are removed before that.

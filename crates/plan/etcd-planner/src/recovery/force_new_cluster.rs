@@ -3,6 +3,7 @@
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains, with_logs};
 use super::tasks::{Action, Recovery};
+use crate::common::cluster::non_empty;
 use crate::common::observed::Observed;
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
 use etcd_facts::Member;
@@ -114,19 +115,16 @@ impl ClusterRecovery<'_> {
             }
         }
         recovery.add(Action::ForceNewCluster, &from.host, "force-new-cluster");
-        let then = if others.is_empty() {
-            String::new()
-        } else {
+        let then = non_empty(others.iter().map(|member| member.host.as_str())).map(|hosts| {
             format!(
                 "; once it serves, rename the data directories of the others, and let {} join again",
-                others.iter().map(|member| &member.host).join(", ")
+                hosts.join(", ")
             )
-        };
+        });
+        let (name, host, log) = (&self.cluster.name, &from.host, log.unwrap_or_default());
         recovery.intends.push(format!(
-            "cluster {}: stop all members, and start {} ({}) with force-new-cluster, which keeps only its data{then}",
-            self.cluster.name,
-            from.host,
-            log.unwrap_or_default(),
+            "cluster {name}: stop all members, and start {host} ({log}) with force-new-cluster, which keeps only its data{}",
+            then.unwrap_or_default()
         ));
         others.iter().for_each(|member| self.rejoin(member, recovery));
         recovery.left.extend(remains.foreign.iter().map(|(member, seen)| {

@@ -1,6 +1,7 @@
 //! What differs for a cluster whose members have the units of another installer.
 
 use super::cluster::ClusterRecovery;
+use crate::common::hosts::takeover;
 use crate::common::observed::Observed;
 use etcd_errors::{Manual, Playbook, Refusal, refusal};
 use etcd_facts::Member;
@@ -13,8 +14,7 @@ impl ClusterRecovery<'_> {
         let (host, name) = (&member.host, &self.cluster.name);
 
         if seen.is_set_up() {
-            let takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover").after(Manual::RepairHost);
-            return Some(refusal!(NotTakenOver, host, takeover = takeover;
+            return Some(refusal!(NotTakenOver, host, takeover = takeover(name).after(Manual::RepairHost);
                 "{host} cannot join cluster {name} again while only some of its members have been taken over: run etcdctl \
                  member remove for it, take it out of the inventory, finish with {takeover}, and then add it again"));
         }

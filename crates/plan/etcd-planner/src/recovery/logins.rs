@@ -5,12 +5,12 @@ use super::tasks::{Action, Recovery};
 use crate::common::logins::{Problem, problems, unknown_password};
 use crate::common::observed::{Observed, runs};
 use etcd_errors::{Findings, Force, Playbook, Refusal, refusal};
-use etcd_facts::{Fact, Member};
+use etcd_facts::Member;
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
-    /// Returns the problems that prevent any action, or `None` if the other repairs can be planned in this pass.
-    pub(super) fn logins(&self, recovery: &mut Recovery, findings: &mut Findings) -> Option<Vec<Refusal>> {
+    /// Returns whether the logins are the repair of this pass, so that the others have to wait.
+    pub(super) fn repairs_logins(&self, recovery: &mut Recovery, findings: &mut Findings) -> Result<bool, Refusal> {
         let name = &self.cluster.name;
         let tried = recovery.logins_tried.contains(name);
         let is_theirs = self.are_supervised();
@@ -21,10 +21,10 @@ impl ClusterRecovery<'_> {
             match &problem {
                 // The public password must not replace a password that somebody has chosen.
                 Problem::Rejected if is_forced && has_default || !is_forced && is_theirs => {
-                    return Some(vec![unknown_password(name)]);
+                    return Err(unknown_password(name));
                 }
-                Problem::Rejected if is_forced && !tried => return Some(self.reset(recovery)),
-                Problem::Rejected => return Some(vec![problem.refusal(name)]),
+                Problem::Rejected if is_forced && !tried => return self.reset(recovery).map(|()| true),
+                Problem::Rejected => return Err(problem.refusal(name)),
                 Problem::NotSetUp if is_theirs => {}
                 // Enabling it would lock out clients that never had a login.
                 Problem::NotSetUp | Problem::Unchecked { .. } => findings.warnings.push(problem.refusal(name).message),
@@ -40,10 +40,7 @@ impl ClusterRecovery<'_> {
                 Problem::Disabled | Problem::Empty { .. } | Problem::PartlyRejected(_) => repairs.push(problem),
             }
         }
-        if repairs.is_empty() {
-            return None;
-        }
-        let host = self.lets_root_in()?;
+        let Some(host) = self.lets_root_in().filter(|_| !repairs.is_empty()) else { return Ok(false) };
         recovery.found.extend(repairs.iter().map(|problem| problem.cause(name)));
         recovery.intends.push(if repairs.contains(&Problem::Disabled) {
             format!("cluster {name}: enable authentication, with the users and roles of the inventory")
@@ -52,33 +49,34 @@ impl ClusterRecovery<'_> {
         });
         recovery.add(Action::RepairLogins, host, "try to repair the logins");
         recovery.logins_tried.insert(name.clone());
-        Some(Vec::new())
+        Ok(true)
     }
 
     /// A host on whose member the repair can log in.
     fn lets_root_in(&self) -> Option<&str> {
         self.seen.iter().find_map(|(host, seen)| {
-            let logins = seen.logins.as_ref().and_then(Fact::known)?;
+            let logins = seen.logins()?;
             let open = logins.empty_password.iter().any(|user| user == "root");
             (!logins.enabled || logins.accepted || open).then_some(*host)
         })
     }
 
     /// Plans to set root's password through one member, which is stopped for that.
-    fn reset(&self, recovery: &mut Recovery) -> Vec<Refusal> {
+    fn reset(&self, recovery: &mut Recovery) -> Result<(), Refusal> {
         let name = &self.cluster.name;
         let serves = |member: &&Member| self.seen(member).is_some_and(|seen| seen.serving || seen.logins.is_some());
         let (up, down): (Vec<&Member>, Vec<&Member>) = self.cluster.members.iter().partition(serves);
+        let votes = |member: &&Member| self.seen(member).is_some_and(|seen| !seen.learner);
         let member = match down.as_slice() {
-            [] => up.into_iter().filter(|member| self.is_voter(member)).max_by_key(|member| !self.leads(member)),
+            [] => up.into_iter().filter(votes).max_by_key(|member| !self.leads(member)),
             // An interrupted run has stopped it.
             [member] if self.seen(member).is_some_and(is_stopped) => Some(*member),
             _ => None,
         };
         let Some(member) = member else {
             let hosts = down.iter().map(|member| member.host.as_str()).join(", ");
-            return vec![refusal!(LoginsBroken, name;
-                "resetting root's password of cluster {name} restarts a member, and {hosts} does not serve: start etcd there (systemctl start etcd), and run the same command again")];
+            return Err(refusal!(LoginsBroken, name;
+                "resetting root's password of cluster {name} restarts a member, and {hosts} does not serve: start etcd there (systemctl start etcd), and run the same command again"));
         };
         recovery.found.push(Problem::Rejected.cause(name));
         recovery.intends.push(format!(
@@ -87,11 +85,7 @@ impl ClusterRecovery<'_> {
         ));
         recovery.add(Action::ResetPassword, &member.host, "reset the password of root");
         recovery.logins_tried.insert(name.clone());
-        Vec::new()
-    }
-
-    fn is_voter(&self, member: &Member) -> bool {
-        self.seen(member).is_some_and(|seen| !seen.learner)
+        Ok(())
     }
 
     fn leads(&self, member: &Member) -> bool {

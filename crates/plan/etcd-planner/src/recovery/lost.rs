@@ -7,6 +7,7 @@ use super::tasks::Recovery;
 use crate::common::force_new_cluster;
 use crate::common::moved::Moved;
 use crate::common::observed::Observed;
+use crate::common::refused::{Refused, refuse};
 use crate::restore;
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Command, Force, Manual, Playbook, Refusal, refusal};
@@ -15,66 +16,48 @@ use etcd_host::startup;
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
-    /// Returns the problems that prevent any action.
-    pub(super) fn lost(&self, recovery: &mut Recovery) -> Vec<Refusal> {
-        if let Some(result) = self.salvaged() {
-            return Vec::from_iter(result.map(|accepted| self.restore_salvaged(accepted, recovery)).err());
+    /// Plans the next repair, or fails with what the user has to do or decide first.
+    pub(super) fn lost(&self, recovery: &mut Recovery) -> Result<(), Refused> {
+        if let Some(accepted) = self.salvaged()? {
+            self.restore_salvaged(accepted, recovery);
+            return Ok(());
         }
-        if let Some(problems) = self.readdress(recovery) {
-            return problems;
+        if self.readdresses(recovery)? {
+            return Ok(());
         }
 
         // Starting members would only fail, with errors that look like damage.
-        if let Some(problem) = Moved::of(self).all().filter(|_| self.request.snapshot.is_empty()) {
-            return vec![problem];
-        }
+        refuse(Moved::of(self).all().filter(|_| self.request.snapshot.is_empty()))?;
         // Without access, nothing shows whether there is a quorum.
-        if let Some(problem) = self.access_denied() {
-            return vec![problem];
-        }
+        refuse(self.access_denied())?;
 
-        let remains = match self.remains() {
-            Ok(remains) => remains,
-            Err(problem) => return vec![problem],
-        };
+        let remains = self.remains()?;
         // An interrupted force-new-cluster has to be finished or replaced before its member is started.
-        let nobody_named = self.request.from.is_empty() && self.request.snapshot.is_empty();
-        if let Some(problem) = force_new_cluster::interrupted(self, false).filter(|_| nobody_named) {
-            return vec![problem];
-        }
+        refuse(force_new_cluster::interrupted(self, false).filter(|_| !self.request.names_data()))?;
 
-        let finishes =
-            self.wants_data_of().and_then(|member| self.seen(member)).is_some_and(Observed::may_be_own_cluster);
+        let finishing =
+            self.wants_data_of().filter(|member| self.seen(member).is_some_and(Observed::may_be_own_cluster));
         // Start all members with data before the quorum counts as lost, because the inventory may have hosts that never were members.
-        let idle: Vec<&Found<'_>> = remains.whole.iter().filter(|found| !finishes && self.is_idle(**found)).collect();
-        let hopeless = remains.whole.len() + self.alive_elsewhere().len() < quorum(self.voters(&remains));
+        let idle = remains.whole.iter().filter(|found| finishing.is_none() && self.is_idle(**found)).collect_vec();
+        let voters = self.voters(&remains);
+        let hopeless = remains.whole.len() + self.alive_elsewhere().len() < quorum(voters);
         // A salvage takes the data as it is. The user who names a backup for it has seen what a start gives.
         let is_salvage_due = self.wants_salvage(&remains) && (hopeless || !self.request.snapshot.is_empty());
         if !idle.is_empty() && !is_salvage_due {
             return self.start_idle(&remains, &idle, hopeless, recovery);
         }
 
-        let unmounted: Vec<Refusal> = self.members_seen().filter_map(|(member, _)| self.unmounted(member)).collect();
-        if !unmounted.is_empty() {
-            return unmounted;
-        }
-        let first: Vec<Refusal> =
-            remains.whole.iter().filter_map(|(member, seen)| self.before_replacing(member, seen)).collect();
-        if !first.is_empty() {
-            return first;
-        }
+        refuse(self.members_seen().filter_map(|(member, _)| self.unmounted(member)))?;
+        refuse(remains.whole.iter().filter_map(|(member, seen)| self.before_replacing(member, seen)))?;
         if remains.whole.is_empty() && !self.wants_salvage(&remains) {
-            return self.no_data(&remains, recovery);
+            return Ok(self.no_data(&remains, recovery)?);
         }
 
-        let voters = self.voters(&remains);
-        if let Some(problems) = self.all_moved(&remains, voters, recovery) {
-            return problems;
+        match self.all_moved(&remains, voters) {
+            Some(_) if self.cluster.is_forced(Force::Salvage) => return self.salvage(&remains, recovery),
+            problem => refuse(problem)?,
         }
-        let finishing = self.wants_data_of().filter(|_| finishes);
-        if let Some(problem) = self.has_enough(&remains, voters, finishing) {
-            return vec![problem];
-        }
+        refuse(self.has_enough(&remains, voters, finishing))?;
         if self.wants_salvage(&remains) {
             return self.salvage(&remains, recovery);
         }
@@ -88,37 +71,37 @@ impl ClusterRecovery<'_> {
         idle: &[&Found<'_>],
         hopeless: bool,
         recovery: &mut Recovery,
-    ) -> Vec<Refusal> {
+    ) -> Result<(), Refused> {
         // Members that cannot reach a quorum take minutes to fail, and then hosts that are away prevent the restore.
-        let absent: Vec<&str> = self.unseen().collect();
+        let absent = self.unseen().collect_vec();
         let restores = hopeless && !self.request.snapshot.is_empty();
-        if let Some(problem) = restore::without(&absent).filter(|_| restores) {
-            return vec![problem];
-        }
+        refuse(restore::without(&absent).filter(|_| restores))?;
         self.bring_up(remains, idle, recovery);
         if hopeless && !restores {
             self.mention_recording(recovery);
         }
-        Vec::new()
+        Ok(())
     }
 
     /// Restores the named snapshot, or continues with the data of the named member. Without either, the user has to choose.
-    fn continue_without_quorum(&self, remains: &Remains<'_>, voters: usize, recovery: &mut Recovery) -> Vec<Refusal> {
+    fn continue_without_quorum(
+        &self,
+        remains: &Remains<'_>,
+        voters: usize,
+        recovery: &mut Recovery,
+    ) -> Result<(), Refused> {
         let found = self.describe_loss(remains, voters);
         if !self.request.snapshot.is_empty() {
             self.restore_snapshot(found, recovery);
-            return vec![];
+            return Ok(());
         }
-        let Some(from) = self.wants_data_of() else {
-            return vec![self.options(&found, remains)];
-        };
-        let problems = self.force_problems(from, remains);
-        if problems.is_empty() {
-            recovery.found.push(found);
-            self.mention_recording(recovery);
-            self.force_new_cluster(from, remains, recovery);
-        }
-        problems
+        let from = self.wants_data_of().ok_or_else(|| self.options(&found, remains))?;
+        refuse(self.force_problems(from, remains))?;
+
+        recovery.found.push(found);
+        self.mention_recording(recovery);
+        self.force_new_cluster(from, remains, recovery);
+        Ok(())
     }
 
     /// What is left of a cluster that has lost its quorum.
@@ -138,12 +121,10 @@ impl ClusterRecovery<'_> {
     }
 
     /// Lets role `etcd_restore` finish an interrupted restore.
-    pub(super) fn finish_restore(&self, recovery: &mut Recovery) -> Vec<Refusal> {
-        if let Some(problem) = self.access_denied() {
-            return vec![problem];
-        }
+    pub(super) fn finish_restore(&self, recovery: &mut Recovery) -> Result<(), Refused> {
+        refuse(self.access_denied())?;
         self.restore_snapshot(format!("a restore of cluster {} was interrupted", self.cluster.name), recovery);
-        vec![]
+        Ok(())
     }
 
     /// Whether the member has data, is stopped, and was not started by this run. After an interrupted
@@ -179,7 +160,8 @@ impl ClusterRecovery<'_> {
                 "cluster {name} has no leader, although {running} of its {voters} members run with their data, which is a quorum: check the network, certificates and clocks between them, because a recovery would not help ({})",
                 reasons()));
         }
-        let is_overridden = self.cluster.is_forced(Force::Replace) || self.wants_salvage_anyway();
+        let salvages_anyway = self.cluster.is_forced(Force::Salvage) && self.request.from.is_empty();
+        let is_overridden = self.cluster.is_forced(Force::Replace) || salvages_anyway;
         (voting.len() >= quorum(voters) && !is_overridden).then(|| {
             if let Some(from) = finishing {
                 return refusal!(QuorumOfData, name, recover_from = Command::again().set("etcd_recover_from", "HOST"),
@@ -209,22 +191,18 @@ impl ClusterRecovery<'_> {
         }
     }
 
-    fn wants_salvage_anyway(&self) -> bool {
-        self.cluster.is_forced(Force::Salvage) && self.request.from.is_empty()
-    }
-
-    fn no_data(&self, remains: &Remains<'_>, recovery: &mut Recovery) -> Vec<Refusal> {
+    fn no_data(&self, remains: &Remains<'_>, recovery: &mut Recovery) -> Result<(), Refusal> {
         let name = &self.cluster.name;
         let away = self.away();
         let bare = |seen: &Observed| !seen.is_set_up() && !seen.data.left_wal;
         let can_create = !self.are_supervised();
         if can_create && self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
-            return vec![refusal!(NoData, name, converge = Playbook::Etcd,
+            return Err(refusal!(NoData, name, converge = Playbook::Etcd,
                 prepare = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config"),
                 restore = self.restore("latest").after(Manual::RepairHost);
                 "cluster {name} does not exist yet on these hosts, as far as their enabled units show: if another installer's \
                  unit is disabled there, enable it without starting it, and repeat this command; if they replace lost ones, prepare them: {prepare}; then restore your backup, which may be a file: {restore}; to create it, \
-                 empty: {converge}")];
+                 empty: {converge}"));
         }
         let mut found = match &away {
             None if remains.damaged.is_empty() => {
@@ -240,11 +218,11 @@ impl ClusterRecovery<'_> {
         }
         if !self.request.snapshot.is_empty() {
             self.restore_snapshot(found, recovery);
-            return vec![];
+            return Ok(());
         }
 
         let restore = Playbook::Recover.run().set("etcd_snapshot", "latest");
-        vec![if away.is_some() {
+        Err(if away.is_some() {
             refusal!(NoData, name, restore = restore;
                 "{found}; bring these hosts back first; if their data is lost too: {restore}")
         } else if remains.damaged.is_empty() && !can_create {
@@ -255,7 +233,7 @@ impl ClusterRecovery<'_> {
         } else {
             refusal!(NoData, name, restore = restore, salvage = self.salvaging();
                 "{found}; restore a snapshot: {restore}; to take what the damaged data still gives: {salvage}")
-        }]
+        })
     }
 
     fn restore_snapshot(&self, found: String, recovery: &mut Recovery) {
@@ -271,11 +249,8 @@ impl ClusterRecovery<'_> {
     /// Plans to start the members that have data.
     fn bring_up(&self, remains: &Remains<'_>, idle: &[&Found<'_>], recovery: &mut Recovery) {
         let hosts: Vec<&str> = idle.iter().map(|(member, _)| member.host.as_str()).collect();
-        recovery.found.push(format!(
-            "cluster {} does not serve, but data of it is left on {}",
-            self.cluster.name,
-            with_logs(&remains.whole)
-        ));
+        let (name, left) = (&self.cluster.name, with_logs(&remains.whole));
+        recovery.found.push(format!("cluster {name} does not serve, but data of it is left on {left}"));
         recovery.found.extend(remains.damaged.iter().map(|found| self.damage_of(*found)));
         let failed = idle.iter().copied().chain(&remains.damaged).filter(|(_, seen)| seen.is_supervised());
         recovery.found.extend(failed.map(|(member, seen)| format!("on {}, {}", member.host, seen.activity())));
@@ -297,11 +272,8 @@ impl ClusterRecovery<'_> {
             || ("HOST", Playbook::Recover.run().set("etcd_recover_from", "HOST")),
             |found| (found.0.host.as_str(), self.continuing_with(remains, found)),
         );
-        let back = if self.away().is_none() {
-            String::new()
-        } else {
-            "bring these hosts back first if you can (a restore needs each host of the inventory); ".to_owned()
-        };
+        let bring_back = "bring these hosts back first if you can (a restore needs each host of the inventory); ";
+        let back = if self.away().is_some() { bring_back } else { "" };
         let refusal = refusal!(NoQuorum, self.cluster.name, recover_from = recover_from,
             restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
             "{found}; {back}to continue with the data of {newest}, which may lack the newest writes: {recover_from}; \

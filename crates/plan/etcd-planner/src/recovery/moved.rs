@@ -6,6 +6,7 @@ use super::remains::{Found, Remains};
 use super::tasks::{Action, Recovery};
 use crate::common::live::Listing;
 use crate::common::moved::Moved;
+use crate::common::refused::{Refused, refuse};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::membership::address::same_url;
 use etcd_errors::{Force, Refusal, refusal};
@@ -28,10 +29,9 @@ impl ClusterRecovery<'_> {
         let moved = listed.filter(|(found, listed)| is_wrong(*found, &listed.peer_urls)).collect_vec();
 
         for ((member, _), listed) in &moved {
-            let (host, old, new) = (&member.host, listed.peer_urls.join(","), &member.peer_url);
-            recovery
-                .found
-                .push(format!("{} has the peer URL {old}, at which no other host reaches {host}", listed.label()));
+            let (host, label, new) = (&member.host, listed.label(), &member.peer_url);
+            let old = listed.peer_urls.join(",");
+            recovery.found.push(format!("{label} has the peer URL {old}, at which no other host reaches {host}"));
             recovery.intends.push(format!("{host}: change the peer URL of its member to {new}"));
             recovery.add(Action::MoveMember, host, "change its peer URL");
         }
@@ -39,58 +39,43 @@ impl ClusterRecovery<'_> {
     }
 
     /// Plans to give our members the files for their new addresses, and to salvage their data, which the next pass restores there.
-    /// Returns the problems, or `None` if the cluster does not need that, or the user has to ask for it.
-    pub(super) fn readdress(&self, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
+    /// Returns `false` if the cluster does not need that, or the user has to ask for it.
+    pub(super) fn readdresses(&self, recovery: &mut Recovery) -> Result<bool, Refused> {
         let moved = Moved::of(self);
         let is_wanted =
             self.cluster.is_forced(Force::Salvage) || moved.is_certain() && self.request.snapshot.is_empty();
         if !(moved.needs_restore() && is_wanted && self.request.from.is_empty()) {
-            return None;
+            return Ok(false);
         }
         // A restore is for one cluster.
         if self.request.clusters.len() > 1 {
-            return moved.while_down().map(|problem| vec![problem]);
+            refuse(moved.while_down())?;
+            return Ok(false);
         }
 
-        let remains = match self.remains() {
-            Ok(remains) => remains,
-            Err(problem) => return Some(vec![problem]),
-        };
         let name = &self.cluster.name;
         let cause = format!("the members of cluster {name} look for each other at addresses that they no longer have");
-        let problems = self.salvage_because(cause, &remains, recovery);
-        if problems.is_empty() {
-            recovery
-                .intends
-                .push(format!("cluster {name}: first write the new addresses into its files and certificates"));
-            self.cluster.hosts.iter().for_each(|host| recovery.add(Action::Readdress, host, "write its new address"));
-        }
-        Some(problems)
+        self.salvage_because(cause, &self.remains()?, recovery)?;
+        recovery.intends.push(format!("cluster {name}: first write the new addresses into its files and certificates"));
+        self.cluster.hosts.iter().for_each(|host| recovery.add(Action::Readdress, host, "write its new address"));
+        Ok(true)
     }
 
     /// Without a quorum, only a restore changes peer URLs. `None` unless the old ones are why there is none.
-    pub(super) fn all_moved(
-        &self,
-        remains: &Remains<'_>,
-        voters: usize,
-        recovery: &mut Recovery,
-    ) -> Option<Vec<Refusal>> {
+    pub(super) fn all_moved(&self, remains: &Remains<'_>, voters: usize) -> Option<Refusal> {
         let is_moved =
             |found: &&Found<'_>| found.1.listed_itself().is_some_and(|own| has_moved(**found, &own.peer_urls));
         let moved = remains.whole.iter().filter(is_moved).collect_vec();
         let is_cause =
             !moved.is_empty() && remains.whole.len() >= quorum(voters) && voters < moved.len() + quorum(voters);
-        if !is_cause || !self.request.from.is_empty() || !self.request.snapshot.is_empty() {
+        if !is_cause || self.request.names_data() {
             return None;
-        }
-        if self.cluster.is_forced(Force::Salvage) {
-            return Some(self.salvage(remains, recovery));
         }
 
         let (name, hosts) = (&self.cluster.name, moved.iter().map(|(member, _)| &member.host).join(", "));
-        Some(vec![refusal!(AddressChanged, name, salvage = self.salvaging();
+        Some(refusal!(AddressChanged, name, salvage = self.salvaging();
             "the members of cluster {name} look for each other at addresses that {hosts} no longer have: to restore their \
-             data with the new ones: {salvage}")])
+             data with the new ones: {salvage}"))
     }
 }
 

@@ -24,22 +24,18 @@ pub(super) enum Need<'a> {
 
 impl ClusterRecovery<'_> {
     pub(super) fn need<'b>(&self, live: &'b Live, member: &Member) -> Need<'b> {
-        self.need_of_node(member, live.of_host(member, self.seen(member)), self.need_of_member(live, member))
+        let listed = live.of_host(member, self.seen(member));
+        let need = match (self.seen(member), listed) {
+            (Some(seen), Some(listed)) => self.need_of_member(live, member, seen, listed),
+            (Some(seen), None) => self.no_member(live, member, seen),
+            (None, _) => self.need_of_uninspected(member, listed),
+        };
+        self.need_of_node(member, listed, need)
     }
 
-    fn need_of_member<'b>(&self, live: &'b Live, member: &Member) -> Need<'b> {
-        let host = &member.host;
-        let name = &self.cluster.name;
-        let seen = self.seen(member);
-        let listed = live.of_host(member, seen);
-        let (Some(seen), Some(listed)) = (seen, listed) else {
-            return match seen {
-                Some(seen) => self.no_member(live, member, seen),
-                None => self.need_of_uninspected(member, listed),
-            };
-        };
-
-        let label = listed.label();
+    /// The need of an inspected host whose member is in the member list.
+    fn need_of_member<'b>(&self, live: &Live, member: &Member, seen: &Observed, listed: &'b LiveMember) -> Need<'b> {
+        let (name, host, label) = (&self.cluster.name, &member.host, listed.label());
         if let Some(sentence) = self.unmounted(member).filter(|_| !listed.healthy) {
             return Need::Left(sentence);
         }
@@ -65,13 +61,10 @@ impl ClusterRecovery<'_> {
                     "{} of {host} holds the data of another cluster ({cluster}), and not that of {label} of cluster {name}: {}; then run {recover} again",
                     member.data_dir, seen.moving(&member.data_dir)))
             }
-            _ => Need::Replace(
-                listed,
-                format!(
-                    "the data of {label} on {host} cannot be read ({})",
-                    seen.data.reason.as_deref().unwrap_or_default()
-                ),
-            ),
+            _ => {
+                let reason = seen.data.reason.as_deref().unwrap_or_default();
+                Need::Replace(listed, format!("the data of {label} on {host} cannot be read ({reason})"))
+            }
         }
     }
 
@@ -101,8 +94,7 @@ impl ClusterRecovery<'_> {
         if let Some(sentence) = self.serves_without_data(member, seen, listed) {
             return Need::Left(sentence);
         }
-        let unfinished = listed.is_learner && !member.learns;
-        if unfinished {
+        if listed.is_learner && !member.learns {
             Need::Join(format!("{host} is still a learner of cluster {name}"))
         } else if seen.may_be_own_cluster() {
             Need::Start(format!("force-new-cluster was interrupted for {label} on {host}, which serves now"))
@@ -145,15 +137,10 @@ impl ClusterRecovery<'_> {
 
     /// The repair of a member that has its data and does not serve.
     fn silent<'b>(&self, live: &Live, member: &Member, seen: &Observed, listed: &'b LiveMember) -> Need<'b> {
-        let host = &member.host;
-        let label = listed.label();
+        let (name, host, label) = (&self.cluster.name, &member.host, listed.label());
         if seen.may_be_own_cluster() {
-            return Need::Replace(
-                listed,
-                format!(
-                    "force-new-cluster was interrupted or failed for {label} on {host}, so its data may belong to a cluster of its own"
-                ),
-            );
+            let cause = format!("force-new-cluster was interrupted or failed for {label} on {host}");
+            return Need::Replace(listed, format!("{cause}, so its data may belong to a cluster of its own"));
         }
         if crate::common::live::stalled(live).is_some() {
             return Need::Left(
@@ -166,13 +153,8 @@ impl ClusterRecovery<'_> {
         let trouble = listed.error.as_ref().map_or("", |error| error.reason.as_str());
         // A member that was stopped because its data differs must not start with that data again.
         if !runs(seen) && seen.is_disabled() && live.accuses(listed) {
-            return Need::Replace(
-                listed,
-                format!(
-                    "{label} on {host} is stopped and disabled, and cluster {} has the alarm CORRUPT because of its data",
-                    self.cluster.name
-                ),
-            );
+            let alarm = format!("cluster {name} has the alarm CORRUPT because of its data");
+            return Need::Replace(listed, format!("{label} on {host} is stopped and disabled, and {alarm}"));
         }
         let Some(tried) = self.tried(member) else {
             let state = seen.activity();

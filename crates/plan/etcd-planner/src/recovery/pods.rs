@@ -3,45 +3,41 @@
 
 use super::cluster::ClusterRecovery;
 use super::need::Need;
-use super::request::RecoveryRequest;
 use super::tasks::{Action, Recovery};
-use crate::common::cluster::ClusterFacts;
 use crate::common::hosts::{self, Purpose};
 use crate::common::kubernetes::{self, Release};
 use crate::common::live::Listing;
 use crate::common::observed::Observed;
+use crate::common::refused::{Refused, refuse};
 use crate::common::restore_record::{is_unchecked, under_way};
 use etcd_errors::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, Cluster, Live, LiveMember, Member};
+use etcd_facts::{AlarmKind, Live, LiveMember, Member};
 
-/// Deals with what would falsify the views of the cluster. Returns the problems, or `None` if this pass can plan other repairs.
-pub(super) fn first(cluster: &Cluster, request: &RecoveryRequest, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
-    let facts = ClusterFacts::read(cluster, &request.observed, &mut Findings::default());
-    if let Some(expired) = kubernetes::expired(&facts) {
-        return Some(vec![expired]);
-    }
-    let planner = ClusterRecovery { facts, request, live: None, view: None };
-    let empty = kubernetes::bootstrapped(&planner);
-    if empty.is_empty() || under_way(&planner).is_some() {
-        return kubernetes::apart(&planner).map(|refusal| vec![refusal]);
-    }
-    let mut problems = hosts::problems(&planner, Purpose::Repair);
-    problems.extend(empty.iter().find_map(|member| planner.unmounted(member)).or_else(|| planner.undecided(&empty)));
-    if problems.is_empty() {
-        recovery.found.push(kubernetes::bootstrapped_cause(&empty, &planner));
+impl ClusterRecovery<'_> {
+    /// Deals with what would falsify the views of the cluster. Returns whether that is the repair of this pass.
+    pub(super) fn clears_empty_pods(&self, recovery: &mut Recovery) -> Result<bool, Refused> {
+        refuse(kubernetes::expired(self))?;
+        let empty = kubernetes::bootstrapped(self);
+        if empty.is_empty() || under_way(self).is_some() {
+            refuse(kubernetes::apart(self))?;
+            return Ok(false);
+        }
+        let mut problems = hosts::problems(self, Purpose::Repair);
+        problems.extend(empty.iter().find_map(|member| self.unmounted(member)).or_else(|| self.undecided(&empty)));
+        refuse(problems)?;
+
+        recovery.found.push(kubernetes::bootstrapped_cause(&empty, self));
         for member in empty {
             recovery.intends.push(format!(
                 "{}: stop its control plane and its member, and rename its data directory; then repair it as one without data",
                 member.host
             ));
-            planner.clear(member, recovery);
+            self.clear(member, recovery);
         }
-        planner.complete_for_pods(recovery, &mut Findings::default());
+        self.complete_for_pods(recovery, &mut Findings::default());
+        Ok(true)
     }
-    Some(problems)
-}
 
-impl ClusterRecovery<'_> {
     /// Refuses to stop the only cluster that serves, until the user has said what replaces it.
     fn undecided(&self, empty: &[&Member]) -> Option<Refusal> {
         let others = Vec::from_iter(self.members_seen().filter(|(member, _)| !empty.contains(member)));
@@ -104,9 +100,8 @@ impl ClusterRecovery<'_> {
                 recovery.steps.add_due(unpack, &member.host);
             }
         }
-        if let Some(live) =
-            self.live.as_ref().filter(|live| !live.has_alarm(AlarmKind::Corrupt) && recovery.compare.is_empty())
-        {
+        let sound = self.live.as_ref().filter(|live| !live.has_alarm(AlarmKind::Corrupt));
+        if let Some(live) = sound.filter(|_| recovery.compare.is_empty()) {
             self.start_control_plane(live, recovery, findings);
         }
     }

@@ -68,11 +68,8 @@ impl ClusterRecovery<'_> {
             return Ok(None);
         }
         let clusters = hosts.iter().map(|(id, of_it)| format!("{id} on {}", with_logs(of_it))).join(", ");
-        let ways = hosts
-            .values()
-            .flatten()
-            .map(|(member, seen)| format!("{}: {}", member.host, seen.moving(&member.data_dir)))
-            .join("; ");
+        let way = |(member, seen): &Found<'_>| format!("{}: {}", member.host, seen.moving(&member.data_dir));
+        let ways = hosts.values().flatten().map(way).join("; ");
         Err(refusal!(SplitCluster, self.cluster.name, recover_from = Command::again().set("etcd_recover_from", "HOST"),
             recover = Playbook::Recover;
             "the hosts of cluster {} hold data of several clusters, and none of them is on most hosts: {clusters}; name a host with the right data: {recover_from}; or keep the data of one cluster, and on the other hosts ({ways}), then run {recover} again",
@@ -90,7 +87,7 @@ impl ClusterRecovery<'_> {
     /// The number of voters, as far as it is known. Hosts that never were members do not count.
     pub(super) fn voters(&self, remains: &Remains<'_>) -> usize {
         if let Some(live) = self.listed(remains) {
-            return live.members.iter().filter(|listed| !listed.is_learner).count();
+            return live.voting().count();
         }
         let votes = |member: &&Member| self.cluster.votes(member) && self.was_member(remains, member);
         // Lost hosts may have been removed from the inventory. Their members still count.

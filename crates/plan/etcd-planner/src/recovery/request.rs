@@ -63,6 +63,11 @@ impl RecoveryRequest {
         })
     }
 
+    /// Whether the user has named a host or a snapshot with whose data the cluster continues.
+    pub(super) fn names_data(&self) -> bool {
+        !self.from.is_empty() || !self.snapshot.is_empty()
+    }
+
     /// What a restore would restore, for messages.
     pub(super) fn source(&self) -> String {
         match self.source_variable.strip_prefix("etcd_restore_") {

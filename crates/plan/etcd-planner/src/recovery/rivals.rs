@@ -36,9 +36,8 @@ impl ClusterRecovery<'_> {
     /// Refuses a cluster that has begun again without members which do not serve. The units of other installers create a new cluster
     /// if most lose their data, with the old IDs, and so do a restore by hand and force-new-cluster.
     pub(super) fn started_afresh(&self, live: &Live) -> Option<Refusal> {
-        let has_own_keys =
-            |seen: &Observed| !seen.serving && seen.has_member_data() && !seen.data.unshared_keys.is_empty();
-        let left_out = self.members_seen().filter(|(_, seen)| is_left_out(seen, live) || has_own_keys(seen));
+        let left_out =
+            self.members_seen().filter(|(_, seen)| is_left_out(seen, live) || !seen.serving && has_own_keys(seen));
         let left_out = left_out.sorted_by_key(|(_, seen)| Reverse(seen.newness())).collect_vec();
 
         let cause = format!(
@@ -52,12 +51,10 @@ impl ClusterRecovery<'_> {
 
     /// Refuses to give this member the data of the others, if it has keys that they never had.
     pub(super) fn has_unshared_keys(&self, member: &Member) -> Option<Refusal> {
-        let seen = self.seen(member).filter(|seen| seen.has_member_data() && !seen.data.unshared_keys.is_empty())?;
+        let seen = self.seen(member).filter(|seen| has_own_keys(seen))?;
+        let (name, host, keys) = (&self.cluster.name, &member.host, examples(seen));
         let cause = format!(
-            "{} has keys that the other members of cluster {} never had{}, as after a restore without it",
-            member.host,
-            self.cluster.name,
-            examples(seen)
+            "{host} has keys that the other members of cluster {name} never had{keys}, as after a restore without it"
         );
         self.choice_against_others(&cause, &[member])
     }
@@ -112,4 +109,9 @@ fn lists((_, other): Found<'_>, serving: &[Found<'_>]) -> bool {
 fn moving(hosts: &[Found<'_>]) -> String {
     let ways = grouped(hosts.iter().map(|(member, seen)| (seen.moving(&member.data_dir), member.host.as_str())));
     ways.into_iter().map(|(way, hosts)| format!("on {}: {way}", listed(&hosts))).join("; ")
+}
+
+/// Whether the member has keys that the running cluster never had.
+fn has_own_keys(seen: &Observed) -> bool {
+    seen.has_member_data() && !seen.data.unshared_keys.is_empty()
 }

@@ -7,6 +7,7 @@ use super::tasks::{Action, Recovery};
 use crate::common::hosts::paths;
 use crate::common::live::Listing;
 use crate::common::observed::Observed;
+use crate::common::refused::{Refused, refuse};
 use crate::common::steps::Delegation;
 use crate::common::{authorities, disk_space, openings, releases};
 use etcd_errors::{Force, Playbook, Refusal, refusal};
@@ -34,18 +35,14 @@ impl<'a> Needs<'a> {
 
 impl ClusterRecovery<'_> {
     /// Fails with the problem that prevents any action.
-    pub(super) fn running(&self, live: &Live, recovery: &mut Recovery) -> Result<(), Refusal> {
-        if let Some(problem) = self.started_afresh(live).or_else(|| self.rivalled(live)) {
-            return Err(problem);
-        }
+    pub(super) fn running(&self, live: &Live, recovery: &mut Recovery) -> Result<(), Refused> {
+        refuse(self.started_afresh(live).or_else(|| self.rivalled(live)))?;
         if self.moves_members(live, recovery) {
             return Ok(());
         }
         let mut left = Vec::new();
         let mut needs = self.needs(live, &mut left);
-        if let Some(problem) = self.has_a_quorum(live, !needs.joins.is_empty()) {
-            return Err(problem);
-        }
+        refuse(self.has_a_quorum(live, !needs.joins.is_empty()))?;
         let mut waits = !left.is_empty();
         recovery.left.extend(left);
         recovery.left.extend(self.unknown_members(live));
@@ -56,14 +53,12 @@ impl ClusterRecovery<'_> {
             match self.compared(live, recovery) {
                 Compared::Ask => return Ok(()),
                 Compared::Wait => (acts, waits) = (false, true),
-                Compared::Unclear(problem) => return Err(problem),
+                Compared::Unclear(problem) => return Err(problem.into()),
                 Compared::Known(sameness) => {
                     // Replace one differing member at a time. The others continue to serve, and members may be
                     // recreated from them until then.
                     needs.replaced.extend(sameness.odd.first());
-                    if let Some(problem) = needs.losing_data().find_map(|member| self.has_unshared_keys(member)) {
-                        return Err(problem);
-                    }
+                    refuse(needs.losing_data().find_map(|member| self.has_unshared_keys(member)))?;
                     acts = !(needs.replaced.is_empty() && needs.joins.is_empty());
                     recovery.found.extend(needs.why_replaced);
                     Self::report_differing(&sameness, recovery);
@@ -82,7 +77,7 @@ impl ClusterRecovery<'_> {
             self.start(&needs.start, recovery);
         }
         self.out_of_space(live, acts, waits, recovery);
-        planned
+        Ok(planned?)
     }
 
     fn needs<'b>(&'b self, live: &'b Live, left: &mut Vec<Refusal>) -> Needs<'b> {

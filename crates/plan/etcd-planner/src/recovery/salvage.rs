@@ -4,6 +4,7 @@
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains};
 use super::tasks::{Action, Recovery};
+use crate::common::refused::{Refused, refuse};
 use crate::common::restore_record;
 use crate::restore;
 use etcd_cluster::guard::quorum;
@@ -38,7 +39,7 @@ impl ClusterRecovery<'_> {
     }
 
     /// Stops all members, and salvages their data on the host that has the newest.
-    pub(super) fn salvage(&self, remains: &Remains<'_>, recovery: &mut Recovery) -> Vec<Refusal> {
+    pub(super) fn salvage(&self, remains: &Remains<'_>, recovery: &mut Recovery) -> Result<(), Refused> {
         let cause = format!("cluster {} has no quorum of members with sound data", self.cluster.name);
         self.salvage_because(cause, remains, recovery)
     }
@@ -49,21 +50,19 @@ impl ClusterRecovery<'_> {
         cause: String,
         remains: &Remains<'_>,
         recovery: &mut Recovery,
-    ) -> Vec<Refusal> {
+    ) -> Result<(), Refused> {
         let name = &self.cluster.name;
-        if let Some(problem) = restore::without(&self.unseen().collect_vec()) {
-            return vec![problem];
-        }
+        refuse(restore::without(&self.unseen().collect_vec()))?;
         if let alive @ [_, ..] = self.alive_elsewhere().as_slice() {
-            return vec![refusal!(HostUnreachable, name;
+            return Err(refusal!(HostUnreachable, name;
                 "etcd still runs as {} of cluster {name}, on a host that is not in the inventory: add that host, or stop etcd \
-                 there, before the cluster is salvaged", alive.join(" and "))];
+                 there, before the cluster is salvaged", alive.join(" and ")).into());
         }
 
         let with_data = remains.whole.iter().chain(&remains.damaged).collect_vec();
         let can_apply = |(_, seen): &Found<'_>| seen.version.is_some() || seen.supervised().is_some();
         let Some((worker, _)) = with_data.iter().max_by_key(|found| (can_apply(found), found.1.newness())) else {
-            return Vec::new();
+            return Ok(());
         };
         recovery.found.push(cause);
         recovery.found.extend(remains.damaged.iter().map(|found| self.damage_of(*found)));
@@ -79,12 +78,13 @@ impl ClusterRecovery<'_> {
         }
         recovery.salvage.clone_from(&worker.host);
         recovery.intends.push(self.intention(&with_data, &worker.host));
-        Vec::new()
+        Ok(())
     }
 
     /// The result of the last pass, or why it is not used. `None` if that pass has not salvaged.
-    pub(super) fn salvaged(&self) -> Option<Result<Accepted<'_>, Refusal>> {
-        let (name, host) = (&self.cluster.name, self.request.salvaged_on()?);
+    pub(super) fn salvaged(&self) -> Result<Option<Accepted<'_>>, Refusal> {
+        let Some(host) = self.request.salvaged_on() else { return Ok(None) };
+        let name = &self.cluster.name;
         let stopped = "its members stay stopped, and their data is as it was";
         let other = Playbook::Recover.run().set("etcd_snapshot", "FILE");
         let with_logs = other.clone().force(Force::Salvage);
@@ -95,20 +95,20 @@ impl ClusterRecovery<'_> {
             let refusal = refusal!(NoData, name, restore = other, salvage = with_logs;
                 "cluster {name} could not be salvaged on {host} ({cause}); {stopped}; to restore a snapshot: {restore}; to add \
                  the later writes in the logs to it: {salvage}");
-            return Some(Err(self.or_recording(refusal)));
+            return Err(self.or_recording(refusal));
         };
 
         let file = format!("{host}:{}", salvaged.path.display());
         let (later, is_forced) = (self.recorded_after(salvaged.revision), self.cluster.is_forced(Force::Salvage));
         let lines = salvaged.lines.iter().cloned().chain(later.clone()).collect_vec();
         if is_forced || salvaged.is_complete && later.is_none() {
-            return Some(Ok(Accepted { file, lines, members: &salvaged.members }));
+            return Ok(Some(Accepted { file, lines, members: &salvaged.members }));
         }
 
         let refusal = refusal!(SalvageIncomplete, name, anyway = Command::again().force(Force::Salvage), salvage = with_logs;
             "the salvage of cluster {name}, {file}, is {}; {stopped}; to restore it, repeat the command with {anyway}; if you have a backup \
              elsewhere, the logs may continue it: {salvage}", lines.join("; "));
-        Some(Err(self.or_recording(refusal)))
+        Err(self.or_recording(refusal))
     }
 
     /// A recording also shows that the end of a log has vanished, which the log itself cannot.
@@ -141,11 +141,11 @@ impl ClusterRecovery<'_> {
         true
     }
 
+    /// Has role `etcd_restore` restore the result of a salvage.
     fn restore_file(&self, file: String, recovery: &mut Recovery) {
         let name = &self.cluster.name;
-        recovery
-            .intends
-            .push(format!("cluster {name}: restore {file} on all hosts; the current data is kept under another name"));
+        let plan = format!("cluster {name}: restore {file} on all hosts; the current data is kept under another name");
+        recovery.intends.push(plan);
         recovery.restore.clone_from(name);
         recovery.salvaged = file;
     }

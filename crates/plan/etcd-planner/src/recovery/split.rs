@@ -3,46 +3,12 @@
 
 use super::cluster::ClusterRecovery;
 use super::remains::Found;
-use super::request::RecoveryRequest;
 use super::tasks::Recovery;
-use crate::common::cluster::ClusterFacts;
 use crate::common::hosts::{self, Purpose};
+use crate::common::refused::{Refused, refuse};
 use crate::common::restore_record::under_way;
 use etcd_errors::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::Cluster;
 use itertools::Itertools;
-
-/// Leaves one of these clusters, which the other hosts join in the next pass. Returns the problems, or `None` if there is no such split.
-pub(super) fn first(cluster: &Cluster, request: &RecoveryRequest, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
-    let facts = ClusterFacts::read(cluster, &request.observed, &mut Findings::default());
-    let planner = ClusterRecovery { facts, request, live: None, view: None };
-    let (single, others): (Vec<_>, Vec<_>) = planner.members_seen().partition(|found| is_single(*found));
-
-    let has_larger = others.iter().any(|(_, facts)| facts.serving);
-    let is_replaced = !request.snapshot.is_empty() && single.iter().all(|(_, facts)| !facts.serving);
-    if single.len() < 2 || has_larger || is_replaced || request.unsupervised || under_way(&planner).is_some() {
-        return None;
-    }
-
-    let problems = hosts::problems(&planner, Purpose::Repair);
-    if !problems.is_empty() {
-        return Some(problems);
-    }
-    let Some((kept, _)) = single.iter().find(|(member, _)| member.host == request.from) else {
-        return Some(vec![planner.displaced().unwrap_or_else(|| planner.choices(&single))]);
-    };
-
-    recovery.found.push(cause(&single));
-    for (member, _) in single.iter().filter(|(member, _)| member.host != kept.host) {
-        recovery.intends.push(format!(
-            "{}: stop its member, and rename its data directory; then join the cluster of {}",
-            member.host, kept.host
-        ));
-        planner.clear(member, recovery);
-    }
-    planner.complete_for_pods(recovery, &mut Findings::default());
-    Some(Vec::new())
-}
 
 /// Whether the host's database lists no other member. An interrupted force-new-cluster has its own way to go on.
 fn is_single((_, facts): Found<'_>) -> bool {
@@ -55,6 +21,31 @@ fn cause(single: &[Found<'_>]) -> String {
 }
 
 impl ClusterRecovery<'_> {
+    /// Leaves one of these clusters, which the other hosts join in the next pass. Returns whether there is such a split.
+    pub(super) fn keeps_one_cluster(&self, recovery: &mut Recovery) -> Result<bool, Refused> {
+        let (single, others): (Vec<_>, Vec<_>) = self.members_seen().partition(|found| is_single(*found));
+        let has_larger = others.iter().any(|(_, seen)| seen.serving);
+        let is_replaced = !self.request.snapshot.is_empty() && single.iter().all(|(_, seen)| !seen.serving);
+        if single.len() < 2 || has_larger || is_replaced || self.request.unsupervised || under_way(self).is_some() {
+            return Ok(false);
+        }
+
+        refuse(hosts::problems(self, Purpose::Repair))?;
+        let kept = single.iter().find(|(member, _)| member.host == self.request.from);
+        let (kept, _) = kept.ok_or_else(|| self.displaced().unwrap_or_else(|| self.choices(&single)))?;
+
+        recovery.found.push(cause(&single));
+        for (member, _) in single.iter().filter(|(member, _)| member.host != kept.host) {
+            recovery.intends.push(format!(
+                "{}: stop its member, and rename its data directory; then join the cluster of {}",
+                member.host, kept.host
+            ));
+            self.clear(member, recovery);
+        }
+        self.complete_for_pods(recovery, &mut Findings::default());
+        Ok(true)
+    }
+
     fn choices(&self, single: &[Found<'_>]) -> Refusal {
         let name = &self.cluster.name;
         let refusal = refusal!(SplitCluster, name;

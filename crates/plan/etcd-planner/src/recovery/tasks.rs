@@ -162,11 +162,8 @@ impl Recovery {
             return Vec::new();
         }
         if !self.steps.is_empty() || !self.restore.is_empty() || !self.salvage.is_empty() {
-            let found = self
-                .found
-                .iter()
-                .chain(self.left.iter().map(|left| &left.message))
-                .map(|text| format!("found: {text}"));
+            let left = self.left.iter().map(|left| &left.message);
+            let found = self.found.iter().chain(left).map(|text| format!("found: {text}"));
             return found.chain(self.intends.iter().map(|text| format!("plan: {text}"))).collect();
         }
         let clusters = asked.clusters.keys().join(", ");

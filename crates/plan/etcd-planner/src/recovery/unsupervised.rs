@@ -5,7 +5,9 @@ use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains};
 use super::salvage::Accepted;
 use super::tasks::{Recovery, Repaired};
+use crate::common::cluster::non_empty;
 use crate::common::hosts::{JOIN, RESTORE};
+use crate::common::refused::{Refused, refuse};
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Command, Force, Manual, Refusal, grouped, listed, quoted, refusal};
 use etcd_facts::{Listed, Member};
@@ -15,26 +17,22 @@ use itertools::Itertools;
 const PROGRAMS: &str = "/root/etcd-programs";
 
 impl ClusterRecovery<'_> {
-    /// Returns the problems that prevent any action, or the steps that are left to a person.
-    pub(super) fn unsupervised(&self, recovery: &mut Recovery) -> Vec<Refusal> {
-        if let Some(result) = self.salvaged() {
-            return vec![result.map_or_else(|problem| problem, |accepted| self.hand_over(accepted, recovery))];
+    /// Fails with the problems that prevent any action, or with the steps that are left to a person.
+    pub(super) fn unsupervised(&self, recovery: &mut Recovery) -> Result<(), Refused> {
+        if let Some(accepted) = self.salvaged()? {
+            return Err(self.hand_over(accepted, recovery).into());
         }
-        let remains = match self.remains() {
-            Ok(remains) => remains,
-            Err(problem) => return vec![problem],
-        };
 
-        let unasked = || self.named_source().or_else(|| self.only_start(&remains));
-        let problem = if self.cluster.is_forced(Force::Salvage) { None } else { unasked() };
-        problem
-            .or_else(|| without_programs(&remains))
-            .map_or_else(|| self.salvage(&remains, recovery), |problem| vec![problem])
+        let remains = self.remains()?;
+        if !self.cluster.is_forced(Force::Salvage) {
+            refuse(self.named_source().or_else(|| self.only_start(&remains)))?;
+        }
+        refuse(without_programs(&remains))?;
+        self.salvage(&remains, recovery)
     }
 
     fn named_source(&self) -> Option<Refusal> {
-        let is_named = !self.request.snapshot.is_empty() || !self.request.from.is_empty();
-        is_named.then(|| {
+        self.request.names_data().then(|| {
             refusal!(NotTakenOver, self.cluster.name, salvage = Command::again().force(Force::Salvage);
                 "no run can start the members of cluster {}; to get new data directories with all that their logs and any \
                  named snapshot have: {salvage}; to go back to a snapshot, {RESTORE}", self.cluster.name)
@@ -100,13 +98,11 @@ impl ClusterRecovery<'_> {
 /// etcd applies the log, and etcdutl makes the directories. An executable from an image is run only if the user names it.
 fn without_programs(remains: &Remains<'_>) -> Option<Refusal> {
     let lacking = remains.whole.iter().chain(&remains.damaged).filter(|(_, seen)| seen.version.is_none());
-    let hosts = lacking.map(|(member, _)| member.host.as_str()).collect_vec();
-    (!hosts.is_empty()).then(|| {
-        refusal!(NotTakenOver, hosts.join(","),
-            again = Command::again().set("etcd_binary", format!("{PROGRAMS}/etcd")).after(Manual::RepairHost);
-            "a salvage needs etcd and etcdutl of the members' release on {}: copy them from the image there, as with docker cp \
-             CONTAINER:/usr/local/bin {PROGRAMS}, and then: {again}", listed(&hosts))
-    })
+    let hosts = non_empty(lacking.map(|(member, _)| member.host.as_str()))?;
+    Some(refusal!(NotTakenOver, hosts.join(","),
+        again = Command::again().set("etcd_binary", format!("{PROGRAMS}/etcd")).after(Manual::RepairHost);
+        "a salvage needs etcd and etcdutl of the members' release on {}: copy them from the image there, as with docker cp \
+         CONTAINER:/usr/local/bin {PROGRAMS}, and then: {again}", listed(&hosts)))
 }
 
 /// A member publishes its own name at each start, so this one only has to be unique.

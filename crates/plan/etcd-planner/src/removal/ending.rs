@@ -2,7 +2,7 @@
 
 use super::cluster::{ClusterRemoval, labels};
 use super::plan::Removal;
-use crate::common::cluster::in_use;
+use crate::common::cluster::{in_use, non_empty};
 use crate::common::identity;
 use crate::common::observed::Observed;
 use crate::common::steps::Delegation;
@@ -29,20 +29,19 @@ impl ClusterRemoval<'_> {
     /// Refuses while the cluster has members that are not in the inventory, because they would be left without a quorum.
     fn unknown_members(&self) -> Option<Refusal> {
         let known = |peer: &&Peer| self.cluster.members.iter().any(|member| self.is_peer_of(peer, member));
-        let peers: Vec<&Peer> = self.roster.as_ref()?.peers.iter().filter(|peer| !known(peer)).collect();
+        let (name, all) = (&self.cluster.name, &self.roster.as_ref()?.peers);
+        let peers: Vec<&Peer> = all.iter().filter(|peer| !known(peer)).collect();
+        let labels = labels(peers.iter().copied());
         // The last voter could not be removed on its own.
-        if peers.len() == self.roster.as_ref()?.peers.len() {
-            return Some(refusal!(MembersLeftBehind, self.cluster.name;
-                "no member of the cluster that answers for {} is in the inventory ({}): use the inventory that has \
-                 created it", self.cluster.name, labels(peers.iter().copied())));
+        if peers.len() == all.len() {
+            return Some(refusal!(MembersLeftBehind, name;
+                "no member of the cluster that answers for {name} is in the inventory ({labels}): use the inventory that has \
+                 created it"));
         }
 
-        let ids: Vec<String> = peers.iter().map(|peer| etcd_facts::hex(peer.id)).collect();
-        (!peers.is_empty()).then(|| {
-            refusal!(MembersLeftBehind, self.cluster.name, remove = Playbook::Remove.run().set("etcd_rm_members", ids);
-                "cluster {} has members that are not in the inventory, {}: add them to the inventory, or remove them first: {remove}",
-                self.cluster.name, labels(peers.iter().copied()))
-        })
+        let ids = non_empty(peers.iter().map(|peer| etcd_facts::hex(peer.id)))?;
+        Some(refusal!(MembersLeftBehind, name, remove = Playbook::Remove.run().set("etcd_rm_members", ids);
+            "cluster {name} has members that are not in the inventory, {labels}: add them to the inventory, or remove them first: {remove}"))
     }
 
     /// Refuses while hosts cannot be reached whose members may still serve.
@@ -60,7 +59,7 @@ impl ClusterRemoval<'_> {
     /// Plans the last snapshot of the cluster with this ID: from a member that serves, or else from the data of the stopped ones.
     fn save(&self, id: Option<&str>, removal: &mut Removal) -> Result<(), Refusal> {
         let wants = self.request.saves() && self.going().any(|member| member.saves);
-        let holds = self.seen.values().any(|seen| seen.has_member_data());
+        let holds = self.seen.values().any(Observed::has_member_data);
         if !wants || !holds {
             return Ok(());
         }

@@ -19,14 +19,12 @@ impl<'a> ClusterRemoval<'a> {
         findings: &mut Findings,
     ) -> Vec<&'n str> {
         if members.is_empty() {
-            findings.problems.push(
-                refusal!(InvalidMembers, self.cluster.name;
-                    "etcd_rm_members is an empty list: name the members to remove, or unset it to remove the hosts of the run"),
-            );
+            findings.problems.push(refusal!(InvalidMembers, self.cluster.name;
+                "etcd_rm_members is an empty list: name the members to remove, or unset it to remove the hosts of the run"));
             return Vec::new();
         }
         let Some(roster) = &self.roster else {
-            findings.problems.push(self.unseen());
+            findings.problems.push(self.leaderless());
             return Vec::new();
         };
         let (mut ids, mut unknown) = (Vec::new(), Vec::new());
@@ -43,7 +41,7 @@ impl<'a> ClusterRemoval<'a> {
                 },
             }
         }
-        self.leave(roster, &ids, removal, findings);
+        findings.problems.extend(self.leave(roster, &ids, removal).err());
         unknown
     }
 
@@ -55,10 +53,7 @@ impl<'a> ClusterRemoval<'a> {
 
     /// Plans to remove the members of the run, and to keep the cluster.
     pub(super) fn shrink(&self, removal: &mut Removal, findings: &mut Findings) {
-        let Some(roster) = &self.roster else {
-            findings.problems.push(self.unseen());
-            return;
-        };
+        let Some(roster) = &self.roster else { return findings.problems.push(self.leaderless()) };
         let ids: Vec<u64> = self.going().filter_map(|member| Some(self.peer(member)?.id)).collect();
         findings.problems.extend(self.going().filter_map(|member| self.elsewhere(member, roster)));
         findings.problems.extend(self.going().filter_map(|member| self.contradicted(member, roster)));
@@ -72,7 +67,7 @@ impl<'a> ClusterRemoval<'a> {
                     member.host, self.cluster.name)
             }));
         }
-        self.leave(roster, &ids, removal, findings);
+        findings.problems.extend(self.leave(roster, &ids, removal).err());
         removal.hosts.extend(self.going().map(|member| (member.host.clone(), self.host(member, left(member), false))));
     }
 
@@ -124,20 +119,16 @@ impl<'a> ClusterRemoval<'a> {
         })
     }
 
-    fn leave(&self, roster: &Roster, ids: &[u64], removal: &mut Removal, findings: &mut Findings) {
+    fn leave(&self, roster: &Roster, ids: &[u64], removal: &mut Removal) -> Result<(), Refusal> {
         if !self.request.leaves() || ids.is_empty() {
-            return;
+            return Ok(());
         }
         let forced = self.cluster.is_forced(Force::Remove);
-        let order = match crate::common::leaving::order(&self.cluster.name, roster, ids, forced) {
-            Ok(order) => order,
-            Err(refusal) => return findings.problems.push(refusal),
-        };
+        let order = crate::common::leaving::order(&self.cluster.name, roster, ids, forced)?;
         let Some(delegate) = self.delegate(&order) else {
-            findings.problems.push(refusal!(NoDelegate, self.cluster.name;
+            return Err(refusal!(NoDelegate, self.cluster.name;
                 "none of the remaining members of cluster {} serves on a host that can be reached over SSH: bring one back first",
                 self.cluster.name));
-            return;
         };
         let cluster_id = self.id().unwrap_or_default().to_owned();
         // Each removal is checked again when it happens. Members that are down do not prevent it if they are removed
@@ -152,6 +143,7 @@ impl<'a> ClusterRemoval<'a> {
             label: peer.label.clone(),
             forced: forced || order[turn + 1..].iter().any(down),
         }));
+        Ok(())
     }
 
     /// The remaining host that removes the members from the cluster. Its own member is healthy.
@@ -163,7 +155,8 @@ impl<'a> ClusterRemoval<'a> {
         members.find(|member| stays(member) && answers(&member.host)).map(|member| member.host.as_str())
     }
 
-    fn unseen(&self) -> Refusal {
+    /// Refuses a cluster of which no host knows the leader.
+    fn leaderless(&self) -> Refusal {
         let hosts = || self.outside.seen.iter().chain(&self.seen);
         if let Some(rejection) = logins::rejection(&self.cluster.name, hosts().map(|(_, seen)| seen)) {
             return rejection;

@@ -1,8 +1,7 @@
 //! Reports what a removal leaves on the hosts, and finds the scrape targets to delete.
 
-use super::Action;
 use super::cluster::ClusterRemoval;
-use super::plan::{HostRemoval, Removal};
+use super::plan::{Action, HostRemoval, Removal};
 use crate::common::steps::StepList;
 use etcd_errors::Playbook;
 use etcd_facts::{ClientFiles, File, Member};
@@ -13,9 +12,8 @@ impl ClusterRemoval<'_> {
     pub(super) fn remark(&self, removal: &mut Removal) {
         for member in self.going() {
             let Some(going) = removal.hosts.get(&member.host) else { continue };
-            removal
-                .remarks
-                .extend(self.stays(member, going, &removal.steps).into_iter().chain(own_keys(member, &removal.steps)));
+            removal.remarks.extend(self.stays(member, going, &removal.steps));
+            removal.remarks.extend(own_keys(member, &removal.steps));
             removal.targets.extend(self.target(&member.name));
         }
     }

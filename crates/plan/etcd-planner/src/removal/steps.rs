@@ -37,9 +37,8 @@ impl ClusterRemoval<'_> {
         for (host, seen) in &self.seen {
             let Some(going) = hosts.get(*host) else { continue };
             if last_known == Some(host) {
-                steps
-                    .add(Action::Restart, host)
-                    .changes("restart, so that its clients look for the remaining members", SHRINKS);
+                let step = steps.add(Action::Restart, host);
+                step.changes("restart, so that its clients look for the remaining members", SHRINKS);
             }
             self.on_host(host, seen, going, steps);
         }
@@ -48,9 +47,8 @@ impl ClusterRemoval<'_> {
             results.push(format!("cluster {name} has the members {}", super::cluster::labels(stays)));
             let mut converge = Playbook::Etcd.run().limit(name).tag("etcd_conf");
             // Without monitoring hosts, the targets are on the controller.
-            if self.request.monitors.is_empty()
-                && self.cluster.members.iter().any(|one| one.jobs_on.contains(&Job::Metrics))
-            {
+            let has_metrics = self.cluster.members.iter().any(|member| member.jobs_on.contains(&Job::Metrics));
+            if has_metrics && self.request.monitors.is_empty() {
                 converge = converge.tag("etcd_register");
             }
             // A host that is not cleaned up yet has to stay in the inventory for that.
@@ -74,7 +72,7 @@ impl ClusterRemoval<'_> {
         let mut add = |action, what: &str, changes: bool| {
             steps.add(action, host).rows(changes.then(|| Row::new(host, what, why)));
         };
-        let (all, tags) = (self.request.all, self.request.steps);
+
         if self.request.stops() {
             add(Action::Stop, "stop and disable etcd", runs(seen) || seen.unit.unit_file_state == "enabled");
         }
@@ -87,7 +85,7 @@ impl ClusterRemoval<'_> {
             let what = std::iter::once("delete the configuration".to_owned()).chain(timers).join(", ");
             add(Action::Clean, &what, seen.configured().is_some());
         }
-        if member.removes_packages && (all || tags.packages) {
+        if member.removes_packages && (self.request.all || self.request.steps.packages) {
             add(Action::RemovePackages, "remove the packages", seen.version.is_some());
         }
     }

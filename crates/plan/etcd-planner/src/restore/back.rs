@@ -31,7 +31,7 @@ impl ClusterRestore<'_> {
             findings.problems.extend(self.used(self.interrupted().is_some()));
         }
 
-        let prompt = self.rollback_prompt(note, &empty);
+        let (prompt, rollback) = (self.rollback_prompt(note, &empty), Playbook::Restore.run().tag("etcd_rollback"));
         Plan {
             rollback: true,
             moves,
@@ -45,10 +45,7 @@ impl ClusterRestore<'_> {
             revision: note.revision,
             time: note.time.clone(),
             prompt,
-            next: format!(
-                "correct the error, then run the same command again: {rollback}",
-                rollback = Playbook::Restore.run().tag("etcd_rollback")
-            ),
+            next: format!("correct the error, then run the same command again: {rollback}"),
             ..self.common_plan()
         }
     }
@@ -71,14 +68,11 @@ impl ClusterRestore<'_> {
 
     /// The announcement of a rollback. The `empty` hosts had no data before the restore.
     fn rollback_prompt(&self, note: &RestoreRecord, empty: &[String]) -> String {
-        let without = if empty.is_empty() {
-            String::new()
+        let (hosts, recover) = (empty.join(", "), Playbook::Recover);
+        let without = if hosts.is_empty() {
+            hosts
         } else {
-            format!(
-                " {} had none, and its member stays down until {recover} recreates it from the others.",
-                empty.join(", "),
-                recover = Playbook::Recover
-            )
+            format!(" {hosts} had none, and its member stays down until {recover} recreates it from the others.")
         };
         format!(
             "This puts back the data that cluster {} had on {} before its restore of {}.{without} All its members stop; their current data is kept under another name",
@@ -102,11 +96,8 @@ impl ClusterRestore<'_> {
         }
 
         let others = if empty.len() == self.cluster.members.len() { "" } else { ", and the others have no quorum" };
-        let cause = format!(
-            "{} had no data before the restore of {}, so there is none to put back{others}",
-            empty.join(", "),
-            note.time
-        );
+        let (hosts, time) = (empty.join(", "), &note.time);
+        let cause = format!("{hosts} had no data before the restore of {time}, so there is none to put back{others}");
         // Repeating a complete restore would discard what was written since.
         Some(if note.phase == Phase::Restored {
             let restore = |file: &str| Playbook::Restore.run().limit(self.name()).set("etcd_snapshot", file);

@@ -1,9 +1,9 @@
 //! Checks whether the hosts, the cluster and the snapshot are ready for a restore. There is one function for each kind of risk.
 
 use super::cluster::{ClusterRestore, saved_members};
-use crate::common::cluster::in_use;
+use crate::common::cluster::{in_use, non_empty};
 use crate::common::restore_record::RestoreRecord;
-use crate::common::{hosts, kubernetes};
+use crate::common::{hosts, kubernetes, live};
 use etcd_catalog::Lineage;
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
@@ -39,13 +39,10 @@ impl ClusterRestore<'_> {
     }
 
     pub(super) fn guarded(&self) -> Option<Refusal> {
-        let hosts: Vec<&str> =
-            self.cluster.members.iter().filter(|member| member.safeguard).map(|member| member.host.as_str()).collect();
-        (!hosts.is_empty()).then(|| {
-            refusal!(RestoreSafeguard, hosts.join(","), option = Command::again().set("etcd_safeguard", false);
-                "etcd_safeguard is true on {}, which protects its data: to {} anyway: {option}", hosts.join(", "),
-                self.verb())
-        })
+        let guarded = self.cluster.members.iter().filter(|member| member.safeguard);
+        let hosts = non_empty(guarded.map(|member| member.host.as_str()))?;
+        Some(refusal!(RestoreSafeguard, hosts.join(","), option = Command::again().set("etcd_safeguard", false);
+            "etcd_safeguard is true on {}, which protects its data: to {} anyway: {option}", hosts.join(", "), self.verb()))
     }
 
     /// All members are restored together, because a member that is left out would come back with the old data.
@@ -117,27 +114,20 @@ impl ClusterRestore<'_> {
 
     /// Refuses while the cluster has members that are not in the inventory, because they would continue with the old data.
     pub(super) fn unknown_members(&self) -> Option<Refusal> {
-        let live = self.live()?;
+        let view = self.live()?;
         let known = |url: &String| self.cluster.members.iter().any(|member| address::same_url(&member.peer_url, url));
-        let strange = live.members.iter().filter(|member| !member.peer_urls.iter().any(known));
+        let strange = view.members.iter().filter(|member| !member.peer_urls.iter().any(known));
         // A restore by hand leaves a pod with the peer URL localhost.
-        let pods = Vec::from_iter(
-            self.seen.values().filter(|seen| seen.is_supervised()).flat_map(|seen| &seen.data.member_id),
-        );
-        let strange = strange.filter(|member| !pods.contains(&&member.id));
-        let labels: Vec<String> = strange
-            .map(|member| format!("{} ({}) at {}", member.name, member.id, member.peer_urls.join(",")))
-            .collect();
-        (!labels.is_empty()).then(|| {
-            refusal!(UnknownMembers, self.name(), remove = Playbook::Remove.run().set("etcd_rm_members", "ID");
-                "cluster {} has members that are not in the inventory, {}, and they would continue with the old data: add them to the inventory, or remove them first: {remove}",
-                self.name(), labels.join(", "))
-        })
+        let is_pod = |id: &str| self.seen.values().any(|seen| seen.is_supervised() && seen.has_data_of(id));
+        let labels = non_empty(strange.filter(|member| !is_pod(&member.id)).map(live::located))?;
+        Some(refusal!(UnknownMembers, self.name(), remove = Playbook::Remove.run().set("etcd_rm_members", "ID");
+            "cluster {} has members that are not in the inventory, {}, and they would continue with the old data: add them to the inventory, or remove them first: {remove}",
+            self.name(), labels.join(", ")))
     }
 
     /// Refuses while clients use the cluster. A `leaderless` cluster, for example after an interrupted run, has no clients.
     pub(super) fn used(&self, leaderless: bool) -> Option<Refusal> {
-        let known = self.seen.values().any(|seen| seen.cluster.as_ref().is_some_and(|live| live.usage.is_some()));
+        let known = self.clients().is_some();
         let used = in_use(Code::RestoreInUse, self, self.verb()).filter(|_| known || !leaderless)?;
         Some(self.used_by_kubernetes().unwrap_or(used))
     }
@@ -145,9 +135,7 @@ impl ClusterRestore<'_> {
     /// Refuses a snapshot with which the first write would raise `NOSPACE`. One that has the alarm already causes only a warning, because
     /// a recovery ends it.
     pub(super) fn too_large(&self, snapshot: &Snapshot) -> Option<Refusal> {
-        // etcd takes 0 for its default, and a negative quota for none.
-        let quotas = self.cluster.members.iter().filter_map(|member| u64::try_from(member.quota).ok());
-        let quota = quotas.map(|quota| if quota == 0 { etcd_cluster::quota::DEFAULT } else { quota }).min()?;
+        let quota = self.smallest_quota()?;
         (snapshot.size >= quota && snapshot.alarms.is_empty()).then(|| {
             let raise = format!(
                 "snapshot {} has {} bytes, and the quota of cluster {} is {quota}, so that it would reject all writes: raise etcd_quota_backend_bytes",
@@ -167,13 +155,11 @@ impl ClusterRestore<'_> {
             let version = seen.release()?;
             (version.series() < saved.series()).then(|| format!("{host} ({version})"))
         });
-        let older: Vec<String> = older.collect();
+        let older = non_empty(older)?;
         let (major, minor) = saved.series();
-        (!older.is_empty()).then(|| {
-            refusal!(SnapshotTooNew, self.name();
-                "snapshot {} was taken with etcd {major}.{minor}, and older versions cannot read it, such as those on {}: install {major}.{minor} there first, or use an older snapshot",
-                snapshot.path, older.join(", "))
-        })
+        Some(refusal!(SnapshotTooNew, self.name();
+            "snapshot {} was taken with etcd {major}.{minor}, and older versions cannot read it, such as those on {}: install {major}.{minor} there first, or use an older snapshot",
+            snapshot.path, older.join(", ")))
     }
 
     /// What is known of the cluster that the snapshot was taken from.
@@ -184,11 +170,8 @@ impl ClusterRestore<'_> {
     /// The cluster IDs that the hosts have, and those that they were restored from.
     fn own_history(&self) -> Lineage {
         let held = Lineage::of(self.seen.values().filter_map(|observed| observed.data.cluster_id.as_ref()));
-        let restored = self
-            .notes
-            .values()
-            .map(RestoreRecord::lineage)
-            .filter(|lineage| lineage.id().is_some_and(|id| held.has(id)));
+        let restored = self.notes.values().map(RestoreRecord::lineage);
+        let restored = restored.filter(|lineage| lineage.id().is_some_and(|id| held.has(id)));
         restored.fold(held.clone(), |all, lineage| all.then(&lineage))
     }
 

@@ -39,11 +39,8 @@ impl ClusterRestore<'_> {
 
     fn skipped_api_servers(&self) -> impl Iterator<Item = (&String, &String)> {
         let answers = &self.request.control_planes;
-        self.cluster
-            .kubernetes
-            .api_servers
-            .iter()
-            .filter(|(host, _)| answers.asked(host) && !answers.found.contains_key(*host))
+        let servers = self.cluster.kubernetes.api_servers.iter();
+        servers.filter(|(host, _)| answers.asked(host) && !answers.found.contains_key(*host))
     }
 
     /// The option with one more value of `etcd_force`. It has those of this run too, because a second `-e` replaces the first.
@@ -75,16 +72,13 @@ impl ClusterRestore<'_> {
         let hosts: BTreeSet<&String> = self.cluster.kubernetes.api_servers.keys().chain(&self.cluster.hosts).collect();
         for host in hosts.into_iter().filter(|host| answers.asked(host)) {
             let Some(found) = answers.found.get(host) else {
-                let cause = format!(
-                    "{host} {}, and its API server would keep serving what it has cached",
-                    answers.why_unknown(host)
-                );
+                let why = answers.why_unknown(host);
+                let cause = format!("{host} {why}, and its API server would keep serving what it has cached");
                 if self.cluster.is_forced(Force::Unreachable) {
                     findings.warnings.push(format!("{cause}: reboot that host before clients reach it"));
                 } else {
-                    findings
-                        .problems
-                        .push(refusal!(RestoreHostNotReady, host, force = self.also_forcing(Force::Unreachable);
+                    let force = self.also_forcing(Force::Unreachable);
+                    findings.problems.push(refusal!(RestoreHostNotReady, host, force = force;
                         "{cause}: bring it back; if it is switched off: {force}"));
                 }
                 continue;

@@ -43,7 +43,7 @@ impl ClusterRestore<'_> {
         }
 
         let time = begun.map_or(now, |note| note.time.clone());
-        let fresh = |host: &str| self.note(host, snapshot, &time);
+
         let note = |host: &str| RestoreRecord {
             phase: Phase::Restoring,
             token: token.clone(),
@@ -57,7 +57,7 @@ impl ClusterRestore<'_> {
             target: self.request.target.clone(),
             bump,
             revision: Some(revision),
-            ..self.kept(host, begun).unwrap_or_else(|| fresh(host))
+            ..self.kept(host, begun).unwrap_or_else(|| self.note(host, &time))
         };
         let notes = BTreeMap::from_iter(self.cluster.hosts.iter().map(|host| (host.clone(), note(host))));
 
@@ -177,8 +177,8 @@ impl ClusterRestore<'_> {
         self.notes.get(host).filter(|note| begun.is_some_and(|begun| begun.covers(note))).cloned()
     }
 
-    /// Creates the record of a new restore, with the current data of the host.
-    fn note(&self, host: &str, snapshot: &Snapshot, time: &str) -> RestoreRecord {
+    /// The part of a new restore's record that is about the current data of the host.
+    fn note(&self, host: &str, time: &str) -> RestoreRecord {
         let seen = self.seen.get(host);
         let mut data = seen.map(|seen| seen.data.clone()).unwrap_or_default();
         // A rollback must not start the empty cluster of a pod that has lost its data.
@@ -188,16 +188,6 @@ impl ClusterRestore<'_> {
         }
         RestoreRecord {
             cluster: self.name().to_owned(),
-            phase: Phase::Restoring,
-            token: String::new(),
-            cluster_id: String::new(),
-            initial_cluster: String::new(),
-            snapshot: snapshot.path.clone(),
-            sha256: snapshot.sha256.clone(),
-            unhashed: !snapshot.sealed,
-            restored_from: Vec::new(),
-            rebuilt: None,
-            target: String::new(),
             time: time.to_owned(),
             former: data.state,
             former_member_id: data.member_id,
@@ -206,9 +196,7 @@ impl ClusterRestore<'_> {
             former_apart: !is_lost
                 && kubernetes::apart(self).is_some()
                 && seen.is_some_and(|seen| seen.listed().len() == 1),
-            asides: Vec::new(),
-            bump: 0,
-            revision: None,
+            ..RestoreRecord::default()
         }
     }
 

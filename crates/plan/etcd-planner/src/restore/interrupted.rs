@@ -1,6 +1,7 @@
 //! Finds interrupted restores of earlier runs, and decides how this run continues.
 
 use super::cluster::ClusterRestore;
+use crate::common::cluster::non_empty;
 use crate::common::restore_record::{RestoreRecord, or_put_back};
 use etcd_errors::{Command, Findings, Force, Playbook, Refusal, refusal};
 use etcd_facts::{Phase, Snapshot};
@@ -103,13 +104,11 @@ impl ClusterRestore<'_> {
         if !self.was_started(&note.cluster_id) {
             return None;
         }
-        let lost: Vec<&str> =
-            self.cluster.hosts.iter().map(String::as_str).filter(|host| !self.holds(host, &note.cluster_id)).collect();
-        (!lost.is_empty()).then(|| {
-            refusal!(OtherRestore, self.name(), recover = Playbook::Recover, force = Force::Restore;
-                "cluster {} was restored at {} and has started since, but {} has lost its data: to recreate such members from the others: {recover}; to restore the whole cluster again: {force}",
-                self.name(), note.time, lost.join(", "))
-        })
+        let hosts = self.cluster.hosts.iter().map(String::as_str);
+        let lost = non_empty(hosts.filter(|host| !self.holds(host, &note.cluster_id)))?;
+        Some(refusal!(OtherRestore, self.name(), recover = Playbook::Recover, force = Force::Restore;
+            "cluster {} was restored at {} and has started since, but {} has lost its data: to recreate such members from the others: {recover}; to restore the whole cluster again: {force}",
+            self.name(), note.time, lost.join(", ")))
     }
 
     /// The command that undoes the restore, if that is possible.

@@ -36,19 +36,14 @@ pub(crate) struct Plan {
     /// Hosts that had no data before the restore, and must have none after a rollback.
     pub(super) empty: Vec<String>,
     /// Hosts without data that are configured to create a cluster.
-    #[serde(default)]
     pub(super) prepared: Vec<String>,
     /// Whether the inventory has a previous password of root, which the snapshot may have.
-    #[serde(default)]
     pub(super) changes_password: bool,
     /// Whether the cluster keeps its generated root password, if the snapshot has another one.
-    #[serde(default)]
     pub(super) keeps_password: bool,
     /// Hosts whose members another tool configures.
-    #[serde(default)]
     pub(super) supervised: Vec<String>,
     /// The static pods and the control plane.
-    #[serde(default)]
     pub(super) kubernetes: Kubernetes,
     /// The new paths of the previous data.
     pub(super) asides: Vec<String>,

@@ -2,8 +2,9 @@
 
 use super::plan::Plan;
 use crate::common::answers::HostResults;
-use crate::common::cluster::ClusterFacts;
+use crate::common::cluster::{ClusterFacts, non_empty};
 use crate::common::jobs;
+use crate::common::live::Listing;
 use crate::common::logins::unknown_password;
 use crate::common::observed::Observed;
 use etcd_errors::{ErrorKind, Failure, Findings, Force, Playbook, listed, refusal};
@@ -12,9 +13,26 @@ use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// The parameters of `state=restored`.
+#[derive(Debug, Deserialize)]
+pub struct RestoreCheckRequest {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    observed: HostResults,
+    restore: Plan,
+    /// The results of `etcd_data` on hosts whose previous data was put back, and on those that had none.
+    returned: BTreeMap<String, Moved>,
+    emptied: BTreeMap<String, Moved>,
+}
+
+/// The result of `state=restored`.
+#[derive(Debug, Default, Serialize)]
+pub struct RestoreResult {
+    proof: Proof,
+}
+
 /// The result of the check.
 #[derive(Debug, Default, Serialize)]
-pub(crate) struct Proof {
+struct Proof {
     /// The message.
     message: String,
     /// Whether the cluster accepts the root password of the inventory.
@@ -33,7 +51,7 @@ struct RestoredCluster<'a> {
 
 /// The result of `etcd_data` on a host.
 #[derive(Debug, Deserialize)]
-pub(crate) struct Moved {
+struct Moved {
     data: Option<MovedTo>,
 }
 
@@ -44,19 +62,10 @@ struct MovedTo {
     wal_moved_to: Option<String>,
 }
 
-/// Compares the cluster with the requested state. After a rollback, `moved` contains the new paths of the restored data.
-///
-/// # Errors
-///
-/// Fails with all differences in one message.
-pub(crate) fn prove(
-    clusters: &BTreeMap<String, Cluster>,
-    plan: &Plan,
-    observed: &HostResults,
-    moved: [&BTreeMap<String, Moved>; 2],
-    findings: &mut Findings,
-) -> Result<Proof, Failure> {
-    let Some(cluster) = clusters.get(&plan.cluster) else { return Ok(Proof::default()) };
+/// Checks that a restored cluster has reached the requested state. Fails with all differences in one message.
+pub fn check_result(request: &RestoreCheckRequest, findings: &mut Findings) -> Result<RestoreResult, Failure> {
+    let RestoreCheckRequest { clusters, observed, restore: plan, returned, emptied } = request;
+    let Some(cluster) = clusters.get(&plan.cluster) else { return Ok(RestoreResult::default()) };
     let facts = ClusterFacts::read(cluster, observed, findings);
     let problems = findings.problems.drain(..).map(String::from).collect();
     let mut planner = RestoredCluster { facts, plan, problems, warnings: Vec::new(), compared: Vec::new() };
@@ -67,8 +76,9 @@ pub(crate) fn prove(
         findings.warnings.extend(planner.without_backups());
         let ready = plan.awaited_api_servers().join(", ");
         let ready = if ready.is_empty() { ready } else { format!("; the API server is ready on {ready}") };
-        let message = format!("{}{ready}{}{}", planner.message(), plan.kubernetes.left_to_do(), plan.kept(moved));
-        return Ok(Proof { message, password });
+        let kept = plan.kept([returned, emptied]);
+        let message = format!("{}{ready}{}{kept}", planner.message(), plan.kubernetes.left_to_do());
+        return Ok(RestoreResult { proof: Proof { message, password } });
     }
     let name = &cluster.name;
     let restore = plan.notes.values().next().filter(|_| !plan.rollback);
@@ -142,15 +152,11 @@ impl<'a> RestoredCluster<'a> {
 
     /// Checks the view of the cluster. Returns whether it accepts the root password.
     fn answers(&mut self) -> bool {
-        let views = || self.facts.views();
-        let hashes = views().find_map(|live| live.hashes.clone());
-        let contents = views().find_map(|live| live.contents.clone());
-        let live = views().find(|live| live.leader.is_some()).cloned();
-        let wrong = self
-            .facts
-            .seen
-            .values()
-            .any(|seen| seen.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Auth));
+        let hashes = self.facts.views().find_map(|live| live.hashes.clone());
+        let contents = self.facts.views().find_map(|live| live.contents.clone());
+        let live = self.facts.views().find(|live| live.leader.is_some()).cloned();
+        let mut errors = self.facts.seen.values().filter_map(|seen| seen.cluster_error.as_ref());
+        let wrong = errors.any(|error| error.kind == ErrorKind::Auth);
         if wrong && hashes.is_none() {
             self.report_rejected_password();
         }
@@ -174,11 +180,8 @@ impl<'a> RestoredCluster<'a> {
                         hashes.revision, hashes.members
                     ));
                 }
-                self.compared.push(if count == 1 {
-                    "1 member".into()
-                } else {
-                    format!("{count} members with equal hashes")
-                });
+                let members = if count == 1 { "1 member".into() } else { format!("{count} members with equal hashes") };
+                self.compared.push(members);
             }
             None if wrong => {}
             None => self.problems.push("its members' hashes are unknown".into()),
@@ -234,25 +237,20 @@ impl<'a> RestoredCluster<'a> {
                 remove = Playbook::Remove.run().set("etcd_rm_members", &member.id)
             )
         }));
-        let ill: Vec<&str> = ill.into_iter().map(|member| member.name.as_str()).collect();
-        if !ill.is_empty() {
+        if let Some(ill) = non_empty(ill.into_iter().map(|member| member.name.as_str())) {
             self.problems.push(format!("{} does not serve", ill.join(" and ")));
         }
     }
 
     /// Warns about alarms. A snapshot contains those of its cluster, whose members no longer exist.
     fn alarms(&mut self, live: &Live) {
-        let errors = live.members.iter().filter_map(|member| member.status.as_ref()).flat_map(|status| &status.errors);
-        let errors: Vec<&String> = errors.collect();
-        let name = &self.facts.cluster.name;
-        let refused = [("NOSPACE", "rejects writes"), ("CORRUPT", "rejects all requests")];
-        for (alarm, rejects) in
-            refused.into_iter().filter(|(alarm, _)| errors.iter().any(|error| error.contains(alarm)))
-        {
-            self.warnings.push(format!(
-                "cluster {name} has the alarm {alarm} from the saved data, and {rejects}: to repair that: {recover}",
-                recover = Playbook::Recover
-            ));
+        let (name, recover) = (&self.facts.cluster.name, Playbook::Recover);
+        for (alarm, rejects) in [("NOSPACE", "rejects writes"), ("CORRUPT", "rejects all requests")] {
+            if live.statuses().flat_map(|status| &status.errors).any(|error| error.contains(alarm)) {
+                self.warnings.push(format!(
+                    "cluster {name} has the alarm {alarm} from the saved data, and {rejects}: to repair that: {recover}"
+                ));
+            }
         }
     }
 
@@ -264,10 +262,8 @@ impl<'a> RestoredCluster<'a> {
         if live.auth.is_some_and(|auth| (auth == AuthState::On) != snapshot.auth) {
             other.push(format!("authentication is not {wanted} as in the snapshot"));
         } else if !snapshot.auth && self.facts.cluster.authenticates() && !self.facts.are_supervised() {
-            self.warnings.push(format!(
-                "authentication is off in cluster {name}, as in the snapshot: to enable it: {converge}",
-                converge = Playbook::Etcd
-            ));
+            let cause = format!("authentication is off in cluster {name}, as in the snapshot");
+            self.warnings.push(format!("{cause}: to enable it: {}", Playbook::Etcd));
         }
         if let Some(contents) = contents {
             let same = (&contents.users, &contents.roles) == (&snapshot.users, &snapshot.roles);
@@ -306,14 +302,11 @@ impl<'a> RestoredCluster<'a> {
     fn message(&self) -> String {
         let name = &self.facts.cluster.name;
         if self.plan.rollback {
-            let down = if self.plan.empty.is_empty() {
-                String::new()
+            let empty = self.plan.empty.join(", ");
+            let down = if empty.is_empty() {
+                empty
             } else {
-                format!(
-                    "; {} had no data: to recreate its member: {recover}",
-                    self.plan.empty.join(", "),
-                    recover = Playbook::Recover
-                )
+                format!("; {empty} had no data: to recreate its member: {}", Playbook::Recover)
             };
             return format!(
                 "cluster {name} has its previous data back; restart clients that watched the restored cluster, because they wait for its higher revisions{down}"

@@ -2,19 +2,33 @@
 //! have the snapshot.
 
 use super::plan::Plan;
-use etcd_errors::{Refusal, refusal};
-use etcd_facts::Restored;
+use super::tasks::{Progress, RestorePlan};
+use crate::common::cluster::non_empty;
+use etcd_errors::{Findings, Refusal, refusal};
+use etcd_facts::{Context, Restored};
 use itertools::Itertools;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
+/// The parameters of `state=restore_ready`.
+#[derive(Debug, Deserialize)]
+pub struct ReadinessRequest {
+    restore: Plan,
+    /// The results of `etcd_snapshot` in check mode.
+    predicted: Replies,
+    /// The results of `etcd_data` in check mode, if previous data is put back.
+    returned: Replies,
+    /// The results of `etcd_send`.
+    sent: Replies,
+}
+
 /// The results of a task on each host that is still in the run.
-pub(crate) type Replies = BTreeMap<String, Reply>;
+type Replies = BTreeMap<String, Reply>;
 
 /// The result of a task on a host.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub(crate) struct Reply {
+struct Reply {
     failed: bool,
     unreachable: bool,
     msg: String,
@@ -22,47 +36,49 @@ pub(crate) struct Reply {
     restored: Option<Restored>,
 }
 
-/// Adds the results of the hosts to the plan: those `predicted` by `etcd_snapshot`, those of `etcd_data` for previous
-/// data that is `returned`, and those of sending the snapshot (`sent`). The restore is refused if a host is not ready,
-/// or if the members would not form one cluster.
-pub(crate) fn ready(plan: Plan, predicted: &Replies, returned: &Replies, sent: &Replies) -> (Plan, Option<Refusal>) {
-    if !plan.moves {
-        return (plan, None);
+/// Plans `state=restore_ready`: whether all hosts can take the snapshot, and the steps that follow.
+pub fn check_hosts(request: ReadinessRequest, context: &Context, findings: &mut Findings) -> RestorePlan {
+    let ReadinessRequest { restore: mut plan, predicted, returned, sent } = request;
+    let mut refusal = None;
+    if plan.moves {
+        refusal = plan.check_replies(&predicted, [&returned, &sent]).err();
+        plan.sends = refusal.is_none() && !plan.rollback;
+        plan.refused = refusal.as_ref().map(Refusal::to_string).unwrap_or_default();
     }
-    let trouble = |host: &String| {
-        let Some(reply) = predicted.get(host).filter(|reply| !reply.unreachable) else {
-            return Some(format!("{host}: it can no longer be reached"));
-        };
-        let replies = [Some(reply), returned.get(host), sent.get(host)];
-        let failed = replies.into_iter().flatten().find(|reply| reply.failed)?;
-        Some(format!("{host}: {}", failed.msg.trim_end_matches('.')))
-    };
-    let troubles: Vec<String> = plan.hosts.iter().filter_map(trouble).collect();
-    let refusal = if !troubles.is_empty() {
-        refusal!(RestoreHostNotReady, "";
-            "{}. Not all of its hosts are ready: {}. Correct that, then run the same command again",
-            plan.otherwise, troubles.join("; "))
-    } else if plan.rollback {
-        return (Plan { sends: false, refused: String::new(), ..plan }, None);
-    } else {
-        match plan.agreed(predicted) {
-            Ok(agreed) => return (Plan { sends: true, refused: String::new(), ..agreed }, None),
-            Err(refusal) => refusal,
-        }
-    };
-    (Plan { sends: false, refused: refusal.to_string(), ..plan }, Some(refusal))
+
+    // The announcement comes once all hosts are ready, and have the snapshot.
+    if plan.moves && refusal.is_none() && (plan.rollback || !sent.is_empty()) {
+        findings.warnings.push(plan.prompt.clone() + &plan.kubernetes.outage());
+    }
+
+    let progress = if sent.is_empty() { Progress::Predicted } else { Progress::Sent };
+    let mut plan = plan.for_role(progress, context);
+    plan.refusals = Some(Vec::from_iter(refusal));
+    plan
 }
 
 impl Plan {
-    /// The announcement, once all hosts are ready and the snapshot was `sent`.
-    pub(crate) fn announcement(&self, sent: bool) -> Option<String> {
-        (self.moves && self.refused.is_empty() && (self.rollback || sent))
-            .then(|| self.prompt.clone() + &self.kubernetes.outage())
+    /// Fails if a host is not ready by its prediction or by its `later` results, or if the members would not form one cluster.
+    fn check_replies(&mut self, predicted: &Replies, later: [&Replies; 2]) -> Result<(), Refusal> {
+        let trouble = |host: &String| {
+            let Some(reply) = predicted.get(host).filter(|reply| !reply.unreachable) else {
+                return Some(format!("{host}: it can no longer be reached"));
+            };
+            let later = later.iter().filter_map(|replies| replies.get(host));
+            let failed = std::iter::once(reply).chain(later).find(|reply| reply.failed)?;
+            Some(format!("{host}: {}", failed.msg.trim_end_matches('.')))
+        };
+        if let Some(troubles) = non_empty(self.hosts.iter().filter_map(trouble)) {
+            return Err(refusal!(RestoreHostNotReady, "";
+                "{}. Not all of its hosts are ready: {}. Correct that, then run the same command again",
+                self.otherwise, troubles.join("; ")));
+        }
+        if self.rollback { Ok(()) } else { self.add_predictions(predicted) }
     }
 
     /// Adds the predicted values to the plan. Fails if the members would start with different revisions, because they
     /// would serve different data at the same revision.
-    fn agreed(&self, predicted: &Replies) -> Result<Self, Refusal> {
+    fn add_predictions(&mut self, predicted: &Replies) -> Result<(), Refusal> {
         let of = |host: &String| predicted.get(host).and_then(|reply| reply.restored.as_ref());
         let each = self.notes.keys().map(|host| describe(host, of(host))).join(", ");
         let Ok(Some(revision)) = self.notes.keys().map(|host| of(host)?.revision).all_equal_value() else {
@@ -71,20 +87,20 @@ impl Plan {
                  same etcdutl on all hosts",
                 self.otherwise));
         };
-        let mut plan = self.clone();
-        let saved = plan.snapshot.as_ref().map_or(revision, |snapshot| snapshot.revision);
+
+        let saved = self.snapshot.as_ref().map_or(revision, |snapshot| snapshot.revision);
         let bump = u64::try_from(revision.saturating_sub(saved)).unwrap_or_default();
-        (plan.revision, plan.bump) = (Some(revision), bump);
-        for (host, note) in &mut plan.notes {
+        (self.revision, self.bump) = (Some(revision), bump);
+        for (host, note) in &mut self.notes {
             (note.revision, note.bump) = (Some(revision), bump);
             for path in of(host).into_iter().flat_map(|restored| [&restored.aside, &restored.wal_aside]).flatten() {
                 if !note.asides.contains(path) {
                     note.asides.push(path.clone());
-                    plan.asides.push(format!("{host}:{path}"));
+                    self.asides.push(format!("{host}:{path}"));
                 }
             }
         }
-        Ok(plan)
+        Ok(())
     }
 }
 

@@ -3,6 +3,7 @@
 
 use super::cluster::ClusterStart;
 use crate::common::cluster::client_watchers;
+use crate::common::observed::Observed;
 use crate::common::openings;
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
 use etcd_facts::{KnownClient, Member};
@@ -26,10 +27,8 @@ impl ClusterStart<'_> {
         let watchers = client_watchers(usage, self.seen.values().chain(self.others.seen.values()));
         let is_active = usage.leases.count > 0 || watchers > 0 || usage.writes > 0;
         if clients.is_empty() && is_active && !cluster.has_users && cluster.consumer_prefixes.is_empty() {
-            clients.push(format!(
-                "clients with {} leases, {} watchers and {} recent writes",
-                usage.leases.count, watchers, usage.writes
-            ));
+            let (leases, writes) = (usage.leases.count, usage.writes);
+            clients.push(format!("clients with {leases} leases, {watchers} watchers and {writes} recent writes"));
         }
         let name = &cluster.name;
         (!clients.is_empty()).then(|| {
@@ -39,7 +38,7 @@ impl ClusterStart<'_> {
 
     /// Refuses an inventory without authentication for a cluster that has it.
     pub(super) fn keeps_authentication(&self) -> Option<Refusal> {
-        let has_it = self.seen.values().filter_map(|seen| seen.logins.as_ref()?.known()).any(|logins| logins.enabled);
+        let has_it = self.seen.values().filter_map(Observed::logins).any(|logins| logins.enabled);
         let name = &self.cluster.name;
         (has_it && !self.cluster.authenticates()).then(|| {
             refusal!(Weakens, name; "etcd_authentication is false, but cluster {name} has authentication, and no run takes that away: remove etcd_authentication from the inventory; to open the cluster, run sudo -i etcdctl auth disable on one of its hosts first")

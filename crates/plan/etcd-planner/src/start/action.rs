@@ -94,18 +94,3 @@ pub(crate) enum Action {
     /// Read the inventory, inspect and plan again.
     NextRound,
 }
-
-impl Action {
-    /// Whether it leaves the hosts as they are.
-    pub(super) fn only_reads(self) -> bool {
-        matches!(
-            self,
-            Self::Preflight
-                | Self::DecryptCaKey
-                | Self::Inspect
-                | Self::InspectOthers
-                | Self::InspectMonitors
-                | Self::PlanAgain
-        )
-    }
-}

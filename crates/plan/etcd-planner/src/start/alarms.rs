@@ -14,9 +14,7 @@ impl ClusterStart<'_> {
             .as_ref()
             .filter(|live| live.has_alarm(AlarmKind::NoSpace) && !live.has_alarm(AlarmKind::Corrupt))?;
         let applies = self.scope.starts && self.scope.steps.conf && self.scope.steps.launch && self.has_all_hosts();
-        let quota = self.cluster.members.iter().map(|member| member.quota).filter(|quota| *quota >= 0).min();
-        // etcd takes 0 for its default, and a negative quota for none.
-        let quota = quota.map_or(i64::MAX, |quota| if quota == 0 { 2 << 30 } else { quota });
+        let quota = self.smallest_quota().and_then(|quota| i64::try_from(quota).ok()).unwrap_or(i64::MAX);
         let fits = |size: i64| size.saturating_mul(100) / quota < QUOTA_WARNING_PERCENT;
         let has_room =
             live.members.iter().all(|listed| listed.status.as_ref().is_some_and(|status| fits(status.db_size)));

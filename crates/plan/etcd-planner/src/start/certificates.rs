@@ -2,7 +2,7 @@
 //! one by one, because members with certificates of different CAs reject each other.
 
 use super::cluster::ClusterStart;
-use crate::common::authorities::{ForeignCertificates, issuers, or_new_authority, waiting};
+use crate::common::authorities::{ForeignCertificates, issuers, or_new_authority, unissuable, waiting};
 use crate::common::observed::Observed;
 use etcd_errors::{Command, Force, Playbook, Refusal, listed, refusal};
 use etcd_facts::Member;
@@ -13,15 +13,8 @@ impl ClusterStart<'_> {
         let missing: Vec<_> =
             self.members_seen().filter(|(member, _)| member.security.issues() && member.authority.is_none()).collect();
         let problems: Vec<Refusal> = self.lost(&missing).into_iter().chain(self.foreign()).collect();
-        if problems.is_empty() { self.impossible().collect() } else { problems }
-    }
-
-    /// Other problems with a host's certificate.
-    fn impossible(&self) -> impl Iterator<Item = Refusal> {
-        self.members_seen().filter_map(|(member, seen)| {
-            let error = seen.certificate_request.as_ref()?.error.as_ref()?;
-            Some(refusal!(CertificateFailed, member.host; "{}: {error}", member.host))
-        })
+        let impossible = self.members_seen().filter_map(|(member, seen)| unissuable(member, seen));
+        if problems.is_empty() { impossible.collect() } else { problems }
     }
 
     /// Refuses to create a CA while members have certificates, or belong to a cluster whose members do.

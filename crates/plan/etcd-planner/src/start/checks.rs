@@ -1,13 +1,16 @@
 //! The checks of a cluster, in the order in which their problems are reported.
 
+use super::action::Action;
 use super::cluster::ClusterStart;
 use crate::common::hosts::{self, Purpose};
 use crate::common::observed::Observed;
 use crate::common::restore_record::under_way;
+use crate::common::steps::StepList;
 use crate::common::{authorities, disk_space, force_new_cluster, jobs};
 use etcd_errors::Work::{self, Certify, Configure, Install, Start};
 use etcd_errors::{Code, Findings, Refusal, refusal};
 use etcd_facts::Member;
+use etcd_os::systemd::OLDEST;
 
 /// How far the facts allow a cluster to be planned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -200,8 +203,33 @@ impl ClusterStart<'_> {
         members.seen.extend(self.others.seen.clone());
         warnings.extend(jobs::unscheduled(&members));
     }
+
+    /// Refuses what would go wrong only when a member starts. A run that leaves the member running warns of it.
+    pub(super) fn check_starts(&self, steps: &StepList<Action>, findings: &mut Findings) {
+        if steps.iter().any(|(action, _)| action == Action::PlanAgain) {
+            return;
+        }
+
+        for (member, seen) in self.members_seen() {
+            let has = |action| steps.has(action, &member.host);
+            let starts = has(Action::Start) || has(Action::PlanRestarts);
+            findings.refuse_if(starts, hosts::replaced_release(&member.host, seen));
+
+            if !has(Action::Configure) && !has(Action::WriteDirectories) {
+                findings.refuse_if(starts, hosts::paths::closed_configuration(member, seen));
+            }
+            findings.refuse_if(seen.has_no_data(), blocking(&[Start], old_systemd(&member.host, seen)));
+        }
+    }
 }
 
 fn is_instance(problem: &Refusal) -> bool {
     matches!(problem.code, Code::ForeignInstance | Code::NotTakenOver | Code::PlainHttp)
+}
+
+fn old_systemd(host: &str, seen: &Observed) -> Option<Refusal> {
+    let version = seen.host.old_systemd?;
+    Some(refusal!(NoSystemd, host;
+        "{host} has systemd {version}, and the units of members and jobs need {OLDEST} or newer: use a host with a newer \
+         distribution"))
 }

@@ -97,34 +97,22 @@ impl<'a> ClusterStart<'a> {
         first.filter(|_| founding().count() > 1)
     }
 
-    /// The `initial-cluster` for the member's first start.
-    pub(super) fn initial_cluster(&self, member: &Member) -> String {
-        let entry = self.joining.entries.get(&member.host).filter(|entry| entry.starts);
-        entry.map_or(&self.cluster.initial_cluster, |entry| &entry.initial_cluster).clone()
-    }
-
     /// Whether the cluster has a leader, or a member of the run serves.
     pub(super) fn serves(&self) -> bool {
         self.live.is_some() || self.seen.values().any(|seen| seen.serving)
     }
 
-    /// Whether a host has data of a cluster that has been in use.
-    pub(super) fn was_in_use(&self) -> bool {
-        self.with_data().any(|(_, seen)| seen.data.had_leader)
-    }
-
     /// The first host whose member serves. If there is none in a run that starts no members, the first host, whose
     /// errors show why no member answers.
-    pub(super) fn delegate(&self, starts: bool) -> Option<&'a str> {
-        let hosts = || self.cluster.members.iter().map(|member| member.host.as_str());
-        let serves = |host: &&str| self.seen.get(host).is_some_and(|seen| seen.serving);
-        let any = |host: &&str| !starts && self.seen.contains_key(host);
-        hosts().find(serves).or_else(|| hosts().find(any))
+    pub(super) fn delegate(&self) -> Option<&str> {
+        let serving = self.members_seen().find(|(_, seen)| seen.serving);
+        let (member, _) = serving.or_else(|| self.members_seen().next().filter(|_| !self.scope.starts))?;
+        Some(&member.host)
     }
 
     /// A host whose member serves, preferably one of the run.
-    pub(super) fn serving_host(&self) -> Option<&'a str> {
-        let mut hosts = self.cluster.members.iter().map(|member| member.host.as_str());
-        self.delegate(true).or_else(|| hosts.find(|host| self.others.seen.get(host).is_some_and(|seen| seen.serving)))
+    pub(super) fn serving_host(&self) -> Option<&str> {
+        let (member, _) = self.members_seen().chain(self.others.members_seen()).find(|(_, seen)| seen.serving)?;
+        Some(&member.host)
     }
 }

@@ -39,7 +39,8 @@ impl ClusterStart<'_> {
     /// Refuses data of another cluster, or of a member that was removed from the running one.
     pub(super) fn foreign_data(&self) -> Vec<Refusal> {
         let mut problems = Vec::new();
-        let wanted = self.reference();
+        // The cluster ID that the hosts' data must have.
+        let wanted = self.live.as_ref().map(|live| live.id.as_str()).or_else(|| self.most_common_id(&self.founding));
         for (member, seen) in self.with_data().filter(|(member, seen)| !self.is_swapped(member, seen)) {
             let Member { host, data_dir, .. } = member;
             let cluster = seen.data.cluster_id.as_deref().unwrap_or_default();
@@ -61,11 +62,6 @@ impl ClusterStart<'_> {
             }
         }
         problems
-    }
-
-    /// The cluster ID that the hosts' data must have: that of the running cluster, or else the most common one.
-    fn reference(&self) -> Option<&str> {
-        self.live.as_ref().map(|live| live.id.as_str()).or_else(|| self.most_common_id(&self.founding))
     }
 
     /// Refuses data of one member on two hosts, because the other members would accept votes from both.

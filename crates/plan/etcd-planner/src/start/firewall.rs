@@ -2,11 +2,13 @@
 
 use super::action::Action;
 use super::cluster::{ClusterStart, Scope};
+use crate::common::cluster::non_empty;
 use crate::common::steps::{Row, StepList};
 use etcd_cluster::membership::address;
 use etcd_errors::{Command, Findings, Refusal, refusal};
 use etcd_facts::{Firewall, FirewallRule, Member};
 use etcd_host::firewall;
+use itertools::Itertools;
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -48,13 +50,12 @@ pub(crate) struct Change {
 
 impl Change {
     fn row(&self) -> Option<Row> {
-        let rules = Vec::from_iter(self.rules.iter().map(FirewallRule::to_string)).join(", ");
-        (!rules.is_empty()).then(|| match self.state {
-            State::Present => Row::new(&self.host, "add rules to its firewall", format!("it lacks {rules}")),
-            State::Pruned => {
-                Row::new(&self.host, "remove rules from its firewall", format!("it no longer needs {rules}"))
-            }
-        })
+        let rules = self.rules.iter().join(", ");
+        let (what, why) = match self.state {
+            State::Present => ("add rules to its firewall", "it lacks"),
+            State::Pruned => ("remove rules from its firewall", "it no longer needs"),
+        };
+        (!rules.is_empty()).then(|| Row::new(&self.host, what, format!("{why} {rules}")))
     }
 }
 
@@ -62,9 +63,8 @@ impl ClusterStart<'_> {
     /// Refuses to give a closed host a member that others have to reach. For one that exists, has no peers, or does not start yet, it is
     /// a warning.
     pub(super) fn check_firewalls(&self, findings: &mut Findings) {
-        for (member, seen) in
-            self.members_seen().filter(|(member, _)| needs_ports(self.scope) && !member.opens_firewall)
-        {
+        let unopened = self.members_seen().filter(|(member, _)| needs_ports(self.scope) && !member.opens_firewall);
+        for (member, seen) in unopened {
             let closed = seen.host.firewall.as_ref().and_then(|firewall| self.closed_ports(member, firewall));
             let is_new = self.scope.starts && seen.has_no_data();
             findings.refuse_if(is_new && self.cluster.members.len() > 1, closed);
@@ -77,12 +77,10 @@ impl ClusterStart<'_> {
         rules.retain(|rule| zone.closes(rule.port));
         let closed = [(ports.client_port, "clients"), (ports.peer_port, "the other members")].into_iter();
         let closed = closed.filter(|(port, _)| rules.iter().any(|rule| rule.port == *port));
-        let closed: Vec<String> = closed.map(|(port, whom)| format!("port {port} for {whom}")).collect();
-        (!closed.is_empty()).then(|| {
-            refusal!(PortClosed, host, open = Command::again().set("etcd_firewall", true);
-                "{} on {host} closes {}: let runs open the ports with {open}, best in the inventory; or run there: {}",
-                firewall.kind, closed.join(" and "), firewall::command(firewall.kind, zone, &rules))
-        })
+        let closed = non_empty(closed.map(|(port, whom)| format!("port {port} for {whom}")))?;
+        Some(refusal!(PortClosed, host, open = Command::again().set("etcd_firewall", true);
+            "{} on {host} closes {}: let runs open the ports with {open}, best in the inventory; or run there: {}",
+            firewall.kind, closed.join(" and "), firewall::command(firewall.kind, zone, &rules)))
     }
 
     /// `None` if the member listens only on loopback.

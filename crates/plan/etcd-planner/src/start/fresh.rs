@@ -1,6 +1,7 @@
 //! Checks hosts without data. They create a cluster together, or join the running one. A second cluster is never created.
 
 use super::cluster::ClusterStart;
+use crate::common::cluster::non_empty;
 use crate::common::live::Listing;
 use crate::common::observed::Observed;
 use crate::common::{displaced, identity, logins};
@@ -26,7 +27,7 @@ impl ClusterStart<'_> {
                     member.peer_url, known.name, known.id, self.cluster.name, known.peer_urls.join(","))),
                 Some(_) | None if member.joins => {}
                 // An initial member that has never started.
-                Some(known) if known.id == identity::founding_member_id(member, &self.token) => {}
+                Some(known) if known.id == etcd_facts::hex(identity::founder(member, &self.token)) => {}
                 Some(_) | None => problems.push(refusal!(SecondCluster, host,
                     join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing"), remove = Playbook::Remove;
                     "{host} has no data, etcd_init is new, and its peers already run cluster {} ({}): to join it: {join}; to start over, remove the cluster first: {remove}",
@@ -37,33 +38,29 @@ impl ClusterStart<'_> {
     }
 
     /// Checks hosts without data if no running cluster is known.
-    pub(super) fn fresh_without_live(&self) -> Vec<Refusal> {
-        let fresh: Vec<&Member> = self.fresh().collect();
-        if fresh.is_empty() {
-            return Vec::new();
-        }
+    pub(super) fn fresh_without_live(&self) -> Option<Refusal> {
+        let fresh = non_empty(self.fresh())?;
         let members = self.with_data().map(|(_, seen)| seen).chain(self.others.seen.values());
         if let Some(rejection) = logins::rejection(&self.cluster.name, members) {
-            return vec![rejection];
+            return Some(rejection);
         }
         let names = fresh.iter().map(|member| member.host.as_str()).join(", ");
         if fresh.iter().any(|member| member.joins) {
             let reason = |(host, seen): (&&str, &Observed)| Some(format!("{host}: {}", seen.cluster_trouble()?));
             let reasons = self.others.seen.iter().filter_map(reason).join("; ");
             let reasons = if reasons.is_empty() { reasons } else { format!(" ({reasons})") };
-            return vec![refusal!(NoClusterToJoin, self.cluster.name;
+            return Some(refusal!(NoClusterToJoin, self.cluster.name;
                 "{names}: etcd_init is existing, but no running cluster {} can be reached{reasons}: start its members first, or leave etcd_init at new to create a cluster",
-                self.cluster.name)];
+                self.cluster.name));
         }
-        let founders = || self.missing_founders(&names).or_else(|| self.already_answering());
         let former = self.former_members();
         if former.is_none()
-            && let Some(problem) = founders()
+            && let Some(problem) = self.missing_founders(&names).or_else(|| self.already_answering())
         {
-            return vec![problem];
+            return Some(problem);
         }
         // If other members have their data, the cluster can continue with that.
-        self.half_founded(&names).or(former).into_iter().collect()
+        self.half_founded(&names).or(former)
     }
 
     /// Refuses to create a cluster whose authentication would stay off.
@@ -79,13 +76,9 @@ impl ClusterStart<'_> {
 
     /// Refuses hosts that were members and have no data, because it may be on a missing disk or in a backup.
     pub(super) fn former_members(&self) -> Option<Refusal> {
-        let former: Vec<(&Member, String)> = self
-            .members_seen()
-            .filter(|(member, _)| !member.is_forced(Force::Bootstrap))
-            .filter_map(|(member, seen)| Some((member, seen.was_member()?)))
-            .collect();
-        let of = |(member, evidence): &(&Member, String)| format!("{} ({evidence})", member.host);
-        let hosts: Vec<String> = former.iter().map(of).collect();
+        let unforced = self.members_seen().filter(|(member, _)| !member.is_forced(Force::Bootstrap));
+        let former = unforced.filter_map(|(member, seen)| Some((member, seen.was_member()?))).collect_vec();
+        let hosts = former.iter().map(|(member, evidence)| format!("{} ({evidence})", member.host)).collect_vec();
         let (first, _) = former.first()?;
         let configured = self.seen(first).and_then(Observed::configured);
         if let Some(own) = configured.filter(|own| own.name != first.name && own.data_dir != Path::new(&first.data_dir))
@@ -93,7 +86,7 @@ impl ClusterStart<'_> {
             return Some(refusal!(FormerMember, self.cluster.name;
                 "{} has a member that this inventory does not describe: to keep it, set etcd_name: {} and etcd_data: {} for it, and \
                  after a takeover the other variables of the inventory that it was made with",
-                of(&former[0]), own.name, own.data_dir.display()));
+                hosts[0], own.name, own.data_dir.display()));
         }
 
         if let Some(displaced) = displaced::refusal(self) {
@@ -107,10 +100,7 @@ impl ClusterStart<'_> {
 
     /// Refuses to create a cluster without all of its members.
     fn missing_founders(&self, fresh: &str) -> Option<Refusal> {
-        let absent: Vec<&str> = self.unseen().collect();
-        if absent.is_empty() {
-            return None;
-        }
+        let absent = non_empty(self.unseen())?;
         let answering = self.seen.values().flat_map(|seen| &seen.answering).sorted().dedup().join(", ");
         let seen =
             if answering.is_empty() { answering } else { format!(" (something already answers on {answering})") };
@@ -122,19 +112,12 @@ impl ClusterStart<'_> {
 
     /// Refuses if something listens on a new member's port.
     fn already_answering(&self) -> Option<Refusal> {
-        let taken: Vec<String> = self
-            .fresh()
-            .filter(|member| {
-                let own = [&member.client_url, &member.peer_url];
-                self.seen.values().any(|seen| seen.answering.iter().any(|url| own.contains(&url)))
-            })
-            .map(|member| format!("{} ({})", member.client_url, member.host))
-            .collect();
-        (!taken.is_empty()).then(|| {
-            refusal!(PortInUse, self.cluster.name;
-                "something already answers on {}, although the data directory there is empty: if it is an etcd with another data directory, correct etcd_data; otherwise stop it, or change etcd_port",
-                taken.join(", "))
-        })
+        let answers = |url: &String| self.seen.values().any(|seen| seen.answering.contains(url));
+        let taken = self.fresh().filter(|member| answers(&member.client_url) || answers(&member.peer_url));
+        let taken = non_empty(taken.map(|member| format!("{} ({})", member.client_url, member.host)))?;
+        Some(refusal!(PortInUse, self.cluster.name;
+            "something already answers on {}, although the data directory there is empty: if it is an etcd with another data directory, correct etcd_data; otherwise stop it, or change etcd_port",
+            taken.join(", ")))
     }
 
     /// Refuses to create members while others have data and the cluster is down.
@@ -167,13 +150,16 @@ impl ClusterStart<'_> {
         voting.count() >= guard::quorum(self.cluster.voters().count())
     }
 
-    /// A cluster that does not run needs a quorum to start, and all its members to be created.
+    /// Refuses `serial` if later batches have hosts that a cluster needs: a quorum to start, and all its members to be created.
     pub(super) fn batches(&self) -> Option<Refusal> {
-        let later: Vec<&str> =
-            self.unseen().filter(|host| self.scope.batched.iter().any(|batched| batched == host)).collect();
-        let is_stuck = self.scope.starts && !self.serves() && !self.quorum_has_data() && !later.is_empty();
-        let batch: Vec<&str> = self.seen.keys().copied().collect();
-        is_stuck.then(|| batches(&self.cluster.name, &batch, &later))
+        let later = non_empty(self.unseen().filter(|host| self.scope.batched.iter().any(|batched| batched == host)))?;
+        let name = &self.cluster.name;
+        (self.scope.starts && !self.serves() && !self.quorum_has_data()).then(|| {
+            refusal!(SerialBatches, name, converge = Playbook::Etcd;
+                "cluster {name} does not run, and with serial the play ends on {} before it begins on {}, without which the cluster cannot \
+                 start: remove serial from the play, or start the cluster first: {converge}",
+                self.seen.keys().join(", "), later.join(", "))
+        })
     }
 
     /// Refuses more new learners than etcd allows.
@@ -190,12 +176,4 @@ impl ClusterStart<'_> {
     fn fresh(&self) -> impl Iterator<Item = &Member> {
         self.members_seen().filter(|(_, seen)| seen.has_no_data()).map(|(member, _)| member)
     }
-}
-
-/// A cluster that does not run cannot be started with `serial` if later batches have the hosts that it needs.
-fn batches(cluster: &str, batch: &[&str], later: &[&str]) -> Refusal {
-    refusal!(SerialBatches, cluster, converge = Playbook::Etcd;
-        "cluster {cluster} does not run, and with serial the play ends on {} before it begins on {}, without which the cluster cannot \
-         start: remove serial from the play, or start the cluster first: {converge}",
-        batch.join(", "), later.join(", "))
 }

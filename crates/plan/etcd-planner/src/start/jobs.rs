@@ -26,8 +26,7 @@ impl ClusterStart<'_> {
 
     /// Whether the member's jobs are just a part of creating the member, for which the summary has one line.
     fn has_only_default_jobs(&self, member: &Member, observed: &Observed) -> bool {
-        let joins = self.joining.entries.get(&member.host).is_some_and(|entry| entry.starts);
-        (joins || self.bootstraps(member, observed)) && member.jobs_on.is_empty()
+        (self.starts_late(member) || self.bootstraps(member, observed)) && member.jobs_on.is_empty()
     }
 
     /// Refuses new destinations for unencrypted copies. As a warning, like other problems of jobs, it would leave a green run without them.

@@ -71,12 +71,9 @@ fn initial_cluster(cluster: &Cluster, live: &Live, urls: &BTreeSet<&str>) -> Str
     let named = cluster.members.iter().filter(|member| urls.contains(member.peer_url.as_str()));
     let mut entries: Vec<(String, &str)> =
         named.map(|member| (name_of(live, member), member.peer_url.as_str())).collect();
-    let others = live
-        .members
-        .iter()
-        .flat_map(|known| known.peer_urls.iter().map(|url| (listed_name(known), url.as_str())))
-        .filter(|(_, url)| entries.iter().all(|(_, listed)| listed != url))
-        .sorted();
+    let known =
+        live.members.iter().flat_map(|known| known.peer_urls.iter().map(|url| (listed_name(known), url.as_str())));
+    let others = known.filter(|(_, url)| entries.iter().all(|(_, listed)| listed != url)).sorted();
     entries.extend(others);
     entries.into_iter().map(|(name, url)| format!("{name}={url}")).join(",")
 }

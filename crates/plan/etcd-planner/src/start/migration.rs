@@ -7,8 +7,12 @@
 //! A peer port has one scheme. So only one member at a time has another one in its file than in the cluster, or a power cut would leave
 //! no quorum.
 
-use super::action::Action;
+use super::action::Action::{
+    self, Configure, CopyCertificatesFirst, CreateCa, InstallCertificate, MoveMember, PlanRestarts, Predict, RenewCa,
+    RequestCertificate, RestrictPeers, Start, StartAll,
+};
 use super::cluster::ClusterStart;
+use crate::common::cluster::non_empty;
 use crate::common::hosts::is_http;
 use crate::common::live::Listing;
 use crate::common::observed::Observed;
@@ -19,6 +23,11 @@ use std::collections::BTreeSet;
 
 /// For the summary of the round in which the last member gets TLS.
 pub(super) const DONE: &str = "done - move to TLS; clients can use http too, until etcd_plain_clients is removed";
+
+/// The steps that give hosts their certificates, which each round may take.
+const CERTIFYING: [Action; 5] = [CopyCertificatesFirst, RequestCertificate, CreateCa, RenewCa, InstallCertificate];
+/// The steps that change members, once all hosts have certificates.
+const RESTARTING: [Action; 7] = [Configure, RestrictPeers, StartAll, Start, PlanRestarts, MoveMember, Predict];
 
 /// The hosts whose members keep a peer URL with http.
 pub(super) type Plain = BTreeSet<String>;
@@ -32,10 +41,8 @@ impl ClusterStart<'_> {
     }
 
     fn plain(&self) -> Plain {
-        self.members_seen()
-            .filter(|(member, seen)| self.is_plain(member, seen))
-            .map(|(member, _)| member.host.clone())
-            .collect()
+        let plain = self.members_seen().filter(|(member, seen)| self.is_plain(member, seen));
+        plain.map(|(member, _)| member.host.clone()).collect()
     }
 
     /// The members that keep http for their peers, as the inventory was read.
@@ -70,11 +77,9 @@ impl ClusterStart<'_> {
 
     /// Without the member that switches next. The leader is the last one.
     fn without_next(&self, mut plain: Plain) -> Plain {
-        let leads = |host: &&String| {
-            self.live
-                .as_ref()
-                .is_some_and(|live| self.seen.get(host.as_str()).is_some_and(|seen| seen.data.member_id == live.leader))
-        };
+        let leader = self.live.as_ref().map(|live| &live.leader);
+        let leads =
+            |host: &&String| self.seen.get(host.as_str()).is_some_and(|seen| Some(&seen.data.member_id) == leader);
         if let Some(next) = plain.iter().min_by_key(leads).cloned() {
             plain.remove(&next);
         }
@@ -106,29 +111,15 @@ impl ClusterStart<'_> {
 
     /// Removes the steps that have to wait for a later round.
     pub(super) fn restrict_to_round(&self, steps: &mut StepList<Action>) {
-        use Action::{CopyCertificatesFirst, CreateCa, InstallCertificate, RenewCa, RequestCertificate};
-        let certifies = |action| {
-            matches!(action, CopyCertificatesFirst | RequestCertificate | CreateCa | RenewCa | InstallCertificate)
-        };
-        let restarts = |action| {
-            matches!(
-                action,
-                Action::Configure
-                    | Action::RestrictPeers
-                    | Action::StartAll
-                    | Action::Start
-                    | Action::PlanRestarts
-                    | Action::MoveMember
-                    | Action::Predict
-            )
-        };
         let only_certifies = self.lacks_certificates();
         steps.retain_on(&self.cluster.hosts, |action| {
-            action <= Action::PlanAgain || certifies(action) || restarts(action) && !only_certifies
+            action <= Action::PlanAgain
+                || CERTIFYING.contains(&action)
+                || RESTARTING.contains(&action) && !only_certifies
         });
         // Check mode ends after this round.
         for host in self.kept_plain().iter().filter(|_| self.scope.check_mode) {
-            steps.add(Action::Predict, host).changes("move to TLS", "in further rounds, with up to three restarts");
+            steps.add(Predict, host).changes("move to TLS", "in further rounds, with up to three restarts");
         }
     }
 
@@ -136,17 +127,11 @@ impl ClusterStart<'_> {
     pub(super) fn incomplete(&self) -> Option<Refusal> {
         let name = &self.cluster.name;
         let converge = Playbook::Etcd.run().limit(name);
-        let outside: Vec<&str> = self.unseen().collect();
-        let bare: Vec<&str> = self
-            .members_seen()
-            .filter(|(_, seen)| !seen.has_member_data())
-            .map(|(member, _)| member.host.as_str())
-            .collect();
         let cause = if !self.migrates() {
             return None;
-        } else if !outside.is_empty() {
+        } else if let Some(outside) = non_empty(self.unseen()) {
             format!("{} is unreachable or left out by -l: run it for all hosts", listed(&outside))
-        } else if !bare.is_empty() {
+        } else if let Some(bare) = self.member_hosts_where(|_, seen| !seen.has_member_data()) {
             format!("{} has no member: take it out of the inventory for now, and run", listed(&bare))
         } else if !(self.scope.steps.conf && self.scope.steps.certify && self.scope.steps.launch)
             || self.scope.steps.rotate

@@ -1,7 +1,8 @@
 //! Checks that the names and addresses in the inventory are those in the cluster.
 
 use super::cluster::ClusterStart;
-use crate::common::live::{Listing, is_at};
+use crate::common::cluster::non_empty;
+use crate::common::live::{Listing, is_at, located};
 use crate::common::moved::Moved;
 use crate::common::observed::Observed;
 use etcd_cluster::membership::address;
@@ -105,17 +106,14 @@ impl ClusterStart<'_> {
             let holds = |seen: &Observed| seen.has_data_of(&listed.id);
             self.cluster.members.iter().any(of) || self.seen.values().any(holds)
         };
-        let strange: Vec<&LiveMember> = live.members.iter().filter(|listed| !known(listed)).collect();
-        let names =
-            strange.iter().map(|listed| format!("{} ({}) at {}", listed.name, listed.id, listed.peer_urls.join(",")));
-        let ids: Vec<&str> = strange.iter().map(|listed| listed.id.as_str()).collect();
-        (!strange.is_empty()).then(|| {
-            format!(
-                "cluster {} has {} members, and the inventory lacks {}: add them to the inventory, or remove them from the cluster: {remove}",
-                self.cluster.name, live.members.len(), names.sorted().join(", "),
-                remove = Playbook::Remove.run().set("etcd_rm_members", &ids)
-            )
-        })
+        let strange = non_empty(live.members.iter().filter(|listed| !known(listed)))?;
+        let (name, count) = (&self.cluster.name, live.members.len());
+        let names = strange.iter().copied().map(located).sorted().join(", ");
+        let remove =
+            Playbook::Remove.run().set("etcd_rm_members", strange.iter().map(|listed| &listed.id).collect_vec());
+        Some(format!(
+            "cluster {name} has {count} members, and the inventory lacks {names}: add them to the inventory, or remove them from the cluster: {remove}"
+        ))
     }
 }
 

@@ -1,30 +1,30 @@
-//! Passwords that may not be set, because members with etcd 3.4 and with a newer release run together, or not be written to a file,
-//! because etcd does not have them.
+//! The root password: the generated one that the controller keeps beside the CA, and those that may not be set or written. None is set
+//! while members with etcd 3.4 and with a newer release run together, and none is written to a file unless etcd has it.
 
+use super::action::Action;
 use super::cluster::{ClusterStart, Scope};
+use crate::common::answers::HostResults;
+use crate::common::cluster::non_empty;
 use crate::common::observed::Observed;
+use crate::common::steps::StepList;
 use etcd_cluster::series;
 use etcd_errors::{Playbook, Refusal, refusal};
-use etcd_facts::Fact;
+use etcd_facts::Cluster;
 
 /// Whether the host keeps its password file, without which its timers could not log in.
 pub(super) fn is_kept(seen: &Observed, scope: Scope<'_>) -> bool {
-    let rejects = seen.logins.as_ref().and_then(Fact::known).is_some_and(|logins| logins.enabled && !logins.accepted);
+    let rejects = seen.logins().is_some_and(|logins| logins.enabled && !logins.accepted);
     rejects && scope.steps.conf && !scope.steps.auth
 }
 
 impl ClusterStart<'_> {
     /// Names the hosts that keep their password file.
     pub(super) fn kept_passwords(&self) -> Option<String> {
-        let hosts: Vec<&str> =
-            self.seen.iter().filter(|(_, seen)| is_kept(seen, self.scope)).map(|(host, _)| *host).collect();
-        let name = &self.cluster.name;
-        (!hosts.is_empty()).then(|| {
-            format!(
-                "cluster {name} does not accept etcd_root_password, so /etc/etcd/etcd.pass stays as it is on {}: to change the password, run {converge} with the old one as etcd_root_password_previous",
-                hosts.join(", "), converge = Playbook::Etcd.run().limit(name).tag("etcd_auth")
-            )
-        })
+        let (name, hosts) = (&self.cluster.name, self.hosts_where(|seen| is_kept(seen, self.scope))?.join(", "));
+        let converge = Playbook::Etcd.run().limit(name).tag("etcd_auth");
+        Some(format!(
+            "cluster {name} does not accept etcd_root_password, so /etc/etcd/etcd.pass stays as it is on {hosts}: to change the password, run {converge} with the old one as etcd_root_password_previous"
+        ))
     }
 
     /// Refuses before any file has the new password. `etcd_auth` checks the members again, also those that are not in the run.
@@ -50,4 +50,37 @@ impl ClusterStart<'_> {
             refusal!(MixedPasswords, name; "in cluster {name}, {mixed}").suggesting(mixed.remedies)
         })
     }
+
+    /// Keeps a password that is new, or that only the members have, before etcd or any host gets it.
+    pub(super) fn keep_password(&self, steps: &mut StepList<Action>) {
+        let is_unkept = self.cluster.generated_password.as_ref().is_some_and(|password| !password.is_kept);
+        let is_used = self.scope.steps.conf || self.scope.steps.auth;
+        if let Some(host) = self.seen.keys().next().filter(|_| is_unkept && is_used) {
+            steps.add(Action::KeepPassword, host);
+        }
+    }
+
+    /// Refuses a kept password that no member has, because the run would overwrite theirs.
+    pub(super) fn outdated_password(&self) -> Option<Refusal> {
+        let path = self.cluster.generated_password.as_ref()?.path.display();
+        let accepts_password = |seen: &Observed| seen.logins().is_some_and(|logins| logins.accepted || !logins.enabled);
+        let members = non_empty(self.seen.values().filter(|seen| seen.has_member_data()))?;
+        let is_outdated = members.iter().all(|seen| seen.has_other_password && !accepts_password(seen))
+            && self.cluster.authenticates()
+            && !self.cluster.changes_password;
+
+        let name = &self.cluster.name;
+        is_outdated.then(|| {
+            refusal!(OutdatedPassword, name,
+                change = Playbook::Etcd.run().limit(name).set("etcd_root_password_previous", "THEIR_PASSWORD");
+                "the members of cluster {name} have another root password in /etc/etcd/etcd.pass than {path}: delete that file, and the next run takes theirs; to give them that of the file instead: {change}")
+        })
+    }
+}
+
+/// Whether the inventory has generated a password without asking the hosts, although one of them may have the cluster's.
+pub(super) fn is_presumed_wrongly(cluster: &Cluster, observed: &HostResults) -> bool {
+    let is_unused = |seen: &Observed| seen.has_no_data() && !seen.has_other_password;
+    cluster.generated_password.as_ref().is_some_and(|password| password.is_presumed)
+        && !cluster.hosts.iter().all(|host| observed.found.get(host).is_some_and(is_unused))
 }

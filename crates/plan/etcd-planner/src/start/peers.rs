@@ -5,13 +5,14 @@
 //! from then on, whatever a run knows about other hosts.
 
 use super::cluster::{ClusterStart, Scope};
+use crate::common::cluster::non_empty;
 use crate::common::live::{Listing, is_at};
 use crate::common::observed::Observed;
 use crate::common::releases;
 use etcd_config::peers::UNSUPPORTED;
 use etcd_config::upgrade::without_defect;
 use etcd_errors::{Command, Playbook, Refusal, listed, refusal};
-use etcd_facts::{InstallMethod, Member, Object};
+use etcd_facts::{InstallMethod, Member};
 use serde::Serialize;
 
 /// What a host's member requires of its peers after this run.
@@ -19,8 +20,6 @@ use serde::Serialize;
 pub(crate) struct Restriction {
     /// The peer name; empty if it requires none.
     pub(super) name: String,
-    /// The keys for its configuration.
-    config: Object,
     /// Whether its file gets the requirement, or loses one.
     pub(super) begins: bool,
     pub(super) ends: bool,
@@ -90,11 +89,9 @@ impl ClusterStart<'_> {
                 awaited.push(member.host.clone());
             }
         }
-        let unknown_members = self
-            .listed
-            .iter()
-            .flat_map(|list| &list.members)
-            .filter(|known| !proved && !self.cluster.members.iter().any(|member| is_at(known, &member.peer_url)));
+        let listed = self.listed.iter().flat_map(|list| &list.members);
+        let unknown_members =
+            listed.filter(|known| !proved && !self.cluster.members.iter().any(|member| is_at(known, &member.peer_url)));
         lacking.extend(unknown_members.map(|known| known.peer_urls.join(",")));
         if lacking.is_empty() { Ok(awaited) } else { Err(lacking) }
     }
@@ -106,11 +103,9 @@ impl ClusterStart<'_> {
             let has_one = seen.configured().is_some_and(|settings| settings.peer_name.is_some());
             return Restriction { ends: has_one && member.peer_name.is_some(), ..Restriction::default() };
         };
-        let mut config = Object::new();
-        etcd_config::peers::require(&mut config, name);
+
         Restriction {
             name: name.to_owned(),
-            config,
             begins: self.scope.steps.conf && !seen.requires(name),
             ends: false,
             awaits,
@@ -126,12 +121,9 @@ impl ClusterStart<'_> {
 
     /// Refuses the user's own certificates for peers, unless the inventory says which certificates of their CA are those of members.
     pub(super) fn open_peer_port(&self) -> Option<Refusal> {
-        let open = self.members_seen().filter(|(member, _)| member.security.peers_unspecified);
-        let hosts = Vec::from_iter(open.map(|(member, _)| member.host.as_str()));
-
-        let name = &self.cluster.name;
-        (self.chooses_peers() && !hosts.is_empty()).then(|| {
-            refusal!(OpenPeerPort, name;
+        let hosts = self.member_hosts_where(|member, _| member.security.peers_unspecified)?;
+        self.chooses_peers().then(|| {
+            refusal!(OpenPeerPort, self.cluster.name;
                 "with your own certificates, the peer port of {} would accept every certificate of their CA, also a client's, and etcd checks no logins there: name what only members have, as with etcd_config_extra: {{peer-transport-security: {{allowed-cn: [CN_OF_EACH_MEMBER]}}}} or {{allowed-hostname: [NAME_THAT_ALL_MEMBERS_HAVE]}}, or give peers another CA with etcd_peer_ca_file; to accept them all, set allowed-hostname: [] there",
                 listed(&hosts))
         })
@@ -168,21 +160,17 @@ impl ClusterStart<'_> {
     pub(super) fn unrestricted(&self) -> Option<String> {
         // The last round of a move to TLS restricts them.
         let name = self.peer_name().filter(|_| !self.migrates() && !self.restricts_next())?;
-        let open: Vec<_> = self.open(name).collect();
-        let hosts: Vec<&str> = open.iter().map(|(member, _)| member.host.as_str()).collect();
-        let cause = if open.iter().all(|(_, seen)| supports(seen)) {
+        let hosts = listed(&non_empty(self.open(name).map(|(member, _)| member.host.as_str()))?);
+        let cause = if self.open(name).all(|(_, seen)| supports(seen)) {
+            let lacking = self.awaited(name).err()?.join(", ");
+            let (cluster, converge) = (&self.cluster.name, Playbook::Etcd);
             format!(
-                "the certificate of {} may lack the name {name}: run {converge} for all members of cluster {}",
-                self.awaited(name).err()?.join(", "),
-                self.cluster.name,
-                converge = Playbook::Etcd
+                "the certificate of {lacking} may lack the name {name}: run {converge} for all members of cluster {cluster}"
             )
         } else {
             format!("etcd {UNSUPPORTED} cannot check the names of peers: upgrade it")
         };
-        (!hosts.is_empty()).then(|| {
-            format!("the peer port of {} accepts every certificate of the CA, because {cause}", listed(&hosts))
-        })
+        Some(format!("the peer port of {hosts} accepts every certificate of the CA, because {cause}"))
     }
 }
 

@@ -13,8 +13,10 @@ use etcd_facts::{Cluster, Job, Rotation};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-#[derive(Debug, Default)]
+/// The steps, and the values that they pass to modules.
+#[derive(Debug, Default, Serialize)]
 pub(crate) struct Plan {
+    #[serde(skip)]
     pub(crate) steps: StepList<Action>,
     /// The lines at the end of the run: its changes, and how to use the clusters.
     pub(crate) summary: Vec<String>,
@@ -23,16 +25,12 @@ pub(crate) struct Plan {
     pub(crate) summary_of_jobs: BTreeMap<Job, Vec<String>>,
     /// The values for each observed host.
     pub(crate) hosts: BTreeMap<String, Settings>,
-    /// Whether the clusters have to be queried before the plan is complete.
-    pub(crate) inspect_clusters: bool,
-    /// Hosts outside of the run that query their clusters, because joining hosts cannot.
-    pub(crate) ask: Vec<String>,
     /// Members outside of the run, whose configuration files must list the new members.
     pub(crate) other_members: Vec<Delegation>,
     /// The rules for firewalls.
     pub(crate) firewalls: Vec<firewall::Change>,
     /// For each cluster, a host whose member serves. It may be outside of the run.
-    pub(crate) serving_hosts: BTreeMap<String, String>,
+    pub(crate) delegates: BTreeMap<String, String>,
     /// The round that follows these steps, in which the inventory is read again.
     pub(crate) next_round: Option<Round>,
 }
@@ -55,37 +53,31 @@ pub(crate) fn plan_clusters(
     findings.problems.extend(hosts::one_machine(observed));
 
     let (mut plan, mut planners) = (Plan::default(), Vec::new());
+    let (mut needs_queries, mut asked) = (false, Vec::new());
     for cluster in clusters.values() {
         let planner = ClusterStart::new(cluster, observed, outside, scope, findings);
         if let Some(stage) = planner.check(findings) {
             findings.problems.extend(planner.releases_that_lose_data());
             findings.problems.extend(planner.open_peer_port().or_else(|| planner.unchecked_peers()));
-            plan.add_cluster(&planner, stage);
+            plan.add_cluster(&planner);
+            needs_queries |= matches!(stage, Stage::Replaced | Stage::Unqueried);
+            if stage == Stage::Unqueried {
+                asked.extend(planner.ask());
+            }
             planners.push(planner);
         }
     }
 
-    let existing = planners.iter().filter(|planner| scope.starts && planner.instances().next().is_some());
-    let [replaced, kept] = [true, false].map(|cleans| {
-        Vec::from_iter(
-            existing.clone().filter(|planner| planner.cleans() == cleans).map(|planner| planner.cluster.name.as_str()),
-        )
-    });
-    findings.problems.extend(cleaning::replaced_beside_kept(&replaced, &kept));
+    findings.problems.extend(cleaning::replaced_beside_kept(&planners).filter(|_| scope.starts));
 
-    add_steps(&planners, scope, &mut plan);
+    add_steps(&planners, scope, needs_queries && !scope.inspected, &asked, &mut plan);
     planners.iter().for_each(|planner| planner.check_starts(&plan.steps, findings));
     plan
 }
 
 impl Plan {
     /// Adds the values for the steps of a cluster.
-    fn add_cluster(&mut self, planner: &ClusterStart<'_>, stage: Stage) {
-        self.inspect_clusters |= matches!(stage, Stage::Replaced | Stage::Unqueried);
-        if stage == Stage::Unqueried {
-            self.ask.extend(planner.ask());
-        }
-
+    fn add_cluster(&mut self, planner: &ClusterStart<'_>) {
         self.firewalls.extend(planner.firewall_changes());
         for (member, seen) in planner.members_seen() {
             self.hosts.insert(member.host.clone(), planner.settings(member, seen));
@@ -93,27 +85,27 @@ impl Plan {
 
         let (name, others) = (&planner.cluster.name, planner.joining.other_members.iter());
         self.other_members.extend(others.map(|host| Delegation { host: host.clone(), cluster: name.clone() }));
-        self.serving_hosts.extend(planner.serving_host().map(|host| (name.clone(), host.to_owned())));
+        self.delegates.extend(planner.serving_host().map(|host| (name.clone(), host.to_owned())));
     }
 }
 
-fn add_steps(planners: &[ClusterStart<'_>], scope: Scope<'_>, plan: &mut Plan) {
-    let (starts, queries) = (scope.starts, plan.inspect_clusters && !scope.inspected);
+/// `queries` is whether the clusters have to be queried first, also by the `asked` hosts outside of the run.
+fn add_steps(planners: &[ClusterStart<'_>], scope: Scope<'_>, queries: bool, asked: &[String], plan: &mut Plan) {
     for planner in planners {
         planner.steps(queries, &mut plan.steps);
-        if starts && planner.migrates() {
+        if scope.starts && planner.migrates() {
             planner.restrict_to_round(&mut plan.steps);
         }
     }
 
-    let regroups = starts && planners.iter().any(|planner| planner.other_round().is_some());
+    let regroups = scope.starts && planners.iter().any(|planner| planner.other_round().is_some());
     if regroups && !queries {
         plan.steps = StepList::default();
     }
 
     let first = plan.hosts.keys().next();
     if queries || scope.servers.is_some() && !scope.inspected {
-        plan.steps.add_all(Action::InspectOthers, &plan.ask);
+        plan.steps.add_all(Action::InspectOthers, asked);
         plan.steps.add_all(Action::InspectMonitors, scope.servers.and(first));
         plan.steps.add_all(Action::PlanAgain, plan.hosts.keys());
         // The others depend on the answers.
@@ -138,7 +130,7 @@ fn add_steps(planners: &[ClusterStart<'_>], scope: Scope<'_>, plan: &mut Plan) {
             plan.summary_of_jobs.entry(job).or_default().extend(lines);
         }
         plan.summary_of_jobs.entry(Job::Backup).or_default().extend(planner.first_backup(&plan.steps));
-        if starts && !regroups && planner.migrates() && planner.kept_plain().is_empty() {
+        if scope.starts && !regroups && planner.migrates() && planner.kept_plain().is_empty() {
             plan.summary.push(migration::DONE.to_owned());
         }
         plan.closing.extend(planner.closing(&plan.steps));

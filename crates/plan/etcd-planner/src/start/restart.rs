@@ -10,32 +10,20 @@ use serde::{Deserialize, Deserializer, Serialize};
 use std::collections::BTreeMap;
 
 /// The wave of each host that restarts, counted from 0.
-fn order(
-    clusters: &BTreeMap<String, Cluster>,
-    restarts: &BTreeMap<String, etcd_facts::Restart>,
-) -> BTreeMap<String, usize> {
+fn order(request: &RestartRequest) -> BTreeMap<String, usize> {
     let mut waves = BTreeMap::new();
-    for cluster in clusters.values() {
-        let mut due: Vec<(bool, &str)> = cluster
-            .members
-            .iter()
-            .filter_map(|member| Some((restarts.get(&member.host)?, member.host.as_str())))
-            .filter(|(restart, _)| !restart.restart_needed.is_empty())
-            .map(|(restart, host)| (restart.is_leader, host))
-            .collect();
+    for cluster in request.clusters.values() {
+        let results = cluster.members.iter().filter_map(|member| request.restarts.get_key_value(&member.host));
+        let mut due = Vec::from_iter(results.filter(|(_, restart)| !restart.restart_needed.is_empty()));
         // The sort is stable, so followers keep the order of `etcd_seq`.
-        due.sort_by_key(|(leader, _)| *leader);
-        waves.extend(due.into_iter().enumerate().map(|(wave, (_, host))| (host.to_owned(), wave)));
+        due.sort_by_key(|(_, restart)| restart.is_leader);
+        waves.extend(due.into_iter().enumerate().map(|(wave, (host, _))| (host.clone(), wave)));
     }
     waves
 }
 
 /// The restarts as steps.
-fn steps(
-    clusters: &BTreeMap<String, Cluster>,
-    restarts: &BTreeMap<String, etcd_facts::Restart>,
-    waves: &BTreeMap<String, usize>,
-) -> StepList<Action> {
+fn steps(RestartRequest { clusters, restarts }: &RestartRequest, waves: &BTreeMap<String, usize>) -> StepList<Action> {
     let mut steps = StepList::default();
     let awaiting = clusters.values().filter(|cluster| awaits_consumers(cluster)).flat_map(|cluster| &cluster.hosts);
     steps.add_all(Action::AwaitConsumers, awaiting.filter(|host| waves.contains_key(*host)));
@@ -73,9 +61,9 @@ pub struct RestartPlan {
 
 /// Plans `state=restart`.
 pub fn plan(request: &RestartRequest, context: &Context, findings: &mut Findings) -> RestartPlan {
-    let waves = order(&request.clusters, &request.restarts);
+    let waves = order(request);
     findings.warnings.extend(interruptions(&request.clusters, &waves));
-    let steps = steps(&request.clusters, &request.restarts, &waves);
+    let steps = steps(request, &waves);
     RestartPlan {
         steps: steps.tasks_with_table(context.check_mode),
         table: steps.table(),

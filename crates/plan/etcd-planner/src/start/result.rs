@@ -2,12 +2,12 @@
 
 use super::action::Action;
 use super::cluster::Scope;
-use super::plan::{Plan, Round, plan_clusters};
+use super::plan::{Plan, plan_clusters};
 use super::request::StartRequest;
-use super::settings::{Settings, Writes};
-use super::{files, firewall, root_password};
+use super::settings::Writes;
+use super::{files, passwords};
 use crate::common::monitors::Update;
-use crate::common::steps::{Delegation, Name, Task};
+use crate::common::steps::{Name, Task};
 use crate::common::zones;
 use etcd_errors::{Failure, Findings, Refusal};
 use etcd_facts::desired::Configuration;
@@ -29,30 +29,23 @@ pub struct StartPlan<'a> {
 #[derive(Debug, Serialize)]
 struct StepValues<'a> {
     table: Vec<String>,
-    summary: Vec<String>,
-    summary_of_jobs: BTreeMap<Job, Vec<String>>,
-    closing: Vec<String>,
-    hosts: BTreeMap<String, Settings>,
-    next_round: Option<Round>,
-    other_members: Vec<Delegation>,
-    /// The files of those other members.
+    /// The files of members outside of the run.
     configurations: BTreeMap<&'a str, Configuration>,
     monitors: Vec<Update<'a>>,
-    firewalls: Vec<firewall::Change>,
-    delegates: BTreeMap<String, String>,
+    #[serde(flatten)]
+    plan: Plan,
 }
 
 /// Plans `state=start`.
 pub fn plan<'a>(start: &'a StartRequest, context: &Context, findings: &mut Findings) -> Result<StartPlan<'a>, Failure> {
     findings.warnings.extend(start.clusters.values().flat_map(|cluster| zones::risks(cluster, |_| true)));
-    if start.clusters.values().any(|cluster| root_password::is_presumed_wrongly(cluster, &start.observed)) {
+    if start.clusters.values().any(|cluster| passwords::is_presumed_wrongly(cluster, &start.observed)) {
         return Ok(StartPlan { steps: vec![Task::of_run(Action::AskPassword)], values: None });
     }
 
-    let steps = start.steps;
     let scope = Scope {
         starts: start.starts,
-        steps,
+        steps: start.steps,
         unique: &unique(context),
         batched: &start.batched,
         inspected: start.inspected,
@@ -92,22 +85,15 @@ pub fn plan<'a>(start: &'a StartRequest, context: &Context, findings: &mut Findi
     let values = StepValues {
         table: plan.steps.table(),
         configurations: others.map(|(host, desired)| (host.as_str(), files::of_other(desired))).collect(),
-        summary: plan.summary,
-        summary_of_jobs: plan.summary_of_jobs,
-        closing: plan.closing,
-        hosts: plan.hosts,
-        next_round: plan.next_round,
-        other_members: plan.other_members,
         monitors: start.servers.updates(false),
-        firewalls: plan.firewalls,
-        delegates: plan.serving_hosts,
+        plan,
     };
     Ok(StartPlan { steps: tasks, values: Some(values) })
 }
 
 /// Variables that were not loaded do no harm in a run that changes nothing. They may be the cause of other problems.
 fn refuse_unloaded(start: &StartRequest, plan: &Plan, findings: &Findings) -> Result<(), Failure> {
-    let changes = plan.steps.iter().any(|(action, _)| !action.only_reads()) || !findings.problems.is_empty();
+    let changes = plan.steps.iter().any(|(action, _)| !READING.contains(&action)) || !findings.problems.is_empty();
     let unloaded = start.clusters.values().take(1).flat_map(|cluster| &cluster.unloaded).filter(|_| changes);
     Findings { problems: unloaded.map(Refusal::from).collect(), ..Findings::new(findings.progress) }.report()
 }
@@ -119,3 +105,13 @@ fn unique(context: &Context) -> String {
     }
     format!("{:08x}", RandomState::new().build_hasher().finish() & 0xffff_ffff)
 }
+
+/// The steps that leave the hosts as they are.
+const READING: [Action; 6] = [
+    Action::Preflight,
+    Action::DecryptCaKey,
+    Action::Inspect,
+    Action::InspectOthers,
+    Action::InspectMonitors,
+    Action::PlanAgain,
+];

@@ -82,14 +82,10 @@ impl ClusterStart<'_> {
         self.bootstraps(member, seen) && seen.was_member().is_some() && !member.is_forced(Force::Bootstrap)
     }
 
-    /// Whether its directories may be created.
-    fn has_place(&self, member: &Member, seen: &Observed) -> bool {
-        seen.data.unmounted.is_none() && !self.has_lost_data(member, seen)
-    }
-
     /// Whether it is configured for a new cluster. Without a query, the data of others may belong to a running one.
     fn is_new(&self, member: &Member, seen: &Observed) -> bool {
-        self.bootstraps(member, seen) && !self.has_lost_data(member, seen) && (self.scope.starts || !self.was_in_use())
+        let was_in_use = || self.with_data().any(|(_, seen)| seen.data.had_leader);
+        self.bootstraps(member, seen) && !self.has_lost_data(member, seen) && (self.scope.starts || !was_in_use())
     }
 
     /// Whether its record is deleted, because it becomes another member.
@@ -98,14 +94,16 @@ impl ClusterStart<'_> {
     }
 
     pub(super) fn settings(&self, member: &Member, seen: &Observed) -> Settings {
-        let has_place = self.has_place(member, seen);
+        // Directories are created only if no data can be on a disk that is missing.
+        let has_place = seen.data.unmounted.is_none() && !self.has_lost_data(member, seen);
         let directories = std::iter::once(&member.data_dir).chain(&member.wal_dir).filter(|_| !has_place).cloned();
         let installed = seen.version.clone().filter(|_| !self.installs_now(member, seen));
         // Check mode has not started the members that would serve by then.
         let predicts_start = self.scope.check_mode && !self.seen.values().all(|seen| seen.serving);
+        let late = self.joining.entries.get(&member.host).filter(|entry| entry.starts);
         Settings {
             initial_cluster_state: if self.is_new(member, seen) { "new" } else { "existing" },
-            initial_cluster: self.initial_cluster(member),
+            initial_cluster: late.map_or(&self.cluster.initial_cluster, |entry| &entry.initial_cluster).clone(),
             token: self.token.clone(),
             version: installed
                 .or_else(|| member.version.clone().filter(|_| self.scope.check_mode || !self.scope.steps.install)),

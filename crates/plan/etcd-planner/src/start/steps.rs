@@ -2,11 +2,13 @@
 
 use super::action::Action;
 use super::cluster::ClusterStart;
+use super::jobs::recreated;
 use super::joining::Entry;
 use crate::common::live::Listing;
 use crate::common::observed::{Observed, runs};
 use crate::common::{disk_space, hosts};
 use etcd_facts::{Fact, InstallMethod, Member, Rotation, size};
+use itertools::Itertools;
 
 type StepList = crate::common::steps::StepList<Action>;
 
@@ -155,7 +157,7 @@ impl ClusterStart<'_> {
         if !self.scope.steps.auth || !self.cluster.authenticates() || is_current && !leaves_files {
             return;
         }
-        let (authenticate, write) = match self.delegate(self.scope.starts) {
+        let (authenticate, write) = match self.delegate() {
             Some(delegate) if delegate == member.host => (Action::Authenticate, Action::WritePassword),
             // Check mode starts no member that it could ask. Any host may fail before the step, so all have it.
             None if self.scope.steps.launch && (!self.scope.check_mode || self.bootstraps(member, seen)) => {
@@ -165,11 +167,8 @@ impl ClusterStart<'_> {
         };
         let step = steps.add(authenticate, &member.host);
         if let Some(changes) = compared().find(|changes| !changes.is_empty()) {
-            let what = if self.enables_authentication() {
-                "enable authentication"
-            } else {
-                "change users, roles or permissions"
-            };
+            let enables = self.enables_authentication();
+            let what = if enables { "enable authentication" } else { "change users, roles or permissions" };
             step.changes(what, changes.join(", "));
         }
         if leaves_files {
@@ -202,9 +201,7 @@ impl ClusterStart<'_> {
         let bootstraps = self.bootstraps(member, seen);
         let start = steps.add(Action::Start, host);
         if self.cleans() {
-            start
-                .changes(format!("create cluster {name} again"), "etcd_clean is true")
-                .rows(super::jobs::recreated(member));
+            start.changes(format!("create cluster {name} again"), "etcd_clean is true").rows(recreated(member));
         } else if bootstraps {
             start.changes(format!("create cluster {name}"), "no host has data of this cluster");
         } else if !seen.serving && !self.joining.entries.contains_key(host) {
@@ -218,9 +215,8 @@ impl ClusterStart<'_> {
         }
         let or_predicted = |action| if self.scope.check_mode { Action::Predict } else { action };
         if self.moves(member) || self.switches(member, seen) {
-            steps
-                .add(or_predicted(Action::MoveMember), host)
-                .changes("move its member", format!("to {}", member.peer_url));
+            let step = steps.add(or_predicted(Action::MoveMember), host);
+            step.changes("move its member", format!("to {}", member.peer_url));
         }
         if self.disarms() == Some(member) {
             steps.add(or_predicted(Action::Disarm), host).changes("disarm NOSPACE", "the quota leaves room for writes");
@@ -251,9 +247,8 @@ impl ClusterStart<'_> {
     /// The client URLs on which members of the run listen until they restart.
     pub(super) fn ending_urls(&self) -> Vec<String> {
         let urls = self.seen.values().flat_map(|seen| &seen.client_urls);
-        urls.filter(|url| !self.cluster.members.iter().any(|member| member.advertise_client_urls.contains(url)))
-            .cloned()
-            .collect()
+        let stays = |url: &String| self.cluster.members.iter().any(|member| member.advertise_client_urls.contains(url));
+        urls.filter(|url| !stays(url)).cloned().collect()
     }
 
     /// Applications and monitoring hosts, whose files only their own steps compare.
@@ -299,16 +294,11 @@ impl ClusterStart<'_> {
             let is_listed = self.listed.as_ref().is_some_and(|list| list.by_url(&member.peer_url).is_some());
             is_listed || steps.has(Action::Start, &member.host) || self.scope.steps.member && self.starts_late(member)
         };
-        let names = Vec::from_iter(self.cluster.members.iter().filter(is_member).map(|member| member.name.as_str()));
+        let names = self.cluster.members.iter().filter(is_member).map(|member| &member.name).join(", ");
         // A learner refuses most requests.
-        let urls = Vec::from_iter(self.cluster.voters().filter(is_member).map(|member| member.client_url.as_str()));
+        let urls = self.cluster.voters().filter(is_member).map(|member| &member.client_url).join(",");
         lines.extend([
-            format!(
-                "cluster {} has the members {}, and its endpoints are {}",
-                self.cluster.name,
-                names.join(", "),
-                urls.join(",")
-            ),
+            format!("cluster {} has the members {names}, and its endpoints are {urls}", self.cluster.name),
             "on their hosts, etcdctl connects from a login shell of root, as in sudo -i etcdctl member list".to_owned(),
         ]);
         lines

@@ -1,6 +1,7 @@
 //! Checks the versions of etcd, and decides on which hosts it is installed.
 
 use super::cluster::ClusterStart;
+use crate::common::live::Listing;
 use crate::common::observed::{Observed, is_wanted_version};
 use crate::common::{hosts, releases};
 use etcd_config::upgrade::{defect, without_defect};
@@ -150,8 +151,7 @@ impl ClusterStart<'_> {
                      {running} there again",
                     member.host, binary.display());
             }
-            let mut processes = seen.host.processes.known().into_iter().flatten();
-            let own = processes.find(|process| process.pid == seen.unit.main_pid);
+            let own = seen.processes().find(|process| process.pid == seen.unit.main_pid);
             let path = own.and_then(|process| process.command.first()).map_or("its path", String::as_str);
             refusal!(BinaryNotFound, member.host;
                 "the member of {} serves, but its etcd is not found, and another release would replace it: set etcd_binary to {path}",
@@ -189,20 +189,16 @@ impl ClusterStart<'_> {
     /// Reports an upgrade that is not finished.
     fn unfinished(&self) -> Option<String> {
         let versions: BTreeSet<Version> = self.versions().filter_map(|version| version.parse().ok()).collect();
-        let (oldest, newest) = (versions.first()?, versions.last()?);
+        let (name, oldest, newest) = (&self.cluster.name, versions.first()?, versions.last()?);
+        let upgrade = releases::upgrade(self.cluster, self.seen.values(), newest);
         (oldest != newest).then(|| {
-            format!(
-                "the members of cluster {} have etcd {oldest} to {newest}: finish the upgrade with {upgrade}",
-                self.cluster.name,
-                upgrade = releases::upgrade(self.cluster, self.seen.values(), newest)
-            )
+            format!("the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with {upgrade}")
         })
     }
 
     /// The versions of the members, as they report them and as they are installed.
     fn versions(&self) -> impl Iterator<Item = &str> {
-        let reported = self.live.iter().flat_map(|live| &live.members);
-        let reported = reported.filter_map(|listed| Some(listed.status.as_ref()?.version.as_str()));
+        let reported = self.live.iter().flat_map(Live::statuses).map(|status| status.version.as_str());
         let installed = self.with_data().filter(|(member, seen)| hosts::replaced_release(&member.host, seen).is_none());
         reported.chain(installed.filter_map(|(_, seen)| seen.version.as_deref()))
     }

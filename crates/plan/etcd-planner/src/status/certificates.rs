@@ -10,16 +10,9 @@ use etcd_facts::{Member, Trust};
 impl ClusterStatus<'_> {
     /// A rotation of the CA that was interrupted.
     pub(super) fn rotating(&self) -> Option<String> {
-        let member = self
-            .cluster
-            .members
-            .iter()
-            .find(|member| member.authority.as_ref().is_some_and(|ca| ca.rotation.is_some()))?;
-        Some(format!(
-            "the rotation of the CA in {} is unfinished: {}",
-            member.ca_dir,
-            Playbook::Etcd.run().tag("etcd_ca_rotate")
-        ))
+        let rotates = |member: &&Member| member.authority.as_ref().is_some_and(|ca| ca.rotation.is_some());
+        let dir = &self.cluster.members.iter().find(rotates)?.ca_dir;
+        Some(format!("the rotation of the CA in {dir} is unfinished: {}", Playbook::Etcd.run().tag("etcd_ca_rotate")))
     }
 
     /// A member whose CA has expired.
@@ -36,12 +29,9 @@ impl ClusterStatus<'_> {
                 "the CA in {} has expired, so members accept no new connections: renew it and all certificates with {converge}",
                 member.ca_dir));
         }
-        let expired = self.seen.iter().filter(|(_, seen)| seen.has_expired_certificate());
-        let hosts: Vec<&str> = expired.map(|(host, _)| *host).collect();
-        (!hosts.is_empty()).then(|| {
-            refusal!(CertificateExpired, hosts.join(","), converge = Playbook::Etcd.run().tag("etcd_cert");
-                "the certificate of {} has expired: renew it with {converge}", hosts.join(", "))
-        })
+        let hosts = self.hosts_where(Observed::has_expired_certificate)?;
+        Some(refusal!(CertificateExpired, hosts.join(","), converge = Playbook::Etcd.run().tag("etcd_cert");
+            "the certificate of {} has expired: renew it with {converge}", hosts.join(", ")))
     }
 
     /// Members whose certificate, or the files beside it, the next run replaces.
@@ -60,11 +50,8 @@ impl ClusterStatus<'_> {
             }
         }
         if !needed.is_empty() {
-            messages.push(format!(
-                "a new certificate is due on {}: {converge}",
-                needed.join(", "),
-                converge = Playbook::Etcd.run().tag("etcd_cert")
-            ));
+            let converge = Playbook::Etcd.run().tag("etcd_cert");
+            messages.push(format!("a new certificate is due on {}: {converge}", needed.join(", ")));
         }
         messages
     }

@@ -25,8 +25,7 @@ pub(crate) struct ClusterStatus<'a> {
 
 /// Whether etcd runs with the member's data, in its unit or not.
 pub(crate) fn has_process(seen: &Observed) -> bool {
-    let mut processes = seen.host.processes.known().into_iter().flatten();
-    runs(seen) || processes.any(|process| process.place != ProcessPlace::Elsewhere)
+    runs(seen) || seen.processes().any(|process| process.place != ProcessPlace::Elsewhere)
 }
 
 impl<'a> ClusterStatus<'a> {
@@ -54,11 +53,9 @@ impl<'a> ClusterStatus<'a> {
         let row = health::row(self.live.as_ref(), listed, like.map(|like| like.quota), limits);
 
         let is_stopped = seen.is_some_and(|seen| seen.has_member_data() && !has_process(seen));
+        let name = member.map(|member| member.name.clone()).or_else(|| listed.map(LiveMember::label));
         MemberStatus {
-            name: member
-                .map(|member| member.name.clone())
-                .or_else(|| listed.map(LiveMember::label))
-                .unwrap_or_default(),
+            name: name.unwrap_or_default(),
             host: member.map(|member| member.host.clone()),
             role: if listed.is_none() && is_stopped { MemberRole::Down } else { row.role },
             version: row.version.or_else(|| seen?.version.clone()),

@@ -4,7 +4,7 @@ use super::cluster::ClusterStatus;
 use crate::common::answers::HostResults;
 use crate::health::{Check, Finding};
 use crate::start::{self, Action, Scope};
-use etcd_errors::{Code, Findings, Playbook, grouped, listed};
+use etcd_errors::{Code, Findings, Playbook, Refusal, Work, grouped, listed};
 use etcd_facts::{Member, Urgency};
 use std::collections::BTreeMap;
 
@@ -22,14 +22,8 @@ impl ClusterStatus<'_> {
         }
         let clusters = [(self.cluster.name.clone(), self.cluster.clone())].into();
         let (mut findings, converge) = (Findings::default(), Playbook::Etcd.run().limit(&self.cluster.name));
-        let mut steps = start::plan_clusters(
-            &clusters,
-            self.observed,
-            &HostResults::from(BTreeMap::new()),
-            whole_run(),
-            &mut findings,
-        )
-        .steps;
+        let nobody = HostResults::from(BTreeMap::new());
+        let mut steps = start::plan_clusters(&clusters, self.observed, &nobody, whole_run(), &mut findings).steps;
         steps.retain(|action| !has_own_finding(action));
         let rows = steps.rows();
         let due = rows.iter().filter(|row| self.is_ours_and_serves(&row.host));
@@ -41,13 +35,8 @@ impl ClusterStatus<'_> {
         // Otherwise, the findings about the members have the cause.
         if self.cluster.members.iter().all(|member| self.is_ours_and_serves(&member.host) || self.is_to_join(member)) {
             // Certificates have findings of their own.
-            let causes = findings
-                .problems
-                .into_iter()
-                .filter(|problem| {
-                    problem.code != Code::CleanForbidden && problem.blocks != [etcd_errors::Work::Certify]
-                })
-                .map(String::from);
+            let counts = |problem: &Refusal| problem.code != Code::CleanForbidden && problem.blocks != [Work::Certify];
+            let causes = findings.problems.into_iter().filter(counts).map(String::from);
             let new = causes.filter(|cause| known.iter().all(|finding| finding.message != *cause));
             messages.extend(new.map(|cause| format!("the inventory cannot be applied: {cause}")));
         }

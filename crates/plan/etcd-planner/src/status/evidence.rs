@@ -62,8 +62,7 @@ impl Inventory for Described<'_> {
 
 impl ClusterStatus<'_> {
     pub(super) fn evidence(&self) -> Evidence {
-        let with_data = self.with_data();
-        let unread = self.cluster.members.iter().filter(|member| !self.seen.contains_key(member.host.as_str()));
+        let unread = self.cluster.members.iter().filter(|member| member.security.tls && self.seen(member).is_none());
         Evidence {
             name: self.cluster.name.clone(),
             serves: (!self.is_hidden()).then_some(self.live.is_some()),
@@ -73,11 +72,8 @@ impl ClusterStatus<'_> {
             witnesses: self.seen.iter().filter_map(|(host, seen)| witness(host, seen)).collect(),
             hashes: self.hashes(),
             certificates: self.seen.iter().filter_map(|(host, seen)| expiry(host, seen)).collect(),
-            unknown_certificates: unread
-                .filter(|member| member.security.tls)
-                .map(|member| member.name.clone())
-                .collect(),
-            disks: with_data.filter_map(|(member, seen)| disk_space::disk(member, seen)).collect(),
+            unknown_certificates: unread.map(|member| member.name.clone()).collect(),
+            disks: self.with_data().filter_map(|(member, seen)| disk_space::disk(member, seen)).collect(),
             hosts: self.seen.iter().map(|(host, seen)| self.host_facts(host, seen)).collect(),
             has_all_hosts: self.seen.len() == self.cluster.members.len(),
             ..Evidence::default()

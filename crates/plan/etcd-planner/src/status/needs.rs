@@ -56,11 +56,8 @@ impl ClusterStatus<'_> {
                 self.cluster.members.iter().filter(|member| relocated.iter().all(|one| one.subject != member.host));
             add(Check::Members, Urgency::Warning, members.filter_map(|member| self.absent(member)).collect());
         }
-        add(
-            Check::Members,
-            Urgency::Warning,
-            self.unknown_members().map(|listed| self.unknown(listed).message).collect(),
-        );
+        let unknown = self.unknown_members().map(|listed| self.unknown(listed).message);
+        add(Check::Members, Urgency::Warning, unknown.collect());
 
         add(Check::Certificates, Urgency::Warning, self.rotating().into_iter().collect());
         // An expired CA issues nothing, and its renewal replaces all certificates. A move to TLS issues them too.

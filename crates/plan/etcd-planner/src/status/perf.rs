@@ -87,27 +87,18 @@ impl Speeds {
                 Some(format!("nothing was written to cluster {name}: {reason}"))
             }
             Some(load) => {
-                self.report.push(format!(
-                    "{} writes per second: p50 {}, p99 {}, longest {}",
-                    load.per_second,
-                    milliseconds(load.p50),
-                    milliseconds(load.p99),
-                    milliseconds(load.longest)
-                ));
+                let [p50, p99, longest] = [load.p50, load.p99, load.longest].map(milliseconds);
+                let rate = load.per_second;
+                self.report.push(format!("{rate} writes per second: p50 {p50}, p99 {p99}, longest {longest}"));
                 let early =
                     |reason| format!("the load on cluster {name} was stopped after {} writes: {reason}", load.writes);
                 load.stopped.as_ref().map(early)
             }
-            None if writes && !context.check_mode => Some(format!(
-                "the load on cluster {name} has no result: {}",
-                written().find_map(|result| result["msg"].as_str()).map_or_else(
-                    || format!(
-                        "the host of its leader is not in this run, which {status} names",
-                        status = Playbook::Status
-                    ),
-                    |msg| msg.trim().to_owned()
-                )
-            )),
+            None if writes && !context.check_mode => {
+                let absent = format!("the host of its leader is not in this run, which {} names", Playbook::Status);
+                let cause = written().find_map(|result| result["msg"].as_str()).map_or(absent.as_str(), str::trim);
+                Some(format!("the load on cluster {name} has no result: {cause}"))
+            }
             None => None,
         };
 
@@ -165,14 +156,11 @@ impl Measurements<'_> {
         for (member, perf) in &self.perfs {
             let label = format!("{} on {}", member.name, member.host);
             match perf {
-                Err(reason) => findings.push(Finding {
-                    code: Check::Speed,
-                    urgency: Urgency::Warning,
-                    message: format!(
-                        "{label} was not measured ({reason}): {status} says what it needs",
-                        status = Playbook::Status
-                    ),
-                }),
+                Err(reason) => {
+                    let message =
+                        format!("{label} was not measured ({reason}): {} says what it needs", Playbook::Status);
+                    findings.push(Finding::new(Check::Speed, Urgency::Warning, message));
+                }
                 Ok(perf) => {
                     let slow = |operation| self.finding(&label, member, perf, Self::slowest(perf, operation)?);
                     let disk: Vec<Finding> =
@@ -201,15 +189,9 @@ impl Measurements<'_> {
         let urgency = if now > warning { Urgency::Warning } else { Urgency::Note };
         let than = before.map(|before| format!(", and {} before", milliseconds(before.p99))).unwrap_or_default();
         let limit = if now > note { format!(", more than {}", milliseconds(note)) } else { String::new() };
-        Some(Finding {
-            code: Check::Speed,
-            urgency,
-            message: format!(
-                "{label} takes {} to {what}{than}{limit} (measured since {}): {next}",
-                milliseconds(now),
-                since(perf)
-            ),
-        })
+        let (now, since) = (milliseconds(now), since(perf));
+        let message = format!("{label} takes {now} to {what}{than}{limit} (measured since {since}): {next}");
+        Some(Finding::new(Check::Speed, urgency, message))
     }
 
     fn limit(&self, member: &Member, perf: &Perf, timing: &Timing) -> Limit {

@@ -2,17 +2,14 @@
 
 /// What etcd needs of a host.
 mod checks;
-/// The result of comparing a value of a host with its limit.
-mod verdict;
 
 use crate::common::answers::HostResults;
-use checks::Measured;
+use checks::{Comparison, Measured, Verdict};
 use etcd_errors::{Code, Failure, Findings, Playbook, Refusal, refusal};
 use etcd_facts::text::with_heading;
 use etcd_facts::{Cluster, Preflight, clock};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use verdict::{Comparison, Verdict};
 
 /// The parameters.
 #[derive(Debug, Deserialize)]
@@ -37,8 +34,8 @@ enum Reaction {
 #[derive(Debug, Default)]
 struct Report {
     rows: Vec<Vec<String>>,
-    pub(crate) problems: Vec<Refusal>,
-    pub(crate) advice: Vec<String>,
+    problems: Vec<Refusal>,
+    advice: Vec<String>,
 }
 
 /// The result of `state=preflight`.
@@ -51,21 +48,26 @@ pub struct PreflightReport {
 
 /// Checks the hosts, and warns or refuses as the request says.
 pub fn check(request: &PreflightCheckRequest, findings: &mut Findings) -> Result<PreflightReport, Failure> {
-    let report = compare_hosts(request, clock::now().as_second());
-    report.react(request, findings)?;
-    let problems = report.problems.iter().map(|problem| problem.message.clone()).collect();
-    Ok(PreflightReport { report: report.lines(), problems, advice: report.advice })
+    let Report { rows, problems, advice } = compare_hosts(request, clock::now().as_second());
+    if request.preflight != Reaction::Skip {
+        findings.warnings.extend_from_slice(&advice);
+        findings.refuse_if(request.preflight == Reaction::Refuse, problems.clone());
+        findings.report()?;
+    }
+
+    let mut report = with_heading(&["HOST", "CHECK", "VALUE", "LIMIT", "VERDICT"], rows.into_iter());
+    report.extend(problems.iter().map(|message| format!("PROBLEM: {message}")));
+    report.extend(advice.iter().map(|message| format!("WARNING: {message}")));
+    Ok(PreflightReport { report, problems: Refusal::messages(&problems), advice })
 }
 
 /// Checks all hosts that were measured. `now` is the controller's time, in seconds since 1970.
 fn compare_hosts(asked: &PreflightCheckRequest, now: i64) -> Report {
     let mut report = Report::default();
     let HostResults { found, unexpected, .. } = &asked.observed;
-    report.problems.extend(
-        unexpected
-            .iter()
-            .map(|(host, error)| refusal!(UnexpectedFacts, host; "{host} returned unexpected measurements: {error}")),
-    );
+    for (host, error) in unexpected {
+        report.problems.push(refusal!(UnexpectedFacts, host; "{host} returned unexpected measurements: {error}"));
+    }
     for cluster in asked.clusters.values() {
         for member in &cluster.members {
             let host = member.host.as_str();
@@ -94,23 +96,5 @@ impl Report {
             Verdict::Warning => self.advice.push(check.message),
             Verdict::Problem => self.problems.push(Refusal::new(Code::PreflightFailed, host, check.message)),
         }
-    }
-
-    /// The table, and below it a sentence for each problem and each warning.
-    pub(crate) fn lines(&self) -> Vec<String> {
-        let mut lines = with_heading(&["HOST", "CHECK", "VALUE", "LIMIT", "VERDICT"], self.rows.iter().cloned());
-        lines.extend(self.problems.iter().map(|message| format!("PROBLEM: {message}")));
-        lines.extend(self.advice.iter().map(|message| format!("WARNING: {message}")));
-        lines
-    }
-
-    /// Warns or refuses, as `etcd_preflight` says.
-    pub(crate) fn react(&self, asked: &PreflightCheckRequest, findings: &mut Findings) -> Result<(), Failure> {
-        if asked.preflight == Reaction::Skip {
-            return Ok(());
-        }
-        findings.warnings.extend_from_slice(&self.advice);
-        findings.refuse_if(asked.preflight == Reaction::Refuse, self.problems.clone());
-        findings.report()
     }
 }

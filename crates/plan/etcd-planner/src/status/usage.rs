@@ -60,12 +60,8 @@ fn reader(cluster: &Cluster, observed: &HostResults) -> Option<String> {
     let rows = ClusterStatus::new(cluster, observed, &mut Findings::default()).member_rows();
     let inspected = rows.into_iter().filter(|row| row.host.iter().any(|host| observed.found.contains_key(host)));
     let best = inspected.max_by_key(|row| {
-        (
-            row.role != MemberRole::Down,
-            row.share() >= Some(QUOTA_WARNING_PERCENT),
-            row.role == MemberRole::Follower,
-            row.db_size,
-        )
+        let is_full = row.share() >= Some(QUOTA_WARNING_PERCENT);
+        (row.role != MemberRole::Down, is_full, row.role == MemberRole::Follower, row.db_size)
     });
     best?.host
 }
@@ -83,9 +79,12 @@ pub struct UsageReport {
 #[must_use]
 pub fn of_clusters(request: &UsageReportRequest) -> UsageReport {
     let (mut usages, mut unread) = (BTreeMap::new(), Vec::new());
+    let earlier = request.databases.earlier_file.as_ref();
     for (name, cluster) in &request.clusters {
         match request.database(cluster) {
-            Ok(database) => drop(usages.insert(name.clone(), request.usage(cluster, database))),
+            Ok(database) => {
+                usages.insert(name.clone(), of_database(Some(&cluster.name), database, earlier, request.top));
+            }
             Err(cause) => unread.push(format!("cannot read the database of cluster {name}: {cause}")),
         }
     }
@@ -110,10 +109,6 @@ impl UsageReportRequest {
             quota: found.quota.or(Some(member.quota)),
             ..found.clone()
         })
-    }
-
-    fn usage(&self, cluster: &Cluster, database: Breakdown) -> DatabaseUsage {
-        of_database(Some(&cluster.name), database, self.databases.earlier_file.as_ref(), self.top)
     }
 }
 

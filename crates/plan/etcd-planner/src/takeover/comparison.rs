@@ -1,12 +1,13 @@
 //! Checks that a takeover changes only how a member is started.
 
+use crate::common::authorities::unissuable;
 use crate::common::observed::Observed;
 use etcd_cluster::membership::address::same_url;
 use etcd_config::version::{KNOWN, Version};
 use etcd_config::{catalogue, file, flags};
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
 use etcd_facts::desired::{CertificateSource, Desired, ProvidedCertificate};
-use etcd_facts::{CertMethod, Cluster, Instance, Member};
+use etcd_facts::{CertMethod, Cluster, Instance, Member, Object};
 use etcd_host::access::named;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -30,17 +31,10 @@ pub(super) fn problems(
         let config = desired.configuration.config.clone().unwrap_or_default();
         let named = named::files(&config);
         let denied = instance.denied.iter().filter(|denied| named.iter().any(|(path, _)| *path == denied.path));
-        problems.extend(
-            denied.map(
-                |denied| refusal!(TakeoverImpossible, member.host; "after a takeover of {}, {denied}", member.host),
-            ),
-        );
-        let error = seen
-            .certificate_request
-            .as_ref()
-            .and_then(|request| request.error.as_ref())
-            .filter(|_| member.security.copies());
-        problems.extend(error.map(|error| refusal!(CertificateFailed, member.host; "{}: {error}", member.host)));
+        for denied in denied {
+            problems.push(refusal!(TakeoverImpossible, member.host; "after a takeover of {}, {denied}", member.host));
+        }
+        problems.extend(unissuable(member, seen).filter(|_| member.security.copies()));
     }
     let name = &cluster.name;
     problems.extend(found.into_iter().map(|((is_setting, difference), hosts)| {
@@ -59,28 +53,20 @@ fn identity((member, seen, instance): &Running<'_, '_>, desired: &Desired) -> Ve
     let mut note = |differs: bool, text: String| differences.extend(differs.then_some(text));
     note(name != member.name, format!("the member is named {name}, not {}", member.name));
     let peer_urls = instance.peer_urls();
-    note(
-        !peer_urls.iter().any(|url| same_url(url, &member.peer_url)),
-        format!("the member has the peer URL {}, not {}", peer_urls.join(","), member.peer_url),
-    );
+    let has_url = peer_urls.iter().any(|url| same_url(url, &member.peer_url));
+    note(!has_url, format!("the member has the peer URL {}, not {}", peer_urls.join(","), member.peer_url));
     let unreached = seen.connection_error.as_ref().map(|error| format!("the connection fails ({})", error.reason));
     note(!seen.serving, unreached.unwrap_or_else(|| format!("the member does not serve at {}", member.client_url)));
     let (running, selected) =
         (instance.version.as_deref().unwrap_or("unknown"), seen.version.as_deref().unwrap_or("none"));
     note(running != selected, format!("etcd {running} runs, and etcd_binary selects {selected}"));
-    note(
-        running.parse::<Version>().is_ok_and(|version| version.series() < KNOWN.oldest),
-        format!("etcd {running} is too old"),
-    );
+    let is_too_old = running.parse::<Version>().is_ok_and(|version| version.series() < KNOWN.oldest);
+    note(is_too_old, format!("etcd {running} is too old"));
     let authenticates = instance.authentication.known().copied().unwrap_or(member.security.authentication);
-    note(
-        authenticates != member.security.authentication,
-        format!("etcd_authentication must be {authenticates}, as in the cluster"),
-    );
-    note(
-        instance.text("wal-dir") != member.wal_dir.as_deref(),
-        "wal-dir in etcd_config_extra must be that of the member".to_owned(),
-    );
+    let differs = authenticates != member.security.authentication;
+    note(differs, format!("etcd_authentication must be {authenticates}, as in the cluster"));
+    let has_other_wal = instance.text("wal-dir") != member.wal_dir.as_deref();
+    note(has_other_wal, "wal-dir in etcd_config_extra must be that of the member".to_owned());
     // The first copy is for clients, and the last one for peers.
     let copies = [desired.copies.first(), desired.copies.last()];
     let keeps = flags::SECTIONS.iter().zip(copies).all(|(section, copy)| keeps_files(instance, section, copy));
@@ -94,15 +80,12 @@ fn identity((member, seen, instance): &Running<'_, '_>, desired: &Desired) -> Ve
 /// The other settings that would change.
 fn settings(instance: &Instance, desired: &Desired) -> Option<String> {
     let version: Option<Version> = instance.version.as_ref().and_then(|version| version.parse().ok());
-    let effective = |config| {
-        flags::effective(
-            &version.map_or_else(|| Clone::clone(config), |version| catalogue::translate(version, config).0),
-        )
+    let effective = |config: &Object| match version {
+        Some(version) => flags::effective(&catalogue::translate(version, config).0),
+        None => flags::effective(config),
     };
-    let mut keys = file::changed_keys(
-        &effective(&instance.config),
-        &effective(&desired.configuration.config.clone().unwrap_or_default()),
-    );
+    let wanted = desired.configuration.config.clone().unwrap_or_default();
+    let mut keys = file::changed_keys(&effective(&instance.config), &effective(&wanted));
     keys.extend(instance.untranslated.iter().cloned());
     keys.extend(instance.lost_renewals());
     keys.extend(instance.drop_ins.iter().map(|path| path.display().to_string()));

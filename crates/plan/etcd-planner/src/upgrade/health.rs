@@ -2,10 +2,11 @@
 //! same data. Only one may be down, and is upgraded first.
 
 use super::cluster::{Candidate, ClusterUpgrade};
+use crate::common::cluster::non_empty;
+use crate::health::alarm_kinds;
 use etcd_errors::{Command, Force, Playbook, Refusal, refusal};
-use etcd_facts::{AlarmKind, Live, LiveMember};
+use etcd_facts::{Live, LiveMember};
 use itertools::Itertools;
-use std::collections::BTreeSet;
 
 impl ClusterUpgrade<'_> {
     pub(super) fn health(&self, live: &Live, candidates: &[Candidate<'_>]) -> Vec<Refusal> {
@@ -27,13 +28,12 @@ impl ClusterUpgrade<'_> {
         let (asked, left_out): (Vec<&str>, Vec<&str>) =
             absent.map(|candidate| candidate.member.host.as_str()).partition(|host| observed.asked(host));
         let silent = asked.into_iter().filter(|host| !observed.found.contains_key(*host));
-        let mut problems: Vec<Refusal> = silent
-            .map(|host| {
-                refusal!(PartialUpgrade, host, remove = Playbook::Remove.run().limit(host);
-                    "{host} {}, and all members of cluster {name} are upgraded together: bring it back; if it never comes back: {remove}",
-                    observed.why_unknown(host))
-            })
-            .collect();
+        let mut problems = Vec::new();
+        for host in silent {
+            problems.push(refusal!(PartialUpgrade, host, remove = Playbook::Remove.run().limit(host);
+                "{host} {}, and all members of cluster {name} are upgraded together: bring it back; if it never comes back: {remove}",
+                observed.why_unknown(host)));
+        }
         if !left_out.is_empty() {
             problems.push(refusal!(PartialUpgrade, left_out.join(","), option = Command::again().limit(name);
                 "{} of cluster {name} {} not in this run, and all its members are upgraded together: run the same command again with {option}",
@@ -56,11 +56,9 @@ impl ClusterUpgrade<'_> {
     }
 
     fn alarms(&self, live: &Live) -> Option<Refusal> {
-        let kinds: BTreeSet<AlarmKind> = live.alarms.iter().map(|alarm| alarm.kind).collect();
-        (!kinds.is_empty()).then(|| {
-            refusal!(Alarm, self.cluster.name, recover = Playbook::Recover;
-                "cluster {} has the alarm {}: repair it first: {recover}", self.cluster.name, kinds.iter().join(" and "))
-        })
+        let kinds = non_empty(alarm_kinds(live))?;
+        Some(refusal!(Alarm, self.cluster.name, recover = Playbook::Recover;
+            "cluster {} has the alarm {}: repair it first: {recover}", self.cluster.name, kinds.iter().join(" and ")))
     }
 
     /// Members that have never started, and learners.
@@ -82,14 +80,11 @@ impl ClusterUpgrade<'_> {
     /// Members that do not serve. The quorum survives while one of them is upgraded, because it is not part of it.
     fn down(&self, candidates: &[Candidate<'_>]) -> Option<Refusal> {
         let name = &self.cluster.name;
-        let down: Vec<&Candidate<'_>> =
-            candidates.iter().filter(|candidate| candidate.listed.started && !candidate.listed.healthy).collect();
+        let down = non_empty(candidates.iter().filter(|one| one.listed.started && !one.listed.healthy))?;
         let [only] = down.as_slice() else {
             let labels = down.iter().map(|candidate| candidate.listed.label()).join(", ");
-            return (!down.is_empty()).then(|| {
-                refusal!(UpgradeUnhealthy, name, recover = Playbook::Recover;
-                    "{labels} of cluster {name} are down, and an upgrade may begin with at most one such member: bring the others back first: {recover}")
-            });
+            return Some(refusal!(UpgradeUnhealthy, name, recover = Playbook::Recover;
+                "{labels} of cluster {name} are down, and an upgrade may begin with at most one such member: bring the others back first: {recover}"));
         };
         // Problems with the host itself are reported already.
         let seen = only.seen?;

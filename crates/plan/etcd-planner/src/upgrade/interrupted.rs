@@ -41,10 +41,8 @@ impl ClusterUpgrade<'_> {
         let next = Some(version.to_owned());
         let wave = upgrade.first_wave(self.cluster.members.len());
         let why = format!("its upgrade was interrupted, and cluster {name} has no leader without it");
-        upgrade
-            .steps
-            .add(Action::Upgrade { wave }, host)
-            .changes(format!("start etcd {version}, or put the old release back"), why);
+        let step = upgrade.steps.add(Action::Upgrade { wave }, host);
+        step.changes(format!("start etcd {version}, or put the old release back"), why);
         let plan = ClusterPlan { versions, next, remaining: Vec::new(), waiting: Vec::new() };
         upgrade.clusters.insert(name.clone(), plan);
         upgrade.resumes = true;

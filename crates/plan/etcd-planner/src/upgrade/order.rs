@@ -6,7 +6,6 @@ use super::route::Route;
 use crate::common::disk_space;
 use crate::common::steps::Row;
 use crate::common::waves::awaits_consumers;
-use etcd_config::upgrade::{Gate, UpgradeStep};
 use etcd_config::version::Version;
 use etcd_errors::{Findings, grouped};
 use etcd_facts::Live;
@@ -46,11 +45,9 @@ impl ClusterUpgrade<'_> {
     ) {
         let next = route.next_version();
         let ends = route.ends_downgrade(live);
-        let due = candidates
-            .iter()
-            .filter(|candidate| candidate.is_due(route) || ends && live.leader.as_ref() == Some(&candidate.listed.id));
-        let mut due: Vec<(Position, &Candidate<'_>)> =
-            due.map(|candidate| (Position::of(live, candidate), candidate)).collect();
+        let leads = |candidate: &Candidate<'_>| live.leader.as_ref() == Some(&candidate.listed.id);
+        let due = candidates.iter().filter(|candidate| candidate.is_due(route) || ends && leads(candidate));
+        let mut due = Vec::from_iter(due.map(|candidate| (Position::of(live, candidate), candidate)));
         // The sort is stable, so followers keep the order of `etcd_seq`.
         due.sort_by_key(|(turn, _)| *turn);
         let limit = if outage || self.request.pause_after == 0 { due.len() } else { self.request.pause_after };
@@ -69,24 +66,11 @@ impl ClusterUpgrade<'_> {
             let host = &candidate.member.host;
             // A member that is down may have a later version already.
             let to = route.after(candidate.version);
-            let keys = candidate.version.map(|from| self.keys(host, from, to)).unwrap_or_default();
-            findings.problems.extend(keys.problems);
-            let mut plan = HostPlan {
+            let plan = HostPlan {
                 ends_downgrade: ends && candidate.version == Some(to),
                 unguarded: self.check_mode && one_is_down && *turn != Position::Down,
-                from: candidate.version.map(|version| version.to_string()),
-                to: Some(to.to_string()),
-                checks_v2_store: candidate.version.map_or_else(
-                    || route.has(Gate::NoV2Content),
-                    |from| UpgradeStep { from, to }.gates().contains(&Gate::NoV2Content),
-                ),
-                tools: None,
-                translated: keys.translated,
+                ..self.host_plan(candidate, to, route, findings)
             };
-            match if plan.checks_v2_store { self.tools(candidate) } else { Ok(None) } {
-                Ok(release) => plan.tools = release.map(|release| release.to_string()),
-                Err(problem) => findings.problems.push(problem),
-            }
 
             add_installations(candidate, to, &plan, upgrade);
             let preparations = [

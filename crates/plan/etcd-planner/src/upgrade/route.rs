@@ -2,6 +2,7 @@
 
 use super::cluster::{Candidate, ClusterUpgrade};
 use crate::common::applications::Program;
+use crate::common::live::Listing;
 use crate::common::releases::archive;
 use etcd_config::upgrade::{
     Defect, Gate, KnownReleases, NoPath, UpgradeStep, advisories, defect, is_newer, path, security_floor,
@@ -48,9 +49,8 @@ impl Route {
 
     /// Whether the cluster is prepared for an older version than the requested one, which has to end.
     pub(super) fn ends_downgrade(&self, live: &Live) -> bool {
-        let mut statuses = live.members.iter().filter_map(|listed| listed.status.as_ref());
         let older = |to: &String| to.parse::<Version>().is_ok_and(|to| to.series() < self.target.series());
-        self.steps.len() < 2 && statuses.any(|status| status.downgrade_to.as_ref().is_some_and(older))
+        self.steps.len() < 2 && live.statuses().any(|status| status.downgrade_to.as_ref().is_some_and(older))
     }
 
     /// Whether the next step has this condition.
@@ -117,10 +117,8 @@ impl ClusterUpgrade<'_> {
                     "etcd_version differs between the hosts of cluster {name} ({several}), and all its members get the same version: set it for the whole cluster, or with {option}"));
             }
         };
-        let release = releases
-            .resolve(text)
-            .map_err(|error| refusal!(InvalidTarget, name; "etcd_version of cluster {name}: {error}"))?;
-        release.ok_or_else(|| {
+        let invalid = |error| refusal!(InvalidTarget, name; "etcd_version of cluster {name}: {error}");
+        releases.resolve(text).map_err(invalid)?.ok_or_else(|| {
             refusal!(InvalidTarget, name;
                 "etcd_version of cluster {name} is {text}, and no release of that series is known: name the release, such as {text}.1")
         })
@@ -130,10 +128,9 @@ impl ClusterUpgrade<'_> {
     fn apart(&self, candidates: &[Candidate<'_>]) -> Refusal {
         let running = serving_versions(candidates).max();
         let distant = |version: Version| running.is_none_or(|running| version.minor.abs_diff(running.minor) > 1);
-        let distant = candidates.iter().filter(|candidate| candidate.version.is_some_and(distant));
-        let hosts = distant
-            .filter_map(|candidate| Some(format!("{} has etcd {}", candidate.member.host, candidate.version?)))
-            .join(", ");
+        let versions = candidates.iter().filter_map(|candidate| Some((&candidate.member.host, candidate.version?)));
+        let distant = versions.filter(|(_, version)| distant(*version));
+        let hosts = distant.map(|(host, version)| format!("{host} has etcd {version}")).join(", ");
         let running = running.map_or_else(|| "the same version".to_owned(), |running| format!("etcd {running}"));
         refusal!(UpgradeUnhealthy, self.cluster.name;
             "the members of cluster {} may be only one minor version apart, and {hosts}: install {running} there, as on the other hosts, then run the same command again",
@@ -277,8 +274,7 @@ impl ClusterUpgrade<'_> {
         let old = |version: &str| {
             version.parse().is_ok_and(|version: Version| version.series() < route.next_version().series())
         };
-        let mut serving = live.members.iter().filter_map(|listed| listed.status.as_ref());
-        let apart = live.members.len() > 1 && serving.any(|status| old(&status.version));
+        let apart = live.members.len() > 1 && live.statuses().any(|status| old(&status.version));
         route.has(Gate::AuthenticationOff) && live.auth != Some(AuthState::Off) && apart
     }
 
@@ -306,20 +302,15 @@ impl ClusterUpgrade<'_> {
                 "etcd {target} is newer than {newest_major}.{newest_minor}, the newest this release knows: read https://etcd.io/docs/v{major}.{minor}/upgrades/ before you upgrade cluster {name}"
             ));
         }
-        let open: Vec<String> =
-            advisories(target).map(|advisory| format!("{} ({})", advisory.effect, advisory.id)).collect();
+        let open = advisories(target).map(|advisory| format!("{} ({})", advisory.effect, advisory.id)).join("; ");
         if !open.is_empty() {
-            let fixed = security_floor(target.series()).map(|floor| format!(", fixed in {floor}"));
-            remarks.push(format!(
-                "etcd {target} has known security problems{}: {}",
-                fixed.unwrap_or_else(|| ", not all of which its series fixes".to_owned()),
-                open.join("; ")
-            ));
+            let fixed = security_floor(target.series()).map(|floor| format!("fixed in {floor}"));
+            let fixed = fixed.as_deref().unwrap_or("not all of which its series fixes");
+            remarks.push(format!("etcd {target} has known security problems, {fixed}: {open}"));
         }
         let broken = route.steps.iter().flat_map(|step| step.breaks().map(|clients| (step.to, clients)));
         remarks.extend(broken.map(|(to, clients)| format!("with etcd {to}, clients {clients}")));
-        let voters = live.members.iter().filter(|listed| !listed.is_learner).count();
-        if voters < 3 || self.needs_outage(live, route) {
+        if live.voting().count() < 3 || self.needs_outage(live, route) {
             remarks.push(format!("cluster {name} does not serve while its members restart"));
         }
         remarks

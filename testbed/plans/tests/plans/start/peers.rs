@@ -57,7 +57,7 @@ fn a_new_cluster_requires_it_from_its_first_start() {
     let mut host = fresh();
     host["certificate_request"] = json!({ "needed": true, "error": null });
     let outcome = plan("all", &[host.clone(), host.clone(), host], &[]);
-    assert_eq!(restriction(&outcome)["config"], json!({ "peer-transport-security": { "allowed-hostname": [NAME] } }));
+    assert_eq!(restriction(&outcome)["name"], NAME);
     assert_eq!(restriction(&outcome)["awaits"], json!([]));
 }
 
@@ -65,7 +65,7 @@ fn a_new_cluster_requires_it_from_its_first_start() {
 fn certificates_come_first() {
     let members = [member(0, Has::Name), member(1, Has::Nothing), member(2, Has::Nothing)];
     assert_eq!(restriction(&plan("all", &members, &[]))["awaits"], json!(HOSTS[1..]));
-    assert_eq!(restriction(&plan("etcd_conf", &members, &[]))["config"], json!({}));
+    assert_eq!(restriction(&plan("etcd_conf", &members, &[]))["name"], "");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! How a person repairs members that another installer runs in a container or from a script. No run knows their settings while they are
 //! down, and a takeover needs a cluster that serves, so advice that names a repair or a takeover would go in a circle.
 
-use super::check::HostCheck;
+use super::check::{HostCheck, takeover};
 use crate::common::cluster::ClusterFacts;
 use crate::common::observed::Observed;
 use etcd_errors::{Manual, Playbook, Refusal, grouped, listed, quoted, refusal};
@@ -32,8 +32,8 @@ pub(super) fn repair_by_hand(facts: &ClusterFacts<'_>) -> Option<Refusal> {
     let (cause, steps) =
         expired(&running).or_else(|| split(&running)).or_else(|| alarm(&running)).or_else(|| no_quorum(&running))?;
 
-    let (name, takeover) = (&facts.cluster.name, Playbook::Adopt.run().limit(&facts.cluster.name).tag("etcd_takeover"));
-    Some(refusal!(NotTakenOver, name, takeover = takeover.after(Manual::RepairHost);
+    let name = &facts.cluster.name;
+    Some(refusal!(NotTakenOver, name, takeover = takeover(name).after(Manual::RepairHost);
         "another installer has set up cluster {name}, and {cause}, which no run repairs before a takeover: {steps}; \
          {}; once all members serve, this takes them over: {takeover}", etcdctl_options(running.first()?.0)))
 }

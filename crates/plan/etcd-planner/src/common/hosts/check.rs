@@ -1,6 +1,8 @@
 //! What all checks of a host begin with.
 
+use crate::common::cluster::ClusterFacts;
 use crate::common::observed::Observed;
+use etcd_errors::{Command, Playbook};
 use etcd_facts::Member;
 
 /// The unit of a member.
@@ -37,3 +39,13 @@ pub(super) struct HostCheck<'a> {
 /// What works for the members of another installer.
 pub(crate) const WITHOUT_TAKEOVER: &str =
     "status, diagnosis, backups, putting keys back, endpoints for applications, defragmentation and reboots";
+
+/// The hosts of a cluster that have facts, in the order of the inventory.
+pub(super) fn checks<'a>(facts: &'a ClusterFacts<'_>) -> impl Iterator<Item = HostCheck<'a>> {
+    facts.members_seen().map(|(member, seen)| HostCheck { member, seen })
+}
+
+/// The command that takes over the members of a cluster.
+pub(crate) fn takeover(cluster: &str) -> Command {
+    Playbook::Adopt.run().limit(cluster).tag("etcd_takeover")
+}

@@ -1,7 +1,8 @@
 //! Other instances of etcd on a host: another process, or another member configured for the member's unit.
 
 use super::by_hand;
-use super::check::{HostCheck, Purpose, UNIT, WITHOUT_TAKEOVER};
+use super::check::{HostCheck, Purpose, UNIT, WITHOUT_TAKEOVER, takeover};
+use super::stopped::{retiring, stopped};
 use crate::common::observed::Observed;
 use etcd_cluster::membership::address;
 use etcd_errors::{Command, Force, Manual, Playbook, Refusal, listed, refusal};
@@ -17,11 +18,8 @@ pub(crate) fn replaced(member: &Member, seen: &Observed) -> Vec<String> {
         return Vec::new();
     }
     let check = HostCheck { member, seen };
-    let units = check
-        .others()
-        .filter(|process| is_without_keys(process) && !check.is_neighbour(process))
-        .filter_map(|process| process.unit.clone());
-    units.collect()
+    let others = check.others().filter(|process| is_without_keys(process) && !check.is_neighbour(process));
+    others.filter_map(|process| process.unit.clone()).collect()
 }
 
 /// The message about members of another installer that have no process. `None` if there are none.
@@ -30,6 +28,7 @@ pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     let same = checks.iter().filter(|check| check.seen.host.dormant() == Some(installer));
     let hosts: Vec<&str> = same.map(|check| check.member.host.as_str()).collect();
     let (subject, hosts, start) = (hosts.join(","), listed(&hosts), installer.starting());
+    let takeover = takeover(name).after(Manual::RepairHost);
     Some(match installer {
         Installer::K3s { .. } => {
             refusal!(NotTakenOver, subject; "another installer has set up {installer}, on {hosts}, and no run serves that: use k3s etcd-snapshot for its backups, and other hosts for cluster {name}")
@@ -38,18 +37,14 @@ pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
             refusal!(NotTakenOver, subject; "another installer has set up {installer} on {hosts}, which is down, and no run starts or changes such a member: {start}; if Kubernetes is no longer to run etcd there, move that file out of its directory")
         }
         Installer::Unit { name: unit } if checks.iter().any(|check| check.seen.is_supervised()) => {
-            let takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover").after(Manual::RepairHost);
             refusal!(NotTakenOver, subject, recover = Playbook::Recover.run().limit(name), takeover = takeover;
                 "another installer has set up {installer} on {hosts}, which is down: {recover} starts or repairs it as it is; \
                  changes of its members then need a takeover: {takeover}; if it has no data, and is not needed: systemctl \
                  disable {}", etcd_errors::quoted(unit))
         }
-        Installer::Unit { name: unit } => {
-            let takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover").after(Manual::RepairHost);
-            by_hand::or_salvage(refusal!(NotTakenOver, subject, takeover = takeover;
-                "another installer has set up {installer} on {hosts}, which is down: {}; all but {WITHOUT_TAKEOVER} \
-                 then needs a takeover: {takeover}", by_hand::reviving(unit, checks)))
-        }
+        Installer::Unit { name: unit } => by_hand::or_salvage(refusal!(NotTakenOver, subject, takeover = takeover;
+            "another installer has set up {installer} on {hosts}, which is down: {}; all but {WITHOUT_TAKEOVER} \
+             then needs a takeover: {takeover}", by_hand::reviving(unit, checks))),
     })
 }
 
@@ -92,7 +87,7 @@ impl HostCheck<'_> {
             problems.extend(self.configured());
         }
         if problems.is_empty() && purpose != Purpose::Remove {
-            problems.extend(super::stopped(self.member, self.seen));
+            problems.extend(stopped(self.member, self.seen));
         }
         problems
     }
@@ -127,12 +122,8 @@ impl HostCheck<'_> {
         let port = |url: &String| address::parts(url).ok().map(|(_, _, port)| port);
         let ours: Vec<u16> = self.member.listens.iter().filter_map(port).collect();
         let is_apart = process.settings.known().is_some_and(|settings| {
-            settings
-                .listen_client_urls
-                .iter()
-                .chain(&settings.listen_peer_urls)
-                .filter_map(port)
-                .all(|port| !ours.contains(&port))
+            let urls = settings.listen_client_urls.iter().chain(&settings.listen_peer_urls);
+            urls.filter_map(port).all(|port| !ours.contains(&port))
         });
         let has_own_files = process.place == ProcessPlace::Elsewhere
             && process.unit.is_some()
@@ -250,7 +241,7 @@ fn stopping(process: &EtcdProcess) -> String {
         Some(unit) => format!("systemctl disable --now {}", unit.trim_end_matches(".service")),
         None => format!("stop it (kill {}), and whatever starts it", process.pid),
     };
-    if is_without_keys(process) { stop } else { format!("{stop}; {}", super::stopped::retiring(&process.data_dir)) }
+    if is_without_keys(process) { stop } else { format!("{stop}; {}", retiring(&process.data_dir)) }
 }
 
 pub(super) fn shown(process: &EtcdProcess) -> String {

@@ -1,12 +1,11 @@
 //! Checks the paths of the parts that a run writes or starts: files of others, closed directories, and who can change root's programs.
 
-use crate::common::cluster::ClusterFacts;
+use crate::common::cluster::{ClusterFacts, non_empty};
 use crate::common::observed::Observed;
-use etcd_errors::{Force, Refusal, refusal};
+use etcd_errors::{Force, Refusal, quoted, refusal};
 use etcd_facts::{ForeignFile, Found, Member, Obstruction, Part};
 use etcd_host::release::Releases;
 use etcd_host::{access, mark};
-use etcd_os::programs::quoted;
 use itertools::Itertools;
 use std::path::PathBuf;
 
@@ -58,12 +57,8 @@ pub(crate) fn closed_configuration(member: &Member, observed: &Observed) -> Opti
 
 /// Refuses the hosts of a cluster on which the collection's unit could not start.
 pub(crate) fn all_unstartable(facts: &ClusterFacts<'_>) -> Vec<Refusal> {
-    facts
-        .members_seen()
-        .flat_map(|(member, observed)| {
-            unstartable(member, observed).into_iter().chain(closed_configuration(member, observed))
-        })
-        .collect()
+    let refusals = |(member, seen)| unstartable(member, seen).into_iter().chain(closed_configuration(member, seen));
+    facts.members_seen().flat_map(refusals).collect()
 }
 
 /// Refuses the hosts of a cluster on which fapolicyd denies the tools of the member's release, which a restore runs outside of the sandbox.
@@ -95,13 +90,11 @@ fn untrusted(host: &str, paths: &[&PathBuf]) -> Option<Refusal> {
         path => format!("path={}", path.display()),
     });
     let rules = rules.map(|object| quoted(&format!("allow perm=execute all : {object}"))).join(" ");
-    let paths: Vec<String> = paths.iter().map(|path| path.display().to_string()).collect();
-    (!paths.is_empty()).then(|| {
-        refusal!(UntrustedProgram, host;
-            "fapolicyd on {host} denies the execution of {}, which the member or this run needs: allow it there: \
-             printf '%s\\n' {rules} >>/etc/fapolicyd/rules.d/35-quorum-etcd.rules && systemctl restart fapolicyd",
-            paths.join(" and "))
-    })
+    let paths = non_empty(paths.iter().map(|path| path.display().to_string()))?;
+    Some(refusal!(UntrustedProgram, host;
+        "fapolicyd on {host} denies the execution of {}, which the member or this run needs: allow it there: \
+         printf '%s\\n' {rules} >>/etc/fapolicyd/rules.d/35-quorum-etcd.rules && systemctl restart fapolicyd",
+        paths.join(" and ")))
 }
 
 /// The warning about a release that is installed already where another user can change it.

@@ -2,10 +2,9 @@
 
 use super::check::HostCheck;
 use super::foreign::is_in_unit;
-use etcd_errors::{Playbook, Refusal, refusal};
+use etcd_errors::{Playbook, Refusal, quoted, refusal};
 use etcd_facts::{Holds, ProcessPlace, Settings};
 use etcd_local::datadir::wal;
-use etcd_os::programs::quoted;
 use std::path::Path;
 
 impl HostCheck<'_> {

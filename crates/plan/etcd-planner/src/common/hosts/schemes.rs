@@ -1,20 +1,21 @@
 //! Members that use http while the inventory asks for TLS, and the reverse.
 
-use super::check::HostCheck;
+use super::check::{HostCheck, checks};
 use super::foreign::shown;
+use crate::common::cluster::ClusterFacts;
 use etcd_errors::{Force, Playbook, Refusal, listed, refusal};
-use etcd_facts::{Cluster, EtcdProcess, Opening, ProcessPlace};
+use etcd_facts::{EtcdProcess, Opening, ProcessPlace};
 use itertools::Itertools;
 
-/// Refuses clusters without TLS, whose clients would be locked out.
-pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refusal> {
-    let plain: Vec<&HostCheck<'_>> = checks.iter().filter(|check| check.uses_http()).collect();
+/// Refuses clusters without TLS, whose clients would be locked out, and names the way to TLS.
+pub(crate) fn plain(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    let plain = checks(facts).filter(HostCheck::uses_http).collect_vec();
     let first = plain.first()?;
     let hosts = plain.iter().map(|check| check.member.host.as_str()).join(", ");
-    let process = plain.iter().find_map(|check| check.plain());
+    let process = plain.iter().find_map(HostCheck::plain);
     let url = process.and_then(|process| process.settings.known()?.plain_urls().next());
     let url = url.or_else(|| first.seen.last_peer_urls().first().map(String::as_str)).unwrap_or_default();
-    let name = &cluster.name;
+    let name = &facts.cluster.name;
     let found = format!(
         "the members of cluster {name} on {hosts} use http ({url}{}), and the inventory asks for TLS",
         process.map(|process| format!(", {}", shown(process))).unwrap_or_default()
@@ -30,17 +31,12 @@ pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refus
 }
 
 /// Refuses to take TLS away from members or their clients.
-pub(super) fn weakened(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refusal> {
-    let hosts = |has: fn(&HostCheck<'_>) -> bool| -> Vec<&str> {
-        checks
-            .iter()
-            .filter(|check| check.seen.has_member_data() && has(check))
-            .map(|check| check.member.host.as_str())
-            .collect()
+pub(super) fn weakened(facts: &ClusterFacts<'_>) -> Option<Refusal> {
+    let hosts = |has: fn(&HostCheck<'_>) -> bool| {
+        facts.member_hosts_where(|member, seen| seen.has_member_data() && has(&HostCheck { member, seen }))
     };
-    let name = &cluster.name;
-    let secure = hosts(|check| !check.member.security.tls && check.has_tls());
-    if !secure.is_empty() {
+    let name = &facts.cluster.name;
+    if let Some(secure) = hosts(|check| !check.member.security.tls && check.has_tls()) {
         return Some(
             refusal!(Weakens, name; "etcd_tls is false, but the members of cluster {name} on {} have TLS, or are moving to it, and no run takes that away: remove etcd_tls from the inventory; for clients without TLS, set etcd_plain_clients", listed(&secure)),
         );
@@ -50,10 +46,10 @@ pub(super) fn weakened(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Re
         let opens = security.plain_clients && security.openings.contains(&Opening::PlainClients);
         let has_tls = check.listeners().iter().any(|url| url.starts_with("https://"));
         opens && has_tls && !check.member.is_forced(Force::Weaken)
-    });
+    })?;
     // One member that serves http at its address shows that the cluster is open already. One on loopback does not.
-    let is_open = checks.iter().any(|check| Opening::of_listeners(check.listeners()).contains(&Opening::PlainClients));
-    (!closed.is_empty() && !is_open).then(|| {
+    let is_open = checks(facts).any(|check| Opening::of_listeners(check.listeners()).contains(&Opening::PlainClients));
+    (!is_open).then(|| {
         refusal!(Weakens, name, converge = Playbook::Etcd.run().limit(name).force(Force::Weaken); "etcd_plain_clients is true, but the members of cluster {name} on {} serve only TLS at their addresses: remove it from the inventory; to let in clients without TLS and without a certificate: {converge}", listed(&closed))
     })
 }

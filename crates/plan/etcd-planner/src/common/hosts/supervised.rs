@@ -27,11 +27,8 @@ impl HostCheck<'_> {
 
     /// Refuses the member if it has got another directory, as in a restore by hand.
     pub(super) fn relocated_by_tool(&self) -> Option<Refusal> {
-        let own = self
-            .seen
-            .supervised_as(self.member)
-            .filter(|own| own.unit.is_none() && self.member.security.files != ClientFiles::default())?;
-        self.differs_from(own)
+        let own = self.seen.supervised_as(self.member).filter(|own| own.unit.is_none())?;
+        self.differs_from(own).filter(|_| self.member.security.files != ClientFiles::default())
     }
 
     fn differs_from(&self, own: &Supervised) -> Option<Refusal> {

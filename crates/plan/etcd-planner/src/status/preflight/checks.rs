@@ -1,7 +1,7 @@
 //! What etcd needs of a host. The limits come from etcd's hardware guide, and its guide to tuning.
 
-use super::verdict::{Comparison, Verdict};
 use crate::common::answers::HostResults;
+use crate::common::disk_space;
 use etcd_facts::text::milliseconds;
 use etcd_facts::{Cluster, Disk, Fact, Member, PeerConnection, Preflight, size};
 use std::cmp::Reverse;
@@ -42,7 +42,9 @@ impl Measured<'_> {
         let mut checks = Vec::new();
         for disk in &own.disks {
             match disk {
-                Fact::Known(disk) => checks.extend(self.disk(disk)),
+                Fact::Known(disk) => {
+                    checks.extend([self.synced_write(disk), self.file_system(disk), self.free_space(disk)]);
+                }
                 Fact::Unknown(reason) => {
                     checks.push(Comparison { verdict: Verdict::Problem, ..self.unknown("disk", reason) });
                 }
@@ -71,118 +73,84 @@ impl Measured<'_> {
     }
 
     fn unknown(&self, name: &'static str, reason: &str) -> Comparison {
-        Comparison::unknown(
-            name,
-            Verdict::Warning,
-            format!("cannot check the {name} of {}: {reason}", self.member.host),
-        )
+        let message = format!("cannot check the {name} of {}: {reason}", self.member.host);
+        Comparison::unknown(name, Verdict::Warning, message)
     }
 
-    fn disk(&self, disk: &Disk) -> [Comparison; 3] {
+    fn synced_write(&self, disk: &Disk) -> Comparison {
         let (host, path) = (&self.member.host, disk.path.display());
-        let has_database = disk.path == Path::new(&self.member.data_dir);
-        let (least, enough) = if has_database {
-            (self.member.quota, self.member.quota * 2)
+        let [p99, p50, limit] = [disk.p99, disk.p50, SLOW_SYNC_MICROSECONDS].map(milliseconds);
+        let message = format!(
+            "1 % of the synced writes to {path} on {host} take {p99} or more, and half of them {p50}, for which every change in etcd has to wait: use a local SSD that other programs do not write to"
+        );
+        let verdict = above(disk.p99, SLOW_SYNC_MICROSECONDS, MAX_SYNC_MICROSECONDS);
+        Comparison::new("synced write", p99, limit, verdict, message)
+    }
+
+    fn file_system(&self, Disk { path, kind, .. }: &Disk) -> Comparison {
+        let setting =
+            if path == Path::new(&self.member.data_dir) { "etcd_data" } else { "wal-dir in etcd_config_extra" };
+        let (host, path) = (&self.member.host, path.display());
+        let (verdict, fault) = weakness(kind);
+        let message = format!(
+            "{path} on {host} is in a file system of type {kind}, {fault}: mount a local disk there, or set {setting} to a directory on one"
+        );
+        Comparison::new("file system", kind, "local disk", verdict, message)
+    }
+
+    fn free_space(&self, disk: &Disk) -> Comparison {
+        let (host, path) = (&self.member.host, disk.path.display());
+        let (least, enough, or_else) = if disk.path == Path::new(&self.member.data_dir) {
+            (self.member.quota, self.member.quota * 2, ", or lower etcd_quota_backend_bytes")
         } else {
-            (MIN_WAL_FREE_BYTES / 2, MIN_WAL_FREE_BYTES)
+            (MIN_WAL_FREE_BYTES / 2, MIN_WAL_FREE_BYTES, "")
         };
         let free = i64::try_from(disk.free).unwrap_or(i64::MAX);
-        let (weight, fault) = weakness(&disk.kind);
-        [
-            Comparison {
-                name: "synced write",
-                value: milliseconds(disk.p99),
-                limit: milliseconds(SLOW_SYNC_MICROSECONDS),
-                verdict: above(disk.p99, SLOW_SYNC_MICROSECONDS, MAX_SYNC_MICROSECONDS),
-                message: format!(
-                    "1 % of the synced writes to {path} on {host} take {} or more, and half of them {}, for which every change in etcd has to wait: use a local SSD that other programs do not write to",
-                    milliseconds(disk.p99),
-                    milliseconds(disk.p50),
-                ),
-            },
-            Comparison {
-                name: "file system",
-                value: disk.kind.clone(),
-                limit: "local disk".into(),
-                verdict: weight,
-                message: format!(
-                    "{path} on {host} is in a file system of type {}, {fault}: mount a local disk there, or set {} to a directory on one",
-                    disk.kind,
-                    if has_database { "etcd_data" } else { "wal-dir in etcd_config_extra" }
-                ),
-            },
-            Comparison {
-                name: "free space",
-                value: size(free),
-                limit: size(enough),
-                verdict: below(free, enough, least),
-                message: format!(
-                    "{path} on {host} has {} of free space, and etcd needs up to {}, with snapshots: enlarge the file system{}",
-                    size(free),
-                    size(enough),
-                    if has_database { ", or lower etcd_quota_backend_bytes" } else { "" }
-                ),
-            },
-        ]
+        let (has, needs) = (size(free), size(enough));
+        let message = format!(
+            "{path} on {host} has {has} of free space, and etcd needs up to {needs}, with snapshots: enlarge the file system{or_else}"
+        );
+        Comparison::new("free space", has, needs, below(free, enough, least), message)
     }
 
     fn memory(&self, total: u64) -> Comparison {
         let total = i64::try_from(total).unwrap_or(i64::MAX);
         let enough = self.member.quota + BASE_MEMORY_BYTES;
-        Comparison {
-            name: "memory",
-            value: size(total),
-            limit: size(enough),
-            verdict: below(total, enough, BASE_MEMORY_BYTES / 2),
-            message: format!(
-                "{} has {} of memory for etcd, whose database may grow to {}, and requests wait for the disk once it does not fit: add memory, or lower etcd_quota_backend_bytes",
-                self.member.host,
-                size(total),
-                size(self.member.quota)
-            ),
-        }
+        let message = format!(
+            "{} has {} of memory for etcd, whose database may grow to {}, and requests wait for the disk once it does not fit: add memory, or lower etcd_quota_backend_bytes",
+            self.member.host,
+            size(total),
+            size(self.member.quota)
+        );
+        Comparison::new("memory", size(total), size(enough), below(total, enough, BASE_MEMORY_BYTES / 2), message)
     }
 
     fn swap(&self, space: u64) -> Comparison {
-        Comparison {
-            name: "swap",
-            value: size(i64::try_from(space).unwrap_or(i64::MAX)),
-            limit: "0 kB".into(),
-            verdict: above(space, 0, u64::MAX),
-            message: format!(
-                "{} has swap space, and a member whose memory is moved there answers too late: turn it off, or set MemorySwapMax=0 in a drop-in of etcd.service",
-                self.member.host
-            ),
-        }
+        let message = format!(
+            "{} has swap space, and a member whose memory is moved there answers too late: turn it off, or set MemorySwapMax=0 in a drop-in of etcd.service",
+            self.member.host
+        );
+        Comparison::new("swap", disk_space::free(space), "0 kB", above(space, 0, u64::MAX), message)
     }
 
     fn open_files(&self, count: u64) -> Comparison {
-        Comparison {
-            name: "open files",
-            value: count.to_string(),
-            limit: ADVISED_OPEN_FILES.to_string(),
-            verdict: below(count, ADVISED_OPEN_FILES, MIN_OPEN_FILES),
-            message: format!(
-                "etcd can open only {count} files on {}, and needs one for each connection: raise LimitNOFILE in the drop-ins of etcd.service, or the limit of the container",
-                self.member.host
-            ),
-        }
+        let message = format!(
+            "etcd can open only {count} files on {}, and needs one for each connection: raise LimitNOFILE in the drop-ins of etcd.service, or the limit of the container",
+            self.member.host
+        );
+        let verdict = below(count, ADVISED_OPEN_FILES, MIN_OPEN_FILES);
+        Comparison::new("open files", count, ADVISED_OPEN_FILES, verdict, message)
     }
 
     /// Compares the MTU with the smallest one, because larger packets do not reach that host.
     fn mtu(&self, mtu: u64) -> Comparison {
         let others = self.cluster.hosts.iter().filter_map(|host| self.of(host)?.mtu.known());
         let smallest = others.copied().min().unwrap_or(mtu);
-        Comparison {
-            name: "MTU",
-            value: mtu.to_string(),
-            limit: smallest.to_string(),
-            verdict: above(mtu, smallest, u64::MAX),
-            message: format!(
-                "the network interface of {} has the MTU {mtu}, and that of another member {smallest}, so large messages may get lost: set the same MTU on all hosts",
-                self.member.host
-            ),
-        }
+        let message = format!(
+            "the network interface of {} has the MTU {mtu}, and that of another member {smallest}, so large messages may get lost: set the same MTU on all hosts",
+            self.member.host
+        );
+        Comparison::new("MTU", mtu, smallest, above(mtu, smallest, u64::MAX), message)
     }
 
     /// Compares the clock with those of most other members, and with the controller's.
@@ -202,18 +170,14 @@ impl Measured<'_> {
             (of_controller, MAX_CLOCK_MILLISECONDS)
         };
         let seconds = apart.unsigned_abs() / 1000;
-        Comparison {
-            name: "clock",
-            value: format!("{seconds} s"),
-            limit: format!("{} s", limit / 1000),
-            verdict: above(apart.unsigned_abs(), limit, MAX_CLOCK_MILLISECONDS),
-            message: format!(
-                "the clock of {} is {seconds} s {} that of {}, and certificates are valid only at the right time: synchronize it, for example with chrony",
-                self.member.host,
-                if apart > 0 { "ahead of" } else { "behind" },
-                if use_members { "other members" } else { "the controller" }
-            ),
-        }
+        let message = format!(
+            "the clock of {} is {seconds} s {} that of {}, and certificates are valid only at the right time: synchronize it, for example with chrony",
+            self.member.host,
+            if apart > 0 { "ahead of" } else { "behind" },
+            if use_members { "other members" } else { "the controller" }
+        );
+        let verdict = above(apart.unsigned_abs(), limit, MAX_CLOCK_MILLISECONDS);
+        Comparison::new("clock", format!("{seconds} s"), format!("{} s", limit / 1000), verdict, message)
     }
 
     /// By how many milliseconds this host's clock is ahead of another one. Either of them may have measured it.
@@ -236,18 +200,14 @@ impl Measured<'_> {
         let connections = self.own.connections.iter().filter(|connection| !down(&connection.url));
         let blocked = connections.filter_map(|connection| Some((&*connection.url, connection.blocked.as_deref()?)));
         let (urls, reasons): (Vec<&str>, Vec<&str>) = blocked.unzip();
-        Comparison {
-            name: "blocked ports",
-            value: urls.len().to_string(),
-            limit: "0".into(),
-            verdict: if urls.is_empty() { Verdict::Ok } else { Verdict::Problem },
-            message: format!(
-                "{} cannot connect to {} ({}): start that host if it is down, or open these ports in all firewalls between the hosts",
-                self.member.host,
-                urls.join(", "),
-                reasons.first().copied().unwrap_or_default()
-            ),
-        }
+        let message = format!(
+            "{} cannot connect to {} ({}): start that host if it is down, or open these ports in all firewalls between the hosts",
+            self.member.host,
+            urls.join(", "),
+            reasons.first().copied().unwrap_or_default()
+        );
+        let verdict = if urls.is_empty() { Verdict::Ok } else { Verdict::Problem };
+        Comparison::new("blocked ports", urls.len(), 0, verdict, message)
     }
 
     /// Compares the longest round trip to another member with the heartbeat and the election timeout.
@@ -258,18 +218,14 @@ impl Measured<'_> {
         // Both settings are the same on all members, in steps of 10 ms.
         let heartbeat = of_all.div_ceil(10_000).max(10) * 10;
         let limit = self.member.heartbeat.min(self.member.election / 10).unsigned_abs() * 1000;
-        Some(Comparison {
-            name: "round trip",
-            value: milliseconds(own),
-            limit: milliseconds(limit),
-            verdict: above(own, limit, limit.saturating_mul(5)),
-            message: format!(
-                "the round trip from {} to another member takes {}, too long for the heartbeats of the leader: set etcd_heartbeat_interval to {heartbeat} and etcd_election_timeout to {} on all members",
-                self.member.host,
-                milliseconds(own),
-                heartbeat * 10
-            ),
-        })
+        let message = format!(
+            "the round trip from {} to another member takes {}, too long for the heartbeats of the leader: set etcd_heartbeat_interval to {heartbeat} and etcd_election_timeout to {} on all members",
+            self.member.host,
+            milliseconds(own),
+            heartbeat * 10
+        );
+        let verdict = above(own, limit, limit.saturating_mul(5));
+        Some(Comparison::new("round trip", milliseconds(own), milliseconds(limit), verdict, message))
     }
 }
 
@@ -300,5 +256,44 @@ fn below<T: PartialOrd>(value: T, enough: T, least: T) -> Verdict {
         _ if value < least => Verdict::Problem,
         _ if value < enough => Verdict::Warning,
         _ => Verdict::Ok,
+    }
+}
+
+/// How serious a value is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
+#[display(rename_all = "snake_case")]
+pub(super) enum Verdict {
+    Ok,
+    /// Allowed, but not advisable.
+    Warning,
+    Problem,
+}
+
+/// A value of a host, compared with its limit.
+#[derive(Clone, Debug)]
+pub(super) struct Comparison {
+    pub(super) name: &'static str,
+    pub(super) value: String,
+    pub(super) limit: String,
+    pub(super) verdict: Verdict,
+    /// The cause and the next step, if the verdict is not `Ok`.
+    pub(super) message: String,
+}
+
+impl Comparison {
+    /// The arguments are the cells of its row in the report, and then the message.
+    pub(super) fn new(
+        name: &'static str,
+        value: impl ToString,
+        limit: impl ToString,
+        verdict: Verdict,
+        message: String,
+    ) -> Self {
+        Self { name, value: value.to_string(), limit: limit.to_string(), verdict, message }
+    }
+
+    /// The result for a value that could not be measured.
+    pub(super) fn unknown(name: &'static str, verdict: Verdict, message: String) -> Self {
+        Self::new(name, "unknown", "-", verdict, message)
     }
 }

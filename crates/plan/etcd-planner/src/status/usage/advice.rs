@@ -78,10 +78,8 @@ fn by_hand(remedy: Remedy, database: &Breakdown) -> String {
 
     let first = match remedy {
         _ if database.quota.is_some_and(|quota| database.size < quota / 100 * QUOTA_WARNING_PERCENT) => {
-            return format!(
-                "the quota has room again, so end the alarm with {}",
-                Invocation::current().etcdctl("alarm disarm")
-            );
+            let disarm = Invocation::current().etcdctl("alarm disarm");
+            return format!("the quota has room again, so end the alarm with {disarm}");
         }
         Remedy::Defragment => "",
         Remedy::Compact => "put back first what you need of the history, which a compaction deletes; then, ",

@@ -1,12 +1,13 @@
-//! The applications of `etcd_consumers`: their certificates and their files.
+//! Findings about hosts that are no members: the applications of `etcd_consumers`, and the monitoring hosts.
 
 use crate::common::applications::{Inspected, Inspections};
+use crate::common::monitors;
 use crate::health::{CERTIFICATE_WARNING_DAYS, Check, Finding};
 use etcd_errors::Playbook;
 use etcd_facts::{Cluster, Urgency};
 
 /// The findings about the applications of a cluster.
-pub(super) fn findings(cluster: &Cluster, inspections: &Inspections) -> Vec<Finding> {
+pub(super) fn of_applications(cluster: &Cluster, inspections: &Inspections) -> Vec<Finding> {
     inspections.on(&cluster.hosts).iter().filter_map(|inspected| inspected.finding(&cluster.name)).collect()
 }
 
@@ -35,4 +36,19 @@ impl Inspected {
         };
         Some(Finding::new(Check::Applications, if expired { Urgency::Critical } else { Urgency::Warning }, message))
     }
+}
+
+/// The finding about a monitoring host.
+pub(super) fn of_monitor(server: &monitors::Inspected) -> Option<Finding> {
+    let monitors::Inspected { item, changes, msg, scrapes, evaluates, missing, .. } = server;
+    let run = Playbook::Etcd.run().tag("etcd_register");
+    let (urgency, rest) = match msg {
+        Some(cause) => (Urgency::Note, format!("cannot be inspected ({})", cause.trim())),
+        None if !(*scrapes || *evaluates || missing.is_empty()) => {
+            (Urgency::Warning, format!("watches nothing: {}", missing.join("; ")))
+        }
+        None if changes.is_empty() => return None,
+        None => (Urgency::Warning, format!("differs from the inventory in {}: {run}", changes.join(", "))),
+    };
+    Some(Finding::new(Check::Monitoring, urgency, format!("the monitoring host {} {rest}", item.host)))
 }
