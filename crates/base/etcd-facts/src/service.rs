@@ -24,6 +24,9 @@ pub struct Tried {
     pub damaged: bool,
     /// Whether etcd was still loading its data at the timeout.
     pub loading: bool,
+    /// Whether the cause is an error of the host, with which no other data would start either.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub host_error: bool,
 }
 
 /// Whether a task with this result stops the member, or would in check mode.

@@ -60,7 +60,7 @@ pub fn is_unannounced(lines: &[String]) -> bool {
 /// inventory. Returns `None` if there is no known reason. Only the last start counts.
 #[must_use]
 pub fn explain<S: AsRef<str>>(lines: &[S], host: &str) -> Option<String> {
-    let log = GraveLines(last_start(lines).filter(|line| is_grave(line)).collect());
+    let log = GraveLines::of(lines);
     // Reasons for an exit come first, because they may cause the others.
     let reasons = [not_its_data, membership, version, access, identity, machine];
     reasons.iter().find_map(|reason| reason(&log, host))
@@ -75,7 +75,11 @@ fn last_start<S: AsRef<str>>(lines: &[S]) -> impl Iterator<Item = &str> {
 /// The lines of a start that may show why it has failed.
 struct GraveLines<'a>(Vec<&'a str>);
 
-impl GraveLines<'_> {
+impl<'a> GraveLines<'a> {
+    fn of<S: AsRef<str>>(lines: &'a [S]) -> Self {
+        Self(last_start(lines).filter(|line| is_grave(line)).collect())
+    }
+
     /// The last line with one of these strings: its fields, or its text if it is no JSON.
     fn find(&self, marks: &[&str]) -> Option<Value> {
         let marked = self.0.iter().rev().filter(|line| marks.iter().any(|mark| line.contains(mark)));
@@ -89,10 +93,19 @@ impl GraveLines<'_> {
     }
 }
 
-/// Whether a message about a failed start has an error of the host, with which no other data would start either.
+/// Whether the cause in a log is an error of the host, with which no other data would start either. If the start
+/// `is_explained`, a known reason is the cause, as for [`explain`]. Otherwise it is the [`complaint`].
 #[must_use]
-pub fn blames_host(message: &str) -> bool {
-    MACHINE.iter().chain(&["permission denied"]).any(|mark| message.contains(mark))
+pub fn has_host_error<S: AsRef<str>>(lines: &[S], is_explained: bool) -> bool {
+    let is_of_host = |said: &str| MACHINE.iter().chain(&["permission denied"]).any(|mark| said.contains(mark));
+    if !is_explained || explain(lines, "").is_none() {
+        return complaint(lines).is_some_and(|said| is_of_host(&said));
+    }
+
+    let log = GraveLines::of(lines);
+    let has_other_reason =
+        [not_its_data, membership, version, identity].iter().any(|reason| reason(&log, "").is_some());
+    !has_other_reason && log.0.iter().any(|line| is_of_host(line))
 }
 
 /// Whether a log says that a disk is full.
@@ -306,6 +319,20 @@ mod tests {
     fn missing_permissions_of_clients_are_not_the_reason() {
         let line = r#"{"level":"warn","msg":"failed to apply request","error":"etcdserver: permission denied"}"#;
         assert_eq!(explain(&[line], "10.0.0.1"), None);
+    }
+
+    #[test]
+    fn only_the_cause_counts_as_an_error_of_the_host() {
+        let full = r#"{"level":"fatal","msg":"failed to create WAL","error":"no space left on device"}"#;
+        let removed = r#"{"level":"warn","msg":"server error","error":"the member has been permanently removed from the cluster"}"#;
+        let odd = r#"{"level":"fatal","msg":"discovery failed","error":"something new"}"#;
+        for is_explained in [true, false] {
+            assert!(has_host_error(&[full], is_explained));
+            assert!(!has_host_error(&[full, removed], is_explained));
+            assert!(!has_host_error(&[odd], is_explained));
+        }
+        let denied = r#"{"level":"fatal","msg":"no start","error":"open /k: permission denied"}"#;
+        assert!(has_host_error(&[denied], false) && has_host_error(&[denied], true));
     }
 
     #[test]

@@ -165,14 +165,17 @@ impl Start<'_> {
                 self.params.connection.timeout,
                 Command::wait_longer()
             );
-            return StartFailure::Loading(tried(Failure::new(Fault::Timeout, msg), false, true));
+            return StartFailure::Loading(tried(
+                Failure::new(Fault::Timeout, msg),
+                Tried { loading: true, ..Tried::default() },
+            ));
         }
 
         let logged = self.cause(state, &lines);
         let see = if lines.is_empty() { format!("; see {source}") } else { String::new() };
         let msg = format!("{name} is {status} but the member does not serve in time: {}{logged}{see}", cause.msg);
         let kind = if cause.kind == ErrorKind::Unreachable { ErrorKind::Timeout } else { cause.kind };
-        tried(Failure { kind, msg, ..cause }, startup::is_damaged(&lines), false).into()
+        tried(Failure { kind, msg, ..cause }, self.shown_by_log(state, &lines)).into()
     }
 
     fn failed(&self, state: &SupervisedState) -> Failure {
@@ -181,7 +184,13 @@ impl Start<'_> {
 
         let logged = self.cause(state, &lines);
         let msg = format!("{name} does not stay up ({supervisor}: {status}){logged}; see {source}");
-        tried(Failure::new(Fault::Io, msg), startup::is_damaged(&lines), false)
+        tried(Failure::new(Fault::Io, msg), self.shown_by_log(state, &lines))
+    }
+
+    /// Whether the log puts the failure down to the data or to the host.
+    fn shown_by_log(&self, state: &SupervisedState, lines: &[String]) -> Tried {
+        let host_error = startup::has_host_error(lines, self.advised_host(state).is_some());
+        Tried { damaged: startup::is_damaged(lines), host_error, ..Tried::default() }
     }
 
     /// What the log gives as the cause, and for a full disk, whether the WAL has filled it.
@@ -242,9 +251,9 @@ fn slow_stage(phase: ProcessPhase, lines: &[String]) -> Option<&'static str> {
 }
 
 /// The failure of a start, with what decides whether the member can be kept.
-fn tried(failure: Failure, damaged: bool, loading: bool) -> Failure {
+fn tried(failure: Failure, found: Tried) -> Failure {
     let msg = failure.msg.clone();
-    failure.with_fields(Tried { failed: true, msg, damaged, loading })
+    failure.with_fields(Tried { failed: true, msg, ..found })
 }
 
 /// The explanation of a known problem, which advises runs for the host; otherwise the most severe message.

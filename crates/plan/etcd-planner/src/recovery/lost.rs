@@ -12,7 +12,6 @@ use crate::restore;
 use etcd_cluster::guard::quorum;
 use etcd_errors::{Command, Force, Manual, Playbook, Refusal, refusal};
 use etcd_facts::Member;
-use etcd_host::startup;
 use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
@@ -169,11 +168,11 @@ impl ClusterRecovery<'_> {
                     "force-new-cluster was interrupted on {}, but {} have their data, which is a quorum of cluster {name} without it: to start these, and continue with one of them if they do not serve: {recover_from} with one of them; to continue with {0} anyway: {option}",
                     from.host, with_logs(&voting));
             }
-            let reasons = reasons();
             let refusal = refusal!(QuorumOfData, name, recover = Playbook::Recover.run().after(Manual::RepairHost);
-                "cluster {name} does not serve, although {} of its {voters} members have their data, which is a quorum, and no log reports damaged data: correct what keeps them from starting ({reasons}), then run {recover} again",
-                voting.len());
-            if startup::blames_host(&reasons) { refusal } else { self.or_without_them(refusal, voters) }
+                "cluster {name} does not serve, although {} of its {voters} members have their data, which is a quorum, and no log reports damaged data: correct what keeps them from starting ({}), then run {recover} again",
+                voting.len(), reasons());
+            let has_host_error = voting.iter().filter_map(|(member, _)| self.tried(member)).any(|tried| tried.host_error);
+            if has_host_error { refusal } else { self.or_without_them(refusal, voters) }
         })
     }
 

@@ -23,6 +23,14 @@ fn a_stopped_quorum_is_started() {
 }
 
 #[test]
+fn no_data_is_given_up_for_an_error_of_a_host() {
+    let scene = Scene::new(&[TRIED, Member { host_error: true, ..TRIED }, LOST]).ask("from", "10.0.0.1");
+    scene.refused(&[Code::QuorumOfData], &["correct what keeps them from starting"]);
+    let message = scene.try_plan().unwrap_err().msg;
+    assert!(!message.contains("etcd_force"), "{message}");
+}
+
+#[test]
 fn all_members_with_data_are_started_first() {
     // The inventory may name more hosts than ever were members.
     let never = Member { listed: false, certificate: false, ..LOST };

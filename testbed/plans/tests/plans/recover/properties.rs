@@ -66,6 +66,7 @@ fn member(run: f64) -> impl Strategy<Value = Member> {
                 alone: alone && !runs,
                 restoring,
                 loading: false,
+                host_error: false,
                 pending: false,
                 tried,
                 damage: None,

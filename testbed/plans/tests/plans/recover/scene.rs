@@ -46,6 +46,8 @@ pub(crate) struct Member {
     pub(crate) damage: Option<&'static str>,
     /// Whether it was still loading its data then.
     pub(crate) loading: bool,
+    /// Whether an error of its host kept it from starting.
+    pub(crate) host_error: bool,
     /// Whether it runs with an older configuration.
     pub(crate) pending: bool,
     pub(crate) hash: u32,
@@ -78,6 +80,7 @@ pub(crate) const MEMBER: Member = Member {
     tried: None,
     damage: None,
     loading: false,
+    host_error: false,
     pending: false,
     hash: 7,
     revision: None,
@@ -250,7 +253,8 @@ impl Scene {
     fn tried(&self, index: usize) -> Option<Value> {
         let member = &self.members[index];
         let damaged = member.tried.filter(|_| member.reachable && !(member.runs && self.has_quorum()))?;
-        Some(json!({ "failed": true, "msg": "it does not start", "damaged": damaged, "loading": member.loading }))
+        Some(json!({ "failed": true, "msg": "it does not start", "damaged": damaged, "loading": member.loading,
+                     "host_error": member.host_error }))
     }
 
     fn hashes(&self) -> Value {
