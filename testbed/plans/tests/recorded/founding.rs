@@ -11,16 +11,20 @@ fn new_hosts_create_a_cluster() {
     let plan = Run::on("fresh").converge().accepted();
     for host in HOSTS {
         assert_eq!(plan["hosts"][host]["initial_cluster_state"], "new");
+        assert_eq!(plan["hosts"][host]["founds"], true);
+        assert!(plan["hosts"][host]["joins"].is_null() && etcd_plans::has_step(&plan, "start", host));
     }
+    assert!(plan["steps"].as_array().unwrap().iter().all(|step| step["name"] != "join"));
 }
 
 #[test]
 fn a_cluster_is_created_only_with_all_its_hosts() {
     let run = Run::on("fresh");
-    run.limit(&[FIRST]).converge().refused(
+    run.limit(&[FIRST]).converge().refused_unchanged(
         &[Code::PartialBootstrap],
         &[
             "cluster etcd cannot be created on 192.0.2.11 without 192.0.2.12, 192.0.2.13",
+            "left out by -l",
             "run ./etcd.yml for all its hosts",
         ],
     );
@@ -42,7 +46,7 @@ fn joining_while_no_cluster_runs() {
 fn another_process_on_the_port_of_a_member() {
     Run::on("port_in_use")
         .converge()
-        .refused(&[Code::PortInUse], &["something already answers on https://192.0.2.11:2379"]);
+        .refused_unchanged(&[Code::PortInUse], &["something already answers on https://192.0.2.11:2379 (192.0.2.11)"]);
 }
 
 #[test]
@@ -76,7 +80,7 @@ fn a_member_without_data() {
         "its data directory /data/etcd is empty: its data is lost",
         "replace it: ./etcd-recover.yml",
     ];
-    run.converge().refused(&[Code::DataLost], &parts);
+    run.converge().refused_unchanged(&[Code::DataLost], &parts);
     run.limit(&[THIRD]).set(json!({ "etcd_init": "existing" })).converge().refused(&[Code::DataLost], &parts);
     assert_eq!(run.recover().accepted()["recovery"]["join"], json!([THIRD]));
 }

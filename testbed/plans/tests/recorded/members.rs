@@ -92,7 +92,9 @@ fn data_of_another_cluster_on_a_host_without_a_record() {
 #[test]
 fn a_host_that_was_removed_from_its_cluster() {
     let run = Run::on("removed");
-    run.converge().refused(&[Code::RemovedMember], &["/data/etcd of 192.0.2.13 belongs to member", "to join the host again, and keep this data under another name: ./etcd.yml -l 192.0.2.13 -e etcd_init=existing", "to clean up the host: ./etcd-rm.yml -l 192.0.2.13"]);
+    let id = run.recording.results[THIRD]["host"]["etcd"]["data"]["member_id"].as_str().unwrap();
+    let cause = format!("/data/etcd of 192.0.2.13 belongs to member {id}, which was removed");
+    run.converge().refused_unchanged(&[Code::RemovedMember], &[&cause, "to join the host again, and keep this data under another name: ./etcd.yml -l 192.0.2.13 -e etcd_init=existing", "to clean up the host: ./etcd-rm.yml -l 192.0.2.13"]);
     let limited = run.limit(&[THIRD]);
     let plan = limited.set(json!({ "etcd_init": "existing" })).converge().accepted();
     assert_eq!(plan["hosts"][THIRD]["joins"]["stale"], true);
@@ -103,12 +105,12 @@ fn a_host_that_was_removed_from_its_cluster() {
 fn shifted_numbers_after_a_host_has_left_the_inventory() {
     let mut run = Run::on("healthy").set_on(SECOND, json!({ "etcd_seq": 1 })).set_on(THIRD, json!({ "etcd_seq": 2 }));
     run.hosts.shift_remove(FIRST);
-    run.converge().refused(
+    run.converge().refused_unchanged(
         &[Code::NameTaken],
         &[
-            "192.0.2.12 is etcd-2 and would be etcd-1 by the inventory",
-            "which is the name of the member at https://192.0.2.11:2380",
+            "192.0.2.12 is etcd-2 and would be etcd-1 by the inventory, which is the name of the member at https://192.0.2.11:2380",
             "192.0.2.13 is etcd-3 and would be etcd-2",
+            "its position in a list",
         ],
     );
 }

@@ -7,6 +7,8 @@ use serde_json::Value;
 pub(crate) trait Verdict {
     /// Asserts a refusal with exactly these codes and all these parts, and returns its message.
     fn refused(self, codes: &[Code], parts: &[&str]) -> String;
+    /// The same for a refusal that ends by saying that no host was changed.
+    fn refused_unchanged(self, codes: &[Code], parts: &[&str]);
     /// Asserts success, and returns the values with the `warnings`.
     fn accepted(self) -> Value;
 }
@@ -17,6 +19,12 @@ impl Verdict for Result<Outcome, Failure> {
         let failure = self.unwrap_err();
         etcd_plans::assert_refused(&failure, codes, parts);
         failure.msg
+    }
+
+    #[track_caller]
+    fn refused_unchanged(self, codes: &[Code], parts: &[&str]) {
+        let message = self.refused(codes, parts);
+        assert!(message.ends_with("Nothing was changed on any host."), "{message}");
     }
 
     #[track_caller]

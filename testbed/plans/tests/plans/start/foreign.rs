@@ -429,22 +429,6 @@ fn a_member_moves_only_after_its_cluster_was_changed() {
 }
 
 #[test]
-fn shifted_numbers_are_refused() {
-    let mut inventory = inventory(&[(HOSTS[1], json!({"etcd_seq": 1})), (HOSTS[2], json!({"etcd_seq": 2}))]);
-    inventory["hosts"][HOSTS[0]] = json!({});
-    let observed = &members(|_| {})[1..];
-    refused(
-        planned(inventory, observed),
-        &[Code::NameTaken],
-        &[
-            "10.0.0.2 is etcd-2 and would be etcd-1 by the inventory, which is the name of the member at https://10.0.0.1:2380",
-            "10.0.0.3 is etcd-3 and would be etcd-2",
-            "its position in a list",
-        ],
-    );
-}
-
-#[test]
 fn members_missing_in_the_inventory_are_a_warning() {
     let two = inventory(&[(HOSTS[1], json!({"etcd_seq": 2})), (HOSTS[2], json!({"etcd_seq": 3}))]);
     let outcome = planned(two, &members(|seen| seen["serving"] = json!(false))[1..]).unwrap();

@@ -28,15 +28,6 @@ fn the_table_has_a_reason_for_each_step() {
 }
 
 #[test]
-fn new_hosts_create_a_cluster() {
-    let outcome = planned(three(), &HOSTS.map(|host| (host, fresh()))).unwrap();
-    let host_plan = &outcome.values["hosts"][HOSTS[0]];
-    assert_eq!((&host_plan["founds"], &host_plan["initial_cluster_state"]), (&json!(true), &json!("new")));
-    assert!(host_plan["joins"].is_null() && HOSTS.iter().all(|host| super::takes(&outcome, "start", host)));
-    assert_eq!(super::waves(&outcome, "join"), json!([]));
-}
-
-#[test]
 fn a_new_host_beside_a_running_cluster_is_refused() {
     let mut inventory = three();
     inventory["groups"]["etcd"] = json!([HOSTS[0], HOSTS[1], HOSTS[2], "10.0.0.4"]);
@@ -49,14 +40,6 @@ fn a_new_host_beside_a_running_cluster_is_refused() {
         &[Code::SecondCluster],
         &["./etcd.yml -l 10.0.0.4 -e etcd_init=existing", "./etcd-rm.yml"],
     );
-}
-
-#[test]
-fn a_member_without_data_is_not_recreated() {
-    let mut up = holder(0, true);
-    up["cluster"] = live([true; 3]);
-    let observed = [(HOSTS[0], up), (HOSTS[1], holder(1, true)), (HOSTS[2], fresh())];
-    refused(planned(three(), &observed), &[Code::DataLost], &["its data is lost", "./etcd-recover.yml"]);
 }
 
 #[test]
@@ -74,17 +57,6 @@ fn an_interrupted_creation_continues_unless_the_cluster_was_in_use() {
     let observed = |had_leader| [(HOSTS[0], holder(0, had_leader)), (HOSTS[1], fresh()), (HOSTS[2], fresh())];
     assert!(planned(three(), &observed(false)).is_ok());
     refused(planned(three(), &observed(true)), &[Code::PartialData], &["./etcd-recover.yml"]);
-}
-
-#[test]
-fn a_cluster_is_created_by_all_its_hosts() {
-    let mut inventory = three();
-    inventory["play_hosts"] = json!([HOSTS[0]]);
-    refused(
-        planned(inventory, &[(HOSTS[0], fresh())]),
-        &[Code::PartialBootstrap],
-        &["without 10.0.0.2, 10.0.0.3", "left out by -l"],
-    );
 }
 
 /// With `serial`, hosts of later batches have no facts yet.
@@ -121,28 +93,6 @@ fn data_of_another_cluster_is_refused() {
         planned(three(), &observed),
         &[Code::ForeignData],
         &["/data/etcd of 10.0.0.2 holds the data of another cluster (abc", "left unchanged"],
-    );
-}
-
-#[test]
-fn data_of_a_removed_member_is_refused() {
-    let mut up = holder(0, true);
-    up["cluster"] = live([true; 3]);
-    let mut removed = holder(2, true);
-    removed["data"]["member_id"] = json!("dead");
-    let observed = [(HOSTS[0], up), (HOSTS[1], holder(1, true)), (HOSTS[2], removed)];
-    refused(planned(three(), &observed), &[Code::RemovedMember], &["belongs to member dead, which was removed"]);
-}
-
-#[test]
-fn another_process_on_the_port_is_refused() {
-    let mut taken = fresh();
-    taken["answering"] = json!(["https://10.0.0.1:2379"]);
-    let observed = [(HOSTS[0], taken), (HOSTS[1], fresh()), (HOSTS[2], fresh())];
-    refused(
-        planned(three(), &observed),
-        &[Code::PortInUse],
-        &["something already answers on https://10.0.0.1:2379 (10.0.0.1)"],
     );
 }
 
