@@ -205,7 +205,7 @@ pub fn run(mut params: InventoryRequest, schema: VariableSchema, context: &Conte
     if params.gathers && unreadable.iter().chain(&secrets.unreadable).any(Unreadable::may_need_facts) {
         // A variable of one host may use the facts of the others.
         let unresolved = Unresolved { hosts: given.into_keys().collect(), facts: true, ..Unresolved::default() };
-        return Ok(Outcome::new(false).with("unresolved", unresolved));
+        return Ok(Outcome::of(false, json!({ "unresolved": unresolved })).untyped());
     }
 
     let current = params.current_dir.filter(|dir| dir.is_absolute()).or_else(|| std::env::current_dir().ok());
@@ -241,7 +241,7 @@ pub fn run(mut params: InventoryRequest, schema: VariableSchema, context: &Conte
     let (run_dir, answers) = (params.run_dir.as_deref().filter(|_| params.resolves), params.host_passwords.as_ref());
     let search = root_password::Search::new(&inventory, &secrets, steps, run_dir, answers, params.has_members)?;
     if let Some(unresolved) = inventory.unresolved(search.unasked_hosts()).filter(|_| params.resolves) {
-        return Ok(Outcome::new(false).with("unresolved", unresolved));
+        return Ok(Outcome::of(false, json!({ "unresolved": unresolved })).untyped());
     }
     findings.problems.extend(steps::mixed(&params.run_tags));
     findings.problems.extend(unreadable::problems(unreadable.iter().chain(&secrets.unreadable)));
