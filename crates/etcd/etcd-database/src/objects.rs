@@ -14,7 +14,7 @@ mod schema;
 #[cfg(test)]
 mod tests;
 /// The encoding of protobuf.
-pub(crate) mod wire;
+mod wire;
 
 pub use difference::{difference, lines};
 pub use object::{DecodedObject, DecodedValue};

@@ -1,17 +1,7 @@
 //! Reads a few fields of stored objects. Built-in ones are protobuf in an envelope, custom ones JSON.
 
-use crate::objects::wire::Fields;
+use prost::Message;
 use serde_json::Value;
-
-// The numbers of the fields in protobuf.
-const ENVELOPE_RAW: u64 = 2;
-const METADATA: u64 = 1;
-const SPEC: u64 = 2;
-const UID: u64 = 5;
-const DELETION_TIMESTAMP: u64 = 9;
-const OWNER_REFERENCES: u64 = 13;
-const OWNER_UID: u64 = 4;
-const VOLUME_NAME: u64 = 3;
 
 /// What the garbage collector goes by.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -24,16 +14,55 @@ pub struct ObjectMetadata {
     pub terminating: bool,
 }
 
+/// `runtime.Unknown`.
+#[derive(Message)]
+struct Envelope {
+    #[prost(bytes, tag = "2")]
+    raw: Vec<u8>,
+}
+
+#[derive(Message)]
+struct Object {
+    #[prost(message, tag = "1")]
+    metadata: Option<ObjectMeta>,
+}
+
+#[derive(Message)]
+struct ObjectMeta {
+    #[prost(string, tag = "5")]
+    uid: String,
+    #[prost(bytes, optional, tag = "9")]
+    deletion_timestamp: Option<Vec<u8>>,
+    #[prost(message, repeated, tag = "13")]
+    owner_references: Vec<OwnerReference>,
+}
+
+#[derive(Message)]
+struct OwnerReference {
+    #[prost(string, tag = "4")]
+    uid: String,
+}
+
+#[derive(Message)]
+struct Claim {
+    #[prost(message, tag = "2")]
+    spec: Option<ClaimSpec>,
+}
+
+#[derive(Message)]
+struct ClaimSpec {
+    #[prost(string, tag = "3")]
+    volume_name: String,
+}
+
 impl ObjectMetadata {
     /// `None` if the value is encrypted, or has another format.
     pub fn read(value: &[u8]) -> Option<Self> {
-        if let Some(metadata) = part(value, METADATA) {
-            let owners =
-                metadata.all(OWNER_REFERENCES).map(|owner| owner.message()?.text(OWNER_UID).map(str::to_owned));
+        if let Some(Object { metadata: Some(metadata) }) = protobuf(value) {
             return Some(Self {
-                uid: metadata.text(UID)?.to_owned(),
-                owners: owners.collect::<Option<_>>()?,
-                terminating: metadata.all(DELETION_TIMESTAMP).next().is_some(),
+                uid: metadata.uid,
+                owners: metadata.owner_references.into_iter().map(|owner| owner.uid).collect(),
+                terminating: metadata.deletion_timestamp.is_some(),
             });
         }
         let metadata = &json(value)?["metadata"];
@@ -48,14 +77,14 @@ impl ObjectMetadata {
 
 /// The volume that a `PersistentVolumeClaim` is bound to.
 pub fn claimed_volume(value: &[u8]) -> Option<String> {
-    let name = match part(value, SPEC) {
-        Some(spec) => spec.text(VOLUME_NAME)?.to_owned(),
+    let name = match protobuf::<Claim>(value) {
+        Some(claim) => claim.spec?.volume_name,
         None => json(value)?["spec"]["volumeName"].as_str()?.to_owned(),
     };
     (!name.is_empty()).then_some(name)
 }
 
-/// A built-in object begins with this. Its envelope, a `runtime.Unknown`, follows.
+/// A built-in object begins with this. Its envelope follows.
 pub(crate) const PROTOBUF: &[u8] = b"k8s\0";
 /// An encrypted value begins with this and `PROVIDER:VERSION:NAME:`.
 pub const ENCRYPTED: &[u8] = b"k8s:enc:";
@@ -65,10 +94,8 @@ pub fn is_encrypted(value: &[u8]) -> bool {
     value.starts_with(ENCRYPTED)
 }
 
-/// A message at the top of a built-in object.
-fn part(value: &[u8], number: u64) -> Option<Fields<'_>> {
-    let envelope = Fields::of(value.strip_prefix(PROTOBUF)?)?;
-    Fields::of(envelope.bytes(ENVELOPE_RAW))?.all(number).last()?.message()
+fn protobuf<T: Message + Default>(value: &[u8]) -> Option<T> {
+    T::decode(Envelope::decode(value.strip_prefix(PROTOBUF)?).ok()?.raw.as_slice()).ok()
 }
 
 fn json(value: &[u8]) -> Option<Value> {
