@@ -10,7 +10,7 @@ use crate::keyspace::live::{LiveKeyspace, MAX_TXN_OPERATIONS, is_too_large};
 use crate::keyspace::room::{self, QuotaRemedy};
 use crate::view::ClusterView;
 use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
-use etcd_errors::{Advice, Failure, Findings, listed, refusal, refused};
+use etcd_errors::{Advice, Failure, Findings, Setting, listed, refusal, refused};
 use etcd_facts::key_names::shown;
 use std::collections::BTreeMap;
 
@@ -144,7 +144,7 @@ impl<'a> KeyWriter<'a> {
         }
         Err(refused!(NoRoomForKeys;
             "the database has {size} bytes, and {cost} more would exceed its quota of {}: \
-             make room, or raise etcd_quota_backend_bytes", self.quota))
+             make room, or raise {}", self.quota, Setting::Quota))
     }
 
     /// Writes a key that leaves no room for a condition in its request. The condition is checked before the write, and afterwards in the

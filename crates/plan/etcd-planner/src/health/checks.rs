@@ -100,10 +100,11 @@ impl Finding {
         Self { urgency, message, code }
     }
 
-    /// Its message without the next step, which follows the first colon.
+    /// Its message without the next step, which follows the first colon. A member's error in parentheses may have colons too.
     #[must_use]
     pub fn headline(&self) -> &str {
-        self.message.split_once(": ").map_or(&self.message, |(headline, _)| headline)
+        let mut starts = self.message.match_indices(": ").map(|(end, _)| &self.message[..end]);
+        starts.find(|start| start.matches('(').count() == start.matches(')').count()).unwrap_or(&self.message)
     }
 }
 
@@ -177,5 +178,18 @@ impl<'a> Checks<'a> {
 
     pub(super) fn next_step(&self, remedy: Remedy<'_>) -> String {
         self.inventory.map_or_else(|| remedy.by_hand(), |inventory| inventory.next_step(remedy))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case("a is slow: move it: now", "a is slow"; "a next step")]
+    #[test_case("a is down (connect: refused): start it", "a is down (connect: refused)"; "an error in parentheses")]
+    #[test_case("a is slow", "a is slow"; "no next step")]
+    fn a_headline_ends_before_the_next_step(message: &str, expected: &str) {
+        assert_eq!(Finding::new(Check::Members, Urgency::Warning, message.into()).headline(), expected);
     }
 }
