@@ -31,16 +31,12 @@ options:
       - >
         V(listed): the snapshots on the host are looked at, and the newest ones verified, until one is
         whole.
-      - >
-        V(checked): refuses O(copy_to) and O(credentials) if they can never work, or if a bucket works only
-        with the settings that they would replace. Warns of installed destinations that they lack.
     type: str
     required: true
     choices:
       - taken
       - drilled
       - listed
-      - checked
   path:
     description:
       - >
@@ -55,17 +51,11 @@ options:
   copy_to:
     description:
       - >
-        Destinations that are to be installed, as in C(etcd_backup_copy_to). For O(state=checked), and for
-        O(state=taken) in check mode, which fails if the host does not reach one.
+        Destinations that are to be installed, as in C(etcd_backup_copy_to). For O(state=taken) in check
+        mode, which fails if the host does not reach one.
     type: list
     elements: raw
     default: []
-  dir:
-    description:
-      - >
-        With O(state=checked), the directory of the member's own snapshots, which is refused as a
-        destination.
-    type: path
   credentials:
     description:
       - Their C(etcd_backup_credentials), in JSON.
@@ -112,18 +102,6 @@ message:
   description: What was done, and by which member.
   type: str
   returned: O(state=taken) or O(state=drilled)
-backup:
-  description: >
-    The cluster's last backup: C(member), C(path), C(size), C(sha256), C(revision), C(cluster_version),
-    C(taken_at), C(copies), C(fingerprints), C(warnings).
-  type: dict
-  returned: O(state=taken), and not in check mode
-drill:
-  description: >
-    The last good drill on the host: C(path), C(taken_at), C(revision), C(total_keys), C(users),
-    C(roles), C(root_password_fits), C(seconds). Null before the first one.
-  type: dict
-  returned: O(state=drilled), and not in check mode
 snapshots:
   description: What there is on the host.
   type: dict
@@ -183,7 +161,7 @@ def main():
             "state": {
                 "type": "str",
                 "required": True,
-                "choices": ["taken", "drilled", "listed", "checked"],
+                "choices": ["taken", "drilled", "listed"],
             },
             "path": {
                 "type": "path",
@@ -195,9 +173,6 @@ def main():
                 "type": "list",
                 "elements": "raw",
                 "default": [],
-            },
-            "dir": {
-                "type": "path",
             },
             "credentials": {
                 "type": "str",

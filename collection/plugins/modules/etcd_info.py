@@ -425,7 +425,8 @@ etcd:
         (C(count), and a C(sample) of up to five with C(id) and the seconds C(ttl) that each lasts), the numbers
         of C(watchers) and C(writes), C(clients) such as V(Patroni cluster pg-main in /service), the number
         of all C(keys), the newest C(revision), and C(complete), which is false when only known prefixes were
-        looked at, and C(keys) may then include deleted ones; it is null while there is no leader.
+        looked at, and C(keys) may then include deleted ones; it is null while there is no leader. If there
+        are C(clients), C(known) has them as data.
       type: dict
       returned: success
     connection_error:

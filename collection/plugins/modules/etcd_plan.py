@@ -254,6 +254,11 @@ options:
     type: list
     elements: str
     default: []
+  done_of_jobs:
+    description:
+      - The RV(summary_of_jobs) of the run's previous round. With O(state=start).
+    type: dict
+    default: {}
   scanned:
     description:
       - >
@@ -1183,6 +1188,10 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
+            },
+            "done_of_jobs": {
+                "type": "dict",
+                "default": {},
             },
             "scanned": {
                 "type": "list",

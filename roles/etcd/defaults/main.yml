@@ -8,8 +8,8 @@ etcd_init: new
 etcd_preflight: skip
 etcd_learner: false
 etcd_zone: ""
-etcd_election_timeout: 1000
 etcd_heartbeat_interval: 100
+etcd_election_timeout: 1000
 etcd_quota_backend_bytes: 8589934592
 etcd_config_extra: {}
 etcd_tls: true

@@ -112,16 +112,16 @@ argument_specs:
             removed and created again, unless C(etcd_safeguard) is true. With V(false), the run fails if there
             is one.
         type: bool
-      etcd_election_timeout:
-        description:
-          - Milliseconds without a heartbeat after which a follower starts an election. The same on all members.
-        type: raw
-        default: 1000
       etcd_heartbeat_interval:
         description:
           - Milliseconds between the leader's heartbeats. The same on all members.
         type: raw
         default: 100
+      etcd_election_timeout:
+        description:
+          - Milliseconds without a heartbeat after which a follower starts an election. The same on all members.
+        type: raw
+        default: 1000
       etcd_quota_backend_bytes:
         description:
           - The maximum size of the database, in bytes. V(8GB) means 8 GiB.
