@@ -1,5 +1,6 @@
 //! Restoring snapshots whose revision no record has: of a cluster that never had a key, or whose last deletions are compacted.
 
+use super::restored::tool;
 use super::{ok, run};
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
@@ -23,7 +24,7 @@ fn the_bump_counts_from_the_revision_of_the_snapshot_by_version(commands: &[&str
         let member = cluster.member(0);
         let options = json!({
             "state": "restored", "path": path, "data_dir": member.data_dir(), "name": member.name(), "bump_revision": BUMP,
-            "initial_cluster": member.initial_cluster(), "initial_cluster_token": "again", "tool": version.executable("etcdutl"),
+            "initial_cluster": member.initial_cluster(), "initial_cluster_token": "again", "tool": tool(version),
         });
         assert_eq!(run(&options).unwrap()["restored"]["revision"], revision + BUMP, "{version:?}");
         assert_eq!(run(&options).unwrap()["changed"], false);
