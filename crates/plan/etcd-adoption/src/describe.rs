@@ -3,7 +3,7 @@
 use crate::report::AdoptionReport;
 use crate::{shared, variables};
 use etcd_config::file::to_yaml;
-use etcd_errors::{Command, Failure, Findings, Force, Playbook, Progress, listed, refusal};
+use etcd_errors::{Command, Failure, Findings, Force, Playbook, Progress, Refusal, listed, refusal};
 use etcd_facts::{Context, Diff, Installer, Instance, Listed, Object, Outcome};
 use etcd_os::files;
 use itertools::Itertools;
@@ -65,12 +65,7 @@ pub(crate) fn run(request: &DescribeRequest, context: &Context) -> Result<Outcom
     let clusters = clusters(&request.observed, &mut remarks);
     let mut findings = Findings::new(Progress::Unchanged);
     if clusters.is_empty() {
-        let is_k3s = request.observed.values().any(|host| matches!(host.installer, Some(Installer::K3s { .. })));
-        let next =
-            if is_k3s { "use k3s etcd-snapshot for its backups" } else { "start etcd, or name its hosts with -i" };
-        findings.problems.push(
-            refusal!(NothingToAdopt, ""; "no member was found that can be described ({}): {next}", remarks.join("; ")),
-        );
+        findings.problems.push(nothing_found(request, &remarks));
     }
     // An empty inventory is no reason to replace the one that exists.
     findings.report()?;
@@ -108,14 +103,8 @@ pub(crate) fn run(request: &DescribeRequest, context: &Context) -> Result<Outcom
         findings.problems.push(refusal!(NothingToAdopt, "", other = other; "{} exists, and has another content: delete it, or write another file: {other}", path.display()));
     }
     findings.report()?;
-    let mut outcome = Outcome::of(present.is_none(), ());
-    if present.is_none() {
-        outcome.diff.push(Diff::of(path.display().to_string(), "", text.clone()));
-        if !context.check_mode {
-            files::create_atomic(&path, text.as_bytes(), None, 0o644)
-                .map_err(|error| files::unwritten(&path, error))?;
-        }
-    }
+
+    let mut outcome = if present.is_none() { create(&path, &text, context)? } else { Outcome::of(false, ()) };
     let verb = if context.check_mode { "would be" } else { "is" };
     lines.push(format!("the inventory {verb} {}; nothing was changed on the hosts", path.display()));
     if refused.is_empty() {
@@ -123,6 +112,23 @@ pub(crate) fn run(request: &DescribeRequest, context: &Context) -> Result<Outcom
     }
     outcome.warnings = refused;
     Ok(outcome.map(|()| AdoptionReport::Described { inventory: text, report: lines }))
+}
+
+/// The refusal for hosts without a member. `remarks` say why each host is left out.
+fn nothing_found(request: &DescribeRequest, remarks: &[String]) -> Refusal {
+    let is_k3s = request.observed.values().any(|host| matches!(host.installer, Some(Installer::K3s { .. })));
+    let next = if is_k3s { "use k3s etcd-snapshot for its backups" } else { "start etcd, or name its hosts with -i" };
+    refusal!(NothingToAdopt, ""; "no member was found that can be described ({}): {next}", remarks.join("; "))
+}
+
+/// Creates the inventory file or, in check mode, predicts that.
+fn create(path: &Path, text: &str, context: &Context) -> Result<Outcome<()>, Failure> {
+    let mut outcome = Outcome::of(true, ());
+    outcome.diff.push(Diff::of(path.display().to_string(), "", text.to_owned()));
+    if !context.check_mode {
+        files::create_atomic(path, text.as_bytes(), None, 0o644).map_err(|error| files::unwritten(path, error))?;
+    }
+    Ok(outcome)
 }
 
 /// The commands that the user can run with the inventory at this path.

@@ -51,6 +51,16 @@ impl ClusterRecovery<'_> {
                 "the data of {} is damaged, and may be newer than that of {} ({}): to take what the data of all members gives: {salvage}; to continue without it: {force}",
                 with_logs(&damaged), from.host, own.log()));
         }
+
+        problems.extend(self.unseen_host_problems(from));
+        problems
+    }
+
+    /// The reasons against force-new-cluster that come from hosts which were not inspected.
+    fn unseen_host_problems(&self, from: &Member) -> Vec<Refusal> {
+        let name = &self.cluster.name;
+        let mut problems = Vec::new();
+
         let alive = self.alive_elsewhere();
         if !alive.is_empty() {
             problems.push(refusal!(HostUnreachable, name;

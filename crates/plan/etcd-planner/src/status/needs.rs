@@ -220,6 +220,19 @@ impl ClusterStatus<'_> {
             return Some(format!("{host} is not a member of cluster {name}{rest}"));
         };
 
+        self.trouble_of_listed(member, seen, listed, live, &reason)
+    }
+
+    /// What is wrong with a member that is in the member list. `reason` is its error, as a suffix for the message.
+    fn trouble_of_listed(
+        &self,
+        member: &Member,
+        seen: &Observed,
+        listed: &LiveMember,
+        live: &Live,
+        reason: &str,
+    ) -> Option<String> {
+        let (name, host, healthy) = (&self.cluster.name, &member.host, listed.healthy);
         let label = listed.label();
         if !listed.peer_urls.is_empty() && !is_at(listed, &member.peer_url) {
             let (id, url) = (&listed.id, &member.peer_url);
