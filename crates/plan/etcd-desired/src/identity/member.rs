@@ -1,13 +1,13 @@
 //! One member, from its host's variables.
 
-use super::addresses::{Locator, url};
+use super::addresses::{Addresses, Locator, url};
 use super::authority::{self, Names};
 use super::{Inventory, jobs, security};
 use crate::archive::VERSION;
 use crate::variables::{self, extra, urls};
 use etcd_cluster::membership::address;
 use etcd_errors::{Code, Findings, Force, Playbook, Refusal, refusal};
-use etcd_facts::{Member, Object, Presence, Trust};
+use etcd_facts::{Member, Object, Presence, Security, Trust};
 use etcd_pki::ca::Authority;
 use etcd_variables::{flag, text, text_or_default};
 use std::net::IpAddr;
@@ -21,74 +21,34 @@ pub(super) fn read(
     findings: &mut Findings,
 ) -> Option<Member> {
     let variables = params.variables(host);
-    let seq = sequence(params, hosts, host);
-    let name = name(cluster, host, variables, seq.as_ref().ok().copied().flatten());
-    let member = name.as_deref().unwrap_or(host);
-    let addresses = Locator { host, member, variables, cluster: hosts, resolved: params.resolved.as_ref() }.addresses();
-    // What is wrong with a port is already reported.
-    let port = |name| text_or_default(variables, name).parse::<u16>().ok().filter(|port| *port > 0);
-    let (client_port, peer_port) = (port("etcd_port"), port("etcd_peer_port"));
-    // Variables that could not be rendered are already reported.
-    let mut good = |names: &[&str], problem: Option<&Refusal>| {
-        let unreadable = params.is_unreadable(host, names);
-        findings.problems.extend(problem.filter(|_| !unreadable).cloned());
-        problem.is_none() && !unreadable
-    };
-    let checked = [
-        good(&["etcd_seq"], seq.as_ref().err()),
-        good(&["etcd_name"], name.as_ref().err()),
-        good(&["etcd_address", "ansible_host", "etcd_peer_address", "etcd_listen_address"], addresses.as_ref().err()),
-        good(&["etcd_port", "etcd_peer_port", "etcd_init"], None),
-    ];
-    if checked.contains(&false) {
-        return None;
-    }
-    let (seq, name, addresses, client_port, peer_port) =
-        (seq.ok()?, name.ok()?, addresses.ok()?, client_port?, peer_port?);
-    if client_port == peer_port {
-        findings.problems.push(refusal!(InvalidAddress, host;
-            "etcd_port and etcd_peer_port of {host} are both {client_port}: they must differ"));
-        return None;
-    }
+    let checked = CheckedIdentity::read(params, cluster, hosts, host, findings)?;
+    let CheckedIdentity { seq, ref name, ref addresses, client_port, .. } = checked;
+
     let (address, security) = (addresses.client.address, security::read(variables));
     let authority = params.authorities.of(variables);
     let peer_name = authority::peer_name(cluster, authority).filter(|_| security.issues());
-    let names = Names::of(host, &name, &addresses, variables, peer_name.as_deref());
+    let names = Names::of(host, name, addresses, variables, peer_name.as_deref());
     if let Some(authority) = authority {
         findings.problems.extend(names.problem(host, authority).filter(|_| params.certifies));
         report_expiry(authority, variables, params.certifies, findings);
     }
+
     // While a cluster moves to TLS, a member serves both to clients, and the run uses the scheme of its peer URL.
     let tls = security.tls && !params.plain_peers.iter().any(|plain| plain == host);
-    let (client_url, peer_url) =
-        (url(tls, &addresses.client.host, client_port), url(tls, &addresses.peer.host, peer_port));
-    let schemes: &[bool] = if security.plain_clients { &[true, false] } else { &[security.tls] };
-    let listeners = addresses.client_listeners();
-    let listen_client_urls: Vec<String> =
-        schemes.iter().flat_map(|tls| listeners.iter().map(|listener| url(*tls, listener, client_port))).collect();
-    let listen_peer_url = url(tls, addresses.peer_listener(), peer_port);
-    // `etcd_config_extra` may have http only on loopback.
-    let is_public = |url: &String| url.starts_with("http://") && !is_local(url);
-    let serves = |tls: &&bool| {
-        **tls == security.tls || urls(variables, "listen-client-urls").is_none_or(|own| own.iter().any(is_public))
-    };
-    let advertised = schemes.iter().filter(serves).map(|tls| url(*tls, &addresses.client.host, client_port));
-    let client_listener = url(tls, addresses.client_listener(), client_port);
-    let for_clients = urls(variables, "listen-client-urls").unwrap_or(vec![client_listener]);
-    let for_peers = urls(variables, "listen-peer-urls").unwrap_or(vec![listen_peer_url.clone()]);
+    let own = MemberUrls::of(&checked, variables, &security, tls);
 
     Some(Member {
         host: host.to_owned(),
-        name,
+        name: name.clone(),
         named_after_host: seq.is_none() && text(variables, "etcd_name").is_none(),
-        listens: [for_clients, for_peers].concat(),
-        metrics_url: metrics_url(variables, address, &client_url),
-        advertise_client_urls: advertised.collect(),
-        listen_client_urls,
-        listen_peer_url,
+        listens: own.listens,
+        metrics_url: metrics_url(variables, address, &own.client),
+        advertise_client_urls: own.advertised,
+        listen_client_urls: own.for_clients,
+        listen_peer_url: own.for_peers,
         peer_address: Some(addresses.peer.address).filter(|peer| *peer != address),
-        client_url,
-        peer_url,
+        client_url: own.client,
+        peer_url: own.peer,
         address,
         client_port,
         data_dir: text_or_default(variables, "etcd_data"),
@@ -132,6 +92,100 @@ pub(super) fn read(
         security,
         seq,
     })
+}
+
+/// The number, name, addresses and ports of a member.
+struct CheckedIdentity {
+    seq: Option<u32>,
+    name: String,
+    addresses: Addresses,
+    client_port: u16,
+    peer_port: u16,
+}
+
+impl CheckedIdentity {
+    /// `None` if one of them has a problem.
+    fn read(params: &Inventory, cluster: &str, hosts: &[String], host: &str, findings: &mut Findings) -> Option<Self> {
+        let variables = params.variables(host);
+        let seq = sequence(params, hosts, host);
+        let name = name(cluster, host, variables, seq.as_ref().ok().copied().flatten());
+        let member = name.as_deref().unwrap_or(host);
+        let addresses =
+            Locator { host, member, variables, cluster: hosts, resolved: params.resolved.as_ref() }.addresses();
+        // What is wrong with a port is already reported.
+        let port = |name| text_or_default(variables, name).parse::<u16>().ok().filter(|port| *port > 0);
+        let (client_port, peer_port) = (port("etcd_port"), port("etcd_peer_port"));
+
+        // Variables that could not be rendered are already reported.
+        let mut good = |names: &[&str], problem: Option<&Refusal>| {
+            let unreadable = params.is_unreadable(host, names);
+            findings.problems.extend(problem.filter(|_| !unreadable).cloned());
+            problem.is_none() && !unreadable
+        };
+        let checked = [
+            good(&["etcd_seq"], seq.as_ref().err()),
+            good(&["etcd_name"], name.as_ref().err()),
+            good(
+                &["etcd_address", "ansible_host", "etcd_peer_address", "etcd_listen_address"],
+                addresses.as_ref().err(),
+            ),
+            good(&["etcd_port", "etcd_peer_port", "etcd_init"], None),
+        ];
+        if checked.contains(&false) {
+            return None;
+        }
+
+        let (seq, name, addresses, client_port, peer_port) =
+            (seq.ok()?, name.ok()?, addresses.ok()?, client_port?, peer_port?);
+        if client_port == peer_port {
+            findings.problems.push(refusal!(InvalidAddress, host;
+            "etcd_port and etcd_peer_port of {host} are both {client_port}: they must differ"));
+            return None;
+        }
+        Some(Self { seq, name, addresses, client_port, peer_port })
+    }
+}
+
+/// The URLs of a member.
+struct MemberUrls {
+    client: String,
+    peer: String,
+    advertised: Vec<String>,
+    /// The listeners that the role would set.
+    for_clients: Vec<String>,
+    for_peers: String,
+    /// The listeners that it has with `etcd_config_extra`.
+    listens: Vec<String>,
+}
+
+impl MemberUrls {
+    /// `tls` is whether the run and the other members reach it with TLS.
+    fn of(identity: &CheckedIdentity, variables: &Object, security: &Security, tls: bool) -> Self {
+        let &CheckedIdentity { ref addresses, client_port, peer_port, .. } = identity;
+        let schemes: &[bool] = if security.plain_clients { &[true, false] } else { &[security.tls] };
+        let listeners = addresses.client_listeners();
+        let for_clients =
+            schemes.iter().flat_map(|tls| listeners.iter().map(|listener| url(*tls, listener, client_port)));
+        let for_peers = url(tls, addresses.peer_listener(), peer_port);
+
+        // `etcd_config_extra` may have http only on loopback.
+        let extra = urls(variables, "listen-client-urls");
+        let is_public = |url: &String| url.starts_with("http://") && !is_local(url);
+        let serves = |tls: &&bool| **tls == security.tls || extra.as_ref().is_none_or(|own| own.iter().any(is_public));
+        let advertised =
+            schemes.iter().filter(serves).map(|tls| url(*tls, &addresses.client.host, client_port)).collect();
+
+        let mut listens = extra.unwrap_or(vec![url(tls, addresses.client_listener(), client_port)]);
+        listens.extend(urls(variables, "listen-peer-urls").unwrap_or(vec![for_peers.clone()]));
+        Self {
+            client: url(tls, &addresses.client.host, client_port),
+            peer: url(tls, &addresses.peer.host, peer_port),
+            advertised,
+            for_clients: for_clients.collect(),
+            for_peers,
+            listens,
+        }
+    }
 }
 
 /// The facts of a CA that exists. `authority` is `None` if it is unusable.
