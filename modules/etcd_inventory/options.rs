@@ -43,6 +43,8 @@ pub(super) const OPTIONS: &[Opt] = &[
     Opt::new("resolves", Kind::Bool, &["Whether the caller can resolve host names on the hosts. If the inventory has such names, the module then returns only RV(unresolved). Otherwise it refuses them."]).default(Default::Bool(false)),
     Opt::new("gathers", Kind::Bool, &["Whether the caller would gather facts. If a variable may need them, the module then returns only RV(unresolved)."]).default(Default::Bool(false)),
     Opt::new("resolved", Kind::Dict, &["RV(unresolved) as C(asked), and as C(results) a list of pairs of a host and what M(quorum.etcd.etcd_resolve) returned there as C(etcd)."]),
+    Opt::new("earlier_hosts", Kind::Dict, &["RV(hosts) of an earlier call. A result with RV(unresolved) repeats it."]),
+    Opt::new("earlier_clusters", Kind::Dict, &["The same for RV(clusters)."]),
     Opt::new("host_passwords", Kind::Str, &["If RV(unresolved) asks for root's C(password), JSON with the lists C(hosts) and C(passwords): what M(quorum.etcd.etcd_resolve) returned on each."]).no_log(),
     Opt::new("run_dir", Kind::Path, &["With O(resolves), a private directory that is deleted after the run. It gets the root passwords that are neither in the inventory nor kept beside the CA."]),
     Opt::new("repairs", Kind::Bool, &["Whether a recovery configures the members, which a public root password does not prevent."]).default(Default::Bool(false)),

@@ -49,7 +49,7 @@ steps:
       for host in etcd-1 etcd-2 etcd-3; do
         url=https://$(<{{ bed_dir }}/$host/address):2380
         on $host sh -ec "cat >/root/all.db; rm -r /data/etcd /etc/etcd/member.json
-          etcdutl snapshot restore /root/all.db --data-dir /data/etcd --name $host --initial-cluster $host=$url --initial-advertise-peer-urls $url
+          ETCDCTL_API=3 \$(command -v etcdutl || command -v etcdctl) snapshot restore /root/all.db --data-dir /data/etcd --name $host --initial-cluster $host=$url --initial-advertise-peer-urls $url
           chown -R etcd: /data/etcd; systemctl start etcd" <{{ bed_dir }}/all.db
         await own $host put /whose $host
       done

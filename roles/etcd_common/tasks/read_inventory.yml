@@ -41,6 +41,8 @@
         only_tags: _etcd_only_tags
         skip_tags: ansible_skip_tags
         resolved: _etcd_resolved
+        earlier_hosts: _etcd_inventory.hosts
+        earlier_clusters: _etcd_inventory.clusters
         round: _etcd_round
         plain_peers: _etcd_plain_peers
   vars:

@@ -130,6 +130,9 @@ pub struct InventoryRequest {
     /// Whether the caller can have the hosts resolve names, and what they have answered.
     resolves: bool,
     resolved: Option<identity::Resolved>,
+    /// What an earlier call has returned as `hosts` and `clusters`.
+    earlier_hosts: Option<Object>,
+    earlier_clusters: Option<Object>,
     /// What the hosts have answered when asked for root's password, as JSON.
     host_passwords: Option<secrecy::SecretString>,
     /// Ansible's private directory for this run.

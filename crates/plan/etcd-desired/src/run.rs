@@ -34,14 +34,14 @@ pub fn run(mut params: InventoryRequest, schema: VariableSchema, context: &Conte
     if params.gathers && given.unreadable.iter().chain(&secrets.unreadable).any(Unreadable::may_need_facts) {
         // A variable of one host may use the facts of the others.
         let hosts = given.variables.into_keys().collect();
-        return Ok(asking(&Unresolved { hosts, facts: true, ..Unresolved::default() }));
+        return Ok(asking(&Unresolved { hosts, facts: true, ..Unresolved::default() }, &params));
     }
 
     let run = InventoryRun::read(&params, given, secrets, schema, &mut findings);
     let answers = params.host_passwords.as_ref();
     let search = Search::new(&run.inventory, &run.secrets, run.steps, run.run_dir(), answers, params.has_members)?;
     if let Some(unresolved) = run.inventory.unresolved(search.unasked_hosts()).filter(|_| params.resolves) {
-        return Ok(asking(&unresolved));
+        return Ok(asking(&unresolved, &params));
     }
 
     let mut clusters = run.clusters(&mut findings);
@@ -55,8 +55,16 @@ pub fn run(mut params: InventoryRequest, schema: VariableSchema, context: &Conte
 }
 
 /// The result with which the role asks the hosts, and then calls the module again.
-fn asking(unresolved: &Unresolved) -> Outcome {
-    Outcome::of(false, json!({ "unresolved": unresolved })).untyped()
+///
+/// It replaces the result of an earlier call, and so repeats that call's hosts and clusters: up to 2.18, ansible-core renders all
+/// `module_defaults` around a task, also for the tasks that ask.
+fn asking(unresolved: &Unresolved, params: &InventoryRequest) -> Outcome {
+    let mut values = json!({ "unresolved": unresolved });
+    if let (Some(hosts), Some(clusters)) = (&params.earlier_hosts, &params.earlier_clusters) {
+        values["hosts"] = json!(hosts);
+        values["clusters"] = json!(clusters);
+    }
+    Outcome::of(false, values).untyped()
 }
 
 /// The hosts' variables before they are parsed.

@@ -100,6 +100,18 @@ fn without_a_ca_the_hosts_are_asked_only_if_they_are_in_use() {
     }
 }
 
+#[test]
+fn a_later_reading_that_asks_keeps_the_hosts_and_clusters_of_the_earlier_one() {
+    let run = Run::on("healthy").configuring();
+    let earlier = run.finding(NONE).inventory().accepted();
+
+    let later = run.with(json!({ "earlier_hosts": earlier["hosts"], "earlier_clusters": earlier["clusters"] }));
+    let asking = later.begin().inventory().accepted();
+
+    assert_eq!(asking["unresolved"]["password"], true);
+    assert_eq!((&asking["hosts"], &asking["clusters"]), (&earlier["hosts"], &earlier["clusters"]));
+}
+
 #[test_case(["Theirs.1", "Theirs.1", "Theirs.1"]; "of all")]
 #[test_case(["", "", "Theirs.1"]; "of the only one that answers")]
 #[test_case(["Other.Cluster", "Theirs.1", "Theirs.1"]; "of most")]
