@@ -196,6 +196,14 @@ options:
         RV(unresolved) as C(asked), and as C(results) a list of pairs of a host and what
         M(quorum.etcd.etcd_resolve) returned there as C(etcd).
     type: dict
+  earlier_hosts:
+    description:
+      - RV(hosts) of an earlier call. A result with RV(unresolved) repeats it.
+    type: dict
+  earlier_clusters:
+    description:
+      - The same for RV(clusters).
+    type: dict
   host_passwords:
     description:
       - >
@@ -512,6 +520,12 @@ def main():
                 "default": False,
             },
             "resolved": {
+                "type": "dict",
+            },
+            "earlier_hosts": {
+                "type": "dict",
+            },
+            "earlier_clusters": {
                 "type": "dict",
             },
             "host_passwords": {
