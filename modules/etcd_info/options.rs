@@ -1,9 +1,9 @@
 //! The options of `etcd_info`.
 
 use ansible_protocol::{Default, Kind, Opt};
+use etcd_facts::RESTORE_RECORD;
 use etcd_observed::info::{BACKUP_STATUS_DIR, BINARY, UNIT};
 use etcd_pki::defaults::CERT_FILE;
-use etcd_snapshots::origin::RESTORE_RECORD;
 
 pub(super) const OPTIONS: &[Opt] = &[
     Opt::new("unit", Kind::Str, &["The systemd unit of the member."]).default(Default::Str(UNIT)),

@@ -2,6 +2,7 @@
 
 use crate::ids::{DIGITS, FROM, is_hex, is_list};
 use crate::series::{Series, SeriesEntry};
+use etcd_facts::RestoreRecord;
 use itertools::Itertools;
 
 /// How many earlier IDs a name has at most.
@@ -28,6 +29,13 @@ impl Lineage {
     #[must_use]
     pub fn of_path(path: &str) -> Self {
         Self::split(path.rsplit('/').next().unwrap_or(path)).map(|(_, lineage, _)| lineage).unwrap_or_default()
+    }
+
+    /// That of the cluster which a restore has created. Records of earlier releases have its source only in the snapshot's name.
+    #[must_use]
+    pub fn of_restore(record: &RestoreRecord) -> Self {
+        Self::of(std::iter::once(&record.cluster_id).chain(&record.restored_from))
+            .then(&Self::of_path(&record.snapshot))
     }
 
     /// Splits `STEM-ID[-from-ID.ID]-TIME-REVISION.db`, also that of a packed copy.

@@ -12,60 +12,59 @@ use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_database::member;
 use etcd_errors::{Failure, Findings, Force, refusal};
-use etcd_facts::{Phase, hex};
+use etcd_facts::{Phase, RESTORE_RECORD, ROLLBACK_RECORD, RestoreRecord, hex};
 use etcd_local::datadir;
 use etcd_os::files;
 use itertools::Itertools;
 use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::path::{Path, PathBuf};
 
 /// The key with the lineage, below [`BACKUPS`].
 const HISTORY: &str = "history";
 /// The record of the last backup, which earlier releases wrote too.
 const LAST: &str = "last";
-/// Where role `etcd_restore` records the last restore of a host.
-pub const RESTORE_RECORD: &str = "/var/lib/etcd-restore/restore.json";
 
-/// What those keys and that record say about lineages.
+/// What those keys say about lineages.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 struct Record {
     cluster_id: String,
     restored_from: Vec<String>,
-    /// The ID of the data that the restore has replaced.
-    former_cluster_id: Option<String>,
-    /// The path of the restored snapshot. Records of earlier releases have only that.
-    snapshot: String,
 }
 
 fn recorded(json: &[u8]) -> Lineage {
     let record: Record = serde_json::from_slice(json).unwrap_or_default();
     Lineage::of(std::iter::once(record.cluster_id).chain(record.restored_from))
-        .then(&Lineage::of_path(&record.snapshot))
+}
+
+/// The record of this host's last restore, if it has one that can be read.
+#[must_use]
+pub fn restore_record() -> Option<RestoreRecord> {
+    files::recorded(Path::new(RESTORE_RECORD))
 }
 
 /// The lineage of the cluster that this host's last restore has created. Empty without a readable record.
 pub fn last_restore() -> Lineage {
-    recorded(&std::fs::read(RESTORE_RECORD).unwrap_or_default())
+    restore_record().as_ref().map(Lineage::of_restore).unwrap_or_default()
 }
 
 /// The ID of the cluster that the restore of `held` has replaced with the data of a descendant. What the host has saved of it is not the
 /// past of `held`: it may be the empty cluster to which kubeadm gave the first ID again.
 #[must_use]
 pub fn displaced(held: &Lineage) -> Option<String> {
-    displaced_by(&std::fs::read(RESTORE_RECORD).ok()?, held)
+    displaced_by(&restore_record()?, held)
 }
 
-fn displaced_by(record: &[u8], held: &Lineage) -> Option<String> {
-    let former = Lineage::of(serde_json::from_slice::<Record>(record).ok()?.former_cluster_id);
-    let lineage = Some(recorded(record)).filter(|lineage| lineage.id() == held.id())?;
+fn displaced_by(record: &RestoreRecord, held: &Lineage) -> Option<String> {
+    let former = Lineage::of(&record.former_cluster_id);
+    let lineage = Some(Lineage::of_restore(record)).filter(|lineage| lineage.id() == held.id())?;
     lineage.earlier().iter().skip(1).find(|id| former.has(id)).cloned()
 }
 
 /// The cluster ID that this host's last rollback has given up.
 pub fn rolled_back() -> Option<String> {
-    recorded(&std::fs::read(etcd_facts::timelines::ROLLBACK_RECORD).ok()?).id().map(str::to_owned)
+    Lineage::of_restore(&files::recorded(Path::new(ROLLBACK_RECORD))?).id().map(str::to_owned)
 }
 
 /// The ID of this host's cluster, and those that the host's last restore has made it from.
@@ -81,8 +80,7 @@ pub fn of_cluster(id: u64) -> Lineage {
 pub fn contradiction(data_dir: &Path, wal_dir: Option<&Path>, backup_status: &Path) -> Option<PathBuf> {
     let identity =
         datadir::observe(data_dir, wal_dir).identity().filter(|_| member::is_bootstrapped(data_dir, wal_dir))?;
-    let restore: Value = files::recorded(Path::new(RESTORE_RECORD)).unwrap_or_default();
-    if restore["phase"] == json!(Phase::Restored) {
+    if restore_record().is_some_and(|record| record.phase == Phase::Restored) {
         return Some(RESTORE_RECORD.into());
     }
     let last = status::last_backup(backup_status).filter(|last| last.cluster_id == hex(identity.cluster_id))?;
@@ -162,20 +160,30 @@ pub fn refuse_foreign(connection: &Connection, path: &Path, origin: &str) -> Res
 
 #[cfg(test)]
 mod tests {
-    use super::{Lineage, displaced_by, json, recorded};
+    use super::{Lineage, RestoreRecord, displaced_by, recorded};
 
     #[test]
     fn the_record_of_an_earlier_release_has_the_source_in_a_name() {
-        let record = br#"{"cluster_id": "123456789abcdef", "snapshot": "h:/b/etcd-pg-0000000a-20260102T030405Z-7.db"}"#;
-        assert_eq!(recorded(record).ids(), ["01234567", "0000000a"]);
+        let (cluster_id, snapshot) = ("123456789abcdef".into(), "h:/b/etcd-pg-0000000a-20260102T030405Z-7.db".into());
+        let record = RestoreRecord { cluster_id, snapshot, ..RestoreRecord::default() };
+        assert_eq!(Lineage::of_restore(&record).ids(), ["01234567", "0000000a"]);
+    }
+
+    #[test]
+    fn a_key_without_a_record_has_no_lineage() {
         assert_eq!(recorded(b"no JSON").id(), None);
     }
 
     #[test]
     fn only_the_data_of_a_descendant_displaces_a_cluster() {
         let displaced = |former: &str, held: &str| {
-            let record = json!({ "cluster_id": "0000000c", "restored_from": ["0000000b", "279ea7f1"], "former_cluster_id": former });
-            displaced_by(record.to_string().as_bytes(), &Lineage::of([held]))
+            let record = RestoreRecord {
+                cluster_id: "0000000c".into(),
+                restored_from: vec!["0000000b".into(), "279ea7f1".into()],
+                former_cluster_id: Some(former.into()),
+                ..RestoreRecord::default()
+            };
+            displaced_by(&record, &Lineage::of([held]))
         };
         assert_eq!(displaced("279ea7f1aabbccdd", "0000000c").as_deref(), Some("279ea7f1"));
         assert_eq!(displaced("0000000b", "0000000c"), None);

@@ -9,17 +9,17 @@ mod timelines;
 
 use crate::settings::SourceSettings;
 use etcd_errors::Failure;
-use etcd_facts::Outcome;
 use etcd_facts::backup::Index;
+use etcd_facts::timelines::LastRestore;
+use etcd_facts::{Outcome, RestoreRecord};
 use etcd_local::datadir;
 use etcd_local::space::FileSystem;
-use etcd_os::files::recorded;
 use etcd_recording::RecordingFiles;
 use etcd_snapshots::{origin, status};
 use etcd_stores::{StoreAccess, StorePlace, destinations};
 use members::Members;
 use serde::Deserialize;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// The parameters of a listing.
 #[derive(Debug, Deserialize)]
@@ -55,15 +55,17 @@ impl Search {
     /// configures its member.
     pub fn on_host(&self, is_supervised: bool) -> Result<Outcome<Index>, Failure> {
         let disk = self.dirs.first().and_then(|dir| FileSystem::of(dir).ok().flatten());
-        let index = Index {
-            room: Some(disk.map_or(u64::MAX, |disk| disk.free.saturating_sub(disk.reserve()))),
-            cluster_id: self.cluster_id(is_supervised),
-            last: self.last_backup(),
-            restored: origin::last_restore().ids().to_vec(),
-            last_restore: recorded(Path::new(origin::RESTORE_RECORD)),
-            rolled_back: origin::rolled_back(),
-            ..Index::default()
-        };
+        let index =
+            Index {
+                room: Some(disk.map_or(u64::MAX, |disk| disk.free.saturating_sub(disk.reserve()))),
+                cluster_id: self.cluster_id(is_supervised),
+                last: self.last_backup(),
+                restored: origin::last_restore().ids().to_vec(),
+                last_restore: origin::restore_record()
+                    .map(|RestoreRecord { phase, rebuilt, target, .. }| LastRestore { phase, rebuilt, target }),
+                rolled_back: origin::rolled_back(),
+                ..Index::default()
+            };
         self.list(index, |place| !place.is_bucket())
     }
 

@@ -65,6 +65,8 @@ mod preflight;
 pub mod reboot;
 /// The status of a recorder.
 pub mod recorder;
+/// The record of a restore on a host.
+mod restore_record;
 /// What salvage finds.
 mod salvage;
 /// TLS and authentication.
@@ -129,6 +131,7 @@ pub use opening::Opening;
 pub use outcome::{Context, Diff, Outcome, Preview};
 pub use paths::{Denied, ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Disk, PeerConnection, Preflight};
+pub use restore_record::{RESTORE_RECORD, ROLLBACK_RECORD, RestoreRecord};
 pub use salvage::{LaterWrites, Salvaged};
 pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
 pub use selection::KeySelection;

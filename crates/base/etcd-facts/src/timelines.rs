@@ -94,9 +94,6 @@ pub struct Recipe {
     pub revision: i64,
 }
 
-/// Where a host keeps the record of a restore that was rolled back.
-pub const ROLLBACK_RECORD: &str = "/var/lib/etcd-restore/rolled-back.json";
-
 /// The part of a host's record of a restore that says how to repeat it.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct LastRestore {

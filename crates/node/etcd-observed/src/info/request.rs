@@ -1,11 +1,10 @@
 //! What to observe on a host and in its cluster.
 
 use etcd_cluster::connection::Connection;
-use etcd_facts::Jobs;
+use etcd_facts::{Jobs, RESTORE_RECORD};
 use etcd_host::running::{DATA_DIR, StartupFiles};
 use etcd_local::datadir::{self, DataDir};
 use etcd_pki::defaults::CERT_FILE;
-use etcd_snapshots::origin::RESTORE_RECORD;
 use secrecy::SecretString;
 use serde::Deserialize;
 use std::path::PathBuf;

@@ -156,6 +156,6 @@ pub(crate) fn in_use(code: Code, facts: &ClusterFacts<'_>, act: &str) -> Option<
     // Keys stay when their clients stop.
     let next =
         if live.is_empty() { "it has their keys, although no client is active now" } else { "stop its clients first" };
-    let users = [usage.clients.iter().cloned().map(String::from).collect(), live].concat().join(", ");
+    let users = [usage.clients.clone(), live].concat().join(", ");
     (!users.is_empty()).then(|| anyway(format!("cluster {name} is in use by {users}: {next}")))
 }

@@ -1,7 +1,7 @@
 //! The files and directories that a removal deletes, apart from the data and the jobs.
 
-use crate::common::restore_record::{FENCE, RESTORE_RECORD};
-use etcd_facts::{Directory, File, Job, MEMBER_RECORD, PASSWORD_FILE, PROGRAM, State};
+use crate::common::restore_record::FENCE;
+use etcd_facts::{Directory, File, Job, MEMBER_RECORD, PASSWORD_FILE, PROGRAM, RESTORE_RECORD, ROLLBACK_RECORD, State};
 use etcd_host::mark::PACKAGE_HOLDS;
 use etcd_host::unit_file;
 use itertools::Itertools;
@@ -18,7 +18,7 @@ const FILES: &[&str] = &[
     // The data that a restore has moved is kept.
     FENCE,
     RESTORE_RECORD,
-    etcd_facts::timelines::ROLLBACK_RECORD,
+    ROLLBACK_RECORD,
     "/etc/etcd/ca.crt",
     "/etc/etcd/server.crt",
     "/etc/etcd/server.key",

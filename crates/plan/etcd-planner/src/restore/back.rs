@@ -2,9 +2,8 @@
 
 use super::cluster::ClusterRestore;
 use super::plan::Plan;
-use crate::common::restore_record::RestoreRecord;
 use etcd_errors::{Command, Findings, Force, Manual, Playbook, Refusal, quoted, refusal};
-use etcd_facts::{DataState, Phase};
+use etcd_facts::{DataState, Phase, RestoreRecord};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -115,7 +114,7 @@ impl ClusterRestore<'_> {
                 refusal.or(&purpose, restore(&format!("{host}:{file}")).after(Manual::RepairHost))
             })
         } else {
-            refusal!(RollbackImpossible, empty.join(","), finish = note.same_again(self),
+            refusal!(RollbackImpossible, empty.join(","), finish = self.same_again(note),
                 restore = Command::again().set("etcd_snapshot", "FILE").force(Force::Restore);
                 "{cause}; finish the restore: {finish}, or restore another snapshot: {restore}")
         })

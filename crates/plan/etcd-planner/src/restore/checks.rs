@@ -2,7 +2,6 @@
 
 use super::cluster::{ClusterRestore, saved_members};
 use crate::common::cluster::{in_use, non_empty};
-use crate::common::restore_record::RestoreRecord;
 use crate::common::{hosts, kubernetes, live};
 use etcd_catalog::Lineage;
 use etcd_cluster::membership::address;
@@ -170,7 +169,7 @@ impl ClusterRestore<'_> {
     /// The cluster IDs that the hosts have, and those that they were restored from.
     fn own_history(&self) -> Lineage {
         let held = Lineage::of(self.seen.values().filter_map(|observed| observed.data.cluster_id.as_ref()));
-        let restored = self.notes.values().map(RestoreRecord::lineage);
+        let restored = self.notes.values().map(Lineage::of_restore);
         let restored = restored.filter(|lineage| lineage.id().is_some_and(|id| held.has(id)));
         restored.fold(held.clone(), |all, lineage| all.then(&lineage))
     }

@@ -4,8 +4,7 @@ use super::plan::Plan;
 use super::request::RestoreRequest;
 use crate::common::cluster::ClusterFacts;
 use crate::common::observed::Observed;
-use crate::common::restore_record::RestoreRecord;
-use etcd_facts::{Listed, Live, Snapshot};
+use etcd_facts::{Listed, Live, RestoreRecord, Snapshot};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 

@@ -4,10 +4,10 @@ use super::cluster::{ClusterRestore, saved_members};
 use super::interrupted::Continuation;
 use super::plan::Plan;
 use crate::common::observed::Observed;
-use crate::common::restore_record::{RestoreRecord, or_put_back};
+use crate::common::restore_record::{self, or_put_back};
 use crate::common::{identity, kubernetes, moved, v2};
 use etcd_errors::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Data, DataState, MAX_BUMP, Phase, Snapshot, clock};
+use etcd_facts::{Data, DataState, MAX_BUMP, Phase, RestoreRecord, Snapshot, clock};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -63,7 +63,8 @@ impl ClusterRestore<'_> {
 
         let asides = notes.iter().flat_map(|(host, note)| note.asides.iter().map(move |path| format!("{host}:{path}")));
         let had_data = notes.values().any(|note| note.former != DataState::Absent);
-        let rollback = notes.values().next().and_then(|note| note.rollback(self.cluster, notes.values()));
+        let rollback =
+            notes.values().next().and_then(|note| restore_record::rollback(note, self.cluster, notes.values()));
         let back = rollback.as_ref().map(|rollback| format!(", or {rollback}, which puts the previous data back"));
         Plan {
             moves,
@@ -136,7 +137,7 @@ impl ClusterRestore<'_> {
             (Some(unverified), None) => unverified,
             (Some(unverified), Some(note)) => {
                 let finish = format!("to finish the interrupted restore of cluster {}:", self.name());
-                unverified.or(&finish, note.same_again(self))
+                unverified.or(&finish, self.same_again(note))
             }
         }
     }

@@ -2,9 +2,9 @@
 
 use super::cluster::ClusterRestore;
 use crate::common::cluster::non_empty;
-use crate::common::restore_record::{RestoreRecord, or_put_back};
+use crate::common::restore_record::{self, or_put_back};
 use etcd_errors::{Command, Findings, Force, Playbook, Refusal, refusal};
-use etcd_facts::{Phase, Snapshot};
+use etcd_facts::{Phase, RestoreRecord, Snapshot};
 
 /// How a restore deals with earlier ones.
 #[derive(Debug)]
@@ -92,7 +92,7 @@ impl ClusterRestore<'_> {
             return None;
         };
         let rollback = self.rollback(note);
-        let refusal = refusal!(OtherRestore, name, finish = note.same_again(self), force = Force::Restore;
+        let refusal = refusal!(OtherRestore, name, finish = self.same_again(note), force = Force::Restore;
             "the interrupted restore of cluster {name} has {cause}: finish it with {finish}{}, {replace} {force}",
             or_put_back(rollback.as_ref()));
         Some(refusal.suggesting(rollback))
@@ -113,7 +113,7 @@ impl ClusterRestore<'_> {
 
     /// The command that undoes the restore, if that is possible.
     pub(super) fn rollback(&self, note: &RestoreRecord) -> Option<Command> {
-        note.rollback(self.cluster, self.notes.values())
+        restore_record::rollback(note, self.cluster, self.notes.values())
     }
 
     /// The state of the cluster if the run stops before it changes anything.
@@ -123,7 +123,7 @@ impl ClusterRestore<'_> {
             Some(note) => format!(
                 "the interrupted restore of cluster {} is unchanged, and etcd stays down on its hosts until the restore is finished, with {}{}",
                 self.name(),
-                note.same_again(self),
+                self.same_again(note),
                 if self.rollback(note).is_some() { ", or undone, with -t etcd_rollback" } else { "" }
             ),
         }

@@ -1,8 +1,7 @@
 //! The plan of a restore, which the role passes from one call to the next.
 
 use crate::common::kubernetes::Release;
-use crate::common::restore_record::RestoreRecord;
-use etcd_facts::Snapshot;
+use etcd_facts::{RestoreRecord, Snapshot};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -3,10 +3,10 @@
 use super::plan::Plan;
 use crate::common::answers::HostResults;
 use crate::common::cluster::{ClusterFacts, non_empty};
-use crate::common::jobs;
 use crate::common::live::Listing;
 use crate::common::logins::unknown_password;
 use crate::common::observed::Observed;
+use crate::common::{jobs, restore_record};
 use etcd_errors::{ErrorKind, Failure, Findings, Force, Playbook, listed, refusal};
 use etcd_facts::{AuthState, Cluster, Contents, Job, Live, Member, Snapshot};
 use itertools::Itertools;
@@ -82,7 +82,8 @@ pub fn check_result(request: &RestoreCheckRequest, findings: &mut Findings) -> R
     }
     let name = &cluster.name;
     let restore = plan.notes.values().next().filter(|_| !plan.rollback);
-    let (purpose, remedy) = match restore.and_then(|note| note.rollback(cluster, plan.notes.values())) {
+    let (purpose, remedy) = match restore.and_then(|note| restore_record::rollback(note, cluster, plan.notes.values()))
+    {
         Some(rollback) => ("to put the previous data back:", rollback),
         None => ("to find out what is wrong with a member:", Playbook::Recover.run()),
     };

@@ -3,11 +3,10 @@
 use self::Step::{Preparing, Replacing, Starting};
 use super::plan::Plan;
 use crate::common::kubernetes::Release;
-use crate::common::restore_record::{FENCE, RESTORE_RECORD, RestoreRecord};
+use crate::common::restore_record::FENCE;
 use crate::common::steps::{StepList, Task};
 use etcd_errors::Refusal;
-use etcd_facts::timelines::ROLLBACK_RECORD;
-use etcd_facts::{Context, Directory, File, MEMBER_RECORD, Phase};
+use etcd_facts::{Context, Directory, File, MEMBER_RECORD, Phase, RESTORE_RECORD, ROLLBACK_RECORD, RestoreRecord};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -217,12 +216,12 @@ impl Plan {
     fn files(&self, note: Option<&RestoreRecord>, has_unit: bool) -> Files {
         let (starts, ends) =
             if self.rollback { (Phase::Returned, Phase::Returned) } else { (Phase::Starting, Phase::Restored) };
-        let noted = |phase| note.map(|note| note.file(phase));
+        let noted = |phase| note.map(|note| record_file(note, phase));
         // The restored member has another ID. The record of the host's member is written again once it serves.
         // Any other supervisor keeps its member down once it is stopped.
         let fencing = [fence(), File::absent(MEMBER_RECORD)].into_iter().filter(|_| has_unit && note.is_some());
         Files {
-            stop: note.map(|note| note.file(note.phase)).into_iter().chain(fencing).collect(),
+            stop: note.map(|note| record_file(note, note.phase)).into_iter().chain(fencing).collect(),
             // The record is kept until the restore is checked, because only it shows what is left to do.
             start: noted(starts).into_iter().chain([File::absent(FENCE)]).collect(),
             end: match noted(ends) {
@@ -249,13 +248,11 @@ impl Plan {
     }
 }
 
-impl RestoreRecord {
-    /// The file with the record for this phase.
-    fn file(&self, phase: Phase) -> File {
-        let note = Self { phase, ..self.clone() };
-        let content = serde_json::to_string_pretty(&note).unwrap_or_default() + "\n";
-        File::text(RESTORE_RECORD, content).mode("0600")
-    }
+/// The file with the record in this phase.
+fn record_file(note: &RestoreRecord, phase: Phase) -> File {
+    let note = RestoreRecord { phase, ..note.clone() };
+    let content = serde_json::to_string_pretty(&note).unwrap_or_default() + "\n";
+    File::text(RESTORE_RECORD, content).mode("0600")
 }
 
 fn fence() -> File {
