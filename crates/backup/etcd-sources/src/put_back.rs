@@ -131,21 +131,11 @@ impl PutBack<'_> {
         block_on(Box::pin(self.put_back(past, mode)))
     }
 
-    async fn put_back(&self, past: Past, mode: Mode<'_>) -> Result<PutBackReport, Failure> {
+    async fn put_back(&self, mut past: Past, mode: Mode<'_>) -> Result<PutBackReport, Failure> {
         let (scope, source, own_revision) =
             (self.scope, past.described(), past.origin.is_none().then_some(past.revision));
         let live = LiveKeyspace::connect(self.connection).await?;
-        let (mut then, mut now) = (past.keys, scope.read(&live, 0).await?);
-        for keys in [&mut then, &mut now] {
-            keys.retain(|key, _| !key.starts_with(OWN));
-        }
-        // The changes to undo may have created all of the keys.
-        if then.keys().any(|key| scope.selects(key)) || !self.allowed.delete || past.until.is_none() {
-            scope.check(&source, &then, &now)?;
-        }
-
-        // A scope also has the keys that only the checks need.
-        then.retain(|key, _| scope.selector.has(key));
+        let (then, now) = self.keys_to_compare(&live, &mut past, &source).await?;
         let mut differences = differences(&then, &now);
         differences.retain(|one| scope.selector.has(one.key));
 
@@ -155,24 +145,11 @@ impl PutBack<'_> {
             "{source} has {} keys {selection}; the cluster has {same} of them with the same value",
             then.len()
         )];
-        let spared = match &past.until {
-            Some(until) => {
-                let undo = Undo { before: past.revision, until, recorded: self.recorded };
-                Box::pin(undo.spare(&live, &differences, &now)).await
-            }
-            None => Spared::default(),
-        };
+        let spared = self.spared(&live, &past, &differences, &now).await;
         let fate = |one: &KeyDifference<'_>| spared.fates.get(one.key).copied().unwrap_or(Fate::of(one, self.allowed));
 
         let mut due = Vec::from_iter(differences.iter().filter(|one| fate(one).writes()));
-        let notes = if let Some(namespace) = &scope.namespace {
-            namespace.check_exists(&due, &now)?;
-            namespace.check_claims(&due)?;
-            namespace.order(&mut due);
-            namespace.notes(&live, &due, &now).await?
-        } else {
-            Box::pin(crate::namespace::of_strays(&live, &due)).await
-        };
+        let notes = self.check_and_order(&live, &mut due, &now).await?;
 
         let report = |left: &UnwrittenKeys<'_>, is_predicted: bool| {
             let fates = Fates::new(&differences, |one| match left.get(one.key) {
@@ -208,5 +185,56 @@ impl PutBack<'_> {
             ));
         }
         Ok(written)
+    }
+
+    /// Takes the keys out of `past`, reads those of the cluster, and checks the scope against both.
+    async fn keys_to_compare(
+        &self,
+        live: &LiveKeyspace,
+        past: &mut Past,
+        source: &str,
+    ) -> Result<(StoredKeys, StoredKeys), Failure> {
+        let scope = self.scope;
+        let (mut then, mut now) = (std::mem::take(&mut past.keys), scope.read(live, 0).await?);
+        for keys in [&mut then, &mut now] {
+            keys.retain(|key, _| !key.starts_with(OWN));
+        }
+        // The changes to undo may have created all of the keys.
+        if then.keys().any(|key| scope.selects(key)) || !self.allowed.delete || past.until.is_none() {
+            scope.check(source, &then, &now)?;
+        }
+
+        // A scope also has the keys that only the checks need.
+        then.retain(|key, _| scope.selector.has(key));
+        Ok((then, now))
+    }
+
+    /// The keys that stay as they are, because they were changed after `until_revision`.
+    async fn spared<'k>(
+        &self,
+        live: &LiveKeyspace,
+        past: &Past,
+        differences: &[KeyDifference<'k>],
+        now: &StoredKeys,
+    ) -> Spared<'k> {
+        let Some(until) = &past.until else { return Spared::default() };
+        let undo = Undo { before: past.revision, until, recorded: self.recorded };
+        Box::pin(undo.spare(live, differences, now)).await
+    }
+
+    /// Checks and orders the writes to a Kubernetes namespace, and returns the notes for the report.
+    async fn check_and_order(
+        &self,
+        live: &LiveKeyspace,
+        due: &mut [&KeyDifference<'_>],
+        now: &StoredKeys,
+    ) -> Result<Vec<String>, Failure> {
+        let Some(namespace) = &self.scope.namespace else {
+            return Ok(Box::pin(crate::namespace::of_strays(live, due)).await);
+        };
+        namespace.check_exists(due, now)?;
+        namespace.check_claims(due)?;
+        namespace.order(due);
+        namespace.notes(live, due, now).await
     }
 }

@@ -198,6 +198,18 @@ fn suffices(config: &Config, record: &Value, me: Me, memory: &Memory) -> bool {
     !me.able || !is_outdated && !is_lost && arrivals::are_served(config, &memory.copied, &recorded, since)
 }
 
+/// How long this member has waited so far.
+fn waited(memory: &Memory, is_claimed: bool) -> Waited {
+    Waited {
+        begun: memory.begun.as_second(),
+        now: clock::now().as_second(),
+        since_begin: memory.start.elapsed(),
+        unclaimed: if is_claimed { Duration::ZERO } else { memory.unclaimed.elapsed() },
+        claimed: memory.claim.map_or(Duration::ZERO, |(_, since)| since.elapsed()),
+        released: memory.released,
+    }
+}
+
 /// Reads the keys once, and returns the result if there is one already.
 async fn next(config: &Config, client: &MemberClient, me: Me, memory: &mut Memory) -> Result<Option<Turn>, Failure> {
     let keys = keys::read(client).await?;
@@ -211,17 +223,11 @@ async fn next(config: &Config, client: &MemberClient, me: Me, memory: &mut Memor
         claimed: keys.claim.is_some(),
         no_space: memory.no_space,
     };
-    let waited = Waited {
-        begun: memory.begun.as_second(),
-        now: clock::now().as_second(),
-        since_begin: memory.start.elapsed(),
-        unclaimed: if keys.claim.is_none() { memory.unclaimed.elapsed() } else { Duration::ZERO },
-        claimed: memory.claim.map_or(Duration::ZERO, |(_, since)| since.elapsed()),
-        released: memory.released,
-    };
+    let waited = waited(memory, seen.claimed);
     let patience = Patience { window: config.window, grace: config.grace, timeout: config.timeout };
     let claimant = keys.claim.as_ref().and_then(|(_, claim)| claim["member"].as_str()).unwrap_or("another member");
     let seconds = waited.claimed.as_secs();
+
     match decide(me, seen, waited, patience) {
         Step::Wait => Ok(None),
         Step::Done => Ok(keys.last.map(|(_, last)| Turn::Done(last))),

@@ -11,10 +11,10 @@ use etcd_cluster::block_on;
 use etcd_database::VerifiedFile;
 use etcd_errors::{ErrorKind, Failure, Fault};
 use etcd_facts::backup::Backup;
-use etcd_facts::{Context, clock, hex};
+use etcd_facts::{Context, Outcome, clock, hex};
 use etcd_host::kubernetes::{self, Component, Manifests};
 use etcd_os::files;
-use etcd_snapshots::{Save, SavedSnapshot, WrittenSnapshot, continuity, origin, server_keys};
+use etcd_snapshots::{Save, SaveReport, SavedSnapshot, WrittenSnapshot, continuity, origin, server_keys};
 use jiff::Timestamp;
 use std::path::Path;
 use std::time::Instant;
@@ -24,31 +24,19 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
     let connection = config.connection()?;
     let series = config.series(mine.cluster_id);
     let mut notes = expiry::Notes { warnings: mine.warnings.clone(), ..expiry::Notes::default() };
-    let label = label(config, mine).unwrap_or_else(|failure| {
-        notes
-            .warnings
-            .push(format!("the name of the snapshot does not say whether the cluster was restored: {failure}"));
-        config.label(mine.cluster_id)
-    });
-    if let Some(server) = api_server_keys().filter(|_| mine.claim.is_some()) {
-        let recorded =
-            block_on(async { server_keys::record(&keys::connect(config, keys::LOOK).await?, &server).await });
-        notes.warnings.extend(recorded.err().map(|failure| failure.msg));
-    }
+    let label = label_or_plain(config, mine, &mut notes);
+    record_server_keys(config, mine, &mut notes);
+
     let budget = DiskBudget::observe(config)?;
     if let Some(budget) = budget {
         budget.admit_next(&config.dir, &series, &mut notes)?;
     }
     let params = Save::in_dir(connection, config.dir.clone(), config.prefix.clone(), label);
-    let save = || block_on(etcd_snapshots::save(&params, &Context::default()));
-    let mut outcome = save().or_else(|failure| {
-        let is_freed = failure.kind == ErrorKind::Io
-            && expiry::make_room(&config.dir, config.retention(), &series, Series::entry, &mut notes);
-        if is_freed { save() } else { Err(failure) }
-    })?;
+    let mut outcome = save(config, &params, &series, &mut notes)?;
     let SavedSnapshot { path, taken_at, written, .. } = outcome.values.snapshot;
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
     let found = check(&path, written.as_ref())?;
+
     let taken = Taken {
         series: &series,
         retention: config.retention(),
@@ -60,17 +48,10 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         is_claimed: mine.claim.is_some(),
     };
     notes.warnings.append(&mut outcome.warnings);
-    if config.deletes_snapshots() {
-        notes
-            .warnings
-            .extend(continuity::mark_new_history(&config.dir, &series, &name).err().map(|failure| failure.msg));
-    }
     // Not earlier: if the new one is damaged, the old ones are needed.
-    expiry::rotate(&config.dir, &taken, &mut notes);
-    if let Some(budget) = budget {
-        budget.enforce(&config.dir, &series, &mut notes);
-    }
+    expire(config, &taken, budget, &mut notes);
     let copies = destinations::copy_to_all(config, &taken, &taken_at, &mut notes)?;
+
     Ok(Backup {
         cluster: config.cluster.clone(),
         cluster_id: hex(mine.cluster_id),
@@ -89,6 +70,52 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         warnings: notes.warnings,
         ended_copies: notes.ended_copies,
         deleted: notes.deleted,
+    })
+}
+
+/// Records the keys of the API server in the cluster, if this member has the claim. A failure is a warning.
+fn record_server_keys(config: &Config, mine: &Mine, notes: &mut expiry::Notes) {
+    if let Some(server) = api_server_keys().filter(|_| mine.claim.is_some()) {
+        let recorded =
+            block_on(async { server_keys::record(&keys::connect(config, keys::LOOK).await?, &server).await });
+        notes.warnings.extend(recorded.err().map(|failure| failure.msg));
+    }
+}
+
+/// Saves the snapshot. After an I/O error, it tries once more if old snapshots could be deleted.
+fn save(
+    config: &Config,
+    params: &Save,
+    series: &Series,
+    notes: &mut expiry::Notes,
+) -> Result<Outcome<SaveReport>, Failure> {
+    let save = || block_on(etcd_snapshots::save(params, &Context::default()));
+    save().or_else(|failure| {
+        let is_freed = failure.kind == ErrorKind::Io
+            && expiry::make_room(&config.dir, config.retention(), series, Series::entry, notes);
+        if is_freed { save() } else { Err(failure) }
+    })
+}
+
+/// Deletes the local snapshots that the retention or the disk budget does not keep.
+fn expire(config: &Config, taken: &Taken<'_>, budget: Option<DiskBudget>, notes: &mut expiry::Notes) {
+    if config.deletes_snapshots() {
+        notes.warnings.extend(
+            continuity::mark_new_history(&config.dir, taken.series, taken.name).err().map(|failure| failure.msg),
+        );
+    }
+    expiry::rotate(&config.dir, taken, notes);
+    if let Some(budget) = budget {
+        budget.enforce(&config.dir, taken.series, notes);
+    }
+}
+
+/// The cluster's part of the name. If its lineage cannot be read, that is only its ID, with a warning.
+fn label_or_plain(config: &Config, mine: &Mine, notes: &mut expiry::Notes) -> String {
+    label(config, mine).unwrap_or_else(|failure| {
+        let warning = format!("the name of the snapshot does not say whether the cluster was restored: {failure}");
+        notes.warnings.push(warning);
+        config.label(mine.cluster_id)
     })
 }
 

@@ -55,6 +55,7 @@ pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreRep
         Some(snapshot) if !path.exists() => (snapshot, true),
         _ => (etcd_database::verify(path, params.without_hash)?, false),
     };
+
     let seen = ObservedData::observe(&wanted.data_dir, wanted.wal_dir.as_deref())?;
     let target = Target::of(&seen);
     let mut outcome = etcd_snapshots::verified::describe(path, &snapshot, &etcd_database::StoredKeys::new());
@@ -65,6 +66,7 @@ pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreRep
         cluster_id: hex(wanted.cluster_id),
         ..Restored::default()
     };
+
     if is_there(&wanted, &seen)? {
         check_origin(params, &wanted, &seen, &snapshot)?;
         match storage::refuse_restore_at_work(&seen) {
@@ -78,17 +80,40 @@ pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreRep
         restored.revision = member::revision(&seen.data.path).ok();
         return Ok(outcome.map(|snapshot| RestoreReport { snapshot, restored }));
     }
+
+    let run = Run { params, context, begin, wanted, snapshot, comes, seen: &seen };
+    let restored = replace(run, &target, restored, &mut outcome)?;
+    Ok(outcome.map(|snapshot| RestoreReport { snapshot, restored }))
+}
+
+/// What a run knows before it changes anything.
+struct Run<'a> {
+    params: &'a Restore,
+    context: &'a Context,
+    begin: Instant,
+    wanted: Wanted,
+    snapshot: VerifiedFile,
+    /// Whether the copy of the file to this host is only predicted.
+    comes: bool,
+    seen: &'a ObservedData,
+}
+
+/// Replaces the existing data with that of the file, and completes the report of the member.
+fn replace(
+    run: Run<'_>,
+    target: &Target,
+    mut restored: Restored,
+    outcome: &mut Outcome<etcd_facts::Snapshot>,
+) -> Result<Restored, Failure> {
+    let Run { params, context, begin, wanted, snapshot, comes, seen } = run;
+    let path = params.path.as_path();
     check_token(&wanted, &snapshot, path)?;
     let tool = Tool::predicted(params).filter(|_| context.check_mode).map_or_else(|| Tool::of(params), Ok)?;
     check_version(&tool, &snapshot, path)?;
     target.check_room(&wanted.data_dir, snapshot.size, tool.needs_bumped_copy(&wanted), comes.then_some(path))?;
-    let time = params.rename_time.clone().unwrap_or_else(|| clock::compact(clock::now()));
-    if clock::read_compact(&time).is_none() {
-        let msg =
-            format!("rename_time must be a time in UTC such as 20260102T030405Z, got {time}; nothing was changed");
-        return Err(Failure::invalid_option(msg));
-    }
-    let plan = plan_rename(&seen, &time)?;
+
+    let time = rename_time(params)?;
+    let plan = plan_rename(seen, &time)?;
     let bump = wanted.bump;
     let text = |path: &Path| path.display().to_string();
     restored = Restored {
@@ -101,18 +126,15 @@ pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreRep
         tool_version: tool.version.map(|version| version.to_string()),
         ..restored
     };
-    match DataLock::take(&seen) {
+
+    match DataLock::take(seen) {
         Err(_) if context.check_mode && params.predicted.iter().any(etcd_facts::stops_member) => {}
         Err(failure) if context.check_mode => outcome.warn(format!("{}; a real run would fail here", failure.msg)),
         Err(failure) => return Err(failure),
         Ok(_) if context.check_mode => outcome.warnings.extend(V2Keys::of(&wanted, &time).map(|keys| keys.warning())),
         // The lock is held until the end, because etcd waits for it before it opens the old database.
         Ok(_guard) => {
-            record::check(params.restore_record.as_deref(), &wanted)?;
-            if now(&seen) != seen.identity {
-                let data_dir = wanted.data_dir.display();
-                return Err(refused!(OtherRun; "{data_dir} has just been changed by another run: run it again"));
-            }
+            check_no_other_run(params, &wanted, seen)?;
             let made = target.make(&wanted.for_tool(&snapshot.contents), &tool, path, snapshot.sealed)?;
             // A rollback changes the record before it checks for running restores, so it cannot be missed here.
             record::check(params.restore_record.as_deref(), &wanted)?;
@@ -121,16 +143,43 @@ pub fn restore(params: &Restore, context: &Context) -> Result<Outcome<RestoreRep
                 outcome.warn(keys.warning());
             }
             storage::apply(&plan.steps)?;
-            made.put(&target).and_then(|()| check(&wanted, &seen)).map_err(|error| failed(&wanted, &plan, &error))?;
+            made.put(target).and_then(|()| check(&wanted, seen)).map_err(|error| failed(&wanted, &plan, &error))?;
             restored.revision = Some(made.revision);
             restored.duration_seconds = Some((begin.elapsed().as_secs_f64() * 1000.0).round() / 1000.0);
         }
     }
+
+    outcome.diff.push(diff(&wanted, seen));
+    outcome.changed = true;
+    Ok(restored)
+}
+
+/// Refuses if another run has changed the record or the data since they were observed.
+fn check_no_other_run(params: &Restore, wanted: &Wanted, seen: &ObservedData) -> Result<(), Failure> {
+    record::check(params.restore_record.as_deref(), wanted)?;
+    if now(seen) != seen.identity {
+        let data_dir = wanted.data_dir.display();
+        return Err(refused!(OtherRun; "{data_dir} has just been changed by another run: run it again"));
+    }
+    Ok(())
+}
+
+/// Whose data the directory has before and after the restore.
+fn diff(wanted: &Wanted, seen: &ObservedData) -> Diff {
     let before = if seen.identity == DataDir::Absent { String::new() } else { format!("{}\n", seen.identity) };
     let after = format!("data of {}\n", wanted.identity());
-    outcome.diff.push(Diff::of(wanted.data_dir.to_string_lossy(), before, after));
-    outcome.changed = true;
-    Ok(outcome.map(|snapshot| RestoreReport { snapshot, restored }))
+    Diff::of(wanted.data_dir.to_string_lossy(), before, after)
+}
+
+/// The time in the new name of the existing data.
+fn rename_time(params: &Restore) -> Result<String, Failure> {
+    let time = params.rename_time.clone().unwrap_or_else(|| clock::compact(clock::now()));
+    if clock::read_compact(&time).is_none() {
+        let msg =
+            format!("rename_time must be a time in UTC such as 20260102T030405Z, got {time}; nothing was changed");
+        return Err(Failure::invalid_option(msg));
+    }
+    Ok(time)
 }
 
 /// The file as an earlier task has verified it elsewhere, and would have copied it here.

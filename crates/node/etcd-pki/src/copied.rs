@@ -28,12 +28,7 @@ pub(crate) fn run(
     now: Timestamp,
     context: &Context,
 ) -> Result<Outcome<PkiReport>, Failure> {
-    let needs = |options: &str| Failure::invalid_option(format!("state copied needs {options}"));
-    let certificate = text(&params.certificate, &params.certificate_src)?;
-    let certificate = certificate.ok_or_else(|| needs("certificate or certificate_src"))?;
-    let authorities = text(&params.ca_certificate, &params.ca_src)?.ok_or_else(|| needs("ca_certificate or ca_src"))?;
-    // It is missing if the host has it already, or in check mode.
-    let key = text(&params.key, &params.key_src)?;
+    let (certificate, authorities, key) = texts(params)?;
     let wanted = params.wanted()?;
 
     let origin = params.certificate_src.as_ref().map(|path| path.display().to_string());
@@ -50,9 +45,7 @@ pub(crate) fn run(
     let mut writes = Vec::new();
     let ca_changed = observed.trusted.present() != Some(&provided.authorities);
     if ca_changed {
-        let before = observed.trusted.present().map(|all| present::list(all)).unwrap_or_default();
-        let content = pem::certificates_only(&authorities);
-        writes.push(Write::new(&host.authority, content, host.mode, &before, &present::list(&provided.authorities)));
+        writes.push(authority_write(&authorities, &provided, host, &observed));
     }
     let originals = Originals::of(params);
     let obstacle = originals.as_ref().and_then(|originals| originals.obstacle(host));
@@ -61,10 +54,7 @@ pub(crate) fn run(
     // Links that the member can no longer follow become copies.
     let unlinks = obstacle.is_some() && pairs.any(|(own, original)| linked::links_to(own, original));
     if links.is_none() && (unlinks || observed.public.present() != leaf.map(|leaf| &leaf.public)) {
-        let missing =
-            || Failure::invalid_option(format!("{} does not belong to the certificate: set key", host.key.display()));
-        let key = key.or_else(|| context.check_mode.then(String::new)).ok_or_else(missing)?;
-        writes.push(Write::new(&host.key, key.trim_end().to_owned() + "\n", host.key_mode, "", "a new private key\n"));
+        writes.push(key_write(key, host, context)?);
     }
     if links.is_none() && (unlinks || observed.chain.present() != Some(&provided.chain)) {
         writes.push(Write::certificate(&certificate, &provided.chain, host, &observed));
@@ -86,6 +76,32 @@ pub(crate) fn run(
     }
     let needed = Vec::from_iter(ca_changed.then_some(MissingFile::Authority));
     Ok(outcome.map(|()| PkiReport::Copied { ca_changed, needed, certificate: leaf.map(|leaf| leaf.facts(now)) }))
+}
+
+/// The content of the user's certificate, CAs and key.
+fn texts(params: &PkiRequest) -> Result<(String, String, Option<String>), Failure> {
+    let needs = |options: &str| Failure::invalid_option(format!("state copied needs {options}"));
+    let certificate = text(&params.certificate, &params.certificate_src)?;
+    let certificate = certificate.ok_or_else(|| needs("certificate or certificate_src"))?;
+    let authorities = text(&params.ca_certificate, &params.ca_src)?.ok_or_else(|| needs("ca_certificate or ca_src"))?;
+    // It is missing if the host has it already, or in check mode.
+    let key = text(&params.key, &params.key_src)?;
+    Ok((certificate, authorities, key))
+}
+
+/// The write that installs the user's CAs.
+fn authority_write(text: &str, provided: &Provided, host: &Files, observed: &Observed) -> Write {
+    let before = observed.trusted.present().map(|all| present::list(all)).unwrap_or_default();
+    let content = pem::certificates_only(text);
+    Write::new(&host.authority, content, host.mode, &before, &present::list(&provided.authorities))
+}
+
+/// The write that installs the user's key. Only check mode can do without the key.
+fn key_write(key: Option<String>, host: &Files, context: &Context) -> Result<Write, Failure> {
+    let missing =
+        || Failure::invalid_option(format!("{} does not belong to the certificate: set key", host.key.display()));
+    let key = key.or_else(|| context.check_mode.then(String::new)).ok_or_else(missing)?;
+    Ok(Write::new(&host.key, key.trim_end().to_owned() + "\n", host.key_mode, "", "a new private key\n"))
 }
 
 /// The content of one of the user's files: from an option, or else from this path on the host.

@@ -56,11 +56,7 @@ pub(crate) fn run(
     if let Some(leaf) = leaf.filter(|leaf| !is_due && expires_with_ca(wanted, leaf))
         && leaf.remaining_days(now) < wanted.renew_before_days
     {
-        let (path, end) = (host.certificate.display(), leaf.not_after);
-        outcome.warn(format!(
-            "the certificate in {path} and its CA expire at {end}; rotate the CA before that, or renew it: {}",
-            Playbook::Etcd.run().force(Force::RenewCa)
-        ));
+        outcome.warn(expiry_with_ca(leaf, host));
     }
     outcome.warnings.extend(unnamed.clone());
     Ok(outcome.map(|()| PkiReport::Requested {
@@ -73,6 +69,13 @@ pub(crate) fn run(
         trusted: Vec::from_iter(trusted),
         source_addresses: sources,
     }))
+}
+
+/// The warning for a certificate that a renewal cannot extend, because its CA expires with it.
+fn expiry_with_ca(leaf: &Certificate, host: &Files) -> String {
+    let (path, end) = (host.certificate.display(), leaf.not_after);
+    let renew = Playbook::Etcd.run().force(Force::RenewCa);
+    format!("the certificate in {path} and its CA expire at {end}; rotate the CA before that, or renew it: {renew}")
 }
 
 /// Refuses to replace a valid certificate with one of another CA.

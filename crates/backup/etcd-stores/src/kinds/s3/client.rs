@@ -42,6 +42,20 @@ pub(crate) struct Client {
     limit: Duration,
 }
 
+/// The settings of `object_store` that have a value for this bucket.
+fn optional_settings(bucket: &Bucket, keys: Option<&Credentials>) -> impl Iterator<Item = (&'static str, String)> {
+    let endpoint = if bucket.path_style { bucket.endpoint.clone() } else { Some(bucket.url()) };
+    let token = keys.and_then(|keys| keys.session_token.as_ref());
+    let settings = [
+        ("aws_endpoint", endpoint),
+        ("aws_region", bucket.region.clone()),
+        ("aws_session_token", token.map(|token| token.expose_secret().trim().to_owned())),
+        ("aws_server_side_encryption", bucket.server_side_encryption.clone()),
+        ("aws_sse_kms_key_id", bucket.kms_key_id.clone()),
+    ];
+    settings.into_iter().filter_map(|(key, value)| Some((key, value?)))
+}
+
 impl Client {
     /// Connects to nothing yet.
     ///
@@ -60,6 +74,7 @@ impl Client {
             .with_http_connector(transport.clone())
             .with_disable_bulk_delete(true)
             .with_retry(RETRY);
+
         let keys = Credentials::of(access.credentials, place);
         if let Some(keys) = keys {
             keys.check().map_err(unusable)?;
@@ -79,23 +94,14 @@ impl Client {
                 bucket.url()
             )));
         }
-        let endpoint = if bucket.path_style { bucket.endpoint.clone() } else { Some(bucket.url()) };
-        let settings = [
-            ("aws_endpoint", endpoint),
-            ("aws_region", bucket.region.clone()),
-            (
-                "aws_session_token",
-                keys.and_then(|keys| keys.session_token.as_ref()).map(|token| token.expose_secret().trim().to_owned()),
-            ),
-            ("aws_server_side_encryption", bucket.server_side_encryption.clone()),
-            ("aws_sse_kms_key_id", bucket.kms_key_id.clone()),
-        ];
-        for (key, value) in settings.into_iter().filter_map(|(key, value)| Some((key, value?))) {
+
+        for (key, value) in optional_settings(bucket, keys) {
             builder = builder.with_config(key.parse().map_err(|error| invalid(&error))?, value);
         }
         if bucket.checksum {
             builder = builder.with_checksum_algorithm(Checksum::SHA256);
         }
+
         Ok(Self {
             store: builder.build().map_err(|error| invalid(&error))?,
             runtime: tokio::runtime::Builder::new_current_thread()
