@@ -60,18 +60,13 @@ pub(crate) fn of(
     let mut found = BTreeMap::new();
     let mut known: Vec<PlacedConsumer<'_>> = Vec::new();
     for (name, cluster) in clusters {
-        let items = match list(cluster, secrets) {
-            Ok(items) => items,
-            Err(problem) => {
-                findings.problems.push(problem);
-                continue;
-            }
-        };
-        let members = &cluster.members;
+        let items = list(cluster, secrets).map_err(|problem| findings.problems.push(problem)).unwrap_or_default();
         let stays = |member: &&Member| cluster.votes(member) && !leaving(&member.host);
-        let endpoints: Vec<String> = members.iter().filter(stays).map(|member| member.client_url.clone()).collect();
-        let member = members.first().and_then(|member| hosts.get(member.host.as_str()));
-        let (mut places, mut controller, mut certificates) = (Vec::new(), Vec::new(), Vec::new());
+        let endpoints = cluster.members.iter().filter(stays).map(|member| member.client_url.clone()).collect();
+        let mut consumers =
+            Consumers { endpoints, hosts: Vec::new(), controller: Vec::new(), certificates: Vec::new() };
+
+        let first = cluster.members.first().and_then(|member| hosts.get(member.host.as_str()));
         for (index, item) in items.iter().enumerate() {
             let consumer = match (schema.read_consumer)(item) {
                 Ok(consumer) => consumer,
@@ -81,41 +76,18 @@ pub(crate) fn of(
                     continue;
                 }
             };
-            let certificate = |host: &String| consumer.desired_certificate(&member?.desired.certificate, host);
-            let on_hosts = hosts_of(&consumer, groups).iter().map(|host| (host.clone(), certificate(host))).collect();
-            let one = PlacedConsumer { cluster: name, consumer, certificates: on_hosts };
-            let mut problems = one.consumer.problems();
-            problems.extend(known.iter().filter_map(|other| one.conflict(other)));
-            if problems.is_empty() && one.cannot_log_in(member) {
-                problems.push(format!(
-                    "its user has no password, and etcd reads names in certificates only with client-cert-auth: set {COMMON_NAMES} in etcd_config_extra"
-                ));
-            }
-            problems.extend(members.first().and_then(|member| one.lacks_issuer(&member.security)));
-            let is_patroni = one.consumer.state == State::Present && one.consumer.is_patroni();
-            let of = format!("{VARIABLE}[{index}] ({}) of cluster {name}", one.consumer.name);
-            findings
-                .problems
-                .extend(problems.into_iter().map(|problem| refusal!(InvalidConsumer, name; "{of}: {problem}")));
-            if is_patroni && cluster.hosts.iter().filter_map(|host| hosts.get(host.as_str())).any(Host::lacks_gateway) {
-                findings.problems.push(refusal!(GatewayMissing, name;
-                    "{of}: Patroni needs etcd's HTTP gateway, which listen-client-http-urls takes off the client port: remove that key from etcd_config_extra"));
-            }
-            for (host, certificate) in &one.certificates {
-                let list = if one.consumer.hosts.is_empty() { &mut controller } else { &mut places };
-                list.push(ConsumerTarget {
-                    index,
-                    name: one.consumer.name.clone(),
-                    host: host.clone(),
-                    number: certificates.len(),
-                    certified: certificate.is_some(),
-                });
-                certificates.push(certificate.clone());
-            }
-            known.push(one);
+            let certificate = |host: &String| consumer.desired_certificate(&first?.desired.certificate, host);
+            let certificates =
+                hosts_of(&consumer, groups).iter().map(|host| (host.clone(), certificate(host))).collect();
+            let placed = PlacedConsumer { cluster: name, consumer, certificates };
+
+            findings.problems.extend(placed.refusals(index, cluster, hosts, &known));
+            placed.add_targets(index, &mut consumers);
+            known.push(placed);
         }
-        if !endpoints.is_empty() && !items.is_empty() {
-            found.insert(name.clone(), Consumers { endpoints, hosts: places, controller, certificates });
+
+        if !consumers.endpoints.is_empty() && !items.is_empty() {
+            found.insert(name.clone(), consumers);
         }
     }
     found
@@ -135,6 +107,52 @@ fn list<'a>(cluster: &Cluster, secrets: &'a Secrets) -> Result<&'a [Value], Refu
 }
 
 impl PlacedConsumer<'_> {
+    /// What is wrong with it, alone, in its cluster, or beside the `known` consumers. `index` is its place in the variable.
+    fn refusals(
+        &self,
+        index: usize,
+        cluster: &Cluster,
+        hosts: &BTreeMap<&str, Host<'_>>,
+        known: &[Self],
+    ) -> Vec<Refusal> {
+        let first = cluster.members.first();
+        let mut problems = self.consumer.problems();
+        problems.extend(known.iter().filter_map(|other| self.conflict(other)));
+        if problems.is_empty() && self.cannot_log_in(first.and_then(|member| hosts.get(member.host.as_str()))) {
+            problems.push(format!(
+                "its user has no password, and etcd reads names in certificates only with client-cert-auth: set {COMMON_NAMES} in etcd_config_extra"
+            ));
+        }
+        problems.extend(first.and_then(|member| self.lacks_issuer(&member.security)));
+
+        let name = self.cluster;
+        let of = format!("{VARIABLE}[{index}] ({}) of cluster {name}", self.consumer.name);
+        let mut refusals =
+            Vec::from_iter(problems.iter().map(|problem| refusal!(InvalidConsumer, name; "{of}: {problem}")));
+
+        let is_patroni = self.consumer.state == State::Present && self.consumer.is_patroni();
+        if is_patroni && cluster.hosts.iter().filter_map(|host| hosts.get(host.as_str())).any(Host::lacks_gateway) {
+            refusals.push(refusal!(GatewayMissing, name;
+                "{of}: Patroni needs etcd's HTTP gateway, which listen-client-http-urls takes off the client port: remove that key from etcd_config_extra"));
+        }
+        refusals
+    }
+
+    /// Adds a target for each of its hosts, or for the controller.
+    fn add_targets(&self, index: usize, consumers: &mut Consumers) {
+        let targets = if self.consumer.hosts.is_empty() { &mut consumers.controller } else { &mut consumers.hosts };
+        for (host, certificate) in &self.certificates {
+            targets.push(ConsumerTarget {
+                index,
+                name: self.consumer.name.clone(),
+                host: host.clone(),
+                number: consumers.certificates.len(),
+                certified: certificate.is_some(),
+            });
+            consumers.certificates.push(certificate.clone());
+        }
+    }
+
     /// Whether it logs in by the name in its certificate, which this member does not read.
     fn cannot_log_in(&self, member: Option<&Host<'_>>) -> bool {
         let by_certificate = self.consumer.state == State::Present && self.consumer.logs_in_by_certificate();

@@ -61,10 +61,15 @@ impl ClusterRecovery<'_> {
             }
             Some(Ok(hashes)) => hashes,
         };
+        self.by_majority(live, &hashes, recovery)
+    }
 
-        let of_member = |listed: &'b LiveMember| Some((listed.id.as_str(), held_by(&hashes, live, listed)?));
+    /// Tells the members with the hash of the majority from the others.
+    fn by_majority<'b>(&'b self, live: &'b Live, hashes: &Hashes, recovery: &mut Recovery) -> Compared<'b> {
+        let name = &self.cluster.name;
+        let of_member = |listed: &'b LiveMember| Some((listed.id.as_str(), held_by(hashes, live, listed)?));
         let held: BTreeMap<&str, Held> = live.members.iter().filter_map(of_member).collect();
-        let each = describe(&hashes, live);
+        let each = describe(hashes, live);
         let counts = live.voting().filter_map(|listed| held.get(listed.id.as_str()).copied()).counts();
         let right = counts.iter().find(|(_, count)| **count > live.voting().count() / 2).map(|(held, _)| *held);
         if right.is_none() && counts.len() > 1 {
@@ -96,7 +101,7 @@ impl ClusterRecovery<'_> {
                 }
             }
         }
-        if let Some(refusal) = self.outvoted(&sameness, &hashes) {
+        if let Some(refusal) = self.outvoted(&sameness, hashes) {
             return Compared::Unclear(refusal);
         }
         if away { Compared::Wait } else { Compared::Known(sameness) }
