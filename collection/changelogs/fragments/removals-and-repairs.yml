@@ -8,6 +8,7 @@ minor_changes:
   - etcd_recover - a cluster whose members all have new addresses comes back with its data in one run.
   - etcd_recover - if several hosts each have a cluster of their own, ``etcd_recover_from`` chooses the one that the others join.
 bugfixes:
+  - The members that a restore by etcd 3.4 leaves in the database no longer count as members.
   - etcd_remove - the last snapshot has the writes that were acknowledged between it and the stop of the members, also with ``etcd_clean``.
   - etcd_recover - a snapshot is saved before the recovery from NOSPACE compacts, if a host has room for it.
   - etcd_restore - a snapshot without keys, or whose last deletions were compacted, is restored with the right revision.

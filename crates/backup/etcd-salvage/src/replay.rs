@@ -96,8 +96,11 @@ impl Replay<'_> {
     fn write_log(&self, tables: &Tables, last: u64) -> io::Result<Tables> {
         let (applied, member) = (tables.applied(), self.dir.join("data/member"));
         let mut term = self.log.term(applied + 1).unwrap_or(1);
-        let snapshot =
-            SnapshotPosition { index: applied, term, conf_state: Some(ConfState { voters: VOTERS.to_vec() }) };
+        let snapshot = SnapshotPosition {
+            index: applied,
+            term,
+            conf_state: Some(ConfState { voters: VOTERS.to_vec(), learners: Vec::new() }),
+        };
         let mut writer =
             WalWriter::create(&member.join("wal"), WalMetadata { node_id: SCRATCH_ID, cluster_id: SCRATCH_ID })?;
         if applied > 0 {

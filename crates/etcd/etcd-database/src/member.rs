@@ -30,7 +30,7 @@ impl From<&SavedMember> for Listed {
     }
 }
 
-/// The member list in the member's database.
+/// The member list in the member's database, without the former members that a restore by etcd 3.4 leaves there.
 #[must_use]
 pub fn listed(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Fact<Vec<Listed>>> {
     let identity = datadir::observe(data_dir, wal_dir).identity()?;
@@ -38,7 +38,11 @@ pub fn listed(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Fact<Vec<Listed
     let file = files::existing(File::open(&db)).transpose()?;
     match file.map_err(Damage::from).and_then(|file| crate::read_members(&file)) {
         Err(damage) => Some(Fact::Unknown(format!("{}: {damage}", db.display()))),
-        Ok(members) => {
+        Ok(mut members) => {
+            let others = members.iter().map(|member| member.id).filter(|id| *id != identity.member_id).collect();
+            let former = datadir::unknown_to_raft(data_dir, wal_dir, others).unwrap_or_default();
+            members.retain(|member| !former.contains(&member.id));
+
             let knows_itself = members.iter().any(|member| member.id == identity.member_id);
             knows_itself.then(|| Fact::Known(members.iter().map(Listed::from).collect()))
         }

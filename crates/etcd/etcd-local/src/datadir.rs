@@ -4,9 +4,12 @@
 mod force_new_cluster;
 /// The position of the write-ahead log.
 mod log;
+/// The members that raft knows.
+mod membership;
 
 pub use force_new_cluster::{is_marked_force_new_cluster, mark_force_new_cluster, unmark_force_new_cluster};
 pub use log::wal_end;
+pub use membership::unknown_to_raft;
 
 use etcd_wal::{FIRST_SEGMENT, FrameContent, RaftEntry, SegmentTail, WalReader, WalRecord, segments};
 use itertools::Itertools;

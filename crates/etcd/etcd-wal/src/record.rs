@@ -144,4 +144,7 @@ pub struct ConfState {
     /// The member IDs of the voters.
     #[prost(uint64, repeated, packed = "false", tag = "1")]
     pub voters: Vec<u64>,
+    /// Those of the learners.
+    #[prost(uint64, repeated, packed = "false", tag = "2")]
+    pub learners: Vec<u64>,
 }

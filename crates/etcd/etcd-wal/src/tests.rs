@@ -80,7 +80,8 @@ fn a_segment_has_to_continue_the_previous_one() {
 #[test]
 fn a_snap_file_is_read_unless_it_is_damaged() {
     let dir = tempfile::tempdir().unwrap();
-    let snapshot = SnapshotPosition { index: 70, term: 3, conf_state: Some(ConfState { voters: vec![4, 5] }) };
+    let snapshot =
+        SnapshotPosition { index: 70, term: 3, conf_state: Some(ConfState { voters: vec![4, 5], learners: vec![6] }) };
     snap::write(dir.path(), &snapshot).unwrap();
     assert_eq!(snap::read_all(dir.path()), [snapshot]);
 

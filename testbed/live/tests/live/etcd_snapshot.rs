@@ -9,7 +9,7 @@ mod kept;
 /// Saving a stopped member.
 mod replayed;
 /// Restoring data directories.
-mod restored;
+pub(crate) mod restored;
 /// Saving, with all versions of etcd.
 mod saved;
 /// Refusals.

@@ -1,8 +1,11 @@
 //! Facts of a host.
 
 use super::{facts, facts as facts_of, observe};
+use crate::etcd_snapshot::restored::tool;
+use etcd_modules::EtcdSnapshot;
 use etcd_testbed::{Cluster, Leaf, Options, Version};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::fs;
 
 /// What is said of a data directory without data.
@@ -142,4 +145,35 @@ fn a_log_that_is_left_beside_data_that_is_gone_is_told() {
     let mut left = absent_data();
     left["left_wal"] = json!(true);
     assert_eq!(look(), left);
+}
+
+#[test]
+fn the_members_of_a_restored_snapshot_are_not_listed_by_version() {
+    for version in Version::tested(&[Version::V3_4]) {
+        let saved = Cluster::start(version, 2, Options::default());
+        let path = saved.directory().join("saved.db");
+        let save = json!({ "path": path, "endpoints": saved.endpoints() });
+        crate::module::run::<EtcdSnapshot>(save).unwrap();
+
+        let cluster = Cluster::start(version, 1, Options { only: Some(0), ..Options::default() });
+        let member = cluster.member(0);
+        let restore = json!({
+            "state": "restored", "path": path, "data_dir": member.data_dir(), "name": member.name(),
+            "initial_cluster": member.initial_cluster(), "initial_cluster_token": "again", "tool": tool(version),
+        });
+        crate::module::run::<EtcdSnapshot>(restore).unwrap();
+        member.start();
+        let listed = || {
+            let options = json!({ "unit": "quorum-etcd-testbed", "data_dir": member.data_dir(), "endpoints": cluster.endpoints() });
+            let members = facts(&options)["host"]["members"]["known"].take();
+            BTreeSet::from_iter(members.as_array().unwrap().iter().map(|listed| listed["peer_urls"][0].to_string()))
+        };
+        assert_eq!(listed(), [json!(member.peer_url()).to_string()].into(), "{version:?}");
+
+        // Only the log knows this one. The stop makes etcd write its database.
+        let added = cluster.spare("added").peer_url();
+        cluster.etcdctl(&["member", "add", "added", "--learner", "--peer-urls", &added]);
+        member.restart();
+        assert_eq!(listed(), [member.peer_url(), added].map(|url| json!(url).to_string()).into(), "{version:?}");
+    }
 }

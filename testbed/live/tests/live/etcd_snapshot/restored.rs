@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 const TOKEN: &str = "restored-1";
 
 /// The tool of that version that can restore.
-pub(super) fn tool(version: Version) -> PathBuf {
+pub(crate) fn tool(version: Version) -> PathBuf {
     version.executable(if version == Version::V3_4 { "etcdctl" } else { "etcdutl" })
 }
 
