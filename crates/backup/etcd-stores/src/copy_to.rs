@@ -14,7 +14,7 @@ fn read_all(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
     let (mut all, problems): (Vec<Destination>, _) = items.iter().map(read).partition_result();
 
     // If a bucket has no `instance_credentials`, the keys without a `path` are for that one.
-    let are_taken = all.iter().any(|one| one.place.is_bucket() && !one.place.has_instance_credentials());
+    let are_taken = all.iter().any(|one| one.place.needs_keys());
     for Destination { place, .. } in &mut all {
         place.needs_own_keys = are_taken && place.has_instance_credentials();
     }

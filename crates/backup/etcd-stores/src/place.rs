@@ -1,5 +1,6 @@
 //! Where a store is, whatever its kind.
 
+use crate::kinds;
 use crate::options::Options;
 use etcd_os::mounts;
 use std::path::{Component, Path};
@@ -29,7 +30,7 @@ impl StorePlace {
         Self { address: absolute.display().to_string(), anywhere: true, ..Self::default() }
     }
 
-    /// Whether it is reached with keys. Then the controller reaches it too, and otherwise only the members do.
+    /// Whether it is in an object store. Then the controller reaches it too, and otherwise only the members do.
     #[must_use]
     pub fn is_bucket(&self) -> bool {
         etcd_facts::backup::is_in_bucket(&self.address)
@@ -65,6 +66,18 @@ impl StorePlace {
     #[must_use]
     pub fn has_instance_credentials(&self) -> bool {
         self.options.flag("instance_credentials") == Ok(Some(true))
+    }
+
+    /// Whether it works only with an item of `etcd_backup_credentials`.
+    #[must_use]
+    pub fn needs_keys(&self) -> bool {
+        kinds::takes_keys(&self.address) && !self.has_instance_credentials()
+    }
+
+    /// Whether the store itself can be told to encrypt its objects.
+    #[must_use]
+    pub fn can_encrypt(&self) -> bool {
+        kinds::has_option(&self.address, "server_side_encryption")
     }
 
     /// Whether its path has `..`.

@@ -19,8 +19,10 @@ pub(crate) struct Kind {
     pub(crate) start: &'static str,
     /// How they are written, for messages.
     pub(crate) notation: &'static str,
-    /// The keys that its destinations have besides the common ones.
+    /// The options that its destinations have besides the common ones. If it has any, a restore reads only from a known destination.
     pub(crate) options: &'static [&'static str],
+    /// Whether it is reached with an item of `etcd_backup_credentials`. Otherwise, it finds its credentials itself.
+    pub(crate) takes_keys: bool,
     /// Checks a place as the user has written it, and returns its address in one form. `None` if it does not have the notation.
     pub(crate) address: fn(&StorePlace) -> Result<Option<String>, String>,
     /// The options with which the same address has other copies, such as a server. Hosts keep a digest of this.

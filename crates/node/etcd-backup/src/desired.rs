@@ -44,7 +44,7 @@ impl DesiredCopies {
     #[must_use]
     pub fn need_keys(copy_to: &[Value]) -> bool {
         let mut destinations = copy_to.iter().filter_map(|item| Destination::read(item).ok());
-        destinations.any(|Destination { place, .. }| place.is_bucket() && !place.has_instance_credentials())
+        destinations.any(|Destination { place, .. }| place.needs_keys())
     }
 
     /// Checks the destinations before they replace those in the file `config`. Returns warnings about dropped ones, and about new

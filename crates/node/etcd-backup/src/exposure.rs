@@ -14,8 +14,11 @@ const CREATE_KEY: &str = "create a key on your own machine with age-keygen -o id
 /// The refusal of the first exposed one.
 pub fn refuse_exposed_variable(copy_to: &[Value], installed: &[Value]) -> Result<(), Failure> {
     let Some(place) = exposed(copy_to, installed) else { return Ok(()) };
-    let by_store =
-        if place.is_bucket() { "server_side_encryption: AES256 has the store encrypt them instead, and " } else { "" };
+    let by_store = if place.can_encrypt() {
+        "server_side_encryption: AES256 has the store encrypt them instead, and "
+    } else {
+        ""
+    };
     Err(refused!(UnencryptedCopies;
         "copies to {place} would leave the host unencrypted, with every secret of the cluster: {CREATE_KEY}; then write that item of \
          etcd_backup_copy_to as {{path: {path}, recipients: [PUBLIC_KEY]}}; {by_store}plain: true there sends them unencrypted",
@@ -29,7 +32,7 @@ pub fn refuse_exposed_variable(copy_to: &[Value], installed: &[Value]) -> Result
 /// The refusal of the first exposed one.
 pub fn refuse_exposed_flag(copy_to: &[Value], installed: &[Value]) -> Result<(), Failure> {
     let Some(place) = exposed(copy_to, installed) else { return Ok(()) };
-    let by_store = if place.is_bucket() {
+    let by_store = if place.can_encrypt() {
         "--s3-option server_side_encryption=AES256 has the store encrypt them instead, and "
     } else {
         ""

@@ -5,7 +5,7 @@ use etcd_backup_program::Config;
 use etcd_errors::Failure;
 use etcd_facts::backup::is_in_bucket;
 use etcd_os::files::unread;
-use etcd_stores::Credentials;
+use etcd_stores::{Credentials, has_option, takes_keys};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -40,10 +40,11 @@ impl BucketFlags {
         }
         let endpoint = variable("AWS_ENDPOINT_URL_S3")
             .filter(|_| self.s3_endpoint == variable("AWS_ENDPOINT_URL"))
-            .or_else(|| self.s3_endpoint.clone());
+            .or_else(|| self.s3_endpoint.clone())
+            .filter(|_| has_option(address, "endpoint"));
         let known =
             own.filter(|_| endpoint.is_none()).and_then(|config| Some((settings_for(address, config)?, config)));
-        let (mut item, credentials) = match (known, from_environment()) {
+        let (mut item, credentials) = match (known, from_environment().filter(|_| takes_keys(address))) {
             (Some((item, config)), None) => (item, config.credentials()?),
             (Some((item, _)), Some(keys)) => (item, vec![keys]),
             (None, keys) => (json!({}), Vec::from_iter(keys)),
@@ -51,13 +52,12 @@ impl BucketFlags {
 
         let read = |path: &PathBuf| std::fs::read_to_string(path).map_err(|error| unread(path, error));
         let region = self.s3_region.clone().or_else(|| variable("AWS_DEFAULT_REGION"));
-        let named = [
-            ("path", Some(address.to_owned())),
-            ("endpoint", endpoint),
-            ("region", region),
-            ("ca", self.s3_ca.as_ref().map(read).transpose()?),
-        ];
-        let named = named.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
+        let named = [("endpoint", endpoint), ("region", region), ("ca", self.s3_ca.as_ref().map(read).transpose()?)];
+        // The environment may have them for another kind of store.
+        let named = named.into_iter().filter(|(name, _)| has_option(address, name));
+        let named = named.filter_map(|(name, value)| Some((name.to_owned(), value?)));
+
+        item["path"] = address.into();
         named.chain(self.s3_option.clone()).for_each(|(name, value)| item[name] = value.into());
         Ok((item, credentials))
     }

@@ -12,9 +12,10 @@ use std::path::{Path, PathBuf};
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Source")]
 pub(crate) struct SourceFlags {
-    /// Instead of the running cluster: a snapshot (plain, gz, zst, age, the zip of k3s, the archive of k0s), a data directory, a directory of
-    /// backups, or s3://BUCKET/PREFIX
-    #[arg(long, value_name = "SOURCE")]
+    #[arg(long, value_name = "SOURCE", help = format!(
+        "Instead of the running cluster: a snapshot (plain, gz, zst, age, the zip of k3s, the archive of k0s), a data directory, a \
+         directory of backups, or {}", etcd_stores::bucket_notations()
+    ))]
     pub(crate) from: Option<String>,
     /// The private keys of age, for encrypted backups
     #[arg(short, long, value_name = "FILE")]

@@ -14,8 +14,9 @@ use std::path::{Component, Path, PathBuf};
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Destination")]
 pub(crate) struct TargetFlags {
-    /// A directory, s3://BUCKET/PREFIX, or HOST:/DIR over ssh. It may be given several times
-    #[arg(long, value_name = "PLACE")]
+    #[arg(long, value_name = "PLACE", help = format!(
+        "A directory, {}, or HOST:/DIR over ssh. It may be given several times", etcd_stores::bucket_notations()
+    ))]
     to: Vec<String>,
     /// Encrypts for this public key of age. It may be given several times
     #[arg(long, value_name = "age1...", requires = "to")]

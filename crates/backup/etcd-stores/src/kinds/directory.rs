@@ -19,6 +19,7 @@ pub(super) const KIND: Kind = Kind {
     start: "/",
     notation: "absolute directories, {path, anywhere: true}",
     options: &[],
+    takes_keys: false,
     address: |place| Ok(Some(place.address.clone())),
     identity: |_| serde_json::Value::Null,
     open: |place, below, _| Ok(Box::new(DirectoryStore::new(place.address.as_ref(), below, !place.anywhere))),

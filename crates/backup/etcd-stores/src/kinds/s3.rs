@@ -28,6 +28,7 @@ pub(super) const KIND: Kind = Kind {
     start: "s3://",
     notation: "s3://BUCKET/PREFIX",
     options: bucket::OPTIONS,
+    takes_keys: true,
     address: bucket::address,
     identity: bucket::identity,
     open: |place, below, access| Ok(Box::new(Client::new(&place.below(below), access)?)),

@@ -24,6 +24,7 @@ pub(super) const KIND: Kind = Kind {
     start: "",
     notation: "[USER@]HOST:/DIR",
     options: &[],
+    takes_keys: false,
     address: |place| Ok(address(place)),
     identity: |_| serde_json::Value::Null,
     open: |place, below, access| Ok(Box::new(Ssh::new(&place.below(below), access))),
