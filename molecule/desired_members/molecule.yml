@@ -5,6 +5,7 @@ ansible:
     ETCD: repository
     FLAVOUR: debian-13
     HOSTS: --count 2
+    ROOT_PASSWORD: Etcd.Root
 scenario:
   name: desired_members
   test_sequence: [create, prepare, converge, destroy]
