@@ -87,6 +87,12 @@ pub struct Unloaded {
 }
 
 impl Cluster {
+    /// Whether root's password is generated, and its file on the controller does not have it yet.
+    #[must_use]
+    pub fn has_unkept_password(&self) -> bool {
+        self.generated_password.as_ref().is_some_and(|password| !password.is_kept)
+    }
+
     /// Whether `etcd_force` has this value for any of its hosts.
     #[must_use]
     pub fn is_forced(&self, force: Force) -> bool {

@@ -36,8 +36,12 @@ pub struct TakeoverRequest {
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "name", rename_all = "snake_case")]
 enum Action {
+    /// Write a generated root password to its file on the controller, before any host gets it.
+    KeepPassword,
     Snapshot,
-    TakeOver { wave: usize },
+    TakeOver {
+        wave: usize,
+    },
     ApplyJobs,
 }
 
@@ -85,6 +89,9 @@ pub fn plan<'a>(
         for (wave, (member, _, instance)) in due.into_iter().enumerate() {
             let host = member.host.as_str();
             if wave == 0 {
+                if cluster.has_unkept_password() {
+                    steps.add(Action::KeepPassword, host);
+                }
                 let saving = format!("saving a snapshot of {}", size(disk_space::largest_database(live).unwrap_or(0)));
                 let what = format!("save cluster {}", cluster.name);
                 steps.add(Action::Snapshot, host).changes(what, "before its first member restarts").announce(saving);

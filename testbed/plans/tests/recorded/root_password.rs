@@ -274,3 +274,14 @@ fn every_run_names_a_key_that_git_has_already() {
     git(&["-C", "ca", "rm", "--cached", "ca.key"]);
     assert_eq!(warnings(), Value::Null);
 }
+
+#[test]
+fn a_takeover_keeps_the_password_before_any_member_gets_it() {
+    let instances = crate::adoption::instances(|_| ());
+    let run = crate::adoption::described(&instances).with(json!({ "role": "etcd_adopt" }));
+    let first = run.finding(NONE);
+    assert_eq!(first.take_over(&instances).accepted()["steps"][0]["name"], "keep_password");
+
+    run.keep(&first.password());
+    assert!(!has_step(&run.begin().take_over(&instances).accepted(), "keep_password"));
+}

@@ -53,9 +53,8 @@ impl ClusterStart<'_> {
 
     /// Keeps a password that is new, or that only the members have, before etcd or any host gets it.
     pub(super) fn keep_password(&self, steps: &mut StepList<Action>) {
-        let is_unkept = self.cluster.generated_password.as_ref().is_some_and(|password| !password.is_kept);
         let is_used = self.scope.steps.conf || self.scope.steps.auth;
-        if let Some(host) = self.seen.keys().next().filter(|_| is_unkept && is_used) {
+        if let Some(host) = self.seen.keys().next().filter(|_| self.cluster.has_unkept_password() && is_used) {
             steps.add(Action::KeepPassword, host);
         }
     }
