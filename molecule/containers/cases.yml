@@ -43,6 +43,7 @@ steps:
     inventory: "{{ names }}"
     alone: true
     fails: true
+    refuses: [still_running]
     says: ["a container or a script runs etcd on {{ addresses[0] }}", stop all of them]
 
   - name: Sound data only has to be started
@@ -51,6 +52,7 @@ steps:
     inventory: "{{ names }}"
     alone: true
     fails: true
+    refuses: [not_taken_over]
     says: [start the containers]
 
   - name: Damaged data needs the programs of the image
@@ -62,6 +64,7 @@ steps:
     inventory: "{{ names }}"
     alone: true
     fails: true
+    refuses: [not_taken_over]
     says: [copy them from the image, -e etcd_binary=/root/etcd-programs/etcd]
     proves: |
       {{ tools }}

@@ -19,6 +19,7 @@ cases:
       for host in etcd-1 etcd-2 etcd-3; do away $host; done
       for host in etcd-1 etcd-2 etcd-3; do await refuses $host '/data/etcd holds no data, and this host is member'; done
     fails: true
+    refuses: [former_member]
     unasked: true
     leaves: []
     says: &lost

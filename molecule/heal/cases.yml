@@ -46,6 +46,7 @@ cases:
       await sub_state etcd-1 auto-restart
     args: [-e, *broken]
     fails: true
+    refuses: [restart_voter_down]
     leaves: ['^etcd-1 ', ' revision ']
     says: [does not stay up, '0.0.0.0:22']
     omits: [rejected connection]

@@ -38,6 +38,7 @@ steps:
     playbook: etcd-maintain.yml
     args: [-t, etcd_reboot]
     fails: true
+    refuses: [manifest_unusable, reboot_unsafe]
     says: [systemctl enable containerd.service, "the kubelet of {{ addresses[2] }} is not healthy (its unit is inactive)", scheduler.bak]
     proves: all test -e /run/old
 
@@ -48,6 +49,7 @@ steps:
     playbook: etcd-maintain.yml
     args: [-t, etcd_reboot, -e, "etcd_maintain_tasks={{ bed_dir }}/bad.yml", -e, etcd_reboot_when=needed]
     fails: true
+    refuses: [reboot_unsafe]
     says: ["is not healthy (http://127.0.0.1:10248/healthz"]
     proves: test "$(all sh -c 'test ! -e /run/broken || hostname' | wc -l)" = 1
 
@@ -66,6 +68,7 @@ steps:
     playbook: etcd-maintain.yml
     args: [-t, etcd_reboot]
     fails: true
+    refuses: [reboot_unsafe]
     says: ["the API server of another node is not ready (https://{{ addresses[1] }}:6443/readyz"]
     proves: all test -e /run/old
 
@@ -106,6 +109,7 @@ steps:
     playbook: etcd-restore.yml
     args: "{{ restoring[:2] }}"
     fails: true
+    refuses: [encryption_key_missing, manifest_differs, manifest_unusable, restore_in_use]
     leaves: []
     says:
       - scheduler.bak on {{ addresses[0] }} define the same pod

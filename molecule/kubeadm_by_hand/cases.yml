@@ -16,6 +16,7 @@ steps:
       record new_address
     playbook: etcd-recover.yml
     fails: true
+    refuses: [address_changed]
     says: [which no interface of that node has, kubeadm init phase certs all]
     proves: |
       {{ tools }}

@@ -33,6 +33,7 @@ steps:
     prepare: all sh -c 'systemctl stop etcd; mv /data/etcd /data/before'
     playbook: etcd-recover.yml
     fails: true
+    refuses: [data_displaced]
     says: ["/data/before/member on {{ moved }}1 has"]
     proves: all sh -c "$(printed | tr -s '\n ' ' ' | grep -o 'mkdir -p -m 700 [^;]*' | head -1)"
 
@@ -55,6 +56,7 @@ steps:
       done
     playbook: etcd-recover.yml
     fails: true
+    refuses: [split_cluster]
     says: [each have a cluster of their own, "-e etcd_recover_from={{ moved }}2"]
 
   - name: The others join the chosen one
