@@ -164,16 +164,17 @@ fn the_members_of_a_restored_snapshot_are_not_listed_by_version() {
         crate::module::run::<EtcdSnapshot>(restore).unwrap();
         member.start();
         let listed = || {
+            // The stop makes etcd write its database.
+            member.restart();
             let options = json!({ "unit": "quorum-etcd-testbed", "data_dir": member.data_dir(), "endpoints": cluster.endpoints() });
             let members = facts(&options)["host"]["members"]["known"].take();
             BTreeSet::from_iter(members.as_array().unwrap().iter().map(|listed| listed["peer_urls"][0].to_string()))
         };
         assert_eq!(listed(), [json!(member.peer_url()).to_string()].into(), "{version:?}");
 
-        // Only the log knows this one. The stop makes etcd write its database.
+        // Only the log knows this one.
         let added = cluster.spare("added").peer_url();
         cluster.etcdctl(&["member", "add", "added", "--learner", "--peer-urls", &added]);
-        member.restart();
         assert_eq!(listed(), [member.peer_url(), added].map(|url| json!(url).to_string()).into(), "{version:?}");
     }
 }
