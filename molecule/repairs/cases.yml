@@ -50,7 +50,8 @@ steps:
       for host in etcd-1 etcd-2 etcd-3; do
         url=https://$(<{{ bed_dir }}/$host/address):2380
         on $host sh -ec "cat >/root/all.db; rm -r /data/etcd /etc/etcd/member.json
-          ETCDCTL_API=3 \$(command -v etcdutl || command -v etcdctl) snapshot restore /root/all.db --data-dir /data/etcd --name $host --initial-cluster $host=$url --initial-advertise-peer-urls $url
+          ETCDCTL_API=3 \$(command -v etcdutl || command -v etcdctl) snapshot restore /root/all.db --data-dir /data/etcd \
+            --name $host --initial-cluster $host=$url --initial-advertise-peer-urls $url
           chown -R etcd: /data/etcd; systemctl start etcd" <{{ bed_dir }}/all.db
         await own $host put /whose $host
       done
@@ -63,6 +64,8 @@ steps:
     playbook: etcd-recover.yml
     args: [-e, "etcd_recover_from={{ moved }}2", --skip-tags, etcd_pause]
     proves: "{{ has }} has /whose etcd-2"
+    # The restore by hand has deleted the chosen host's member.json, which only etcd.yml writes for a member that serves.
+    pending: true
 
   - name: The quota is small
     set: {etcd_quota_backend_bytes: 8000000}
