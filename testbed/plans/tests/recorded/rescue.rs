@@ -15,9 +15,10 @@ fn restore(run: &Run) -> Result<Outcome, Failure> {
     run.set(json!({ "etcd_snapshot": "/good.db" })).force("other_cluster").restore_with("good", restoring(run, &[]))
 }
 
-/// The cluster that serves, without its alarm, and with a third member that is down and has these facts.
+/// The cluster that serves, with room and without its alarm, and with a third member that is down and has these facts.
 fn with_third(change: impl Fn(&mut Value)) -> Run {
     situation("theirs_full").edit(|host, facts| {
+        facts["data"]["is_full"] = json!(false);
         facts["cluster"]["alarms"] = json!([]);
         for member in facts["cluster"]["members"].as_array_mut().unwrap() {
             member["status"]["errors"] = json!([]);
