@@ -45,6 +45,7 @@ steps:
   - name: Authentication is refused while Patroni has no user
     args: [-e, etcd_authentication=true]
     fails: true
+    refuses: [clients_locked_out]
     recap: 0
     says: [would lock Patroni cluster pg-main in /service out]
 
@@ -68,6 +69,7 @@ steps:
   - name: Http does not end while Patroni uses it
     set: {etcd_plain_clients: false}
     fails: true
+    refuses: [consumer_stranded]
     says: [Patroni of pg-main still uses http]
     proves: "{{ leads }}"
 
@@ -81,6 +83,7 @@ steps:
     prepare: on etcd-4 patronictl -c /etc/patroni/config.yml pause --wait
     set: {etcd_authentication: true}
     fails: true
+    refuses: [consumer_too_old]
     says: [Patroni 3.0.2 of pg-main cannot use etcd 3.5., upgrade it to 3.3.9 first]
     proves: "{{ leads }}"
 
@@ -90,6 +93,7 @@ steps:
       on etcd-4 patronictl -c /etc/patroni/config.yml resume --wait
     set: {etcd_version: "3.5"}
     fails: true
+    refuses: [consumer_too_old]
     says: [Patroni 3.0.2 of pg-main may log in only when it starts, patronictl pause]
     proves: "{{ leads }}"
 

@@ -108,6 +108,7 @@ last:
     playbook: etcd-monitor.yml
     args: [-e, etcd_timeout=5]
     fails: true
+    refuses: [unreachable]
     says: [member etcd-2 is down, node_exporter of etcd-2 is down]
 
   - name: The servers get their files while the host of a member is down
@@ -119,6 +120,7 @@ last:
     playbook: etcd-monitor.yml
     args: [-t, etcd_monitor_conf, -e, etcd_timeout=20]
     fails: true
+    refuses: [unreachable]
     says: [member etcd-2 is down]
     proves: |
       on etcd-4 grep -rq EtcdAlarm /etc/etcd-monitor/rules

@@ -104,6 +104,7 @@ cases:
     members: [1, 2, 3]
     args: [-e, etcd_port=2479]
     fails: true
+    refuses: [all_ports_change]
     leaves: [" revision "]
     says: [pg-main is running, "./etcd.yml -l {{ addresses[0] }}"]
 
@@ -112,6 +113,7 @@ cases:
     members: [1, 2, 3]
     args: [-e, etcd_port=2479, -e, etcd_root_password=Not.Yet, -e, etcd_root_password_previous=Etcd.Root]
     fails: true
+    refuses: [login_rejected]
     leaves: [" revision "]
     says: [./etcd.yml -l etcd -t etcd_auth]
 

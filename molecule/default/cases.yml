@@ -73,6 +73,7 @@ steps:
     args: [-t, etcd_keys, -e, "etcd_snapshot={{ bed_dir }}/it.db", -e, etcd_restore_prefix=/audit/, -e, etcd_restore_delete=true,
            -e, etcd_safeguard=true]
     fails: true
+    refuses: [restore_safeguard]
     leaves: []
     says: ["etcd_safeguard is true on {{ addresses[0] }}", -e etcd_safeguard=false]
 
@@ -91,6 +92,7 @@ steps:
       echo '- import_playbook: quorum.etcd.etcd_rm' >{{ bed_dir }}/project/remove.yml
     playbook: "{{ bed_dir }}/project/remove.yml"
     fails: true
+    refuses: [variables_not_loaded]
     leaves: []
     says: [which set etcd_safeguard for these hosts, "ANSIBLE_PLAYBOOK_DIR={{ bed_dir }}/project"]
 

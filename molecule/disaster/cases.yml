@@ -22,6 +22,7 @@ steps:
     playbook: etcd-backup.yml
     args: [-e, 'etcd_backup_schedule="every day"']
     fails: true
+    refuses: [invalid_variable]
     leaves: []
     says: [Nothing was changed, etcd_backup_schedule is not a valid OnCalendar expression, every day, systemd.time(7)]
 
@@ -54,6 +55,7 @@ steps:
     playbook: etcd-restore.yml
     args: [-e, "etcd_snapshot={{ bed_dir }}/flipped.db"]
     fails: true
+    refuses: [invalid_snapshot]
     leaves: []
     says: [do not restore from it]
 
@@ -64,6 +66,7 @@ steps:
     playbook: etcd-restore.yml
     args: "{{ snapshot }}"
     fails: true
+    refuses: [io]
     leaves: []
     says: [cluster etcd is as it was, "{{ addresses[1] }}: not enough space in /var/lib/etcd-restore"]
     omits: [Send the snapshot]
@@ -84,6 +87,7 @@ steps:
     playbook: etcd-restore.yml
     args: "{{ rollback }}"
     fails: true
+    refuses: [restore_running]
     says: [a restore into it is still running, etcd_snapshot (process]
     proves: "{{ interrupted }}\nnoted returning; fenced; all_data old"
 
@@ -156,6 +160,7 @@ steps:
     playbook: etcd-recover.yml
     args: [--timeout, '10', -e, etcd_timeout=10]
     fails: true
+    refuses: [no_quorum]
     unasked: true
     leaves: ['^etcd-2 ']
     says: [cluster etcd has lost its quorum, ./etcd-recover.yml -e etcd_snapshot=FILE, "-e etcd_recover_from={{ addresses[0] }}"]

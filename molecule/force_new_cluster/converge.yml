@@ -26,6 +26,7 @@
           playbook: etcd-recover.yml
           args: "{{ soon }}"
           fails: true
+          refuses: [no_quorum]
           leaves: []
           says: [cluster etcd has lost its quorum, of 5 members, -e etcd_recover_from=]
       loop_control:

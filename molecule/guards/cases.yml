@@ -108,6 +108,7 @@ steps:
     restore: all sh -c 'umount /etc/etcd; rmdir /etc/etcd /data/etcd /data'
     args: [--vault-password-file, "{{ bed_dir }}/vault"]
     fails: true
+    refuses: [io]
     # Directories are created first, and do no harm.
     leaves: [directory /data]
     says: [/etc/etcd, No space left on device]
@@ -126,6 +127,7 @@ steps:
     args: []
     inventory: "all: {hosts: {'{{ addresses[1] }}': {quorum_etcd_cache_dir: nowhere}}}"
     fails: true
+    refuses: [invalid_option]
     leaves: []
     recap: 0
     says: [quorum_etcd_cache_dir is 'nowhere']
@@ -134,6 +136,7 @@ steps:
     in_test_all: the tests of the refusal login_rejected
     args: [-e, etcd_root_password=Not.The.One]
     fails: true
+    refuses: [auth]
     leaves: []
     says: [etcd_root_password]
     omits: [Not.The.One]
@@ -142,6 +145,7 @@ steps:
     in_test_all: the tests of the refusal config_does_not_start
     args: [-e, '{"etcd_config_extra": {"auth-token": "jwt,pub-key=/nope,priv-key=/nope,sign-method=RS256"}}']
     fails: true
+    refuses: [invalid_option]
     leaves: []
     says: ["nothing was written: etcd does not start with this configuration", invalid auth options, this run changes auth-token]
 
@@ -150,6 +154,7 @@ steps:
     playbook: etcd-consumers.yml
     args: [-e, '{"etcd_consumers": [{"name": "a", "user": {}}]}']
     fails: true
+    refuses: [invalid_consumer]
     leaves: []
     says: ["etcd_consumers[0] (a) of cluster etcd: its user needs a password"]
 
@@ -173,6 +178,7 @@ steps:
     set: {etcd_binary: /usr/local/bin/etcd-copy}
     args: [-l, "{{ addresses[0] }}", -e, etcd_timeout=8]
     fails: true
+    refuses: [turn_taken]
     leaves: [revision, /etc/systemd/system/etcd.service, /etc/etcd/backup.json]
     says:
       - "the restart of {{ addresses[0] }} has waited"
@@ -198,6 +204,7 @@ steps:
     set: {etcd_heartbeat_interval: 120}
     args: "{{ launch }}"
     fails: true
+    refuses: [restart_voter_down]
     leaves: [revision, /etc/etcd/etcd.conf]
     says: [is not restarted, etcd-2, "1 of 3 voters would serve, and the quorum is 2", -e etcd_force=restart]
 
@@ -215,6 +222,7 @@ steps:
     args: [-t, "etcd_config,etcd_launch", -e, etcd_force=restart, -e, etcd_timeout=40,
            -e, '{"etcd_config_extra": {"listen-metrics-urls": "http://0.0.0.0:22"}}']
     fails: true
+    refuses: [restart_voter_down]
     unasked: true
     # The unit gets the capability for ports below 1024.
     leaves: [^etcd-3, /etc/etcd/etcd.conf, /etc/systemd/system/etcd.service]

@@ -22,6 +22,7 @@ steps:
       for host in etcd-2 etcd-4; do on $host sh -c 'echo Defaults requiretty >>/etc/sudoers.d/admin'; done
     set: {ansible_user: admin, ansible_become_password: Sudo.Password}
     fails: true
+    refuses: [io]
     leaves: []
     says:
       - "on {{ addresses[0] }}: the stored executable may not be started"
@@ -36,6 +37,7 @@ steps:
       on etcd-1 sh -ec 'firewall-cmd --permanent --add-port=2380/tcp; firewall-cmd --add-port=2380/tcp'
     set: {quorum_etcd_cache_dir: /var/cache}
     fails: true
+    refuses: [port_closed]
     leaves: []
     says:
       - "firewalld on {{ addresses[0] }} closes port 2379 for clients:"

@@ -11,6 +11,7 @@ cases:
       done
     args: [-e, '{"etcd_packages": ["no-such-etcd"]}']
     fails: true
+    refuses: [io]
     leaves: []
     says: [Unable to locate package no-such-etcd, set etcd_packages to packages that]
 
@@ -18,6 +19,7 @@ cases:
     host: 0
     args: [-e, etcd_version=3.99]
     fails: true
+    refuses: [release_missing]
     leaves: []
     says: ["nothing was installed: the packages have etcd 3.5.", "and etcd_version asks for 3.99", set etcd_packages to packages of that version]
 
@@ -25,6 +27,7 @@ cases:
     host: 0
     args: [-e, etcd_version=3.5.4]
     fails: true
+    refuses: [release_missing]
     leaves: [etcd-1 (packages|user|unit|link|directory /etc/etcd|directory /var/lib/etcd)]
     says: ["and etcd_version asks for 3.5.4", set etcd_packages to packages of that version]
     # The package's own server was not started.
@@ -60,6 +63,7 @@ cases:
       {{ pack }}
     args: &wrong [-e, etcd_install_method=archive, -e, "etcd_archive={{ archive }}", -e, etcd_version=3.6]
     fails: true
+    refuses: [invalid_archive]
     leaves: []
     says: ["the archive has etcd 3.5.21, and etcd_version asks for 3.6"]
 
@@ -68,6 +72,7 @@ cases:
     prepare: truncate --size=-6 {{ archive }}
     args: *wrong
     fails: true
+    refuses: [invalid_archive]
     leaves: []
     says: [the archive is damaged]
 
@@ -82,6 +87,7 @@ cases:
       {{ pack }}
     args: *wrong
     fails: true
+    refuses: [invalid_archive]
     leaves: []
     says: ["the archive has etcd for riscv64, and this host is"]
     restore: on etcd-2 sh -c '! ls -d /opt/etcd && ! ls /var/cache/.quorum-release-*'

@@ -22,6 +22,7 @@
         prepare: on etcd-1 install -D /dev/null /etc/kubernetes/manifests/kube-apiserver.yaml
         args: []
         fails: true
+        refuses: [io]
         says: [kube-apiserver is a static pod]
         restore: on etcd-1 rm /etc/kubernetes/manifests/kube-apiserver.yaml
 

@@ -62,6 +62,7 @@ steps:
     restore: on etcd-4 systemctl stop other
     args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]
     fails: true
+    refuses: [io]
     leaves: ['^etcd-4 ']
     says:
       - etcd does not stay up

@@ -103,4 +103,5 @@ steps:
           "ExecStart=/usr/bin/etcd --data-dir /srv/milvus" >/etc/systemd/system/milvus-etcd.service
         systemctl start milvus-etcd; etcdctl put key value; touch /root/broken; ! systemctl restart milvus-etcd'
     fails: true
+    refuses: [foreign_instance]
     says: ["unit milvus-etcd.service, data directory /srv/milvus (1 key)"]

@@ -58,6 +58,7 @@ cases:
       on etcd-2 mount -t tmpfs -o ro,mode=700 tmpfs /root/.ansible
       on etcd-3 mount -t tmpfs -o size=256k,mode=700 tmpfs /root/.ansible
     fails: true
+    refuses: [io]
     says:
       - "cannot run etcd_info on {{ addresses[0] }}: the stored executable may not be started"
       - "cannot run etcd_info on {{ addresses[1] }}: the executable cannot be stored"
@@ -84,6 +85,7 @@ cases:
     prepare: on etcd-1 sh -c 'printf "#!/bin/sh\necho riscv64\n" >/usr/local/bin/uname; chmod +x /usr/local/bin/uname'
     restore: on etcd-1 rm /usr/local/bin/uname
     fails: true
+    refuses: [io]
     says:
       - "cannot run etcd_info on {{ addresses[0] }}: the machine is riscv64, and this collection holds executables for"
 
@@ -92,6 +94,7 @@ cases:
     playbook: *call
     args: [-l, "{{ addresses[0] }},{{ addresses[3] }}", -e, seconds=10]
     fails: true
+    refuses: [invalid_option]
     says:
       - "cannot run etcd_info on {{ addresses[0] }}: async needs Python on the target; remove"
 

@@ -35,7 +35,8 @@ pub(crate) struct Case {
 
     /// Whether the run has to fail.
     pub(crate) fails: bool,
-    /// The codes of the refusals that a module has to return, as in docs/reference/refusals.md. A role's own `fail` task prints none.
+    /// The codes of the refusals that a module has to return, as in docs/reference/refusals.md, or the kind of another failure.
+    /// A role's own `fail` task prints neither.
     pub(crate) refuses: Vec<String>,
     /// What it has to print, without regard to white space.
     pub(crate) says: Vec<String>,

@@ -47,11 +47,13 @@ fn in_numbers(case: &Case, observed: &Observed) -> Vec<String> {
     problems
 }
 
-/// Ansible's default callback prints the result of a failed task as YAML, in which each item of `refusals` has a `code`.
+/// Ansible's default callback prints the result of a failed task as YAML, in which each item of `refusals` has a `code`, and the `error`
+/// has a `kind`.
 fn in_codes(case: &Case, observed: &Observed) -> Vec<String> {
     let lines = observed.stdout.lines().chain(observed.stderr.lines());
+    let fields = lines.filter_map(|line| line.trim_start_matches([' ', '-']).split_once(": "));
     let codes: BTreeSet<&str> =
-        lines.filter_map(|line| line.trim_start_matches([' ', '-']).strip_prefix("code: ")).collect();
+        fields.filter(|(name, _)| ["code", "kind"].contains(name)).map(|(_, value)| value).collect();
 
     let missing = case.refuses.iter().filter(|code| !codes.contains(code.as_str()));
     missing.map(|code| format!("not refused with {code}, but with {codes:?}")).collect()
@@ -147,6 +149,16 @@ mod tests {
         assert_eq!(
             found(r#""fails": true, "refuses": ["data"]"#, &refused),
             [r#"not refused with data, but with {"data_lost", "weakens"}"#]
+        );
+    }
+
+    #[test]
+    fn another_failure_is_found_by_its_kind() {
+        let failed = Observed { exit_code: 2, stdout: "    error:\n        kind: auth\n".into(), ..observed() };
+        assert_eq!(found(r#""fails": true, "refuses": ["auth"]"#, &failed), [""; 0]);
+        assert_eq!(
+            found(r#""fails": true, "refuses": ["io"]"#, &failed),
+            [r#"not refused with io, but with {"auth"}"#]
         );
     }
 
