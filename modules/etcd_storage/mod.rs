@@ -42,7 +42,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("copy_to", Kind::List(&Kind::Raw), &["The destinations, as in C(etcd_backup_copy_to)."]).default(Default::Strs(&[])),
         Opt::new("credentials", Kind::List(&Kind::Dict), &["The keys for their stores, as in C(etcd_backup_credentials)."]).default(Default::Strs(&[])).suboptions(CREDENTIALS),
         Opt::new("source", Kind::Dict, &["A snapshot or a part of a recording, as M(quorum.etcd.etcd_plan) has chosen it."]),
-        Opt::new("src", Kind::Str, &["A file, or C(s3://BUCKET/KEY) in a bucket of O(copy_to)."]),
+        Opt::new("src", Kind::Str, &["A file, or the URL of an object in a bucket of O(copy_to)."]),
         Opt::new("origin", Kind::Str, &["What to call O(src) in messages. For a recording, the host that it comes from."]),
         Opt::new("selection", Kind::Dict, &["A part of a recording, as M(quorum.etcd.etcd_plan) has chosen it."]),
         Opt::new("query", Kind::Dict, &["Which changes to return, as M(quorum.etcd.etcd_plan) has returned it."]),

@@ -116,7 +116,7 @@ options:
     type: dict
   src:
     description:
-      - A file, or C(s3://BUCKET/KEY) in a bucket of O(copy_to).
+      - A file, or the URL of an object in a bucket of O(copy_to).
     type: str
   origin:
     description:

@@ -42,18 +42,18 @@ argument_specs:
         description:
           - >
             Where to copy snapshots. A directory must be a mount point, unless it is given as {path, anywhere:
-            true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts.
-            s3://BUCKET/PREFIX is in an object store. As a mapping with C(path), each can have compression, encryption and its
-            own retention. A backup that cannot be copied has failed. Another host or a bucket needs
-            C(recipients), C(server_side_encryption) or C(plain) set to true.
+            true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts. A URL, such as
+            s3://BUCKET/PREFIX, is in an object store. As a mapping with C(path), each can have compression,
+            encryption and its own retention. A backup that cannot be copied has failed. Another host or a bucket
+            needs C(recipients), C(server_side_encryption) or C(plain) set to true.
         type: list
         elements: raw
         default: []
       etcd_backup_credentials:
         description:
           - >
-            The keys for object stores: each has C(access_key_id), C(secret_access_key), perhaps
-            C(session_token), and C(path) if it applies only to that destination.
+            The keys for the object stores that take some: each has C(access_key_id), C(secret_access_key),
+            perhaps C(session_token), and C(path) if it applies only to that destination.
         type: list
         elements: dict
         default: []

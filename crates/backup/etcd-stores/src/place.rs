@@ -68,10 +68,16 @@ impl StorePlace {
         self.options.flag("instance_credentials") == Ok(Some(true))
     }
 
+    /// Whether an item of `etcd_backup_credentials` can be meant for it.
+    #[must_use]
+    pub fn takes_keys(&self) -> bool {
+        kinds::takes_keys(&self.address)
+    }
+
     /// Whether it works only with an item of `etcd_backup_credentials`.
     #[must_use]
     pub fn needs_keys(&self) -> bool {
-        kinds::takes_keys(&self.address) && !self.has_instance_credentials()
+        self.takes_keys() && !self.has_instance_credentials()
     }
 
     /// Whether the store itself can be told to encrypt its objects.

@@ -159,9 +159,9 @@ impl Config {
         self.credentials.clone().map_or_else(|| Credentials::read(&self.credentials_file), Ok)
     }
 
-    /// The keys that a destination may need. A file that is invalid concerns only buckets.
+    /// The keys that a destination may need. A file that is invalid concerns only the stores that take keys.
     pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure> {
-        if destination.place.is_bucket() { self.credentials() } else { Ok(Vec::new()) }
+        if destination.place.takes_keys() { self.credentials() } else { Ok(Vec::new()) }
     }
 
     /// The store of a destination, for calls that take this long together.

@@ -31,7 +31,7 @@ impl DesiredCopies {
         problems.extend(copy_to.iter().filter_map(|destination| destination.check_recipients().err()));
         let credentials = Credentials::parse(credentials.as_bytes());
         for Destination { place, .. } in copy_to.iter().filter(|destination| destination.place.is_bucket()) {
-            let keys = credentials.as_ref().map_err(Failure::clone);
+            let keys = if place.takes_keys() { credentials.as_deref().map_err(Failure::clone) } else { Ok(&[][..]) };
             let store = keys.and_then(|keys| etcd_stores::open(place, StoreAccess::new(keys, timeout)));
             problems.extend(store.err().map(|failure| failure.msg));
         }

@@ -11,10 +11,10 @@ use std::path::{Path, PathBuf};
 
 #[derive(Clone, Debug, Args)]
 #[command(
-    next_help_heading = "Bucket (the keys are in AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN)"
+    next_help_heading = "Bucket (the keys of S3 are in AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN)"
 )]
 pub(crate) struct BucketFlags {
-    /// The store, if that is not AWS
+    /// The server of the store, if that is not the usual one of its kind
     #[arg(long, value_name = "URL", env = "AWS_ENDPOINT_URL", hide_env_values = true)]
     s3_endpoint: Option<String>,
     /// The region of the bucket
@@ -23,7 +23,7 @@ pub(crate) struct BucketFlags {
     /// The CAs of the store, instead of the system's
     #[arg(long, value_name = "FILE", env = "AWS_CA_BUNDLE", hide_env_values = true)]
     s3_ca: Option<PathBuf>,
-    /// Another setting of a destination, such as path_style=true or instance_credentials=true
+    /// Another setting of a bucket of any kind, such as path_style=true or instance_credentials=true
     #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
     s3_option: Vec<(String, String)>,
 }

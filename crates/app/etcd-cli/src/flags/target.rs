@@ -21,7 +21,7 @@ pub(crate) struct TargetFlags {
     /// Encrypts for this public key of age. It may be given several times
     #[arg(long, value_name = "age1...", requires = "to")]
     recipient: Vec<String>,
-    /// Lets copies leave this machine unencrypted. Otherwise they need --recipient, or --s3-option server_side_encryption=AES256
+    /// Lets copies leave this machine unencrypted. Otherwise they need --recipient, or a bucket that is told to encrypt them
     #[arg(long, requires = "to", conflicts_with = "recipient")]
     plain: bool,
     /// The name in the names of the files [default: etcd]
