@@ -31,6 +31,16 @@ steps:
     says: [set login_user and login_password]
     omits: [etcd_root_password]
 
+  - name: A snapshot is made of a stopped member's data
+    prepare: |
+      on etcd-3 sh -c 'systemctl stop etcd; mkdir -p /var/lib/etcd; cp -a /data/etcd/member /var/lib/etcd; systemctl start etcd'
+      {{ choose }} etcd_salvage
+    playbook: "{{ examples }}"
+    args: [-l, "{{ addresses[2] }}"]
+    recap: 1
+    restore: on etcd-3 rm -r /var/lib/etcd/member
+    proves: on etcd-3 sh -c 'etcdutl snapshot status /var/backups/etcd/salvaged/*.db'
+
   - name: A member is announced
     prepare: "{{ choose }} etcd_member:1"
     playbook: "{{ examples }}"

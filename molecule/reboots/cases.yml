@@ -190,11 +190,11 @@ steps:
   - name: So does one with a replaced script
     prepare: |
       {{ functions }} begin
-      on etcd-2 sh -c 'echo sleep >/usr/local/bin/idle.pl; systemd-run --unit idle perl /usr/local/bin/idle.pl'
-      await on etcd-2 sh -c 'touch /usr/local/bin/idle.pl; needrestart -b -r l | grep idle.service'
+      on etcd-2 sh -c 'echo sleep >/usr/local/bin/sleeper.pl; systemd-run --unit sleeper perl /usr/local/bin/sleeper.pl'
+      await on etcd-2 sh -c 'touch /usr/local/bin/sleeper.pl; needrestart -b -r l | grep sleeper.service'
     playbook: etcd-maintain.yml
     args: "{{ reboot + ['-e', 'etcd_reboot_when=needed'] }}"
-    says: ["has rebooted, because needrestart lists idle.service"]
+    says: ["has rebooted, because needrestart lists sleeper.service"]
     proves: "{{ functions }} rebooted etcd-2; finished"
 
   - name: Then none does
