@@ -4,7 +4,7 @@
 //! inventory. A check that lacks its facts is reported as not made.
 //!
 //! To add a check, give it a variant of [`Check`] and a line in `make_all`, both in `checks.rs`, and write its function in the file
-//! of its topic. A check that needs the inventory goes into `status/needs.rs` instead.
+//! of its topic, with its next step. A check that needs the inventory goes into `status/needs.rs` instead.
 
 /// Backups, and the timers of jobs.
 mod backups;
@@ -12,6 +12,8 @@ mod backups;
 mod checks;
 /// The leader, the members and their releases.
 mod cluster;
+/// The commands that next steps name.
+mod commands;
 /// The members' data, and its room within the quota.
 mod data;
 /// The facts that the checks read.
@@ -24,8 +26,6 @@ mod limits;
 mod members;
 /// The recorders.
 mod recording;
-/// Next steps, and their words for a user without Ansible.
-mod remedy;
 /// Members that form several clusters.
 mod split;
 /// The status of a cluster: its members, and the results of all checks.
@@ -39,5 +39,4 @@ pub use evidence::{CertificateExpiry, Evidence, HostFacts, Witness};
 pub(crate) use limits::{CERTIFICATE_WARNING_DAYS, DEFRAG_MIN_UNUSED_PERCENT, DefragLimits, QUOTA_WARNING_PERCENT};
 pub(crate) use members::row;
 pub use members::{MemberRole, MemberStatus};
-pub(crate) use remedy::Remedy;
 pub use status::{HealthReport, is_critical};

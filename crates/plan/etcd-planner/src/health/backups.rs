@@ -3,11 +3,12 @@
 use super::checks::{Check, Checks};
 use super::evidence::HostFacts;
 use super::limits::SECONDS_PER_DAY;
-use super::remedy::Remedy;
 use crate::common::cluster::non_empty;
-use etcd_errors::{grouped, listed};
+use etcd_errors::{Playbook, grouped, listed};
 use etcd_facts::{Backups, Job, Timer, TimerObstacle, Urgency, clock};
 use itertools::Itertools;
+
+const BACKUP_BY_HAND: &str = "systemctl start etcd-backup on a member";
 
 /// From how many days on the last backup is old.
 const BACKUP_WARNING_DAYS: i64 = 2;
@@ -39,7 +40,7 @@ impl Checks<'_> {
                  that file, or if the present data is right, move it and the earlier ones of its cluster ID away, and take a backup with {}",
                 self.evidence.name,
                 listed(&hosts),
-                self.next_step(Remedy::Copy)
+                self.backing_up_with_copies()
             )
         };
         grouped(files).into_iter().map(message).collect()
@@ -53,7 +54,7 @@ impl Checks<'_> {
         let has_read_all = self.evidence.has_all_hosts && known.len() == self.evidence.hosts.len();
         let was_taken = known.iter().any(|(_, backups)| backups.taken_at.is_some());
         let is_lost = has_read_all && was_taken && known.iter().all(|(_, backups)| is_empty(backups));
-        let (name, next) = (&self.evidence.name, self.next_step(Remedy::BackUp));
+        let (name, next) = (&self.evidence.name, self.backing_up());
         is_lost.then(|| format!("no host of cluster {name} has a snapshot any more: take one now with {next}"))
     }
 
@@ -76,7 +77,7 @@ impl Checks<'_> {
                 None => "yet".to_owned(),
             };
             let cause = format!("no backup of cluster {} has arrived in {destination} {since}", self.evidence.name);
-            messages.push(format!("{cause}: try it with {}", self.next_step(Remedy::Copy)));
+            messages.push(format!("{cause}: try it with {}", self.backing_up_with_copies()));
         }
         messages
     }
@@ -87,9 +88,17 @@ impl Checks<'_> {
             format!(
                 "the last backup of cluster {} is {days} days old: systemctl list-timers on its hosts shows when the next one is due; take one now with {}",
                 self.evidence.name,
-                self.next_step(Remedy::BackUp)
+                self.backing_up()
             )
         })
+    }
+
+    fn backing_up(&self) -> String {
+        self.next_step(BACKUP_BY_HAND, |_| self.run(Playbook::Backup).tag("etcd_backup_run").to_string())
+    }
+
+    fn backing_up_with_copies(&self) -> String {
+        self.next_step(BACKUP_BY_HAND, |_| self.run(Playbook::Backup).to_string())
     }
 
     pub(super) fn jobs(&mut self) {
@@ -116,8 +125,7 @@ impl Checks<'_> {
         let Timer { job, timer, .. } = scheduled;
         let obstacle = scheduled.obstacle()?;
         let is_off = matches!(obstacle, TimerObstacle::Inactive | TimerObstacle::Disabled);
-        let mut next =
-            self.next_step(if is_off { Remedy::EnableJob(host, scheduled) } else { Remedy::RepairJob(*job) });
+        let mut next = if is_off { self.enabling(host, scheduled) } else { self.repairing(*job) };
         let cause = match obstacle {
             TimerObstacle::Unknown(error) => format!("systemd cannot be queried ({error})"),
             TimerObstacle::NotLoaded(unit) => {
@@ -146,6 +154,22 @@ impl Checks<'_> {
         Some(format!("{} on {host} will not run, because {cause}: {next}", job.title()))
     }
 
+    fn repairing(&self, job: Job) -> String {
+        self.next_step(&format!("systemctl restart {}", job.unit()), |inventory| inventory.repairing(job).to_string())
+    }
+
+    /// On another installer's host, only the job's own role works, and it would apply defaults.
+    fn enabling(&self, host: &str, Timer { job, timer, .. }: &Timer) -> String {
+        let by_hand = format!("systemctl enable --now {}", timer.name);
+        self.next_step(&by_hand, |inventory| {
+            if inventory.has_other_installer(host) {
+                format!("{by_hand} there")
+            } else {
+                inventory.repairing(*job).to_string()
+            }
+        })
+    }
+
     /// Drop-ins are not ours, so no run removes them. A timer that gets other times while it runs may start its job at once.
     fn overridden(&self, host: &str, Timer { job, overrides, timer, .. }: &Timer) -> Option<String> {
         let (what, files) = (job.spec().noun, overrides.iter().map(|path| path.display()).join(" and "));
@@ -154,7 +178,7 @@ impl Checks<'_> {
                 "a drop-in changes when the scheduled {what} on {host} runs, whatever the inventory says: systemctl stop {} there, \
                  take the times out of {files}, and run {}",
                 timer.name,
-                self.next_step(Remedy::RepairJob(*job))
+                self.repairing(*job)
             )
         })
     }

@@ -2,9 +2,9 @@
 //! its name.
 
 use super::evidence::Evidence;
-use super::remedy::Remedy;
 use derive_more::Display;
-use etcd_facts::{Live, Urgency};
+use etcd_errors::{Command, Playbook};
+use etcd_facts::{Job, Live, Urgency};
 use serde::{Deserialize, Serialize};
 use strum::{EnumIter, IntoEnumIterator};
 
@@ -116,8 +116,16 @@ pub(crate) trait Inventory {
     /// The findings of the checks that need it. They include the causes of an outage, an alarm or a member that is down, as far as
     /// the inventory and the hosts explain those.
     fn findings(&self) -> Vec<Finding>;
-    /// A next step, with playbooks and variables.
-    fn next_step(&self, remedy: Remedy<'_>) -> String;
+    /// The steps that make room within the quota.
+    fn making_room(&self, is_fragmented: bool) -> String;
+    /// The steps that defragment the databases.
+    fn defragmenting(&self) -> String;
+    /// The steps that renew the certificate of this host, if it was read.
+    fn renewing(&self, host: &str) -> Option<String>;
+    /// The run that writes the files of a job again, and starts it.
+    fn repairing(&self, job: Job) -> Command;
+    /// Whether the member of this host is another installer's.
+    fn has_other_installer(&self, host: &str) -> bool;
 }
 
 /// The checks of one cluster, and their results so far.
@@ -176,8 +184,14 @@ impl<'a> Checks<'a> {
         live
     }
 
-    pub(super) fn next_step(&self, remedy: Remedy<'_>) -> String {
-        self.inventory.map_or_else(|| remedy.by_hand(), |inventory| inventory.next_step(remedy))
+    /// A next step: with playbooks and variables if there is an inventory, and otherwise by hand.
+    pub(super) fn next_step(&self, by_hand: &str, with_inventory: impl FnOnce(&dyn Inventory) -> String) -> String {
+        self.inventory.map_or_else(|| by_hand.to_owned(), with_inventory)
+    }
+
+    /// A run of a playbook for this cluster.
+    pub(super) fn run(&self, playbook: Playbook) -> Command {
+        playbook.run().limit(&self.evidence.name)
     }
 }
 

@@ -1,12 +1,12 @@
 //! The leader, the alarms, the members and their releases.
 
 use super::checks::{Check, Checks, NOT_SERVING};
-use super::remedy::{Remedy, etcdctl, usage, without_quorum};
+use super::commands::{etcdctl, usage, without_quorum};
 use crate::common::live::{Listing, stalled, versions};
 use etcd_cluster::guard::quorum;
 use etcd_config::upgrade::advisories;
 use etcd_config::version::Version;
-use etcd_errors::ErrorKind;
+use etcd_errors::{ErrorKind, Playbook};
 use etcd_facts::{AlarmKind, Live, LiveMember, Urgency};
 use itertools::Itertools;
 use std::collections::BTreeSet;
@@ -61,7 +61,10 @@ impl<'a> Checks<'a> {
         let serving = voters.iter().filter(|listed| listed.healthy).count();
         let built = voters.len() + self.evidence.removed_voters;
         if serving <= quorum(voters.len()) && built > quorum(built) {
-            let (name, next) = (&self.evidence.name, self.next_step(Remedy::RestoreVoters));
+            let (name, recover) = (&self.evidence.name, self.run(Playbook::Recover));
+            let next = self.next_step("bring the others back", |_| {
+                format!("bring the others back; {recover} repairs them, or says what they need")
+            });
             let message = format!(
                 "cluster {name} has no spare voter: {serving} of {built} serve, and it stops if one more fails: {next}"
             );

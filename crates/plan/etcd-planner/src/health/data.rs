@@ -1,10 +1,10 @@
 //! Whether the members have the same data, and whether it has room within the quota.
 
 use super::checks::{Check, Checks};
+use super::commands::usage;
 use super::limits::QUOTA_WARNING_PERCENT;
-use super::remedy::Remedy;
 use crate::common::live::Listing;
-use etcd_errors::grouped;
+use etcd_errors::{Playbook, grouped};
 use etcd_facts::{AlarmKind, Fact, Hashes, LiveMember, Urgency};
 use itertools::Itertools;
 
@@ -40,19 +40,35 @@ impl Checks<'_> {
             return format!(
                 "the members of cluster {name} have different data at revision {revision}, and no majority is known to agree: {}; {}",
                 others.iter().map(|same| labels(same)).join(" against "),
-                self.next_step(Remedy::ChooseData)
+                self.choosing_data()
             );
         }
         let differing = others.concat();
         if let Some(ahead) = differing.iter().find(|other| hashes.lacks_revisions_of(&majority[0][0].id, &other.id)) {
             let cause = format!("{} of cluster {name} lack revisions that {} has", labels(&majority[0]), ahead.label());
-            return format!("{cause}, as after older databases were put back: {}", self.next_step(Remedy::ChooseData));
+            return format!("{cause}, as after older databases were put back: {}", self.choosing_data());
         }
         format!(
             "the data of {} differs from that of the other members of cluster {name} at revision {revision}, so clients get wrong answers there: {}",
             labels(&differing),
-            self.next_step(Remedy::ReplaceMembers(&differing))
+            self.replacing(&differing)
         )
+    }
+
+    fn choosing_data(&self) -> String {
+        self.next_step(
+            "save each member with the command export, compare the files with the command diff, and restore the right one on all members",
+            |_| format!("{} compares them again, and says what it needs", self.run(Playbook::Recover)),
+        )
+    }
+
+    fn replacing(&self, members: &[&LiveMember]) -> String {
+        let removals = members.iter().map(|member| format!("etcdctl member remove {}", member.id)).join(" and ");
+        let by_hand = format!(
+            "one member at a time, stop it, run {removals} against the others, move its data directory, and let it join again with \
+             etcdctl member add"
+        );
+        self.next_step(&by_hand, |_| format!("{} repairs that, or says what it needs", self.run(Playbook::Recover)))
     }
 
     /// The largest database, if it is near its quota.
@@ -70,7 +86,7 @@ impl Checks<'_> {
             "the database of {} has {share} % of its quota, and at 100 % cluster {} accepts no writes: {}",
             row.name,
             self.evidence.name,
-            self.next_step(Remedy::MakeRoom { is_fragmented: row.fragmented })
+            self.next_step(&format!("{} shows what helps", usage()), |inventory| inventory.making_room(row.fragmented))
         );
         self.add(Check::Quota, Urgency::Warning, [message]);
     }
@@ -81,7 +97,9 @@ impl Checks<'_> {
         }
         let names = self.evidence.members.iter().filter(|row| row.fragmented).map(|row| &row.name).join(", ");
         if !names.is_empty() {
-            let message = format!("much of the database of {names} is unused: {}", self.next_step(Remedy::Defragment));
+            let next =
+                self.next_step("etcdctl defrag, for one member after the other", |inventory| inventory.defragmenting());
+            let message = format!("much of the database of {names} is unused: {next}");
             self.add(Check::Fragmentation, Urgency::Note, [message]);
         }
     }

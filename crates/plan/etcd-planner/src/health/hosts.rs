@@ -2,7 +2,6 @@
 
 use super::checks::{Check, Checks};
 use super::evidence::CertificateExpiry;
-use super::remedy::Remedy;
 use crate::common::disk_space::MemberDisks;
 use etcd_facts::Urgency;
 use etcd_local::space::WAL_FILE;
@@ -19,7 +18,8 @@ impl Checks<'_> {
         }
         let expiring = evidence.certificates.iter().filter(|one| one.days < one.warning_days);
         for CertificateExpiry { holder, days, .. } in expiring {
-            let next = self.next_step(Remedy::Renew(holder));
+            let next = self.inventory.and_then(|inventory| inventory.renewing(holder));
+            let next = next.as_deref().unwrap_or("renew it, or its CA if that expires first");
             if *days >= 0 {
                 let message = format!("the certificate of {holder} expires in {days} days: {next}");
                 self.add(Check::Certificates, Urgency::Warning, [message]);

@@ -3,7 +3,6 @@
 use super::backups::NO_JOBS_READ;
 use super::checks::{Check, Checks, Finding};
 use super::evidence::HostFacts;
-use super::remedy::Remedy;
 use etcd_errors::Playbook;
 use etcd_facts::recorder::{RecorderStatus, STALE_SECONDS, Shipped, shared_with};
 use etcd_facts::{Job, Urgency, clock};
@@ -77,7 +76,12 @@ impl Checks<'_> {
         messages.extend(status.destinations.iter().filter_map(|shipped| unshipped(host, shipped)));
         if status.is_shortened {
             let oldest = status.oldest.as_ref().map(|time| format!(", and begins at {time}")).unwrap_or_default();
-            let next = self.next_step(Remedy::ExtendRecording);
+            let next = self.next_step("free space on the disk of its recording", |inventory| {
+                format!(
+                    "free space in etcd_backup_dir, or lower etcd_recording_keep and run {}",
+                    inventory.repairing(Job::Recorder)
+                )
+            });
             messages.push(format!("the recording on {host} was shortened for lack of room{oldest}: {next}"));
         }
         messages
@@ -91,7 +95,13 @@ impl Checks<'_> {
             }
             None if status.lag_seconds <= MAX_LAG_SECONDS => return None,
             None if status.is_recording => {
-                format!("is {} s behind its cluster: {}", status.lag_seconds, self.next_step(Remedy::MeasureRecorder))
+                let next = self.next_step("check the disk of its recording, and that of its member", |_| {
+                    format!(
+                        "check the disk of etcd_backup_dir, and its member with {}",
+                        self.run(Playbook::Status).tag("etcd_perf")
+                    )
+                });
+                format!("is {} s behind its cluster: {next}", status.lag_seconds)
             }
             None => format!("does not record yet: wait until it has saved a snapshot; {JOURNAL} has more"),
         };

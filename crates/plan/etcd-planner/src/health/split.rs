@@ -3,7 +3,7 @@
 
 use super::checks::{Check, Checks, NOT_SERVING};
 use super::evidence::Witness;
-use super::remedy::Remedy;
+use etcd_errors::Playbook;
 use etcd_facts::Urgency;
 use itertools::Itertools;
 
@@ -26,11 +26,15 @@ impl Checks<'_> {
             return;
         }
 
+        let next = self.next_step(
+            "if they are meant to be one, save each with the command export, and keep one; stop the others, move their data \
+             directories, and let each join with etcdctl member add; otherwise, correct the endpoints",
+            |_| format!("decide which one to keep; {} says how", self.run(Playbook::Recover)),
+        );
         let message = format!(
-            "the members form {} separate clusters, so clients see different data: {}; {}",
+            "the members form {} separate clusters, so clients see different data: {}; {next}",
             clusters.len(),
-            clusters.iter().map(|witnesses| describe(witnesses)).join(", "),
-            self.next_step(Remedy::KeepOneCluster)
+            clusters.iter().map(|witnesses| describe(witnesses)).join(", ")
         );
         self.add(Check::Split, Urgency::Critical, [message]);
     }

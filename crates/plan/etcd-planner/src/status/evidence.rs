@@ -1,14 +1,11 @@
-//! What the hosts' facts and the inventory give the checks of health: the evidence, and the words for next steps.
+//! What the hosts' facts and the inventory give the checks of health: the evidence, and what next steps depend on.
 
 use super::cluster::{ClusterStatus, has_process};
-use crate::common::cluster::ClusterFacts;
 use crate::common::observed::Observed;
 use crate::common::{disk_space, jobs};
-use crate::health::{
-    CERTIFICATE_WARNING_DAYS, CertificateExpiry, Evidence, Finding, HostFacts, Inventory, Remedy, Witness,
-};
-use etcd_errors::Playbook;
-use etcd_facts::{Difference, Fact, Hashes, Job, Timer};
+use crate::health::{CERTIFICATE_WARNING_DAYS, CertificateExpiry, Evidence, Finding, HostFacts, Inventory, Witness};
+use etcd_errors::Command;
+use etcd_facts::{Difference, Fact, Hashes, Job};
 
 /// No run renews another tool's certificates, so the user needs time to plan that.
 const FOREIGN_CERTIFICATE_WARNING_DAYS: i64 = 30;
@@ -27,36 +24,24 @@ impl Inventory for Described<'_> {
         findings
     }
 
-    fn next_step(&self, remedy: Remedy<'_>) -> String {
-        let ClusterFacts { cluster, seen } = &self.status.facts;
-        let name = &cluster.name;
-        let recover = Playbook::Recover.run().limit(name);
-        match remedy {
-            Remedy::KeepOneCluster => format!("decide which one to keep; {recover} says how"),
-            Remedy::ReplaceMembers(_) => format!("{recover} repairs that, or says what it needs"),
-            Remedy::ChooseData => format!("{recover} compares them again, and says what it needs"),
-            Remedy::RestoreVoters => format!("bring the others back; {recover} repairs them, or says what they need"),
-            Remedy::MakeRoom { is_fragmented } => self.status.making_room(is_fragmented),
-            Remedy::Defragment => self.status.defragmentation(),
-            Remedy::Renew(host) => seen.get(host).map_or_else(|| remedy.by_hand(), super::certificates::renewal),
-            Remedy::BackUp => Playbook::Backup.run().limit(name).tag("etcd_backup_run").to_string(),
-            Remedy::Copy => Playbook::Backup.run().limit(name).to_string(),
-            // Only the job's own role works there, and it would apply defaults.
-            Remedy::EnableJob(host, _) if seen[host].host.has_other_installer() => {
-                format!("{} there", remedy.by_hand())
-            }
-            Remedy::RepairJob(job) | Remedy::EnableJob(_, &Timer { job, .. }) => {
-                jobs::repairing(self.status, job).to_string()
-            }
-            Remedy::MeasureRecorder => format!(
-                "check the disk of etcd_backup_dir, and its member with {}",
-                Playbook::Status.run().limit(name).tag("etcd_perf")
-            ),
-            Remedy::ExtendRecording => format!(
-                "free space in etcd_backup_dir, or lower etcd_recording_keep and run {}",
-                jobs::repairing(self.status, Job::Recorder)
-            ),
-        }
+    fn making_room(&self, is_fragmented: bool) -> String {
+        self.status.making_room(is_fragmented)
+    }
+
+    fn defragmenting(&self) -> String {
+        self.status.defragmentation()
+    }
+
+    fn renewing(&self, host: &str) -> Option<String> {
+        self.status.facts.seen.get(host).map(super::certificates::renewal)
+    }
+
+    fn repairing(&self, job: Job) -> Command {
+        jobs::repairing(self.status, job)
+    }
+
+    fn has_other_installer(&self, host: &str) -> bool {
+        self.status.facts.seen[host].host.has_other_installer()
     }
 }
 

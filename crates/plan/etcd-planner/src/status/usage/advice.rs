@@ -9,13 +9,13 @@ use itertools::Itertools;
 
 /// What makes room. Each one includes those before it.
 #[derive(Clone, Copy, Debug)]
-enum Remedy {
+enum Relief {
     Defragment,
     Compact,
     Delete,
 }
 
-impl Remedy {
+impl Relief {
     /// The mildest one that takes the database to this size, unless a compaction releases much more.
     fn reaching(database: &Breakdown, goal: i64) -> Self {
         let in_use = database.size - database.free;
@@ -36,12 +36,12 @@ pub(super) fn finding(cluster: Option<&str>, database: &Breakdown) -> Finding {
         (false, true) => (Urgency::Warning, "the database is nearly full; "),
         (false, false) => (Urgency::Note, ""),
     };
-    let remedy = Remedy::reaching(database, limit.min(database.size / 100 * (100 - DEFRAG_MIN_UNUSED_PERCENT)));
-    let mut message = format!("{state}{}{}", largest(database).unwrap_or_default(), effect(remedy, database));
+    let relief = Relief::reaching(database, limit.min(database.size / 100 * (100 - DEFRAG_MIN_UNUSED_PERCENT)));
+    let mut message = format!("{state}{}{}", largest(database).unwrap_or_default(), effect(relief, database));
     // A snapshot does not tell what the cluster needs now.
     if urgency != Urgency::Note && database.quota.is_some() {
         let next =
-            cluster.map_or_else(|| by_hand(remedy, database), |cluster| next_step(remedy, cluster, database, limit));
+            cluster.map_or_else(|| by_hand(relief, database), |cluster| next_step(relief, cluster, database, limit));
         message = format!("{message}: {next}");
     }
     Finding::new(Check::Usage, urgency, message)
@@ -54,12 +54,12 @@ fn largest(database: &Breakdown) -> Option<String> {
     Some(format!("the largest part is {name}, with {live} live and {history} of history; "))
 }
 
-fn effect(remedy: Remedy, database: &Breakdown) -> String {
+fn effect(relief: Relief, database: &Breakdown) -> String {
     let [size, in_use, compacted] = [database.size, database.size - database.free, database.compacted_size].map(bytes);
-    match remedy {
-        Remedy::Defragment => format!("defragmentation helps, and leaves about {in_use} of {size}"),
-        Remedy::Compact => format!("compaction helps, and with a defragmentation leaves about {compacted} of {size}"),
-        Remedy::Delete => {
+    match relief {
+        Relief::Defragment => format!("defragmentation helps, and leaves about {in_use} of {size}"),
+        Relief::Compact => format!("compaction helps, and with a defragmentation leaves about {compacted} of {size}"),
+        Relief::Delete => {
             format!(
                 "only deleting keys helps, because compaction and defragmentation leave about {compacted} of {size}"
             )
@@ -67,23 +67,23 @@ fn effect(remedy: Remedy, database: &Breakdown) -> String {
     }
 }
 
-fn by_hand(remedy: Remedy, database: &Breakdown) -> String {
+fn by_hand(relief: Relief, database: &Breakdown) -> String {
     let compact = format!("compact {} --physical", database.revision);
     let steps = [
-        (!matches!(remedy, Remedy::Defragment)).then_some(compact.as_str()),
+        (!matches!(relief, Relief::Defragment)).then_some(compact.as_str()),
         Some("defrag"),
         database.nospace.then_some("alarm disarm"),
     ];
     let steps = steps.into_iter().flatten().map(|words| Invocation::current().etcdctl(words)).join(" && ");
 
-    let first = match remedy {
+    let first = match relief {
         _ if database.quota.is_some_and(|quota| database.size < quota / 100 * QUOTA_WARNING_PERCENT) => {
             let disarm = Invocation::current().etcdctl("alarm disarm");
             return format!("the quota has room again, so end the alarm with {disarm}");
         }
-        Remedy::Defragment => "",
-        Remedy::Compact => "put back first what you need of the history, which a compaction deletes; then, ",
-        Remedy::Delete => {
+        Relief::Defragment => "",
+        Relief::Compact => "put back first what you need of the history, which a compaction deletes; then, ",
+        Relief::Delete => {
             return "raise etcd's --quota-backend-bytes, or delete what is not needed; then run this command again"
                 .into();
         }
@@ -91,27 +91,27 @@ fn by_hand(remedy: Remedy, database: &Breakdown) -> String {
     format!("{first}with all members among the endpoints, run {steps}")
 }
 
-fn next_step(remedy: Remedy, cluster: &str, database: &Breakdown, limit: i64) -> String {
+fn next_step(relief: Relief, cluster: &str, database: &Breakdown, limit: i64) -> String {
     let maintain = Playbook::Maintain.run().limit(cluster);
-    let command = match remedy {
+    let command = match relief {
         _ if database.nospace => Playbook::Recover.run().limit(cluster),
-        Remedy::Defragment => maintain,
+        Relief::Defragment => maintain,
         _ if database.resources.largest.is_empty() => maintain.tag("etcd_compact").tag("etcd_defrag"),
         _ => maintain.tag("etcd_compact").tag("etcd_defrag").force(Force::Compact),
     };
     let quota = database.quota.unwrap_or_default();
-    match remedy {
+    match relief {
         _ if database.size < limit => format!("the quota has room again, so end the alarm with {command}"),
         // Under the alarm, clients such as Kubernetes cannot delete.
-        Remedy::Delete if database.nospace && database.compacted_size < quota => {
+        Relief::Delete if database.nospace && database.compacted_size < quota => {
             format!(
                 "that is below the quota of {}, so end the alarm with {command}, and then delete what is not needed or raise the quota",
                 bytes(quota)
             )
         }
-        Remedy::Delete => {
+        Relief::Delete => {
             format!("raise the quota of {}, or delete what is not needed and run {command}", bytes(quota))
         }
-        Remedy::Defragment | Remedy::Compact => format!("run {command}"),
+        Relief::Defragment | Relief::Compact => format!("run {command}"),
     }
 }
