@@ -1,7 +1,14 @@
 //! Commands and settings as a user of `quorum-etcd` writes them. What only a playbook can do stays a command of Ansible.
 
 use etcd_errors::{Advice, Command, Force, Playbook, Setting, Wording, quoted};
+use etcd_stores::environment::variables_of_keys;
+use itertools::Itertools;
 use serde_json::Value;
+use std::sync::LazyLock;
+
+/// The variables of the environment with the keys for a bucket.
+static KEYS: LazyLock<String> =
+    LazyLock::new(|| variables_of_keys().map(|[id, secret, _]| format!("{id} and {secret}")).join(", or "));
 
 /// A flag, and its value if it has one.
 type Flag = (String, Option<String>);
@@ -83,7 +90,7 @@ fn flag_of_setting(setting: Setting) -> Option<&'static str> {
         Setting::Cluster => "--cluster",
         Setting::ClusterId => "--cluster-id",
         Setting::CopyTo => "--to",
-        Setting::Credentials => "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+        Setting::Credentials => KEYS.as_str(),
         Setting::Delete => "--delete",
         Setting::HistoryLimit => "--limit",
         Setting::Identity => "--identity",

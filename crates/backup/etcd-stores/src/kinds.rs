@@ -24,18 +24,6 @@ pub(crate) fn of(address: &str) -> &'static Kind {
     ALL.iter().filter(|kind| address.starts_with(kind.start)).max_by_key(|kind| kind.start.len()).unwrap_or(&ssh::KIND)
 }
 
-/// Whether destinations with this address have an option that only some kinds have.
-#[must_use]
-pub fn has_option(address: &str, option: &str) -> bool {
-    of(address).options.contains(&option)
-}
-
-/// Whether a store with this address is reached with an item of `etcd_backup_credentials`.
-#[must_use]
-pub fn takes_keys(address: &str) -> bool {
-    of(address).takes_keys
-}
-
 /// How the addresses of all kinds of buckets are written, for help texts.
 #[must_use]
 pub fn bucket_notations() -> String {

@@ -10,6 +10,7 @@ mod copy_to;
 mod credentials;
 /// An item of `copy_to`.
 mod destination;
+pub mod environment;
 /// The kinds, and which one a place has.
 mod kinds;
 /// The keys of a destination.
@@ -27,7 +28,7 @@ pub use content::ObjectContent;
 pub use copy_to::{check_destinations, cluster_in, destinations, place_of, read_destinations};
 pub use credentials::Credentials;
 pub use destination::Destination;
-pub use kinds::{bucket_notations, directory::DirectoryStore, has_option, open, open_below, takes_keys};
+pub use kinds::{bucket_notations, directory::DirectoryStore, open, open_below};
 pub use pack::{BUFFER, CopyPacking, Digest, check_recipients, digest};
 pub use place::StorePlace;
 pub use store::{ObjectVersion, Objects, Store, StoreAccess, StorePage};

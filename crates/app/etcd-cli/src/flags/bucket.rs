@@ -5,25 +5,28 @@ use etcd_backup_program::Config;
 use etcd_errors::Failure;
 use etcd_facts::backup::is_in_bucket;
 use etcd_os::files::unread;
-use etcd_stores::{Credentials, has_option, takes_keys};
+use etcd_stores::{Credentials, environment};
+use itertools::Itertools;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
+
+static HEADING: LazyLock<String> = LazyLock::new(|| {
+    let mut variables =
+        environment::variables_of_keys().map(|[id, secret, token]| format!("{id}, {secret} and {token}"));
+    format!("Bucket (the keys are in {})", variables.join(", or "))
+});
 
 #[derive(Clone, Debug, Args)]
-#[command(
-    next_help_heading = "Bucket (the keys of S3 are in AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN)"
-)]
+#[command(next_help_heading = HEADING.as_str())]
 pub(crate) struct BucketFlags {
-    /// The server of the store, if that is not the usual one of its kind
-    #[arg(long, value_name = "URL", env = "AWS_ENDPOINT_URL", hide_env_values = true)]
+    #[arg(long, value_name = "URL", help = help("The server of the store, if that is not the usual one", "endpoint"))]
     s3_endpoint: Option<String>,
-    /// The region of the bucket
-    #[arg(long, value_name = "REGION", env = "AWS_REGION", hide_env_values = true)]
+    #[arg(long, value_name = "REGION", help = help("The region of the bucket", "region"))]
     s3_region: Option<String>,
-    /// The CAs of the store, instead of the system's
-    #[arg(long, value_name = "FILE", env = "AWS_CA_BUNDLE", hide_env_values = true)]
+    #[arg(long, value_name = "FILE", help = help("The CAs of the store, instead of the system's", "ca"))]
     s3_ca: Option<PathBuf>,
-    /// Another setting of a bucket of any kind, such as path_style=true or instance_credentials=true
+    /// Another setting of the bucket's kind; S3 has path_style=true and instance_credentials=true, for example
     #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
     s3_option: Vec<(String, String)>,
 }
@@ -38,24 +41,20 @@ impl BucketFlags {
         if !is_in_bucket(address) {
             return Ok((json!({ "path": address }), Vec::new()));
         }
-        let endpoint = variable("AWS_ENDPOINT_URL_S3")
-            .filter(|_| self.s3_endpoint == variable("AWS_ENDPOINT_URL"))
-            .or_else(|| self.s3_endpoint.clone())
-            .filter(|_| has_option(address, "endpoint"));
+        let endpoint = self.s3_endpoint.clone().or_else(|| environment::option(address, "endpoint"));
         let known =
             own.filter(|_| endpoint.is_none()).and_then(|config| Some((settings_for(address, config)?, config)));
-        let (mut item, credentials) = match (known, from_environment().filter(|_| takes_keys(address))) {
+        let (mut item, credentials) = match (known, environment::keys(address)) {
             (Some((item, config)), None) => (item, config.credentials()?),
             (Some((item, _)), Some(keys)) => (item, vec![keys]),
             (None, keys) => (json!({}), Vec::from_iter(keys)),
         };
 
-        let read = |path: &PathBuf| std::fs::read_to_string(path).map_err(|error| unread(path, error));
-        let region = self.s3_region.clone().or_else(|| variable("AWS_DEFAULT_REGION"));
-        let named = [("endpoint", endpoint), ("region", region), ("ca", self.s3_ca.as_ref().map(read).transpose()?)];
-        // The environment may have them for another kind of store.
-        let named = named.into_iter().filter(|(name, _)| has_option(address, name));
-        let named = named.filter_map(|(name, value)| Some((name.to_owned(), value?)));
+        let region = self.s3_region.clone().or_else(|| environment::option(address, "region"));
+        let ca = self.s3_ca.clone().or_else(|| environment::option(address, "ca").map(PathBuf::from));
+        let ca = ca.map(|path| std::fs::read_to_string(&path).map_err(|error| unread(&path, error))).transpose()?;
+        let named = [("endpoint", endpoint), ("region", region), ("ca", ca)];
+        let named = named.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
 
         item["path"] = address.into();
         named.chain(self.s3_option.clone()).for_each(|(name, value)| item[name] = value.into());
@@ -63,20 +62,15 @@ impl BucketFlags {
     }
 }
 
+fn help(text: &str, option: &str) -> String {
+    format!("{text} [env: {}]", environment::variables_of(option))
+}
+
 /// The settings of the destination that has the address.
 fn settings_for(address: &str, config: &Config) -> Option<Value> {
     let items =
         config.destinations.iter().map(|item| if item.is_string() { json!({ "path": item }) } else { item.clone() });
     items.into_iter().find(|item| item["path"].as_str().is_some_and(|path| Path::new(address).starts_with(path)))
-}
-
-fn from_environment() -> Option<Credentials> {
-    let (id, secret) = (variable("AWS_ACCESS_KEY_ID")?, variable("AWS_SECRET_ACCESS_KEY").unwrap_or_default());
-    Some(Credentials::new(id, secret.into(), variable("AWS_SESSION_TOKEN").map(Into::into)))
-}
-
-fn variable(name: &str) -> Option<String> {
-    std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 fn setting(text: &str) -> Result<(String, String), &'static str> {

@@ -50,6 +50,20 @@ fn an_incomplete_listing_is_an_error(page: String, cause: &str) {
     }
 }
 
+#[test_case(&["AWS_ENDPOINT_URL"], &[], false; "the general variable")]
+#[test_case(&["AWS_ENDPOINT_URL_S3"], &["AWS_ENDPOINT_URL"], false; "the variable for S3 before it")]
+#[test_case(&[], &["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"], true; "the flag before both")]
+fn the_most_specific_endpoint_is_asked(right: &[&'static str], wrong: &[&'static str], has_flag: bool) {
+    let (mut shell, flag) = mock(|_, stream| reply(stream, "200 OK", &listing("<IsTruncated>false</IsTruncated>")));
+    let (_, other) = mock(|_, stream| reply(stream, "403 Forbidden", ""));
+    let url = |flag: &str| flag.trim_start_matches("--s3-endpoint ").to_owned();
+    shell.variables.extend(right.iter().map(|name| (*name, url(&flag))));
+    shell.variables.extend(wrong.iter().map(|name| (*name, url(&other))));
+
+    let ran = shell.run(&format!("quorum-etcd backups s3://backups/etcd {}", if has_flag { &flag } else { "" }));
+    assert!(ran.code == 0 && ran.out.contains(OBJECT), "{ran:?}");
+}
+
 #[test]
 fn an_archived_object_is_named_with_the_command_that_restores_it() {
     let (shell, endpoint) = mock(|request, stream| {
