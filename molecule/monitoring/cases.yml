@@ -25,6 +25,7 @@ steps:
   - name: Members without node_exporter, and a monitoring host without a server, are refused
     playbook: etcd-monitor.yml
     fails: true
+    refuses: [node_exporter_missing, server_missing]
     leaves: []
     says: [no node_exporter runs, apt install prometheus-node-exporter, install Prometheus or VictoriaMetrics]
 
@@ -35,6 +36,7 @@ steps:
       on etcd-4 sh -c 'echo "mistyped: 1" >>{{ config }}'
     playbook: etcd-monitor.yml
     fails: true
+    refuses: [server_configuration, server_missing]
     leaves: []
     says: [prometheus.service would reject its configuration, field mistyped not found]
     restore: on etcd-4 sed -i /^mistyped/d {{ config }}
@@ -60,6 +62,7 @@ steps:
     playbook: etcd-monitor.yml
     args: [-e, "etcd_pki_dir={{ bed_dir }}/stale"]
     fails: true
+    refuses: [foreign_ca]
     recap: 0
     says: [its members would reject the monitoring servers]
 

@@ -46,6 +46,7 @@ steps:
     playbook: etcd-backup.yml
     args: [-e, '{"etcd_backup_copy_to": [{"path": "/srv/copies", "anywhere": true, "recipients": "age1mistyped"}]}']
     fails: true
+    refuses: [invalid_variable]
     leaves: []
     says: [age1mistyped in recipients is no public key of age, Nothing was changed]
 
@@ -77,6 +78,7 @@ steps:
     playbook: etcd-restore.yml
     args: [-e, "@{{ bed_dir }}/object.yml", -e, "etcd_backup_identity={{ bed_dir }}/other-identity"]
     fails: true
+    refuses: [invalid_snapshot]
     leaves: []
     says: [it is encrypted for other keys]
 
@@ -84,6 +86,7 @@ steps:
     playbook: etcd-restore.yml
     args: [-e, "@{{ bed_dir }}/object.yml", -e, etcd_backup_identity=AGE-SECRET-KEY-1X]
     fails: true
+    refuses: [invalid_snapshot]
     leaves: []
     says: [the path of a readable file]
     omits: [AGE-SECRET-KEY]
@@ -102,6 +105,7 @@ steps:
     playbook: etcd-backup.yml
     args: [-t, etcd_drill, -e, etcd_snapshot=latest, -e, "etcd_backup_identity={{ bed_dir }}/other-identity"]
     fails: true
+    refuses: [invalid_snapshot]
     says: [the restored data matches the snapshot, it is encrypted for other keys]
 
   - name: Check mode shows the keys that were deleted, without values

@@ -62,6 +62,7 @@ cases:
     port: 2479
     args: []
     fails: true
+    refuses: [all_ports_change]
     leaves: [" revision "]
     says: ["./etcd.yml -l {{ addresses[0] }}"]
 

@@ -25,6 +25,7 @@ steps:
     playbook: etcd-status.yml
     args: [-e, "{{ with_facts }}"]
     fails: true
+    refuses: [unrendered_variable]
     says: ["of {{ addresses[0] }} cannot be rendered", set the value itself for these hosts]
     restore: "{{ root }}/testbed/hosts power-on {{ bed }} etcd-1; await own etcd-1 endpoint health"
 
@@ -55,6 +56,7 @@ steps:
       echo '- {hosts: etcd, roles: [quorum.etcd.etcd]}' >site.yml
     playbook: etcd-rm.yml
     fails: true
+    refuses: [variables_not_loaded]
     leaves: []
     says: [which set etcd_safeguard for these hosts, "ANSIBLE_PLAYBOOK_DIR={{ bed_dir }}/playbooks/db"]
     restore: rm -r {{ bed_dir }}/playbooks

@@ -24,6 +24,7 @@
           inventory: "{{ writes_password }}"
           args: [-l, "{{ addresses[3] }},{{ addresses[4] }}"]
           fails: true
+          refuses: [io]
           says: ["the root password was not written to {{ addresses[1] }}:"]
           proves: (($(etcdctl etcd-1 member list | wc -l) == 5))
 

@@ -127,6 +127,7 @@ with_quorum:
     playbook: etcd-recover.yml
     args: "{{ quick }}"
     fails: true
+    refuses: [quota_exceeded]
     says: [has reached its, larger than the quota]
     proves: |
       {{ tools }}
@@ -232,6 +233,7 @@ without_quorum:
     inventory: "{{ names }}"
     alone: true
     fails: true
+    refuses: [split_cluster]
     recap: 0
     says: [that does not serve, "if it does not, on {{ addresses[0] }}"]
     proves: |

@@ -45,7 +45,7 @@ argument_specs:
             true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts. A URL, such as
             s3://BUCKET/PREFIX, is in an object store. As a mapping with C(path), each can have compression,
             encryption and its own retention. A backup that cannot be copied has failed. Another host or a bucket
-            needs C(recipients), C(server_side_encryption) or C(plain) set to true.
+            needs C(recipients), C(plain) set to true, or C(server_side_encryption) where the store has that.
         type: list
         elements: raw
         default: []
