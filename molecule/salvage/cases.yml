@@ -63,6 +63,7 @@ steps:
     playbook: etcd-recover.yml
     args: "{{ quick }}"
     fails: true
+    refuses: [no_data]
     says: [no key can be read, their data is as it was, -e etcd_snapshot=FILE -e etcd_force=salvage]
 
   - name: A restore of the backup says what it would leave out
@@ -107,6 +108,7 @@ steps:
     playbook: etcd-recover.yml
     args: [-e, etcd_force=salvage, -e, etcd_safeguard=true, --skip-tags, etcd_pause]
     fails: true
+    refuses: [restore_safeguard]
     says: [etcd_safeguard is true]
     proves: |
       {{ tools }}

@@ -11,6 +11,7 @@ cases:
     playbook: etcd.yml
     args: [-e, etcd_preflight=refuse]
     fails: true
+    refuses: [preflight_failed]
     leaves: []
     says: ["{{ addresses[2] }} cannot connect to"]
     restore: on etcd-3 ip route del unreachable {{ addresses[0] }}
@@ -19,6 +20,7 @@ cases:
     playbook: etcd.yml
     args: [-e, etcd_data=/dev/shm/etcd]
     fails: true
+    refuses: [data_in_memory]
     leaves: []
     says: ["/dev/shm/etcd on {{ addresses[0] }}", type tmpfs]
 
