@@ -81,13 +81,12 @@ pub(crate) fn ensure(params: &PkiRequest, now: Timestamp, context: &Context) -> 
 }
 
 fn creation_warning(dir: &Path, context: &Context) -> String {
-    let [key, certificate] = [KEY, CERTIFICATE].map(|name| dir.join(name).display().to_string());
     let dir = dir.display();
     if context.check_mode {
         return format!("a run without check mode creates a new CA in {dir}");
     }
     format!(
-        "new CA in {dir}: protect and back up {key} and {certificate}; without them, no member can be added and no certificate renewed"
+        "new CA in {dir}: protect and back up its {KEY} and {CERTIFICATE}; without them, no member can be added and no certificate renewed"
     )
 }
 
