@@ -12,8 +12,6 @@ mod backups;
 mod checks;
 /// The leader, the members and their releases.
 mod cluster;
-/// The commands that next steps name.
-mod commands;
 /// The members' data, and its room within the quota.
 mod data;
 /// The facts that the checks read.

@@ -161,13 +161,8 @@ impl Checks<'_> {
     /// On another installer's host, only the job's own role works, and it would apply defaults.
     fn enabling(&self, host: &str, Timer { job, timer, .. }: &Timer) -> String {
         let by_hand = format!("systemctl enable --now {}", timer.name);
-        self.next_step(&by_hand, |inventory| {
-            if inventory.has_other_installer(host) {
-                format!("{by_hand} there")
-            } else {
-                inventory.repairing(*job).to_string()
-            }
-        })
+        let is_foreign = self.inventory.is_some_and(|inventory| inventory.has_other_installer(host));
+        if is_foreign { format!("{by_hand} there") } else { self.next_step(&by_hand, |_| self.repairing(*job)) }
     }
 
     /// Drop-ins are not ours, so no run removes them. A timer that gets other times while it runs may start its job at once.

@@ -1,12 +1,11 @@
 //! The leader, the alarms, the members and their releases.
 
 use super::checks::{Check, Checks, NOT_SERVING};
-use super::commands::{etcdctl, usage, without_quorum};
 use crate::common::live::{Listing, stalled, versions};
 use etcd_cluster::guard::quorum;
 use etcd_config::upgrade::advisories;
 use etcd_config::version::Version;
-use etcd_errors::{ErrorKind, Playbook};
+use etcd_errors::{Command, ErrorKind, Invocation, Playbook};
 use etcd_facts::{AlarmKind, Live, LiveMember, Urgency};
 use itertools::Itertools;
 use std::collections::BTreeSet;
@@ -173,4 +172,25 @@ pub(crate) fn alarm_cause(cluster: &str, kind: AlarmKind) -> String {
 pub(crate) fn version_range(live: &Live) -> Option<(Version, Version)> {
     let versions = versions(live);
     versions.first().copied().zip(versions.last().copied()).filter(|(oldest, newest)| oldest != newest)
+}
+
+/// The command that shows what fills a database.
+pub(super) fn usage() -> Command {
+    Playbook::Status.run().tag("etcd_usage")
+}
+
+/// A call of etcdctl for the same cluster.
+fn etcdctl(words: &str) -> String {
+    Invocation::current().etcdctl(words)
+}
+
+/// The steps for a cluster without a leader. None of them needs a quorum, as `etcdctl member remove` and a login would.
+fn without_quorum(survivor: Option<&LiveMember>) -> String {
+    let survivor = survivor.map_or_else(|| "the member with the newest data".to_owned(), LiveMember::label);
+    format!(
+        "start the other members; if they are lost for good, make sure that they stay off, and go on with {survivor} alone: stop its \
+         etcd, copy its data directory, and start it once with --force-new-cluster added (with a configuration file: \
+         force-new-cluster: true); when it serves, take that setting out, and add members with etcdctl member add --learner; if it does \
+         not start, the command salvage makes a snapshot of the copy"
+    )
 }

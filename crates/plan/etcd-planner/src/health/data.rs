@@ -1,7 +1,7 @@
 //! Whether the members have the same data, and whether it has room within the quota.
 
 use super::checks::{Check, Checks};
-use super::commands::usage;
+use super::cluster::usage;
 use super::limits::QUOTA_WARNING_PERCENT;
 use crate::common::live::Listing;
 use etcd_errors::{Playbook, grouped};
@@ -82,11 +82,10 @@ impl Checks<'_> {
         }
         let largest = rows.iter().filter_map(|row| Some((row.share()?, row))).max_by_key(|(share, _)| *share);
         let Some((share @ QUOTA_WARNING_PERCENT.., row)) = largest else { return };
+        let (member, name, by_hand) = (&row.name, &self.evidence.name, format!("{} shows what helps", usage()));
+        let next = self.next_step(&by_hand, |inventory| inventory.making_room(row.fragmented));
         let message = format!(
-            "the database of {} has {share} % of its quota, and at 100 % cluster {} accepts no writes: {}",
-            row.name,
-            self.evidence.name,
-            self.next_step(&format!("{} shows what helps", usage()), |inventory| inventory.making_room(row.fragmented))
+            "the database of {member} has {share} % of its quota, and at 100 % cluster {name} accepts no writes: {next}"
         );
         self.add(Check::Quota, Urgency::Warning, [message]);
     }

@@ -77,10 +77,8 @@ impl Checks<'_> {
         if status.is_shortened {
             let oldest = status.oldest.as_ref().map(|time| format!(", and begins at {time}")).unwrap_or_default();
             let next = self.next_step("free space on the disk of its recording", |inventory| {
-                format!(
-                    "free space in etcd_backup_dir, or lower etcd_recording_keep and run {}",
-                    inventory.repairing(Job::Recorder)
-                )
+                let repair = inventory.repairing(Job::Recorder);
+                format!("free space in etcd_backup_dir, or lower etcd_recording_keep and run {repair}")
             });
             messages.push(format!("the recording on {host} was shortened for lack of room{oldest}: {next}"));
         }
@@ -96,10 +94,8 @@ impl Checks<'_> {
             None if status.lag_seconds <= MAX_LAG_SECONDS => return None,
             None if status.is_recording => {
                 let next = self.next_step("check the disk of its recording, and that of its member", |_| {
-                    format!(
-                        "check the disk of etcd_backup_dir, and its member with {}",
-                        self.run(Playbook::Status).tag("etcd_perf")
-                    )
+                    let measure = self.run(Playbook::Status).tag("etcd_perf");
+                    format!("check the disk of etcd_backup_dir, and its member with {measure}")
                 });
                 format!("is {} s behind its cluster: {next}", status.lag_seconds)
             }

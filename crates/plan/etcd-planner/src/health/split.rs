@@ -31,11 +31,9 @@ impl Checks<'_> {
              directories, and let each join with etcdctl member add; otherwise, correct the endpoints",
             |_| format!("decide which one to keep; {} says how", self.run(Playbook::Recover)),
         );
-        let message = format!(
-            "the members form {} separate clusters, so clients see different data: {}; {next}",
-            clusters.len(),
-            clusters.iter().map(|witnesses| describe(witnesses)).join(", ")
-        );
+        let (count, all) = (clusters.len(), clusters.iter().map(|witnesses| describe(witnesses)).join(", "));
+        let message =
+            format!("the members form {count} separate clusters, so clients see different data: {all}; {next}");
         self.add(Check::Split, Urgency::Critical, [message]);
     }
 }
