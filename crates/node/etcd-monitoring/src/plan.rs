@@ -12,7 +12,7 @@ use etcd_facts::desired::{CertificateFiles, CertificateSettings};
 use etcd_facts::{Context, Diff, File, Monitored, Object, Outcome, Policy, clock};
 use etcd_files::{FilesReport, FilesRequest};
 use etcd_host::mark;
-use etcd_os::files::{existing, parent, remove, sync_dir, unwritten, write_atomic, write_public};
+use etcd_os::files::{existing, parent, remove, resolved, sync_dir, unwritten, write_atomic, write_public};
 use jiff::{SignedDuration, Timestamp};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, getegid, geteuid};
@@ -243,7 +243,7 @@ impl<'a> ServerPlan<'a> {
     /// Writes the new configuration beside the present one, because paths in it may be relative, and has it validated. Returns that file,
     /// and the one that it replaces.
     fn stage(&self, path: &Path, text: &str) -> Result<(PathBuf, PathBuf), Failure> {
-        let real = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+        let real = resolved(path);
         let present = std::fs::metadata(&real).ok();
         let (owner, mode) =
             present.map_or((None, 0o644), |file| (Some((file.uid(), file.gid())), file.mode() & 0o7777));

@@ -192,6 +192,12 @@ pub fn open_unfollowed(path: &Path) -> io::Result<File> {
     OpenOptions::new().read(true).custom_flags(flags.bits()).open(path)
 }
 
+/// The path without links, or as it is if it leads to nothing.
+#[must_use]
+pub fn resolved(path: &Path) -> PathBuf {
+    path.canonicalize().unwrap_or_else(|_| path.to_owned())
+}
+
 /// The parent directory, or `.` for a plain file name.
 #[must_use]
 pub fn parent(path: &Path) -> &Path {

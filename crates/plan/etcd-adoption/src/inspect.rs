@@ -56,7 +56,7 @@ fn is_left_over(supervisor: &dyn Supervisor, data_dirs: &[PathBuf]) -> bool {
 /// Marks the process of another installer's unit, or adds what the unit would start.
 fn add_unit(all: &mut Vec<Instance>, supervisor: &dyn Supervisor) -> Result<(), Failure> {
     let Some(member) = supervisor.supervised() else { return Ok(()) };
-    let data_dir = member.settings.data_dir.canonicalize().unwrap_or_else(|_| member.settings.data_dir.clone());
+    let data_dir = etcd_os::files::resolved(&member.settings.data_dir);
     let is_own = |instance: &Instance| instance.unit.as_deref() == Some(supervisor.unit());
     // The process of a crash loop says less than its unit.
     all.retain(|instance| member.runs || !is_own(instance));

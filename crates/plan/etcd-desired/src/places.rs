@@ -1,6 +1,7 @@
 //! The controller's directories for certificate authorities, snapshots and release archives: next to the inventory, but
 //! never in a directory that Ansible reads as an inventory, because it would read every file in it.
 
+use etcd_os::files::resolved;
 use serde::Serialize;
 use std::path::{Path, PathBuf};
 
@@ -88,17 +89,14 @@ impl Places {
 
     /// `DIRECTORY.files` next to the inventory directory; none if the inventory is a file.
     fn outside(&self) -> Option<PathBuf> {
-        let dir = real(&self.dir);
-        let directories = self.sources.iter().map(|source| real(Path::new(source))).filter(|source| source.is_dir());
+        let dir = resolved(&self.dir);
+        let directories =
+            self.sources.iter().map(|source| resolved(Path::new(source))).filter(|source| source.is_dir());
         let source =
             directories.filter(|source| dir.starts_with(source)).min_by_key(|source| source.as_os_str().len())?;
         let name = source.file_name()?.to_string_lossy().into_owned();
         Some(source.with_file_name(format!("{name}.files")))
     }
-}
-
-fn real(path: &Path) -> PathBuf {
-    path.canonicalize().unwrap_or_else(|_| path.to_owned())
 }
 
 #[cfg(test)]

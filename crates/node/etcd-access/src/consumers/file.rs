@@ -44,7 +44,7 @@ impl Change {
         application: &Application<'_>,
     ) -> Result<Option<Self>, Failure> {
         // A link stays.
-        let path = file.path.canonicalize().unwrap_or_else(|_| file.path.clone());
+        let path = files::resolved(&file.path);
         let before = files::existing(std::fs::read_to_string(&path))
             .map_err(|error| Failure::io(format!("read {}", path.display()), error))?;
         let after = updated(file, before.as_deref(), values.render(file)?);

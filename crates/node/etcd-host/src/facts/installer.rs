@@ -3,7 +3,7 @@
 use crate::kubernetes::{Component, Manifests};
 use crate::unit_file;
 use etcd_facts::Installer;
-use etcd_os::files;
+use etcd_os::files::{self, resolved};
 use etcd_os::systemd::DIRECTORIES;
 use itertools::Itertools;
 use std::collections::BTreeMap;
@@ -230,10 +230,6 @@ fn config_file(text: &str) -> Option<&str> {
 /// Whether the word can be the executable or the image of etcd.
 fn is_etcd(word: &str) -> bool {
     word.rsplit('/').next().is_some_and(super::processes::is_named)
-}
-
-fn resolved(path: &Path) -> PathBuf {
-    path.canonicalize().unwrap_or_else(|_| path.to_owned())
 }
 
 fn entries(directory: &Path) -> Vec<PathBuf> {
