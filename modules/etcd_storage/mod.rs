@@ -4,13 +4,21 @@
 pub(crate) mod run;
 
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
+use etcd_stores::KEY_FIELDS;
 
-const CREDENTIALS: &[Opt] = &[
-    Opt::new("path", Kind::Str, &["The destination that they apply to, or its bucket. By default all."]),
-    Opt::new("access_key_id", Kind::Str, &["The ID of the key."]).required(),
-    Opt::new("secret_access_key", Kind::Str, &["The key."]).required().no_log(),
-    Opt::new("session_token", Kind::Str, &["The token of temporary keys."]).no_log(),
-];
+const PATH: Opt =
+    Opt::new("path", Kind::Str, &["The destination that they apply to, or its bucket. By default all of their kind."]);
+
+/// The path, and the fields of the keys for all kinds of stores.
+const CREDENTIALS: &[Opt] = &{
+    let (mut all, mut index) = ([PATH; KEY_FIELDS.len() + 1], 0);
+    while index < KEY_FIELDS.len() {
+        let field = Opt::new(KEY_FIELDS[index].name, Kind::Str, &["A field of the keys for one kind of store."]);
+        all[index + 1] = if KEY_FIELDS[index].is_secret { field.no_log() } else { field };
+        index += 1;
+    }
+    all
+};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_storage",

@@ -94,21 +94,19 @@ options:
     suboptions:
       path:
         description:
-          - The destination that they apply to, or its bucket. By default all.
+          - The destination that they apply to, or its bucket. By default all of their kind.
         type: str
       access_key_id:
         description:
-          - The ID of the key.
+          - A field of the keys for one kind of store.
         type: str
-        required: true
       secret_access_key:
         description:
-          - The key.
+          - A field of the keys for one kind of store.
         type: str
-        required: true
       session_token:
         description:
-          - The token of temporary keys.
+          - A field of the keys for one kind of store.
         type: str
   source:
     description:
@@ -284,12 +282,10 @@ def main():
                     },
                     "access_key_id": {
                         "type": "str",
-                        "required": True,
                         "no_log": False,
                     },
                     "secret_access_key": {
                         "type": "str",
-                        "required": True,
                         "no_log": True,
                     },
                     "session_token": {

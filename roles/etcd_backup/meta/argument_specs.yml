@@ -52,8 +52,9 @@ argument_specs:
       etcd_backup_credentials:
         description:
           - >
-            The keys for the object stores that take some: each has C(access_key_id), C(secret_access_key),
-            perhaps C(session_token), and C(path) if it applies only to that destination.
+            The keys for object stores. An item has the fields of one kind of store, such as C(access_key_id),
+            C(secret_access_key) and perhaps C(session_token) for S3. With C(path), it applies only to that
+            destination.
         type: list
         elements: dict
         default: []

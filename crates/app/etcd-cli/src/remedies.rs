@@ -1,14 +1,13 @@
 //! Commands and settings as a user of `quorum-etcd` writes them. What only a playbook can do stays a command of Ansible.
 
 use etcd_errors::{Advice, Command, Force, Playbook, Setting, Wording, quoted};
-use etcd_stores::environment::variables_of_keys;
-use itertools::Itertools;
+use etcd_stores::named_key_fields;
 use serde_json::Value;
 use std::sync::LazyLock;
 
 /// The variables of the environment with the keys for a bucket.
 static KEYS: LazyLock<String> =
-    LazyLock::new(|| variables_of_keys().map(|[id, secret, _]| format!("{id} and {secret}")).join(", or "));
+    LazyLock::new(|| named_key_fields(|field| field.is_required.then(|| field.variable.into())));
 
 /// A flag, and its value if it has one.
 type Flag = (String, Option<String>);

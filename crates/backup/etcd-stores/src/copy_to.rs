@@ -13,10 +13,11 @@ fn read_all(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
     let read = |item| Destination::read(item).map_err(|problem| format!("{option} {problem}"));
     let (mut all, problems): (Vec<Destination>, _) = items.iter().map(read).partition_result();
 
-    // If a bucket has no `instance_credentials`, the keys without a `path` are for that one.
-    let are_taken = all.iter().any(|one| one.place.needs_keys());
+    // If a bucket has no `instance_credentials`, the keys of its kind without a `path` are for that one.
+    let kind = |place: &StorePlace| kinds::of(&place.address).start;
+    let taken = all.iter().filter(|one| one.place.needs_keys()).map(|one| kind(&one.place)).collect_vec();
     for Destination { place, .. } in &mut all {
-        place.needs_own_keys = are_taken && place.has_instance_credentials();
+        place.needs_own_keys = taken.contains(&kind(place)) && place.has_instance_credentials();
     }
     (all, problems)
 }
@@ -80,7 +81,7 @@ pub fn place_of(address: &str, copy_to: &[Value]) -> Result<StorePlace, Failure>
     let nearest = in_bucket.max_by_key(|place| (Path::new(address).starts_with(&place.address), place.address.len()));
     let nearest = nearest.ok_or_else(|| {
         Failure::invalid_option(format!(
-            "etcd_backup_copy_to has no destination in the bucket of {address}: add one, with the endpoint of its store"
+            "etcd_backup_copy_to has no destination in the bucket of {address}: add one, with the settings of its store, such as an endpoint"
         ))
     })?;
     Ok(StorePlace { address: address.trim_end_matches('/').to_owned(), ..nearest })

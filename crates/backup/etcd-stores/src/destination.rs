@@ -1,6 +1,6 @@
 //! Where copies of snapshots go, in which form, and how long they stay.
 
-use crate::kinds;
+use crate::kinds::{self, KEY_FIELDS};
 use crate::options::Options;
 use crate::pack::{CopyPacking, check_recipients};
 use crate::place::StorePlace;
@@ -113,10 +113,10 @@ impl Destination {
 fn check_keys(options: &Options) -> Result<(), String> {
     let all = || COMMON.iter().chain(&TIERS).chain(kinds::ALL.iter().flat_map(|kind| kind.options)).copied().unique();
     let Some(key) = options.0.keys().find(|key| !all().any(|known| known == *key)) else { return Ok(()) };
+    let is_login =
+        key.contains("access_key") || key.contains("secret") || KEY_FIELDS.iter().any(|field| field.name == key);
     Err(match nearest(key, all()) {
-        _ if key.contains("access_key") || key.contains("secret") => {
-            format!("{key} belongs into etcd_backup_credentials")
-        }
+        _ if is_login => format!("{key} belongs into etcd_backup_credentials"),
         Some(near) => format!("key {key} is unknown (did you mean {near}?)"),
         None => format!("key {key} is none of {}", all().join(", ")),
     })

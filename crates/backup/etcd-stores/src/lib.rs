@@ -26,9 +26,10 @@ mod unpack;
 
 pub use content::ObjectContent;
 pub use copy_to::{check_destinations, cluster_in, destinations, place_of, read_destinations};
-pub use credentials::Credentials;
+pub use credentials::{Credentials, KeyField};
 pub use destination::Destination;
-pub use kinds::{bucket_notations, directory::DirectoryStore, open, open_below};
+pub use kinds::directory::DirectoryStore;
+pub use kinds::{KEY_FIELDS, bucket_notations, has_option, named_key_fields, open, open_below};
 pub use pack::{BUFFER, CopyPacking, Digest, check_recipients, digest};
 pub use place::StorePlace;
 pub use store::{ObjectVersion, Objects, Store, StoreAccess, StorePage};

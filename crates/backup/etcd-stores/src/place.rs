@@ -71,7 +71,7 @@ impl StorePlace {
     /// Whether an item of `etcd_backup_credentials` can be meant for it.
     #[must_use]
     pub fn takes_keys(&self) -> bool {
-        kinds::of(&self.address).keys.is_some()
+        kinds::key_fields(&self.address).next().is_some()
     }
 
     /// Whether it works only with an item of `etcd_backup_credentials`.
@@ -83,7 +83,7 @@ impl StorePlace {
     /// Whether the store itself can be told to encrypt its objects.
     #[must_use]
     pub fn can_encrypt(&self) -> bool {
-        kinds::of(&self.address).options.contains(&"server_side_encryption")
+        kinds::has_option(&self.address, "server_side_encryption")
     }
 
     /// Whether its path has `..`.

@@ -23,9 +23,6 @@ pub(crate) struct Kind {
     pub(crate) options: &'static [&'static str],
     /// The variables of the environment that give those options on the command line, as (option, variable). The first that is set counts.
     pub(crate) variables: &'static [(&'static str, &'static str)],
-    /// If it is reached with an item of `etcd_backup_credentials`: the variables that give the command line its ID, its secret and its
-    /// token. Otherwise, it finds its credentials itself.
-    pub(crate) keys: Option<[&'static str; 3]>,
     /// Checks a place as the user has written it, and returns its address in one form. `None` if it does not have the notation.
     pub(crate) address: fn(&StorePlace) -> Result<Option<String>, String>,
     /// The options with which the same address has other copies, such as a server. Hosts keep a digest of this.

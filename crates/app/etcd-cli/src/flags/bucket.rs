@@ -5,17 +5,13 @@ use etcd_backup_program::Config;
 use etcd_errors::Failure;
 use etcd_facts::backup::is_in_bucket;
 use etcd_os::files::unread;
-use etcd_stores::{Credentials, environment};
-use itertools::Itertools;
+use etcd_stores::{Credentials, environment, has_option, named_key_fields};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-static HEADING: LazyLock<String> = LazyLock::new(|| {
-    let mut variables =
-        environment::variables_of_keys().map(|[id, secret, token]| format!("{id}, {secret} and {token}"));
-    format!("Bucket (the keys are in {})", variables.join(", or "))
-});
+static HEADING: LazyLock<String> =
+    LazyLock::new(|| format!("Bucket (the keys are in {})", named_key_fields(|field| Some(field.variable.into()))));
 
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = HEADING.as_str())]
@@ -54,7 +50,9 @@ impl BucketFlags {
         let ca = self.s3_ca.clone().or_else(|| environment::option(address, "ca").map(PathBuf::from));
         let ca = ca.map(|path| std::fs::read_to_string(&path).map_err(|error| unread(&path, error))).transpose()?;
         let named = [("endpoint", endpoint), ("region", region), ("ca", ca)];
-        let named = named.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
+        // The flags may be for another kind of store in the same call.
+        let named = named.into_iter().filter(|(name, _)| has_option(address, name));
+        let named = named.filter_map(|(name, value)| Some((name.to_owned(), value?)));
 
         item["path"] = address.into();
         named.chain(self.s3_option.clone()).for_each(|(name, value)| item[name] = value.into());

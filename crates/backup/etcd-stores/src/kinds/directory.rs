@@ -20,7 +20,6 @@ pub(super) const KIND: Kind = Kind {
     notation: "absolute directories, {path, anywhere: true}",
     options: &[],
     variables: &[],
-    keys: None,
     address: |place| Ok(Some(place.address.clone())),
     identity: |_| serde_json::Value::Null,
     open: |place, below, _| Ok(Box::new(DirectoryStore::new(place.address.as_ref(), below, !place.anywhere))),

@@ -35,7 +35,6 @@ pub(super) const KIND: Kind = Kind {
         ("region", "AWS_DEFAULT_REGION"),
         ("ca", "AWS_CA_BUNDLE"),
     ],
-    keys: Some(["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"]),
     address: bucket::address,
     identity: bucket::identity,
     open: |place, below, access| Ok(Box::new(Client::new(&place.below(below), access)?)),

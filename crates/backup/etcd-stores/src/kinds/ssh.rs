@@ -25,7 +25,6 @@ pub(super) const KIND: Kind = Kind {
     notation: "[USER@]HOST:/DIR",
     options: &[],
     variables: &[],
-    keys: None,
     address: |place| Ok(address(place)),
     identity: |_| serde_json::Value::Null,
     open: |place, below, access| Ok(Box::new(Ssh::new(&place.below(below), access))),

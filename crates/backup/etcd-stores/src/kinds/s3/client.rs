@@ -11,7 +11,6 @@ use futures_util::TryStreamExt;
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::path::Path as Key;
 use object_store::{BackoffConfig, GetOptions, ObjectStore, RetryConfig};
-use secrecy::ExposeSecret;
 use std::error::Error;
 use std::io::{self, Read};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -45,11 +44,13 @@ pub(crate) struct Client {
 /// The settings of `object_store` that have a value for this bucket.
 fn optional_settings(bucket: &Bucket, keys: Option<&Credentials>) -> impl Iterator<Item = (&'static str, String)> {
     let endpoint = if bucket.path_style { bucket.endpoint.clone() } else { Some(bucket.url()) };
-    let token = keys.and_then(|keys| keys.session_token.as_ref());
+    let field = |name: &str| keys?.field(name).map(str::to_owned);
     let settings = [
         ("aws_endpoint", endpoint),
         ("aws_region", bucket.region.clone()),
-        ("aws_session_token", token.map(|token| token.expose_secret().trim().to_owned())),
+        ("aws_access_key_id", field("access_key_id")),
+        ("aws_secret_access_key", field("secret_access_key")),
+        ("aws_session_token", field("session_token")),
         ("aws_server_side_encryption", bucket.server_side_encryption.clone()),
         ("aws_sse_kms_key_id", bucket.kms_key_id.clone()),
     ];
@@ -75,13 +76,8 @@ impl Client {
             .with_disable_bulk_delete(true)
             .with_retry(RETRY);
 
-        let keys = Credentials::of(access.credentials, place);
-        if let Some(keys) = keys {
-            keys.check().map_err(unusable)?;
-            builder = builder
-                .with_access_key_id(keys.access_key_id.trim())
-                .with_secret_access_key(keys.secret_access_key.expose_secret().trim());
-        } else if !place.has_instance_credentials() {
+        let keys = Credentials::usable(access.credentials, place).map_err(|problem| unusable(&problem))?;
+        if keys.is_none() && !place.has_instance_credentials() {
             return Err(Failure::invalid_option(format!(
                 "there are no keys for {bucket}: set {}, or give the destination {}",
                 Setting::Credentials,
@@ -109,7 +105,7 @@ impl Client {
                 .build()
                 .map_err(|error| invalid(&error))?,
             bucket: bucket.clone(),
-            access_key_id: keys.map(|keys| keys.access_key_id.clone()).filter(|id| !id.is_empty()),
+            access_key_id: keys.and_then(|keys| keys.field("access_key_id")).map(str::to_owned),
             got_version: AtomicBool::new(false),
             was_denied: AtomicBool::new(false),
             transport,
