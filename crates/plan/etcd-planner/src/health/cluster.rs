@@ -180,7 +180,7 @@ pub(super) fn usage() -> Command {
 }
 
 /// A call of etcdctl for the same cluster.
-fn etcdctl(words: &str) -> String {
+pub(super) fn etcdctl(words: &str) -> String {
     Invocation::current().etcdctl(words)
 }
 

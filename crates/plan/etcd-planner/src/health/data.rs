@@ -1,7 +1,7 @@
 //! Whether the members have the same data, and whether it has room within the quota.
 
 use super::checks::{Check, Checks};
-use super::cluster::usage;
+use super::cluster::{etcdctl, usage};
 use super::limits::QUOTA_WARNING_PERCENT;
 use crate::common::live::Listing;
 use etcd_errors::{Playbook, grouped};
@@ -63,10 +63,10 @@ impl Checks<'_> {
     }
 
     fn replacing(&self, members: &[&LiveMember]) -> String {
-        let removals = members.iter().map(|member| format!("etcdctl member remove {}", member.id)).join(" and ");
+        let removals = members.iter().map(|member| etcdctl(&format!("member remove {}", member.id))).join(" and ");
         let by_hand = format!(
-            "one member at a time, stop it, run {removals} against the others, move its data directory, and let it join again with \
-             etcdctl member add"
+            "one member at a time, run {removals}, stop its etcd, move its data directory, and let it join again with etcdctl member \
+             add at one of the others"
         );
         self.next_step(&by_hand, |_| format!("{} repairs that, or says what it needs", self.run(Playbook::Recover)))
     }
@@ -96,8 +96,7 @@ impl Checks<'_> {
         }
         let names = self.evidence.members.iter().filter(|row| row.fragmented).map(|row| &row.name).join(", ");
         if !names.is_empty() {
-            let next =
-                self.next_step("etcdctl defrag, for one member after the other", |inventory| inventory.defragmenting());
+            let next = self.next_step(&etcdctl("defrag --cluster"), |inventory| inventory.defragmenting());
             let message = format!("much of the database of {names} is unused: {next}");
             self.add(Check::Fragmentation, Urgency::Note, [message]);
         }
