@@ -24,7 +24,7 @@ steps:
         "[{path: '{{ bucket }}', endpoint: 'http://{{ addresses[3] }}:9000', region: home, keep: 99, keep_daily: 7, recipients: [$(age-keygen -y identity)]}]"
     set:
       etcd_backup_window: 1
-      etcd_backup_credentials: [{access_key_id: "{{ key_id }}", secret_access_key: "{{ secret }}"}]
+      etcd_backup_credentials: [{path: "{{ bucket }}", access_key_id: "{{ key_id }}", secret_access_key: "{{ secret }}"}]
       etcd_roles: [{name: app, permissions: [{permission: readwrite, key: /app/, prefix: true}]}]
       etcd_users: [{name: app, password: App.Secret, roles: [app]}]
     args: [-vvv, --diff]
@@ -169,7 +169,7 @@ steps:
       deleted=$(<{{ bed_dir }}/deleted)
       is_uploaded() { all cat /var/lib/etcd-backup/recorder.json | jq --slurp --exit-status "any(.destinations[0].revision >= $deleted)"; }
       await is_uploaded
-      # A member's command line reads its recording, and finds the settings and the keys of its bucket.
+      # A member's command line reads its recording, and finds the settings and the keys of its bucket, which apply only to that prefix.
       on etcd-1 quorum-etcd history | grep -F "undo: quorum-etcd put-back /app/ --until $deleted --at"
       test "$(on etcd-1 quorum-etcd get /app/late --at "$(cut -d' ' -f2 {{ bed_dir }}/second.yml)")" = 'in no snapshot'
       on etcd-1 quorum-etcd backups {{ bucket }} | grep " to $deleted "

@@ -73,9 +73,9 @@ impl<'a> Origin<'a> {
     fn remote(run: &'a Run, flags: &SourceFlags, address: &str, mut settings: SourceSettings) -> Result<Self, Failure> {
         let (parent, name) =
             address.rsplit_once('/').filter(|(parent, _)| !parent.ends_with('/')).unwrap_or((address, ""));
+        let (item, credentials) = flags.bucket.destination(address, run.own_backups())?;
+        (settings.copy_to, settings.credentials) = (vec![item], credentials);
         let reach = |place: &str, settings: &mut SourceSettings| {
-            let (item, credentials) = flags.bucket.destination(address, run.own_backups())?;
-            (settings.copy_to, settings.credentials) = (vec![item], credentials);
             settings.copy_to[0]["path"] = place.into();
             etcd_stores::Destination::read(&settings.copy_to[0])
                 .map_err(|problem| Failure::invalid_option(format!("--from {problem}")))
@@ -83,9 +83,10 @@ impl<'a> Origin<'a> {
 
         run.output.working(format_args!("reading {address}"));
         let is_object = !name.is_empty() && {
-            let store = etcd_stores::open(&reach(parent, &mut settings)?.place, settings.access())?;
-            // A deleted one may have a version left, and keys may not be allowed to list the parent.
-            name.contains(".db") || store.page(name, "").is_ok_and(|page| page.objects.contains_key(name))
+            let parent = etcd_stores::open(&reach(parent, &mut settings)?.place, settings.access());
+            // A deleted one may have a version left. The keys may not be meant for the parent, or not be allowed to list it.
+            name.contains(".db")
+                || parent.and_then(|store| store.page(name, "")).is_ok_and(|page| page.objects.contains_key(name))
         };
         if is_object {
             settings.without_hash = true;

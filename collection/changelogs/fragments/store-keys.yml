@@ -1,0 +1,5 @@
+---
+bugfixes:
+  - >-
+    ``quorum-etcd`` on a member reads a prefix in its own bucket, as in ``backups s3://BUCKET/PREFIX``, also when the item of
+    ``etcd_backup_credentials`` has that prefix as its ``path``.
