@@ -13,7 +13,7 @@ const PATH: Opt =
 const CREDENTIALS: &[Opt] = &{
     let (mut all, mut index) = ([PATH; KEY_FIELDS.len() + 1], 0);
     while index < KEY_FIELDS.len() {
-        let field = Opt::new(KEY_FIELDS[index].name, Kind::Str, &["A field of the keys for one kind of store."]);
+        let field = Opt::new(KEY_FIELDS[index].name, Kind::Str, std::slice::from_ref(&KEY_FIELDS[index].about));
         all[index + 1] = if KEY_FIELDS[index].is_secret { field.no_log() } else { field };
         index += 1;
     }
@@ -48,9 +48,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("wal_dir", Kind::Path, &["The directory of its write-ahead log, if it is not in O(data_dir)."]),
         Opt::new("status_file", Kind::Path, &["With O(state=listed), the status of the host's scheduled backups."]).default(Default::Str("/var/lib/etcd-backup/status.json")),
         Opt::new("copy_to", Kind::List(&Kind::Raw), &["The destinations, as in C(etcd_backup_copy_to)."]).default(Default::Strs(&[])),
-        Opt::new("credentials", Kind::List(&Kind::Dict), &["The keys for their stores, as in C(etcd_backup_credentials)."]).default(Default::Strs(&[])).suboptions(CREDENTIALS),
+        Opt::new("credentials", Kind::List(&Kind::Dict), &["The keys for their stores, as in C(etcd_backup_credentials). An item that lacks a field of its kind is refused."]).default(Default::Strs(&[])).suboptions(CREDENTIALS),
         Opt::new("source", Kind::Dict, &["A snapshot or a part of a recording, as M(quorum.etcd.etcd_plan) has chosen it."]),
-        Opt::new("src", Kind::Str, &["A file, or the URL of an object in a bucket of O(copy_to)."]),
+        Opt::new("src", Kind::Str, &["A file, or an object in a bucket of O(copy_to), such as C(s3://BUCKET/KEY)."]),
         Opt::new("origin", Kind::Str, &["What to call O(src) in messages. For a recording, the host that it comes from."]),
         Opt::new("selection", Kind::Dict, &["A part of a recording, as M(quorum.etcd.etcd_plan) has chosen it."]),
         Opt::new("query", Kind::Dict, &["Which changes to return, as M(quorum.etcd.etcd_plan) has returned it."]),

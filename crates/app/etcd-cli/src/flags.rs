@@ -14,7 +14,7 @@ mod source;
 mod target;
 
 use crate::remedies::Call;
-pub(crate) use bucket::BucketFlags;
+pub(crate) use bucket::{BucketFlags, store_flag};
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, Command};
 pub(crate) use cluster::ClusterFlags;

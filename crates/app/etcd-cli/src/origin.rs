@@ -7,7 +7,7 @@ use crate::scratch::Scratch;
 use etcd_catalog::recording::RestorePoint;
 use etcd_errors::{Failure, quoted, refused};
 use etcd_facts::KeySelection;
-use etcd_facts::backup::{Form, is_in_bucket};
+use etcd_facts::backup::Form;
 use etcd_facts::location::Location;
 use etcd_os::files::{existing, unread};
 use etcd_salvage::MemberFiles;
@@ -47,7 +47,7 @@ impl<'a> Origin<'a> {
     pub(crate) fn find(run: &'a Run, flags: &SourceFlags) -> Result<Self, Failure> {
         let Some(from) = &flags.from else { return Ok(Self::Cluster) };
         let mut settings = settings(run, flags)?;
-        if is_in_bucket(from) || from.contains(":/") && !Path::new(from).exists() {
+        if etcd_stores::kind_of(from).is_bucket() || from.contains(":/") && !Path::new(from).exists() {
             return Self::remote(run, flags, from, settings);
         }
 

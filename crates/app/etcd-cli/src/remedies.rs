@@ -1,13 +1,9 @@
 //! Commands and settings as a user of `quorum-etcd` writes them. What only a playbook can do stays a command of Ansible.
 
 use etcd_errors::{Advice, Command, Force, Playbook, Setting, Wording, quoted};
-use etcd_stores::named_key_fields;
+use etcd_stores::kind_of;
+use itertools::Itertools;
 use serde_json::Value;
-use std::sync::LazyLock;
-
-/// The variables of the environment with the keys for a bucket.
-static KEYS: LazyLock<String> =
-    LazyLock::new(|| named_key_fields(|field| field.is_required.then(|| field.variable.into())));
 
 /// A flag, and its value if it has one.
 type Flag = (String, Option<String>);
@@ -41,6 +37,14 @@ impl Wording for Call {
             Advice::CompareData => self.etcdctl("endpoint hashkv --cluster"),
             Advice::RaiseRequestLimit(bytes) => {
                 format!("restart the members one by one with etcd's --max-request-bytes {bytes}")
+            }
+            Advice::SetStoreKeys(address) => kind_of(address)
+                .key_fields()
+                .filter(|field| field.is_required)
+                .map(|field| field.variable)
+                .join(" and "),
+            Advice::SetStoreOption { address, name, value } => {
+                format!("--{} {name}={value}", crate::flags::store_flag(kind_of(address), "option"))
             }
             // No playbook may manage this etcd.
             Advice::RenewCertificate { reported, .. } => reported.into(),
@@ -89,11 +93,9 @@ fn flag_of_setting(setting: Setting) -> Option<&'static str> {
         Setting::Cluster => "--cluster",
         Setting::ClusterId => "--cluster-id",
         Setting::CopyTo => "--to",
-        Setting::Credentials => KEYS.as_str(),
         Setting::Delete => "--delete",
         Setting::HistoryLimit => "--limit",
         Setting::Identity => "--identity",
-        Setting::InstanceCredentials => "--s3-option instance_credentials=true",
         Setting::Login | Setting::RootPassword => "--user",
         Setting::MaxSize => "--max-size",
         Setting::Namespace => "--namespace",

@@ -1,7 +1,7 @@
 //! The option `copy_to`.
 
 use crate::destination::Destination;
-use crate::kinds;
+use crate::kinds::kind_of;
 use crate::place::StorePlace;
 use etcd_errors::Failure;
 use itertools::Itertools;
@@ -14,10 +14,9 @@ fn read_all(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
     let (mut all, problems): (Vec<Destination>, _) = items.iter().map(read).partition_result();
 
     // If a bucket has no `instance_credentials`, the keys of its kind without a `path` are for that one.
-    let kind = |place: &StorePlace| kinds::of(&place.address).start;
-    let taken = all.iter().filter(|one| one.place.needs_keys()).map(|one| kind(&one.place)).collect_vec();
+    let taken = all.iter().filter(|one| one.place.needs_keys()).map(|one| one.place.kind().start).collect_vec();
     for Destination { place, .. } in &mut all {
-        place.needs_own_keys = taken.contains(&kind(place)) && place.has_instance_credentials();
+        place.needs_own_keys = taken.contains(&place.kind().start) && place.has_instance_credentials();
     }
     (all, problems)
 }
@@ -70,7 +69,7 @@ pub fn place_of(address: &str, copy_to: &[Value]) -> Result<StorePlace, Failure>
     if address.starts_with('/') {
         return Ok(StorePlace::local(address));
     }
-    if kinds::of(address).options.is_empty() {
+    if kind_of(address).options.is_empty() {
         let read = Destination::read(&address.into());
         return Ok(read.map_err(|problem| Failure::invalid_option(format!("the address {problem}")))?.place);
     }

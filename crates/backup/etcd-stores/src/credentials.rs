@@ -1,8 +1,10 @@
 //! The keys for object stores.
 
-use crate::kinds::{self, KEY_FIELDS};
+use crate::kind::StoreKind;
+use crate::kinds::{KINDS, kind_of};
 use crate::place::StorePlace;
-use etcd_errors::Failure;
+use etcd_errors::{Advice, Failure};
+use itertools::Itertools;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -12,9 +14,11 @@ use std::path::Path;
 #[derive(Debug)]
 pub struct KeyField {
     /// What the addresses of that kind begin with.
-    pub kind: &'static str,
+    pub(crate) kind: &'static str,
     /// Its name in an item of `etcd_backup_credentials`. No other kind has it, so no store gets the keys of another kind.
     pub name: &'static str,
+    /// A sentence about it, for the documentation of modules.
+    pub about: &'static str,
     /// The variable of the environment that gives it to the command line.
     pub variable: &'static str,
     /// Whether the keys are incomplete without it.
@@ -23,13 +27,33 @@ pub struct KeyField {
     pub is_secret: bool,
 }
 
-/// An item of `etcd_backup_credentials`.
+/// An item of `etcd_backup_credentials`, with the fields of one kind of store.
 #[derive(Clone, Debug, Deserialize)]
+#[serde(try_from = "Fields")]
 pub struct Credentials {
+    kind: &'static StoreKind,
     /// The destination, or the start of those that it applies to.
-    pub(crate) path: Option<String>,
-    #[serde(flatten)]
-    pub(crate) fields: BTreeMap<String, Option<SecretString>>,
+    path: Option<String>,
+    fields: BTreeMap<String, SecretString>,
+}
+
+/// An item as it is written. Ansible fills in null for each field that it lacks.
+type Fields = BTreeMap<String, Option<SecretString>>;
+
+impl TryFrom<Fields> for Credentials {
+    type Error = String;
+
+    fn try_from(written: Fields) -> Result<Self, String> {
+        let mut fields = BTreeMap::from_iter(written.into_iter().filter_map(|(name, value)| Some((name, value?))));
+        let path = fields.remove("path").map(|path| path.expose_secret().to_owned());
+
+        let fits = |kind: &&StoreKind| {
+            fields.keys().all(|name| kind.key_fields().any(|field| field.name == name))
+                && kind.key_fields().all(|field| !field.is_required || fields.contains_key(field.name))
+        };
+        let kind = KINDS.iter().find(fits).filter(|_| !fields.is_empty()).ok_or_else(expected_fields)?;
+        Ok(Self { kind, path, fields })
+    }
 }
 
 impl Credentials {
@@ -50,44 +74,51 @@ impl Credentials {
     ///
     /// Kind `invalid_option`. The message has nothing of the content.
     pub fn parse(text: &[u8]) -> Result<Vec<Self>, Failure> {
-        let all = serde_json::from_slice::<Vec<Self>>(text).ok();
-        all.filter(|all| all.iter().all(Self::has_kind)).ok_or_else(|| Failure::invalid_option(invalid()))
+        serde_json::from_slice(text).map_err(|_| {
+            Failure::invalid_option(format!(
+                "etcd_backup_credentials is invalid: it is a list, and {}",
+                expected_fields()
+            ))
+        })
     }
 
-    fn has_kind(&self) -> bool {
-        KEY_FIELDS.iter().any(|field| self.is_for(field.kind))
+    /// The keys for the store with this address, if the environment has the variable of their first field.
+    #[must_use]
+    pub fn from_environment(address: &str) -> Option<Self> {
+        let (kind, value) =
+            (kind_of(address), |field: &KeyField| std::env::var(field.variable).ok().filter(|value| !value.is_empty()));
+        value(kind.key_fields().next()?)?;
+
+        let fields = kind.key_fields().filter_map(|field| Some((field.name.to_owned(), value(field)?.into())));
+        let server = kind.sends_secret.then(|| address.split('/').take(3).join("/"));
+        Some(Self { kind, path: server, fields: fields.collect() })
     }
 
     /// The value of a field, without the white space around it.
     pub(crate) fn field(&self, name: &str) -> Option<&str> {
-        Some(self.fields.get(name)?.as_ref()?.expose_secret().trim())
-    }
-
-    /// Whether it has all fields that the kind with this address requires, and no others than those of that kind.
-    fn is_for(&self, address: &str) -> bool {
-        let own = || kinds::key_fields(address);
-        self.fields.iter().all(|(name, value)| value.is_none() || own().any(|field| field.name == name))
-            && own().all(|field| !field.is_required || self.field(field.name).is_some())
+        Some(self.fields.get(name)?.expose_secret().trim())
     }
 
     /// Whether the bucket gets the same keys from both lists.
     #[must_use]
     pub fn are_same(some: &[Self], others: &[Self], bucket: &StorePlace) -> bool {
         let field = |all, name| Self::of(all, bucket)?.field(name);
-        kinds::key_fields(&bucket.address).all(|KeyField { name, .. }| field(some, name) == field(others, name))
+        bucket.kind().key_fields().all(|KeyField { name, .. }| field(some, name) == field(others, name))
     }
 
-    /// The keys for a bucket, if there are any. Fails for keys that no request can carry.
-    pub(crate) fn usable<'a>(all: &'a [Self], bucket: &StorePlace) -> Result<Option<&'a Self>, String> {
-        all.iter().all(Self::has_kind).then_some(()).ok_or_else(invalid)?;
-        let Some(keys) = Self::of(all, bucket) else { return Ok(None) };
+    /// The keys for a bucket. Fails if it needs some and has none, and for keys that no request can carry.
+    pub(crate) fn usable<'a>(all: &'a [Self], bucket: &StorePlace) -> Result<Option<&'a Self>, Failure> {
+        let Some(keys) = Self::of(all, bucket) else {
+            return if bucket.needs_keys() { Err(missing(bucket)) } else { Ok(None) };
+        };
 
-        for KeyField { name, is_required, .. } in kinds::key_fields(&bucket.address) {
+        let source = Advice::SetStoreKeys(&bucket.address);
+        for KeyField { name, is_required, .. } in keys.kind.key_fields() {
             let value = keys.field(name).unwrap_or_default();
             if *is_required && value.is_empty() {
-                return Err(format!("its {name} in etcd_backup_credentials is empty"));
+                return Err(bucket.unusable(format_args!("its {name} in {source} is empty")));
             } else if value.contains(char::is_control) {
-                return Err(format!("its {name} in etcd_backup_credentials has several lines"));
+                return Err(bucket.unusable(format_args!("its {name} in {source} has several lines")));
             }
         }
         Ok(Some(keys))
@@ -95,25 +126,40 @@ impl Credentials {
 
     /// The keys of its kind with the longest path that the bucket begins with. They take precedence over `instance_credentials`.
     pub(crate) fn of<'a>(all: &'a [Self], bucket: &StorePlace) -> Option<&'a Self> {
-        let address = Path::new(&bucket.address);
-        let applies = |one: &&Self| {
-            // An empty variable, as on a machine with a role of its own.
-            let first = kinds::key_fields(&bucket.address).next().and_then(|field| one.field(field.name));
-            let is_unset = bucket.has_instance_credentials() && first == Some("");
-            one.is_for(&bucket.address)
-                && !is_unset
-                && one.path.as_ref().map_or(!bucket.needs_own_keys, |path| address.starts_with(path))
+        all.iter().rev().filter(|one| one.applies_to(bucket)).max_by_key(|one| one.path.as_ref().map(String::len))
+    }
+
+    fn applies_to(&self, bucket: &StorePlace) -> bool {
+        // An empty variable, as on a machine with a role of its own.
+        let first = self.kind.key_fields().next().and_then(|field| self.field(field.name));
+        let is_unset = bucket.has_instance_credentials() && first == Some("");
+
+        let is_meant = match &self.path {
+            Some(path) => Path::new(&bucket.address).starts_with(path),
+            None => !bucket.needs_own_keys && !self.kind.sends_secret,
         };
-        all.iter().rev().filter(applies).max_by_key(|one| one.path.as_ref().map(String::len))
+        self.kind.start == bucket.kind().start && is_meant && !is_unset
     }
 }
 
-fn invalid() -> String {
-    let name = |field: &KeyField| Some(format!("{}{}", if field.is_required { "" } else { "perhaps " }, field.name));
-    let fields = kinds::named_key_fields(name);
-    format!(
-        "etcd_backup_credentials is invalid: it is a list, and each item has only {fields}, and perhaps path, all in quotes"
-    )
+fn missing(bucket: &StorePlace) -> Failure {
+    let (kind, address) = (bucket.kind(), bucket.address.as_str());
+    let mut msg = format!("there are no keys for {bucket}: set {}", Advice::SetStoreKeys(address));
+    if kind.sends_secret {
+        msg += "; an item of etcd_backup_credentials applies to this kind of store only with its path";
+    }
+    if kind.options.contains(&"instance_credentials") {
+        let option = Advice::SetStoreOption { address, name: "instance_credentials", value: "true" };
+        msg = format!("{msg}, or give the destination {option}");
+    }
+    Failure::invalid_option(msg)
+}
+
+/// What an item must have. It shows nothing of the wrong one, where even a name may be a secret.
+fn expected_fields() -> String {
+    let name = |field: &KeyField| format!("{}{}", field.name, if field.is_required { "" } else { " (optional)" });
+    let kinds = KINDS.iter().map(|kind| kind.key_fields().map(name).join(", ")).filter(|fields| !fields.is_empty());
+    format!("each item has only these strings: path (optional), and {}", kinds.format("; or "))
 }
 
 #[cfg(test)]
@@ -132,12 +178,40 @@ mod tests {
         assert_eq!([id("a"), id("ab")], [Some("own"), Some("any")]);
     }
 
-    #[test]
-    fn keys_with_the_fields_of_another_kind_do_not_apply() {
-        let all: Vec<Credentials> = serde_json::from_str(r#"[{"user": "name", "password": "SECRET"}]"#).unwrap();
-        assert!(Credentials::of(&all, &StorePlace { address: "s3://a".into(), ..StorePlace::default() }).is_none());
+    fn in_s3() -> StorePlace {
+        StorePlace { address: "s3://a/etcd".into(), ..StorePlace::default() }
     }
 
+    fn keys(kind: &'static StoreKind, path: Option<&str>) -> [Credentials; 1] {
+        [Credentials { kind, path: path.map(String::from), fields: BTreeMap::new() }]
+    }
+
+    #[test]
+    fn the_keys_of_another_kind_do_not_apply() {
+        assert!(Credentials::of(&keys(kind_of("host:/"), None), &in_s3()).is_none());
+    }
+
+    #[test]
+    fn a_secret_that_is_sent_goes_only_to_its_path() {
+        let kind = Box::leak(Box::new(StoreKind { sends_secret: true, ..*kind_of("s3://") }));
+        let applies =
+            [None, Some("s3://b"), Some("s3://a")].map(|path| Credentials::of(&keys(kind, path), &in_s3()).is_some());
+        assert_eq!(applies, [false, false, true]);
+    }
+
+    #[test_case::test_case("SECRET\n", None; "the last line break of a file")]
+    #[test_case::test_case("SECRET\nSECRET", Some("has several lines"); "two lines")]
+    #[test_case::test_case(" ", Some("is empty"); "a blank")]
+    fn a_secret_has_one_line(secret: &str, problem: Option<&str>) {
+        let item = serde_json::json!([{ "access_key_id": "id", "secret_access_key": secret }]);
+        let all: Vec<Credentials> = serde_json::from_value(item).unwrap();
+        let expected = problem.map(|problem| {
+            format!("cannot use s3://a/etcd: its secret_access_key in etcd_backup_credentials {problem}")
+        });
+        assert_eq!(Credentials::usable(&all, &in_s3()).err().map(|failure| failure.msg), expected);
+    }
+
+    #[test_case::test_case(r#"{"access_key_id": "id", "secret_access_key": "SECRET", "other": null}"#, true; "an unknown field without a value")]
     #[test_case::test_case(r#"{"access_key_id": "id", "secret_access_key": "SECRET", "session_token": null}"#, true; "no token")]
     #[test_case::test_case(r#"{"secret_access_key": "SECRET"}"#, false; "a missing field")]
     #[test_case::test_case(r#"{"access_key_id": "id", "secret_access_key": "s", "SECRET": "s"}"#, false; "an unknown field")]
@@ -145,8 +219,13 @@ mod tests {
     #[test_case::test_case(r#"{"path": "s3://SECRET"}"#, false; "only a path")]
     fn an_item_has_the_fields_of_one_kind(item: &str, is_valid: bool) {
         let problem = Credentials::parse(format!("[{item}]").as_bytes()).err().map(|failure| failure.msg);
-        let expected = "etcd_backup_credentials is invalid: it is a list, and each item has only access_key_id and secret_access_key \
-                        and perhaps session_token, and perhaps path, all in quotes";
-        assert_eq!(problem.as_deref(), (!is_valid).then_some(expected));
+        assert_eq!(problem.is_none(), is_valid);
+        if let Some(problem) = problem {
+            assert!(
+                problem.contains("access_key_id, secret_access_key, session_token (optional)")
+                    && !problem.contains("SECRET"),
+                "{problem}"
+            );
+        }
     }
 }

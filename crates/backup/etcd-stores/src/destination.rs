@@ -1,6 +1,6 @@
 //! Where copies of snapshots go, in which form, and how long they stay.
 
-use crate::kinds::{self, KEY_FIELDS};
+use crate::kinds::{KEY_FIELDS, KINDS, kind_of};
 use crate::options::Options;
 use crate::pack::{CopyPacking, check_recipients};
 use crate::place::StorePlace;
@@ -52,7 +52,7 @@ impl Destination {
 
         check_keys(&options).map_err(wrong)?;
         let Some(place) = path.as_str().map_or(Ok(None), |text| place(text, &options)).map_err(wrong)? else {
-            let notations = kinds::ALL.iter().map(|kind| kind.notation).join(" or ");
+            let notations = KINDS.iter().map(|kind| kind.notation).join(" or ");
             return Err(format!("has {shown}, but must have {notations}"));
         };
         Self::at(place, &options).map_err(wrong)
@@ -103,7 +103,7 @@ impl Destination {
     /// Tells where its copies are, and in which form. An address does not: it lacks the server and the recipients.
     #[must_use]
     pub fn fingerprint(&self) -> String {
-        let store = (kinds::of(&self.place.address).identity)(&self.place);
+        let store = (self.place.kind().identity)(&self.place);
         let recipients = self.packing.recipients.iter().sorted().dedup().collect_vec();
         let parts = json!([self.place.address.trim_end_matches('/'), store, self.packing.compresses, recipients]);
         base16ct::lower::encode_string(&Sha256::digest(parts.to_string())[..8])
@@ -111,7 +111,7 @@ impl Destination {
 }
 
 fn check_keys(options: &Options) -> Result<(), String> {
-    let all = || COMMON.iter().chain(&TIERS).chain(kinds::ALL.iter().flat_map(|kind| kind.options)).copied().unique();
+    let all = || COMMON.iter().chain(&TIERS).chain(KINDS.iter().flat_map(|kind| kind.options)).copied().unique();
     let Some(key) = options.0.keys().find(|key| !all().any(|known| known == *key)) else { return Ok(()) };
     let is_login =
         key.contains("access_key") || key.contains("secret") || KEY_FIELDS.iter().any(|field| field.name == key);
@@ -124,11 +124,11 @@ fn check_keys(options: &Options) -> Result<(), String> {
 
 /// `None` if the text is no address.
 fn place(text: &str, options: &Options) -> Result<Option<StorePlace>, String> {
-    let kind = kinds::of(text);
+    let kind = kind_of(text);
     let mut own = options.clone();
     own.0.retain(|key, _| !COMMON.iter().chain(&TIERS).contains(&key.as_str()));
     if let Some(key) = own.0.keys().map(String::as_str).find(|key| !kind.options.contains(key)) {
-        let others = kinds::ALL.iter().filter(|other| other.options.contains(&key));
+        let others = KINDS.iter().filter(|other| other.options.contains(&key));
         return Err(format!("{key} applies only to {}", others.map(|other| other.start).join(" and ")));
     }
 

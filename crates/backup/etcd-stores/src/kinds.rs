@@ -1,8 +1,8 @@
-//! The kinds of stores. A further one is a module with a [`Kind`], an entry in [`ALL`], and its login in [`KEY_FIELDS`].
+//! The kinds of stores. A further one is a module with a [`StoreKind`], an entry in [`KINDS`], and its login in [`KEY_FIELDS`].
 //!
-//! Other crates tell by an address who reaches it. `/DIR` is a directory of the member, which they read directly. The controller reaches
-//! a bucket: a new kind of those also adds its scheme to `BUCKET_SCHEMES` in `etcd-facts`. From any other store, a member fetches
-//! the object, as it does over SSH. All else that differs between kinds is a field of [`Kind`].
+//! Other crates tell by an address who reaches it. `/DIR` is a directory of the member, which they read directly. `SCHEME://…` is a
+//! bucket, which the controller reaches too: that is our word for every store with a URL. From any other store, a member fetches the
+//! object, as it does over SSH. A kind that speaks HTTP builds on `http.rs`.
 
 /// A directory of this host.
 pub(crate) mod directory;
@@ -12,48 +12,30 @@ mod s3;
 mod ssh;
 
 use crate::credentials::KeyField;
+use crate::kind::StoreKind;
 use crate::place::StorePlace;
-use crate::store::{Kind, Store, StoreAccess};
+use crate::store::{Store, StoreAccess};
 use etcd_errors::Failure;
-use etcd_facts::backup::is_in_bucket;
-use itertools::Itertools;
 
-pub(crate) const ALL: &[Kind] = &[directory::KIND, ssh::KIND, s3::KIND];
+/// All kinds.
+pub const KINDS: &[StoreKind] = &[directory::KIND, ssh::KIND, s3::KIND];
 
-/// What an item of `etcd_backup_credentials` has for each kind of bucket. A kind without a row finds its credentials itself.
+/// What an item of `etcd_backup_credentials` has for each kind of bucket.
 #[rustfmt::skip]
 pub const KEY_FIELDS: &[KeyField] = &[
-    KeyField { kind: "s3://", name: "access_key_id", variable: "AWS_ACCESS_KEY_ID", is_required: true, is_secret: false },
-    KeyField { kind: "s3://", name: "secret_access_key", variable: "AWS_SECRET_ACCESS_KEY", is_required: true, is_secret: true },
-    KeyField { kind: "s3://", name: "session_token", variable: "AWS_SESSION_TOKEN", is_required: false, is_secret: true },
+    KeyField { kind: "s3://", name: "access_key_id", about: "For S3: the ID of the key.", variable: "AWS_ACCESS_KEY_ID", is_required: true, is_secret: false },
+    KeyField { kind: "s3://", name: "secret_access_key", about: "For S3: the secret.", variable: "AWS_SECRET_ACCESS_KEY", is_required: true, is_secret: true },
+    KeyField { kind: "s3://", name: "session_token", about: "For S3: the token of temporary keys.", variable: "AWS_SESSION_TOKEN", is_required: false, is_secret: true },
 ];
 
 /// The kind with the longest start that the address has. An unknown word before `://` is the name of a host.
-pub(crate) fn of(address: &str) -> &'static Kind {
-    ALL.iter().filter(|kind| address.starts_with(kind.start)).max_by_key(|kind| kind.start.len()).unwrap_or(&ssh::KIND)
-}
-
-/// Whether destinations with this address have an option that only some kinds have.
 #[must_use]
-pub fn has_option(address: &str, option: &str) -> bool {
-    of(address).options.contains(&option)
-}
-
-/// The fields of the keys for the store with this address.
-pub(crate) fn key_fields(address: &str) -> impl Iterator<Item = &'static KeyField> {
-    KEY_FIELDS.iter().filter(move |field| address.starts_with(field.kind))
-}
-
-/// The fields of the keys of all kinds as alternatives, for messages. `name` words a field, or leaves it out.
-pub fn named_key_fields(name: impl Fn(&KeyField) -> Option<String>) -> String {
-    let kinds = KEY_FIELDS.chunk_by(|one, other| one.kind == other.kind);
-    kinds.map(|fields| fields.iter().filter_map(&name).join(" and ")).join(", or ")
-}
-
-/// How the addresses of all kinds of buckets are written, for help texts.
-#[must_use]
-pub fn bucket_notations() -> String {
-    ALL.iter().filter(|kind| is_in_bucket(kind.start)).map(|kind| kind.notation).join(", ")
+pub fn kind_of(address: &str) -> &'static StoreKind {
+    KINDS
+        .iter()
+        .filter(|kind| address.starts_with(kind.start))
+        .max_by_key(|kind| kind.start.len())
+        .unwrap_or(&ssh::KIND)
 }
 
 /// The store in a place. Connects to nothing yet.
@@ -67,5 +49,23 @@ pub fn open(place: &StorePlace, access: StoreAccess<'_>) -> Result<Box<dyn Store
 
 /// The store in a subdirectory of a place.
 pub fn open_below(place: &StorePlace, below: Option<&str>, access: StoreAccess<'_>) -> Result<Box<dyn Store>, Failure> {
-    (of(&place.address).open)(place, below, access)
+    (place.kind().open)(place, below, access)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use itertools::Itertools;
+
+    /// Otherwise a store could get the keys that are meant for another kind.
+    #[test]
+    fn each_field_of_keys_belongs_to_one_kind() {
+        assert!(KEY_FIELDS.iter().map(|field| field.name).all_unique());
+        assert_eq!(KINDS.iter().flat_map(StoreKind::key_fields).count(), KEY_FIELDS.len());
+    }
+
+    #[test]
+    fn each_main_option_is_an_option_of_its_kind() {
+        assert!(KINDS.iter().all(|kind| kind.main_options.iter().all(|main| kind.options.contains(&main.name))));
+    }
 }

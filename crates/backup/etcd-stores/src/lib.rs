@@ -10,7 +10,10 @@ mod copy_to;
 mod credentials;
 /// An item of `copy_to`.
 mod destination;
-pub mod environment;
+/// What the kinds that speak HTTP share.
+mod http;
+/// What a kind declares.
+mod kind;
 /// The kinds, and which one a place has.
 mod kinds;
 /// The keys of a destination.
@@ -28,8 +31,9 @@ pub use content::ObjectContent;
 pub use copy_to::{check_destinations, cluster_in, destinations, place_of, read_destinations};
 pub use credentials::{Credentials, KeyField};
 pub use destination::Destination;
+pub use kind::{MainOption, StoreKind};
 pub use kinds::directory::DirectoryStore;
-pub use kinds::{KEY_FIELDS, bucket_notations, has_option, named_key_fields, open, open_below};
+pub use kinds::{KEY_FIELDS, KINDS, kind_of, open, open_below};
 pub use pack::{BUFFER, CopyPacking, Digest, check_recipients, digest};
 pub use place::StorePlace;
 pub use store::{ObjectVersion, Objects, Store, StoreAccess, StorePage};

@@ -36,6 +36,15 @@ impl Options {
         self.get(key).map(|value| chosen(value).ok_or(format!("{key} must be {}", choices.join(" or ")))).transpose()
     }
 
+    pub(crate) fn certificates(&self, key: &str) -> Result<Option<String>, String> {
+        match self.text(key)? {
+            Some(pem) if !pem.contains("-----BEGIN CERTIFICATE-----") || pem.contains("PRIVATE KEY") => {
+                Err(format!("{key} must be the text of certificates alone, as from the lookup file"))
+            }
+            pem => Ok(pem),
+        }
+    }
+
     pub(crate) fn url(&self, key: &str) -> Result<Option<String>, String> {
         let Some(text) = self.text(key)? else { return Ok(None) };
         let has_login = |url: &url::Url| !url.username().is_empty() || url.password().is_some();

@@ -1,8 +1,11 @@
 //! Where a store is, whatever its kind.
 
-use crate::kinds;
+use crate::kind::StoreKind;
+use crate::kinds::kind_of;
 use crate::options::Options;
+use etcd_errors::Failure;
 use etcd_os::mounts;
+use std::fmt::Display;
 use std::path::{Component, Path};
 
 /// The types of file systems whose files are on other hosts.
@@ -30,10 +33,19 @@ impl StorePlace {
         Self { address: absolute.display().to_string(), anywhere: true, ..Self::default() }
     }
 
+    pub(crate) fn kind(&self) -> &'static StoreKind {
+        kind_of(&self.address)
+    }
+
+    /// The failure for settings or keys with which it cannot be opened.
+    pub(crate) fn unusable(&self, problem: impl Display) -> Failure {
+        Failure::invalid_option(format!("cannot use {self}: {problem}"))
+    }
+
     /// Whether it is in an object store. Then the controller reaches it too, and otherwise only the members do.
     #[must_use]
     pub fn is_bucket(&self) -> bool {
-        etcd_facts::backup::is_in_bucket(&self.address)
+        self.kind().is_bucket()
     }
 
     /// Its path, if it is on the member's own host.
@@ -71,7 +83,7 @@ impl StorePlace {
     /// Whether an item of `etcd_backup_credentials` can be meant for it.
     #[must_use]
     pub fn takes_keys(&self) -> bool {
-        kinds::key_fields(&self.address).next().is_some()
+        self.kind().key_fields().next().is_some()
     }
 
     /// Whether it works only with an item of `etcd_backup_credentials`.
@@ -83,7 +95,7 @@ impl StorePlace {
     /// Whether the store itself can be told to encrypt its objects.
     #[must_use]
     pub fn can_encrypt(&self) -> bool {
-        kinds::has_option(&self.address, "server_side_encryption")
+        self.kind().options.contains(&"server_side_encryption")
     }
 
     /// Whether its path has `..`.

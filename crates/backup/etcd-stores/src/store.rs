@@ -3,7 +3,6 @@
 use crate::content::ObjectContent;
 use crate::credentials::Credentials;
 use crate::pack::Digest;
-use crate::place::StorePlace;
 use etcd_errors::Failure;
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -12,26 +11,6 @@ use std::time::Duration;
 
 /// The sizes of objects, by their names.
 pub type Objects = BTreeMap<String, u64>;
-
-/// A kind of store: how its places are written, and how one is opened.
-pub(crate) struct Kind {
-    /// What its addresses begin with. In those of a [bucket](StorePlace::is_bucket), its name follows.
-    pub(crate) start: &'static str,
-    /// How they are written, for messages.
-    pub(crate) notation: &'static str,
-    /// The options that its destinations have besides the common ones. If it has any, a restore reads only from a known destination.
-    pub(crate) options: &'static [&'static str],
-    /// The variables of the environment that give those options on the command line, as (option, variable). The first that is set counts.
-    pub(crate) variables: &'static [(&'static str, &'static str)],
-    /// Checks a place as the user has written it, and returns its address in one form. `None` if it does not have the notation.
-    pub(crate) address: fn(&StorePlace) -> Result<Option<String>, String>,
-    /// The options with which the same address has other copies, such as a server. Hosts keep a digest of this.
-    pub(crate) identity: fn(&StorePlace) -> serde_json::Value,
-    pub(crate) open: Open,
-}
-
-/// Opens the store in a place, or in a subdirectory of it. Connects to nothing yet.
-type Open = fn(&StorePlace, Option<&str>, StoreAccess<'_>) -> Result<Box<dyn Store>, Failure>;
 
 /// Objects with names, side by side. Failures name the place. The methods after `check_writable` are for what only some kinds have.
 pub trait Store: Send {

@@ -68,8 +68,6 @@ settings! {
     MaxSize: "etcd_backup_max_size", [];
     BackupDir: "etcd_backup_dir", [];
     CopyTo: "etcd_backup_copy_to", [];
-    Credentials: "etcd_backup_credentials", [];
-    InstanceCredentials: "instance_credentials: true", [];
     BackupTimeout: "etcd_backup_timeout", [];
 }
 

@@ -149,13 +149,11 @@ pub enum Form {
     Recorded,
 }
 
-/// How the addresses of buckets begin. Any other kind of store is reached only by the members.
-const BUCKET_SCHEMES: [&str; 1] = ["s3://"];
-
-/// Whether an address is that of an object which the controller reaches itself, with keys.
+/// Whether an address is that of an object which the controller reaches itself: a URL. It must be in the form that `etcd-stores` has
+/// given it, because users may also write a directory of another host as `HOST://DIR`.
 #[must_use]
 pub fn is_in_bucket(address: &str) -> bool {
-    BUCKET_SCHEMES.iter().any(|scheme| address.starts_with(scheme))
+    address.split_once('/').is_some_and(|(scheme, rest)| scheme.ends_with(':') && rest.starts_with('/'))
 }
 
 impl Form {

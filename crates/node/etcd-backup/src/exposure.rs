@@ -1,6 +1,6 @@
 //! Refuses to send unencrypted copies off the host unasked. A snapshot has every secret of its cluster.
 
-use etcd_errors::{Failure, refused};
+use etcd_errors::{Advice, Failure, refused};
 use etcd_stores::{Destination, StorePlace};
 use serde_json::Value;
 
@@ -14,11 +14,7 @@ const CREATE_KEY: &str = "create a key on your own machine with age-keygen -o id
 /// The refusal of the first exposed one.
 pub fn refuse_exposed_variable(copy_to: &[Value], installed: &[Value]) -> Result<(), Failure> {
     let Some(place) = exposed(copy_to, installed) else { return Ok(()) };
-    let by_store = if place.can_encrypt() {
-        "server_side_encryption: AES256 has the store encrypt them instead, and "
-    } else {
-        ""
-    };
+    let by_store = encryption_by_store(&place);
     Err(refused!(UnencryptedCopies;
         "copies to {place} would leave the host unencrypted, with every secret of the cluster: {CREATE_KEY}; then write that item of \
          etcd_backup_copy_to as {{path: {path}, recipients: [PUBLIC_KEY]}}; {by_store}plain: true there sends them unencrypted",
@@ -32,14 +28,17 @@ pub fn refuse_exposed_variable(copy_to: &[Value], installed: &[Value]) -> Result
 /// The refusal of the first exposed one.
 pub fn refuse_exposed_flag(copy_to: &[Value], installed: &[Value]) -> Result<(), Failure> {
     let Some(place) = exposed(copy_to, installed) else { return Ok(()) };
-    let by_store = if place.can_encrypt() {
-        "--s3-option server_side_encryption=AES256 has the store encrypt them instead, and "
-    } else {
-        ""
-    };
+    let by_store = encryption_by_store(&place);
     Err(refused!(UnencryptedCopies;
         "copies to {place} would leave this machine unencrypted, with every secret of the cluster: {CREATE_KEY}; then add --recipient \
          PUBLIC_KEY; {by_store}--plain sends them unencrypted"))
+}
+
+/// The start of a clause with that alternative; empty for a store that lacks it.
+fn encryption_by_store(place: &StorePlace) -> String {
+    let option =
+        Advice::SetStoreOption { address: &place.to_string(), name: "server_side_encryption", value: "AES256" };
+    if place.can_encrypt() { format!("{option} has the store encrypt them instead, and ") } else { String::new() }
 }
 
 fn exposed(copy_to: &[Value], installed: &[Value]) -> Option<StorePlace> {

@@ -1,7 +1,7 @@
 //! The location of a snapshot, from the user's `HOST:/FILE`, path on this machine, address in a bucket, or time.
 
 use etcd_errors::{Command, Refusal, refusal};
-use etcd_facts::backup::{Form, is_in_bucket};
+use etcd_facts::backup::Form;
 use etcd_facts::{NamedLocation, clock};
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -107,7 +107,7 @@ impl Named {
             }
             None => {}
         }
-        if is_in_bucket(named) {
+        if etcd_stores::kind_of(named).is_bucket() {
             return hostless(named.into(), form);
         }
 

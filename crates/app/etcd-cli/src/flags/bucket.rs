@@ -1,67 +1,113 @@
 //! How to reach a bucket. Its keys come from the environment, because other users see a command line.
 
-use clap::Args;
+use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
 use etcd_backup_program::Config;
 use etcd_errors::Failure;
-use etcd_facts::backup::is_in_bucket;
 use etcd_os::files::unread;
-use etcd_stores::{Credentials, environment, has_option, named_key_fields};
+use etcd_stores::{Credentials, KINDS, MainOption, StoreKind, kind_of};
+use itertools::Itertools;
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
-use std::sync::LazyLock;
+use std::path::Path;
 
-static HEADING: LazyLock<String> =
-    LazyLock::new(|| format!("Bucket (the keys are in {})", named_key_fields(|field| Some(field.variable.into()))));
-
-#[derive(Clone, Debug, Args)]
-#[command(next_help_heading = HEADING.as_str())]
-pub(crate) struct BucketFlags {
-    #[arg(long, value_name = "URL", help = help("The server of the store, if that is not the usual one", "endpoint"))]
-    s3_endpoint: Option<String>,
-    #[arg(long, value_name = "REGION", help = help("The region of the bucket", "region"))]
-    s3_region: Option<String>,
-    #[arg(long, value_name = "FILE", help = help("The CAs of the store, instead of the system's", "ca"))]
-    s3_ca: Option<PathBuf>,
-    /// Another setting of the bucket's kind; S3 has path_style=true and instance_credentials=true, for example
-    #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
-    s3_option: Vec<(String, String)>,
-}
+/// The flags of all kinds of buckets: `--s3-endpoint`, `--s3-option` and so on. Each applies only to its own kind.
+#[derive(Clone, Debug)]
+pub(crate) struct BucketFlags(ArgMatches);
 
 impl BucketFlags {
+    /// How the addresses of buckets are written, for help texts.
+    pub(super) fn notations() -> String {
+        bucket_kinds().map(|kind| kind.notation).join(", ")
+    }
+
     /// An address as an item of `etcd_backup_copy_to`, with its keys. A bucket of this host's `own` backups needs no flags.
     pub(crate) fn destination(
         &self,
         address: &str,
         own: Option<&Config>,
     ) -> Result<(Value, Vec<Credentials>), Failure> {
-        if !is_in_bucket(address) {
+        if !kind_of(address).is_bucket() {
             return Ok((json!({ "path": address }), Vec::new()));
         }
-        let endpoint = self.s3_endpoint.clone().or_else(|| environment::option(address, "endpoint"));
-        let known =
-            own.filter(|_| endpoint.is_none()).and_then(|config| Some((settings_for(address, config)?, config)));
-        let (mut item, credentials) = match (known, environment::keys(address)) {
-            (Some((item, config)), None) => (item, config.credentials()?),
-            (Some((item, _)), Some(keys)) => (item, vec![keys]),
-            (None, keys) => (json!({}), Vec::from_iter(keys)),
+        let options = self.options(kind_of(address))?;
+
+        // At another endpoint, the same address is another bucket.
+        let own = own.filter(|_| options.iter().all(|(name, _)| name != "endpoint"));
+        let known = own.and_then(|config| Some((settings_for(address, config)?, config)));
+        let credentials = match (Credentials::from_environment(address), &known) {
+            (None, Some((_, config))) => config.credentials()?,
+            (keys, _) => Vec::from_iter(keys),
         };
 
-        let region = self.s3_region.clone().or_else(|| environment::option(address, "region"));
-        let ca = self.s3_ca.clone().or_else(|| environment::option(address, "ca").map(PathBuf::from));
-        let ca = ca.map(|path| std::fs::read_to_string(&path).map_err(|error| unread(&path, error))).transpose()?;
-        let named = [("endpoint", endpoint), ("region", region), ("ca", ca)];
-        // The flags may be for another kind of store in the same call.
-        let named = named.into_iter().filter(|(name, _)| has_option(address, name));
-        let named = named.filter_map(|(name, value)| Some((name.to_owned(), value?)));
-
+        let mut item = known.map_or_else(|| json!({}), |(item, _)| item);
         item["path"] = address.into();
-        named.chain(self.s3_option.clone()).for_each(|(name, value)| item[name] = value.into());
+        options.into_iter().for_each(|(name, value)| item[name] = value.into());
         Ok((item, credentials))
+    }
+
+    /// The options that flags and the environment give to one kind. A later one replaces an earlier one.
+    fn options(&self, kind: &StoreKind) -> Result<Vec<(String, String)>, Failure> {
+        let mut options = Vec::new();
+        for main in kind.main_options {
+            let variable =
+                main.variables.iter().find_map(|name| std::env::var(name).ok().filter(|value| !value.is_empty()));
+            let flag = self.0.get_one::<String>(&store_flag(kind, main.name)).cloned();
+            let Some(mut value) = flag.or(variable) else { continue };
+            if main.value == "FILE" {
+                value = std::fs::read_to_string(&value).map_err(|error| unread(Path::new(&value), error))?;
+            }
+            options.push((main.name.to_owned(), value));
+        }
+
+        options.extend(self.0.get_many::<(String, String)>(&store_flag(kind, "option")).into_iter().flatten().cloned());
+        Ok(options)
     }
 }
 
-fn help(text: &str, option: &str) -> String {
-    format!("{text} [env: {}]", environment::variables_of(option))
+impl Args for BucketFlags {
+    fn augment_args(command: Command) -> Command {
+        command.args(bucket_kinds().flat_map(flags_of))
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        Self::augment_args(command)
+    }
+}
+
+impl FromArgMatches for BucketFlags {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        Ok(Self(matches.clone()))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        Self::from_arg_matches(matches).map(|flags| *self = flags)
+    }
+}
+
+fn bucket_kinds() -> impl Iterator<Item = &'static StoreKind> {
+    KINDS.iter().filter(|kind| kind.is_bucket())
+}
+
+/// The name of a flag of this kind, without the dashes before it.
+pub(crate) fn store_flag(kind: &StoreKind, name: &str) -> String {
+    format!("{}-{}", kind.scheme().unwrap_or_default(), name.replace('_', "-"))
+}
+
+fn flags_of(kind: &StoreKind) -> Vec<Arg> {
+    let keys = kind.key_fields().map(|field| field.variable).join(", ");
+    let heading =
+        format!("{}{}", kind.notation, if keys.is_empty() { keys } else { format!(" (the keys are in {keys})") });
+    let flag = |name| Arg::new(store_flag(kind, name)).long(store_flag(kind, name)).help_heading(&heading);
+
+    let mut flags = Vec::new();
+    for MainOption { name, value, about, variables } in kind.main_options {
+        let variables = variables.iter().map(|variable| format!(" [env: {variable}]")).join("");
+        flags.push(flag(name).value_name(value).help(format!("{about}{variables}")));
+    }
+
+    let others = kind.options.iter().filter(|name| kind.main_options.iter().all(|main| main.name != **name));
+    let help = format!("Another option of the store: {}", others.format(", "));
+    flags.push(flag("option").value_name("NAME=VALUE").value_parser(setting).action(ArgAction::Append).help(help));
+    flags
 }
 
 /// The settings of the destination that has the address.

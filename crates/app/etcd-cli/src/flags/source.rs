@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 pub(crate) struct SourceFlags {
     #[arg(long, value_name = "SOURCE", help = format!(
         "Instead of the running cluster: a snapshot (plain, gz, zst, age, the zip of k3s, the archive of k0s), a data directory, a \
-         directory of backups, or {}", etcd_stores::bucket_notations()
+         directory of backups, or {}", BucketFlags::notations()
     ))]
     pub(crate) from: Option<String>,
     /// The private keys of age, for encrypted backups

@@ -15,13 +15,14 @@ use std::path::{Component, Path, PathBuf};
 #[command(next_help_heading = "Destination")]
 pub(crate) struct TargetFlags {
     #[arg(long, value_name = "PLACE", help = format!(
-        "A directory, {}, or HOST:/DIR over ssh. It may be given several times", etcd_stores::bucket_notations()
+        "A directory, {}, or HOST:/DIR over ssh. It may be given several times", BucketFlags::notations()
     ))]
     to: Vec<String>,
     /// Encrypts for this public key of age. It may be given several times
     #[arg(long, value_name = "age1...", requires = "to")]
     recipient: Vec<String>,
-    /// Lets copies leave this machine unencrypted. Otherwise they need --recipient, or a bucket that is told to encrypt them
+    /// Lets copies leave this machine unencrypted. Otherwise they need --recipient, or the store's own encryption, such as --s3-option
+    /// server_side_encryption=AES256
     #[arg(long, requires = "to", conflicts_with = "recipient")]
     plain: bool,
     /// The name in the names of the files [default: etcd]

@@ -63,6 +63,15 @@ fn passwords_are_masked_in_failures(options: Value) {
 }
 
 #[test]
+fn incomplete_keys_for_a_store_are_refused_and_masked() {
+    let options = json!({ "state": "buckets_listed", "credentials": [{ "secret_access_key": "hunter2" }] });
+    let value = call("etcd_storage", &talkative(options));
+    assert_eq!(value["error"]["kind"], "invalid_option", "{value}");
+    assert!(value["msg"].as_str().unwrap().contains("access_key_id"), "{value}");
+    shows_none_of(&value, &["hunter2"]);
+}
+
+#[test]
 fn a_password_from_the_environment_is_masked_too() {
     let mut command = quorum_etcd(["etcd_auth", "-"]);
     let options = talkative(json!({ "login_user": "root", "endpoints": "http://127.0.0.1:1/hunter2" }));

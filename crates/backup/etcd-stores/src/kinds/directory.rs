@@ -1,8 +1,9 @@
 //! A directory of this host, which usually is a mounted one of another host.
 
 use crate::content::ObjectContent;
+use crate::kind::StoreKind;
 use crate::pack::{BUFFER, Digest, digest};
-use crate::store::{Kind, Store, StorePage};
+use crate::store::{Store, StorePage};
 use etcd_errors::{Failure, Fault};
 use etcd_local::disk;
 use etcd_local::space::nearest;
@@ -15,11 +16,12 @@ use std::fs::{self, DirEntry, File};
 use std::io::{self, BufReader, Read};
 use std::path::{Path, PathBuf};
 
-pub(super) const KIND: Kind = Kind {
+pub(super) const KIND: StoreKind = StoreKind {
     start: "/",
     notation: "absolute directories, {path, anywhere: true}",
     options: &[],
-    variables: &[],
+    main_options: &[],
+    sends_secret: false,
     address: |place| Ok(Some(place.address.clone())),
     identity: |_| serde_json::Value::Null,
     open: |place, below, _| Ok(Box::new(DirectoryStore::new(place.address.as_ref(), below, !place.anywhere))),

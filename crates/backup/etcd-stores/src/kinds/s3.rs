@@ -2,20 +2,19 @@
 
 /// The settings of a destination.
 mod bucket;
-/// Requests, for code that does not run in an async runtime.
+/// Signed requests, and the causes of their failures.
 mod client;
 /// Lists a bucket.
 mod listing;
-/// Connections, and retries.
-mod transport;
 /// Streams an object into a bucket.
 mod upload;
 /// Buckets that keep what is deleted.
 mod versioning;
 
 use crate::content::ObjectContent;
+use crate::kind::{MainOption, StoreKind};
 use crate::pack::Digest;
-use crate::store::{Kind, ObjectVersion, Objects, Store, StorePage};
+use crate::store::{ObjectVersion, Objects, Store, StorePage};
 use client::Client;
 use etcd_errors::Failure;
 use futures_util::{StreamExt, TryStreamExt};
@@ -24,21 +23,23 @@ use std::io::Read;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-pub(super) const KIND: Kind = Kind {
+pub(super) const KIND: StoreKind = StoreKind {
     start: "s3://",
     notation: "s3://BUCKET/PREFIX",
     options: bucket::OPTIONS,
-    variables: &[
-        ("endpoint", "AWS_ENDPOINT_URL_S3"),
-        ("endpoint", "AWS_ENDPOINT_URL"),
-        ("region", "AWS_REGION"),
-        ("region", "AWS_DEFAULT_REGION"),
-        ("ca", "AWS_CA_BUNDLE"),
-    ],
+    main_options: MAIN_OPTIONS,
+    sends_secret: false,
     address: bucket::address,
     identity: bucket::identity,
     open: |place, below, access| Ok(Box::new(Client::new(&place.below(below), access)?)),
 };
+
+#[rustfmt::skip]
+const MAIN_OPTIONS: &[MainOption] = &[
+    MainOption { name: "endpoint", value: "URL", about: "The store, if that is not AWS", variables: &["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"] },
+    MainOption { name: "region", value: "REGION", about: "The region of the bucket", variables: &["AWS_REGION", "AWS_DEFAULT_REGION"] },
+    MainOption { name: "ca", value: "FILE", about: "The CAs of the store, instead of the system's", variables: &["AWS_CA_BUNDLE"] },
+];
 
 impl Store for Client {
     fn page(&self, start: &str, after: &str) -> Result<StorePage, Failure> {
@@ -78,7 +79,7 @@ impl Store for Client {
     }
 
     fn allow(&mut self, time: Duration) {
-        self.until = Instant::now() + time;
+        self.http.until = Instant::now() + time;
     }
 
     fn earlier_versions(&self, start: &str) -> Result<Vec<ObjectVersion>, Failure> {

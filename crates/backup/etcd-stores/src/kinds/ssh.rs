@@ -1,9 +1,10 @@
 //! A directory of another host, through non-interactive ssh. That host needs only a shell and coreutils.
 
 use crate::content::ObjectContent;
+use crate::kind::StoreKind;
 use crate::pack::{BUFFER, Digest};
 use crate::place::StorePlace;
-use crate::store::{Kind, Store, StoreAccess, StorePage};
+use crate::store::{Store, StoreAccess, StorePage};
 use etcd_errors::{Failure, Setting};
 use etcd_os::log::Logged;
 use etcd_os::programs::quoted;
@@ -20,11 +21,12 @@ const OPTIONS: [&str; 6] = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-
 /// How many names fit into a command line.
 const BATCH: usize = 200;
 
-pub(super) const KIND: Kind = Kind {
+pub(super) const KIND: StoreKind = StoreKind {
     start: "",
     notation: "[USER@]HOST:/DIR",
     options: &[],
-    variables: &[],
+    main_options: &[],
+    sends_secret: false,
     address: |place| Ok(address(place)),
     identity: |_| serde_json::Value::Null,
     open: |place, below, access| Ok(Box::new(Ssh::new(&place.below(below), access))),

@@ -26,12 +26,8 @@ pub(super) struct Bucket {
     pub(super) endpoint: Option<String>,
     /// The region.
     pub(super) region: Option<String>,
-    /// The CAs to trust instead of the system's, in PEM format.
-    pub(super) ca: Option<String>,
     /// Whether the bucket is in the path of URLs, and not in their host name.
     pub(super) path_style: bool,
-    /// The URL of a proxy.
-    pub(super) proxy: Option<String>,
     /// `AES256`, `aws:kms` or `aws:kms:dsse`.
     pub(super) server_side_encryption: Option<String>,
     /// The key for the latter two.
@@ -61,13 +57,11 @@ impl Bucket {
         let name = parts.nth(1).unwrap_or_default();
 
         let endpoint = options.url("endpoint")?;
-        let ca = options.text("ca")?;
-        if ca.as_ref().is_some_and(|ca| !ca.contains("-----BEGIN CERTIFICATE-----") || ca.contains("PRIVATE KEY")) {
-            return Err("ca must be the text of certificates alone, as from the lookup file".into());
-        }
         let kms_key_id = options.text("kms_key_id")?;
         let encryption = options.choice("server_side_encryption", &["AES256", "aws:kms", "aws:kms:dsse"])?;
         options.flag("instance_credentials")?;
+        options.certificates("ca")?;
+        options.url("proxy")?;
 
         Ok(Self {
             name: name.to_owned(),
@@ -75,11 +69,9 @@ impl Bucket {
             // A certificate for *.s3.amazonaws.com does not cover a name with dots.
             path_style: options.flag("path_style")?.unwrap_or(endpoint.is_some() || name.contains('.')),
             region: options.text("region")?,
-            proxy: options.url("proxy")?,
             server_side_encryption: encryption.or_else(|| kms_key_id.as_ref().map(|_| "aws:kms".to_owned())),
             checksum: options.flag("checksum")?.unwrap_or(false),
             endpoint,
-            ca,
             kms_key_id,
         })
     }

@@ -1,23 +1,22 @@
-//! A client of an object store, for code that does not run in an async runtime.
+//! A client of a bucket: signed requests, and the causes of their failures.
 
 use super::bucket::Bucket;
-use super::transport::{METADATA_SERVICE, Transport};
 use crate::credentials::Credentials;
+use crate::http::{HttpCalls, METADATA_SERVICE, unanswered};
 use crate::place::StorePlace;
 use crate::store::StoreAccess;
-use etcd_errors::{Failure, Fault, Setting, quoted};
+use etcd_errors::{Advice, Failure, Fault, quoted};
 use etcd_http::root_cause;
-use futures_util::TryStreamExt;
+use futures_util::{TryFutureExt, TryStreamExt};
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::path::Path as Key;
 use object_store::{BackoffConfig, GetOptions, ObjectStore, RetryConfig};
 use std::error::Error;
-use std::io::{self, Read};
+use std::io::Read;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
-use tokio::runtime::Runtime;
+use std::time::Duration;
 
-/// What is left to `object_store`: downloads that break off, and errors in the body of a response. [`Transport`] repeats the rest.
+/// What is left to `object_store`: downloads that break off, and errors in the body of a response. Our transport repeats the rest.
 const RETRY: RetryConfig = RetryConfig {
     backoff: BackoffConfig { init_backoff: Duration::from_millis(100), max_backoff: Duration::from_secs(1), base: 2. },
     max_retries: 10,
@@ -27,18 +26,13 @@ const RETRY: RetryConfig = RetryConfig {
 /// A prefix in a bucket.
 pub(crate) struct Client {
     pub(super) store: AmazonS3,
-    pub(super) transport: Transport,
-    pub(super) runtime: Runtime,
+    pub(super) http: HttpCalls,
     pub(super) bucket: Bucket,
     /// Whether the store has given an upload the ID of a version.
     pub(super) got_version: AtomicBool,
     pub(super) was_denied: AtomicBool,
     /// Some stores repeat it in their errors.
     access_key_id: Option<String>,
-    /// When all calls must have ended.
-    pub(super) until: Instant,
-    /// How long a download may pause. It has no limit as a whole.
-    limit: Duration,
 }
 
 /// The settings of `object_store` that have a value for this bucket.
@@ -64,29 +58,20 @@ impl Client {
     ///
     /// Kind `invalid_option` without credentials, or with settings that cannot be used.
     pub(super) fn new(place: &StorePlace, access: StoreAccess<'_>) -> Result<Self, Failure> {
-        let unusable = |problem: &str| Failure::invalid_option(format!("cannot use {place}: {problem}"));
-        let bucket = &Bucket::of(place).map_err(|problem| unusable(&problem))?;
-        let invalid = |error: &dyn Error| unusable(&root_cause(error));
-        let until = Instant::now() + access.timeout;
-        let transport = Transport::new(bucket, access).map_err(|problem| unusable(&problem))?;
+        let bucket = &Bucket::of(place).map_err(|problem| place.unusable(problem))?;
+        let invalid = |error: &dyn Error| place.unusable(root_cause(error));
+        let http = HttpCalls::new(place, &bucket.url(), access)?;
         let mut builder = AmazonS3Builder::new()
             .with_bucket_name(&bucket.name)
             .with_virtual_hosted_style_request(!bucket.path_style)
-            .with_http_connector(transport.clone())
+            .with_http_connector(http.transport.clone())
             .with_disable_bulk_delete(true)
             .with_retry(RETRY);
 
-        let keys = Credentials::usable(access.credentials, place).map_err(|problem| unusable(&problem))?;
-        if keys.is_none() && !place.has_instance_credentials() {
-            return Err(Failure::invalid_option(format!(
-                "there are no keys for {bucket}: set {}, or give the destination {}",
-                Setting::Credentials,
-                Setting::InstanceCredentials
-            )));
-        }
+        let keys = Credentials::usable(access.credentials, place)?;
         if url::Url::parse(&bucket.url()).is_err() || !bucket.region().bytes().all(|byte| byte.is_ascii_graphic()) {
-            return Err(Failure::invalid_option(format!(
-                "cannot use {bucket}: its endpoint and region yield no valid request to {}; an endpoint with an IP address needs path_style: true",
+            return Err(place.unusable(format_args!(
+                "its endpoint and region yield no valid request to {}; an endpoint with an IP address needs path_style: true",
                 bucket.url()
             )));
         }
@@ -100,17 +85,11 @@ impl Client {
 
         Ok(Self {
             store: builder.build().map_err(|error| invalid(&error))?,
-            runtime: tokio::runtime::Builder::new_current_thread()
-                .enable_all()
-                .build()
-                .map_err(|error| invalid(&error))?,
             bucket: bucket.clone(),
             access_key_id: keys.and_then(|keys| keys.field("access_key_id")).map(str::to_owned),
             got_version: AtomicBool::new(false),
             was_denied: AtomicBool::new(false),
-            transport,
-            until,
-            limit: access.timeout,
+            http,
         })
     }
 
@@ -124,16 +103,7 @@ impl Client {
         what: &str,
         call: impl Future<Output = object_store::Result<T>>,
     ) -> Result<T, Failure> {
-        let failed = |kind, cause: String| Failure::new(kind, format!("cannot {what} {}: {cause}", self.bucket));
-        match self.runtime.block_on(async { tokio::time::timeout_at(self.until.into(), call).await }) {
-            Ok(answer) => answer.map_err(|error| failed(Fault::Io, self.cause(&error))),
-            Err(_) => Err(failed(Fault::Timeout, self.lateness())),
-        }
-    }
-
-    fn lateness(&self) -> String {
-        let fault = self.transport.last_fault().map(|fault| format!(" (last error: {fault})")).unwrap_or_default();
-        format!("the store has not finished in time{fault}; check it, or increase {}", Setting::BackupTimeout)
+        self.http.wait(what, call.map_err(|error| self.cause(&error)))
     }
 
     /// The content of an object, or of one of its versions, as it arrives.
@@ -148,13 +118,8 @@ impl Client {
         };
         let object = self.call(&format!("read {name} in"), get)?;
 
-        let mut stream = object.ok_or_else(|| self.archived(name, version))?.into_stream();
-        let next = move || {
-            let chunk = self.runtime.block_on(async { tokio::time::timeout(self.limit, stream.try_next()).await });
-            let chunk = chunk.map_err(|_| io::Error::other(self.lateness()))?;
-            Ok(chunk.map_err(|error| io::Error::other(self.cause(&error)))?.map(Vec::from))
-        };
-        Ok(Chunks { next, current: io::Cursor::default() })
+        let body = object.ok_or_else(|| self.archived(name, version))?.into_stream();
+        Ok(self.http.download(body.map_ok(Vec::from).map_err(|error| self.cause(&error))))
     }
 
     /// The failure to read an object that a lifecycle rule has moved to Glacier, or to a like class of another store.
@@ -183,19 +148,17 @@ impl Client {
         let element = |name: &str| element(&text, name);
         self.was_denied.store(element("Code") == Some("AccessDenied"), Ordering::Relaxed);
         let Some(code) = element("Code") else {
-            let store = self.bucket.endpoint.as_deref().unwrap_or("the store");
-            let cause: String = root_cause(error).chars().take(300).collect();
             if self.access_key_id.is_none() && text.contains(METADATA_SERVICE) {
+                let (cause, bucket) = (root_cause(error), &self.bucket);
                 return format!(
-                    "this machine's metadata service gives no keys ({cause}): set etcd_backup_credentials, with path: {}",
-                    self.bucket
+                    "this machine's metadata service gives no keys ({cause:.300}): set etcd_backup_credentials, with path: {bucket}"
                 );
             }
-            return format!("{store} does not answer as expected ({cause}): {}", next_step(&cause));
+            return unanswered(self.bucket.endpoint.as_deref().unwrap_or("the store"), error, "endpoint, region");
         };
         let next = match code {
             "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "ExpiredToken" | "InvalidToken" | "AccessDenied" => {
-                &format!("; check {}, and what those keys may do", Setting::Credentials)
+                &format!("; check {}, and what those keys may do", Advice::SetStoreKeys(super::KIND.start))
             }
             "InvalidRequest" | "MissingContentMD5" if text.contains("MD5") => {
                 "; a bucket with object lock needs checksum: true in its destination"
@@ -216,51 +179,4 @@ impl Client {
 /// The content of an element in the XML of a store's error.
 fn element<'a>(error: &'a str, name: &str) -> Option<&'a str> {
     Some(error.split_once(&format!("<{name}>"))?.1.split_once('<')?.0)
-}
-
-/// For a store that was not reached.
-fn next_step(cause: &str) -> &'static str {
-    let cause = cause.to_lowercase().replace(' ', "");
-    if !cause.contains("certificate") {
-        "check that it runs, and endpoint, region and proxy in its destination"
-    } else if cause.contains("notvalidforname") {
-        "endpoint must have a name or an address from the subjectAltName of its certificate"
-    } else if cause.contains("expired") || cause.contains("notvalidyet") {
-        "renew its certificate, or correct this machine's clock"
-    } else {
-        "set ca in its destination to the store's certificate, or to that of its CA"
-    }
-}
-
-/// Reads what a function returns piece by piece.
-struct Chunks<F> {
-    next: F,
-    current: io::Cursor<Vec<u8>>,
-}
-
-impl<F: FnMut() -> io::Result<Option<Vec<u8>>>> Read for Chunks<F> {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        loop {
-            let count = self.current.read(buffer)?;
-            if count > 0 || buffer.is_empty() {
-                return Ok(count);
-            }
-            let Some(chunk) = (self.next)()? else { return Ok(0) };
-            self.current = io::Cursor::new(chunk);
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use test_case::test_case;
-
-    #[test_case("invalid peer certificate: UnknownIssuer", "set ca")]
-    #[test_case("invalid peer certificate: certificate not valid for name \"a\"", "subjectAltName")]
-    #[test_case("invalid peer certificate: Expired", "renew")]
-    #[test_case("Connection refused", "check that it runs")]
-    fn the_next_step_fits_the_cause(cause: &str, step: &str) {
-        assert!(next_step(cause).contains(step));
-    }
 }

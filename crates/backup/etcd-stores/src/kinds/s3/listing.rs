@@ -190,7 +190,7 @@ impl Client {
         AwsAuthorizer::new(&keys, "s3", self.bucket.region()).try_authorize(&mut request, None)?;
         let mut attempts = 0;
         loop {
-            let response = self.transport.call(request.clone()).await.map_err(generic)?;
+            let response = self.http.transport.call(request.clone()).await.map_err(generic)?;
             let status = response.status().as_u16();
             match response.into_body().bytes().await {
                 Ok(body) => return Ok((status, String::from_utf8_lossy(&body).into_owned())),

@@ -74,8 +74,10 @@ impl Client {
                 sent.and_then(|digest| self.call("upload to", upload.complete()).map(|put| self.stored(&put, digest)));
             if completed.is_err() {
                 // Otherwise the parts stay in the store, invisibly.
-                let _ =
-                    self.runtime.block_on(async { tokio::time::timeout(Duration::from_secs(5), upload.abort()).await });
+                let _ = self
+                    .http
+                    .runtime
+                    .block_on(async { tokio::time::timeout(Duration::from_secs(5), upload.abort()).await });
             }
             completed
         })

@@ -3,7 +3,7 @@
 //! The repetition is ours, because `object_store` has one limit for all failures. With a long limit, a wrong address or an untrusted
 //! certificate would hold up a backup for minutes. With a short one, a backup would fail while its store is busy or restarts.
 
-use super::bucket::Bucket;
+use crate::options::Options;
 use crate::store::StoreAccess;
 use etcd_http::root_cause;
 use object_store::ClientOptions;
@@ -23,11 +23,11 @@ const SILENCE: Duration = Duration::from_secs(180);
 /// A repeated request has the same signature, which stores accept for 15 minutes.
 const SIGNATURE: Duration = Duration::from_secs(600);
 /// Asked directly, and only with `instance_credentials`.
-pub(super) const METADATA_SERVICE: &str = "169.254.169.254";
+pub(crate) const METADATA_SERVICE: &str = "169.254.169.254";
 
 /// Sends requests. The client of `object_store` itself would take a proxy from the environment.
 #[derive(Clone, Debug)]
-pub(super) struct Transport {
+pub(crate) struct Transport {
     http: HttpClient,
     /// The time limit of all calls.
     limit: Duration,
@@ -75,7 +75,8 @@ impl Fault {
 }
 
 impl Transport {
-    pub(super) fn new(bucket: &Bucket, access: StoreAccess<'_>) -> Result<Self, String> {
+    pub(crate) fn new(options: &Options, server: &str, access: StoreAccess<'_>) -> Result<Self, String> {
+        let proxy = options.url("proxy")?;
         // It fails only if there is one already.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let mut builder = reqwest::Client::builder()
@@ -84,15 +85,15 @@ impl Transport {
             .read_timeout(SILENCE.max(access.timeout / 2))
             .redirect(reqwest::redirect::Policy::none())
             .user_agent(concat!("quorum.etcd/", env!("CARGO_PKG_VERSION")));
-        if let Some(proxy) = &bucket.proxy {
+        if let Some(proxy) = &proxy {
             let proxy = reqwest::Proxy::all(proxy).map_err(|error| root_cause(&error))?;
             builder = builder.proxy(proxy.no_proxy(reqwest::NoProxy::from_string(METADATA_SERVICE)));
         }
-        if let Some(ca) = &bucket.ca {
+        if let Some(ca) = &options.certificates("ca")? {
             let tls =
                 trusting(ca).ok_or("its ca is not valid PEM: give the certificates again, with their line breaks")?;
             builder = builder.tls_backend_preconfigured(tls);
-        } else if bucket.proxy.is_none() && bucket.endpoint.as_ref().is_some_and(|url| url.starts_with("http://")) {
+        } else if proxy.is_none() && server.starts_with("http://") {
             // Without TLS, the host need not have any CA.
             builder = builder.tls_certs_only([]);
         }
@@ -101,7 +102,7 @@ impl Transport {
     }
 
     /// Why the last request has failed, unless one has succeeded since.
-    pub(super) fn last_fault(&self) -> Option<String> {
+    pub(crate) fn last_fault(&self) -> Option<String> {
         self.history().failing.as_ref().map(|(_, cause)| cause.clone())
     }
 

@@ -1,0 +1,116 @@
+//! What the kinds that speak HTTP share: the options `ca` and `proxy`, time limits, and waiting in code that has no async runtime.
+
+/// Connections, and retries.
+mod transport;
+
+pub(crate) use transport::{METADATA_SERVICE, Transport};
+
+use crate::place::StorePlace;
+use crate::store::StoreAccess;
+use etcd_errors::{Failure, Fault, Setting};
+use etcd_http::root_cause;
+use futures_util::{Stream, TryStreamExt};
+use std::error::Error;
+use std::io::{self, Read};
+use std::time::{Duration, Instant};
+use tokio::runtime::Runtime;
+
+/// The calls to one store.
+pub(crate) struct HttpCalls {
+    /// Sends single requests, and is the connector for a client of `object_store`.
+    pub(crate) transport: Transport,
+    pub(crate) runtime: Runtime,
+    /// When all calls must have ended.
+    pub(crate) until: Instant,
+    /// How long a download may pause. It has no limit as a whole.
+    limit: Duration,
+    /// The address of the store, for messages.
+    address: String,
+}
+
+impl HttpCalls {
+    /// Connects to nothing yet. `server` is the URL that requests go to.
+    pub(crate) fn new(place: &StorePlace, server: &str, access: StoreAccess<'_>) -> Result<Self, Failure> {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        Ok(Self {
+            transport: Transport::new(&place.options, server, access).map_err(|problem| place.unusable(problem))?,
+            runtime: runtime.map_err(|error| place.unusable(error))?,
+            until: Instant::now() + access.timeout,
+            limit: access.timeout,
+            address: place.to_string(),
+        })
+    }
+
+    /// Waits for a call, whose error is its cause. Its failure reads "cannot {what} {address}: {cause}".
+    pub(crate) fn wait<T>(&self, what: &str, call: impl Future<Output = Result<T, String>>) -> Result<T, Failure> {
+        let failed = |kind, cause: String| Failure::new(kind, format!("cannot {what} {}: {cause}", self.address));
+        match self.runtime.block_on(async { tokio::time::timeout_at(self.until.into(), call).await }) {
+            Ok(answer) => answer.map_err(|cause| failed(Fault::Io, cause)),
+            Err(_) => Err(failed(Fault::Timeout, self.lateness())),
+        }
+    }
+
+    /// Reads the body of a response as it arrives.
+    pub(crate) fn download<S: Stream<Item = Result<Vec<u8>, String>> + Unpin>(&self, body: S) -> Download<'_, S> {
+        Download { calls: self, body, chunk: io::Cursor::default() }
+    }
+
+    fn lateness(&self) -> String {
+        let fault = self.transport.last_fault().map(|fault| format!(" (last error: {fault})")).unwrap_or_default();
+        format!("the store has not finished in time{fault}; check it, or increase {}", Setting::BackupTimeout)
+    }
+}
+
+/// The body of a response.
+pub(crate) struct Download<'a, S> {
+    calls: &'a HttpCalls,
+    body: S,
+    chunk: io::Cursor<Vec<u8>>,
+}
+
+impl<S: Stream<Item = Result<Vec<u8>, String>> + Unpin> Read for Download<'_, S> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        loop {
+            let count = self.chunk.read(buffer)?;
+            if count > 0 || buffer.is_empty() {
+                return Ok(count);
+            }
+
+            let HttpCalls { runtime, limit, .. } = self.calls;
+            let next = runtime.block_on(async { tokio::time::timeout(*limit, self.body.try_next()).await });
+            let next = next.unwrap_or_else(|_| Err(self.calls.lateness())).map_err(io::Error::other)?;
+            let Some(chunk) = next else { return Ok(0) };
+            self.chunk = io::Cursor::new(chunk);
+        }
+    }
+}
+
+/// Why a server was not reached, and the next step. `settings` are the options that choose the server.
+pub(crate) fn unanswered(server: &str, error: &dyn Error, settings: &str) -> String {
+    let cause = format!("{:.300}", root_cause(error));
+    let words = cause.to_lowercase().replace(' ', "");
+    let next_step = if !words.contains("certificate") {
+        &format!("check that it runs, and {settings} and proxy in its destination")
+    } else if words.contains("notvalidforname") {
+        "its URL must have a name or an address from the subjectAltName of its certificate"
+    } else if words.contains("expired") || words.contains("notvalidyet") {
+        "renew its certificate, or correct this machine's clock"
+    } else {
+        "set ca in its destination to the store's certificate, or to that of its CA"
+    };
+    format!("{server} does not answer as expected ({cause}): {next_step}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case("invalid peer certificate: UnknownIssuer", "set ca")]
+    #[test_case("invalid peer certificate: certificate not valid for name \"a\"", "subjectAltName")]
+    #[test_case("invalid peer certificate: Expired", "renew")]
+    #[test_case("Connection refused", "check that it runs")]
+    fn the_next_step_fits_the_cause(cause: &str, step: &str) {
+        assert!(unanswered("the store", &io::Error::other(cause), "endpoint").contains(step));
+    }
+}
