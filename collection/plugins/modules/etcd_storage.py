@@ -87,7 +87,9 @@ options:
     default: []
   credentials:
     description:
-      - The keys for their stores, as in C(etcd_backup_credentials).
+      - >
+        The keys for their stores, as in C(etcd_backup_credentials). An item that lacks a field of its kind
+        is refused.
     type: list
     elements: dict
     default: []
@@ -98,15 +100,15 @@ options:
         type: str
       access_key_id:
         description:
-          - A field of the keys for one kind of store.
+          - "For S3: the ID of the key."
         type: str
       secret_access_key:
         description:
-          - A field of the keys for one kind of store.
+          - "For S3: the secret."
         type: str
       session_token:
         description:
-          - A field of the keys for one kind of store.
+          - "For S3: the token of temporary keys."
         type: str
   source:
     description:
@@ -114,7 +116,7 @@ options:
     type: dict
   src:
     description:
-      - A file, or the URL of an object in a bucket of O(copy_to).
+      - A file, or an object in a bucket of O(copy_to), such as C(s3://BUCKET/KEY).
     type: str
   origin:
     description:

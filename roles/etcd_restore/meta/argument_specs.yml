@@ -16,7 +16,7 @@ argument_specs:
         description:
           - >
             The snapshot, also for C(-t etcd_fetch), C(-t etcd_drill) and C(-t etcd_usage): V(latest), a time
-            in UTC, the URL of an object in a bucket, FILE on the controller, or HOST:/FILE on a host of the
+            in UTC, an object such as s3://BUCKET/KEY, FILE on the controller, or HOST:/FILE on a host of the
             inventory. A relative FILE starts at the directory in which the playbook was started.
         type: str
       etcd_snapshot_cluster_id:
