@@ -49,10 +49,10 @@ fn variables(role: &RoleSpec) -> String {
     let rows = role.variables.iter().map(|variable| {
         let option = &super::variables::option(variable);
         let unit = variable.unit.or((variable.values == etcd_variables::Values::Window).then_some(VariableUnit::Days));
-        let kind = unit.map_or(option.kind.name(), VariableUnit::kind);
+        let kind = unit.map_or_else(|| option.kind.to_string(), |unit| unit.kind().to_owned());
         [
             format!("`{}`", option.name),
-            kind.to_owned(),
+            kind,
             default(option),
             markdown(&ansible_protocol::paragraphs(option.doc).join(" ")),
         ]

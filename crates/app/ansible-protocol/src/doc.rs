@@ -12,7 +12,7 @@ const PRIVATE_NOTICE: &str = "B(This module is private to the roles of this coll
 pub fn option_help(spec: &ModuleSpec) -> String {
     let mut text = String::from("Options in FILE:\n");
     for option in spec.all_options() {
-        let mut facts = vec![option.kind.name().to_owned()];
+        let mut facts = vec![option.kind.to_string()];
         if option.required {
             facts.push("required".into());
         }
@@ -103,9 +103,9 @@ fn option_value(option: &Opt) -> Value {
 
 /// Adds the facts that documentation and argument_spec share.
 pub(crate) fn with_argument_facts(mut entry: Value, option: &Opt) -> Value {
-    entry["type"] = option.kind.name().into();
+    entry["type"] = option.kind.to_string().into();
     if let Kind::List(element) = option.kind {
-        entry["elements"] = element.name().into();
+        entry["elements"] = element.to_string().into();
     }
     if option.required {
         entry["required"] = true.into();

@@ -3,8 +3,9 @@
 use crate::Object;
 use serde_json::Value;
 
-/// The type of an option or a variable, in Ansible's terms.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The type of an option or a variable, in Ansible's terms. It is displayed as Ansible's documentation names it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
+#[display(rename_all = "snake_case")]
 pub enum VariableType {
     /// A string. Numbers and booleans are converted, like in `AnsibleModule`.
     Str,
@@ -17,25 +18,10 @@ pub enum VariableType {
     /// A mapping; a JSON string and `k=v, k=v` are accepted.
     Dict,
     /// A list; `a,b` and single values are accepted.
+    #[display("list")]
     List(&'static VariableType),
     /// Any value, unchanged.
     Raw,
-}
-
-impl VariableType {
-    /// The name of the type in Ansible's documentation.
-    #[must_use]
-    pub const fn name(&self) -> &'static str {
-        match self {
-            Self::Str => "str",
-            Self::Int => "int",
-            Self::Bool => "bool",
-            Self::Path => "path",
-            Self::Dict => "dict",
-            Self::List(_) => "list",
-            Self::Raw => "raw",
-        }
-    }
 }
 
 /// The default of an option or a variable.

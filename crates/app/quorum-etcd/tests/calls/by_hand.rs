@@ -33,7 +33,7 @@ fn help_of_a_module_explains_every_option() {
         let text = stdout(&output);
         assert!(text.starts_with(entry.spec.summary), "{text}");
         for option in entry.spec.all_options() {
-            assert!(text.contains(&format!("\n  {} ({}", option.name, option.kind.name())), "{}", option.name);
+            assert!(text.contains(&format!("\n  {} ({}", option.name, option.kind)), "{}", option.name);
         }
     }
 }
