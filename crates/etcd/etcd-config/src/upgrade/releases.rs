@@ -8,7 +8,7 @@ const NEWEST: [Version; 4] =
 
 /// The releases that can be installed.
 #[derive(Clone, Debug)]
-pub struct KnownReleases(Vec<Version>);
+pub struct KnownReleases(pub Vec<Version>);
 
 impl KnownReleases {
     /// The newest release of each series that this table knows.
@@ -32,18 +32,6 @@ impl KnownReleases {
         let version: Version = text.parse()?;
         let is_series = text.split('.').count() == 2;
         Ok(if is_series { self.newest(version.series()) } else { Some(version) })
-    }
-}
-
-impl FromIterator<Version> for KnownReleases {
-    fn from_iter<I: IntoIterator<Item = Version>>(releases: I) -> Self {
-        Self(releases.into_iter().collect())
-    }
-}
-
-impl Extend<Version> for KnownReleases {
-    fn extend<I: IntoIterator<Item = Version>>(&mut self, releases: I) {
-        self.0.extend(releases);
     }
 }
 

@@ -38,7 +38,7 @@ fn impossible_paths(from: &str, to: &str, wanted: NoPath) {
 
 #[test]
 fn a_path_leads_through_the_releases_that_can_be_installed() {
-    let releases = |all: &[&str]| all.iter().map(|release| version(release)).collect::<KnownReleases>();
+    let releases = |all: &[&str]| KnownReleases(all.iter().map(|release| version(release)).collect());
     let through = |all: &[&str]| path(version("3.5.16"), version("3.7.4"), &releases(all));
     let steps = through(&["3.5.32", "3.5.35", "3.6.16"]).unwrap();
     assert_eq!(steps.iter().map(|step| step.to).collect::<Vec<_>>(), ["3.5.35", "3.6.16", "3.7.4"].map(version));

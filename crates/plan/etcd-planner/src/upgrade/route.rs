@@ -71,10 +71,10 @@ impl ClusterUpgrade<'_> {
         let mut releases = if self.request.releases.is_empty() {
             KnownReleases::known()
         } else {
-            self.request.releases.iter().filter_map(|release| release.parse::<Version>().ok()).collect()
+            KnownReleases(self.request.releases.iter().filter_map(|release| release.parse().ok()).collect())
         };
         // A series also means a release that already runs, if it is newer than the known ones.
-        releases.extend(versions);
+        releases.0.extend(versions);
         let target = self.target(&releases)?;
         if newest.major != oldest.major || newest.minor > oldest.minor + 1 {
             return Err(self.apart(candidates));
