@@ -24,7 +24,7 @@ use crate::channel::{self, Token, TokenCell};
 use crate::connection::{Login, Session, has_tls, normalise};
 use crate::errors::{etcd_failure, is_refused, is_refused_by_learner, is_wrong_login, status_of, wants_login};
 use etcd_client::{Channel, Client, ConnectOptions, Error, GetOptions, MemberListResponse, StatusResponse};
-use etcd_errors::{Failure, Fault, Setting, refused};
+use etcd_errors::{ErrorKind, Failure, Fault, Setting, refused};
 use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
 use tokio::time::Instant;
@@ -95,15 +95,27 @@ impl Session {
     ///
     /// Fails if no endpoint answers. The message contains the cause for each endpoint, and the kind is that of the last one.
     pub async fn connect_any(&self) -> Result<MemberClient, Failure> {
-        let mut causes = Vec::new();
+        self.first_success(|endpoint| self.connect(endpoint), |_| false).await
+    }
 
+    /// Makes the attempt at one endpoint after the other, until it succeeds.
+    ///
+    /// # Errors
+    ///
+    /// The failures at all endpoints, as [`Failure::joined`] joins them with `decides`.
+    pub async fn first_success<'a, A: Future<Output = Result<MemberClient, Failure>>>(
+        &'a self,
+        attempt: impl Fn(&'a str) -> A,
+        decides: fn(ErrorKind) -> bool,
+    ) -> Result<MemberClient, Failure> {
+        let mut causes = Vec::new();
         for endpoint in self.endpoints() {
-            match self.connect(endpoint).await {
+            match attempt(endpoint.as_str()).await {
                 Ok(client) => return Ok(client),
                 Err(failure) => causes.push(failure),
             }
         }
-        Err(Failure::joined(causes, |_| false))
+        Err(Failure::joined(causes, decides))
     }
 }
 

@@ -30,14 +30,8 @@ impl LiveKeyspace {
     /// Connects to the first member that serves: a learner, or one that is cut off, accepts connections too.
     pub async fn connect(connection: &Connection) -> Result<Self, Failure> {
         let (session, timeout) = (Session::new(connection)?, Duration::from_secs(connection.timeout.max(1)));
-        let mut causes = Vec::new();
-        for endpoint in session.endpoints() {
-            match serving(&session, endpoint).await {
-                Ok(client) => return Ok(Self { session: session.clone(), client, timeout }),
-                Err(failure) => causes.push(failure),
-            }
-        }
-        Err(Failure::joined(causes, |_| false))
+        let client = session.first_success(|endpoint| serving(&session, endpoint), |_| false).await?;
+        Ok(Self { session, client, timeout })
     }
 
     /// The time limit of a call that begins now.

@@ -31,29 +31,24 @@ pub(crate) async fn find(session: &Session) -> Result<MemberClient, Failure> {
 }
 
 async fn first_that_serves(session: &Session) -> Result<MemberClient, Failure> {
-    let mut causes = Vec::new();
-
-    for endpoint in session.endpoints() {
-        let attempt = async {
-            let client = session.connect(endpoint).await?;
-            // If there is a leader, it answers a linearizable read, even if only with an error.
-            match client.with_deadline(session.soon()).read_linearizable().await {
-                Err(failure) if failure.kind == ErrorKind::Timeout => {
-                    Err(Failure::new(Fault::NoLeader, format!("{endpoint} has no leader")))
-                }
-                other => other.map(|()| client),
-            }
-        };
-        match attempt.await {
-            Ok(client) => return Ok(client),
-            Err(failure) => causes.push(failure),
-        }
-    }
     // A missing leader is a better explanation than another member that is down.
-    let failure = Failure::joined(causes, |kind| kind == ErrorKind::NoLeader);
-    let next = if failure.kind == ErrorKind::NoLeader { "; start the cluster's other members first" } else { "" };
-    let msg = format!("cannot read the state of authentication: {failure}{next}; nothing was changed");
-    Err(Failure { msg, ..failure })
+    let found = session.first_success(|endpoint| with_leader(session, endpoint), |kind| kind == ErrorKind::NoLeader);
+    found.await.map_err(|failure| {
+        let next = if failure.kind == ErrorKind::NoLeader { "; start the cluster's other members first" } else { "" };
+        let msg = format!("cannot read the state of authentication: {failure}{next}; nothing was changed");
+        Failure { msg, ..failure }
+    })
+}
+
+async fn with_leader(session: &Session, endpoint: &str) -> Result<MemberClient, Failure> {
+    let client = session.connect(endpoint).await?;
+    // If there is a leader, it answers a linearizable read, even if only with an error.
+    match client.with_deadline(session.soon()).read_linearizable().await {
+        Err(failure) if failure.kind == ErrorKind::Timeout => {
+            Err(Failure::new(Fault::NoLeader, format!("{endpoint} has no leader")))
+        }
+        other => other.map(|()| client),
+    }
 }
 
 /// Logs in as root or as `login_user`, if authentication is enabled. Returns none if it is disabled.
