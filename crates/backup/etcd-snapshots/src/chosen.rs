@@ -30,7 +30,7 @@ impl Chosen {
     pub(crate) async fn find(params: &Save, session: &Session) -> Result<Self, Failure> {
         let mut view = ClusterView::observe(session).await?;
         let first = match (params.from, session.endpoints().first()) {
-            (From::First, Some(endpoint)) => Some(ask(session.connect(endpoint).await?).await?),
+            (From::First, Some(endpoint)) => Some(ask(session, endpoint).await?),
             _ => None,
         };
         let id = first.as_ref().map(|(_, status)| member_id(status));
@@ -81,11 +81,7 @@ impl Chosen {
 async fn connect(session: &Session, member: &MemberView) -> Result<(MemberClient, StatusResponse), Failure> {
     let mut trouble = refused!(MemberNotReady; "{} has no client URL", member.label());
     for url in member.reached_at() {
-        let found = match session.connect(url).await {
-            Ok(client) => ask(client).await,
-            Err(failure) => Err(failure),
-        };
-        match found {
+        match ask(session, url).await {
             Ok((client, status)) if member_id(&status) == member.id => return Ok((client, status)),
             Ok(_) => trouble = refused!(MemberNotReady; "another member answers on {url}"),
             Err(failure) => trouble = failure,
@@ -94,8 +90,9 @@ async fn connect(session: &Session, member: &MemberView) -> Result<(MemberClient
     Err(trouble)
 }
 
-async fn ask(client: MemberClient) -> Result<(MemberClient, StatusResponse), Failure> {
-    let status = client.call("read the status", async |mut etcd| etcd.status().await).await?;
+async fn ask(session: &Session, url: &str) -> Result<(MemberClient, StatusResponse), Failure> {
+    let client = session.connect(url).await?;
+    let status = client.status().await?;
     Ok((client, status))
 }
 

@@ -432,7 +432,12 @@ impl MemberClient {
         self.call("list the members", async |mut etcd| etcd.member_list().await).await
     }
 
-    pub(crate) async fn status(&self) -> Result<StatusResponse, Failure> {
+    /// The status of the member.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer.
+    pub async fn status(&self) -> Result<StatusResponse, Failure> {
         self.call("read the status", async |mut etcd| etcd.status().await).await
     }
 

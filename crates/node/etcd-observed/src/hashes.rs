@@ -107,7 +107,7 @@ async fn with_incomplete(mut hashes: Hashes, clients: &[Voter]) -> Hashes {
 
 /// The newest revision of a member.
 async fn revision(id: &str, client: &MemberClient) -> Result<i64, Failure> {
-    let status = client.call("read the status", async |mut etcd| etcd.status().await).await?;
+    let status = client.status().await?;
     revision_in(status.header(), id, client)
 }
 

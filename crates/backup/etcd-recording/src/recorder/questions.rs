@@ -109,7 +109,7 @@ impl Questions<'_> {
 
 /// Notes the member's role and size.
 pub(crate) async fn status(shared: &Shared, client: &MemberClient) -> Result<(), Failure> {
-    let status = patiently(client).call("read the status", async |mut etcd| etcd.status().await).await?;
+    let status = patiently(client).status().await?;
     let mut state = shared.state();
     state.leads = status.header().is_some_and(|header| header.member_id() == status.leader());
     state.database = status.db_size().unsigned_abs();
