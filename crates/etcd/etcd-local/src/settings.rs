@@ -59,10 +59,8 @@ fn of(get: impl Fn(&str) -> Option<String>) -> Settings {
         listen_peer_urls: urls("listen-peer-urls", PEERS),
         advertise_client_urls: urls("advertise-client-urls", CLIENTS),
         advertise_peer_urls: urls("initial-advertise-peer-urls", PEERS),
-        peer_name: None,
-        enables_v2: false,
-        openings: None,
         name,
+        ..Settings::default()
     }
 }
 

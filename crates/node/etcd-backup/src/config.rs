@@ -91,12 +91,10 @@ impl Config {
             ca_cert: settings.ca_cert.clone(),
             client_cert: settings.client_cert.clone(),
             client_key: settings.client_key.clone(),
-            fallback_files: None,
             login_user: settings.login_user.clone(),
-            login_password: None,
             timeout: settings.timeout.as_secs(),
             dial_timeout: 5,
-            policy: Default::default(),
+            ..Connection::default()
         };
         let (copy_to, unusable) = etcd_stores::read_destinations("copy_to", &settings.destinations);
         Ok(Self { settings, path: None, connection, credentials: None, copy_to, unusable })

@@ -170,13 +170,9 @@ pub(crate) fn after(mut view: ClusterView, step: Step, desired: &Desired) -> Clu
     match step {
         Step::Done => {}
         Step::Announce | Step::AnnounceVoter => view.members.push(MemberView {
-            id: 0,
-            name: String::new(),
             peer_urls: desired.peer_urls.clone(),
-            client_urls: vec![],
             is_learner: step == Step::Announce,
-            health: Health::Unstarted,
-            status: None,
+            ..MemberView::default()
         }),
         Step::Update(id) => change(id, &|member| member.peer_urls.clone_from(&desired.peer_urls)),
         Step::AwaitStart(id) | Step::AwaitServing(id) => change(id, &|member| {
