@@ -13,11 +13,8 @@ pub fn text(variables: &Object, name: &str) -> Option<String> {
 /// A string or number as a trimmed string; none if it is empty.
 #[must_use]
 pub fn plain(value: &Value) -> Option<String> {
-    match value {
-        Value::String(text) if !text.trim().is_empty() => Some(text.trim().to_owned()),
-        Value::Number(number) => Some(number.to_string()),
-        _ => None,
-    }
+    let text = etcd_config::catalogue::text(value)?;
+    Some(text.trim().to_owned()).filter(|text| !text.is_empty())
 }
 
 /// A variable's value as a boolean.
