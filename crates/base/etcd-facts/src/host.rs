@@ -118,6 +118,12 @@ pub struct Machine {
 }
 
 impl Host {
+    /// The process that runs with the member's data.
+    #[must_use]
+    pub fn process(&self) -> Option<&EtcdProcess> {
+        self.processes.known()?.iter().find(|process| process.place == ProcessPlace::Here)
+    }
+
     /// The process that runs with the member's data, if another installer has set it up.
     #[must_use]
     pub fn unmanaged(&self) -> Option<&EtcdProcess> {

@@ -4,7 +4,7 @@ use crate::installed::InstalledJobs;
 use crate::plan::{JobHost, Plan, compare};
 use crate::{node_exporter, recorder};
 use etcd_errors::Failure;
-use etcd_facts::{Context, Job, JobMember, JobRun, Jobs, Outcome, Presence, ProcessPlace};
+use etcd_facts::{Context, Job, JobMember, JobRun, Jobs, Outcome, Presence};
 use etcd_files::WrittenFiles;
 use etcd_host::facts::{self, MemberPaths};
 use etcd_host::mark;
@@ -135,8 +135,7 @@ fn restart_readers(base: Job) -> Result<(), Failure> {
 
 /// Whether the member has a process. A host may get its jobs before its member, or while that is down.
 fn runs(member: &JobMember) -> Result<bool, Failure> {
-    let processes = observe(member)?.processes;
-    Ok(processes.known().is_some_and(|all| all.iter().any(|process| process.place == ProcessPlace::Here)))
+    Ok(observe(member)?.process().is_some())
 }
 
 /// Removes all jobs or, in check mode, predicts that.

@@ -192,7 +192,7 @@ async fn ask_cluster(params: &InfoRequest, host: &mut Host) {
 async fn serving(params: &InfoRequest, host: &Host) -> Result<(String, bool), Failure> {
     // Without systemd, only the connection shows whether it runs.
     // Before a takeover, the member may have another unit, or none.
-    if host.facts.unit.is_known() && !host.facts.unit.is_running() && !host::has_process(&host.facts.host) {
+    if host.facts.unit.is_known() && !host.facts.unit.is_running() && host.facts.host.process().is_none() {
         return Err(Failure::new(Fault::Unreachable, format!("{} does not run", params.unit)));
     }
     let session = Session::new(&params.own_connection(&host.facts.client_urls))?;

@@ -16,7 +16,7 @@ use crate::common::observed::{Observed, runs};
 use crate::common::steps::{RoleSteps, StepList, Tag};
 use action::Action;
 use etcd_errors::{Failure, Findings, Playbook, Refusal, listed, refusal};
-use etcd_facts::{Cluster, Context, Job, Part, ProcessPlace};
+use etcd_facts::{Cluster, Context, Job, Part};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -148,8 +148,7 @@ fn check(request: &BackupPlanRequest, starts: bool, findings: &mut Findings) {
 /// Refuses an inventory whose names are not those of the running members. Each backup would fail, because it looks for its own member.
 fn misnamed(facts: &ClusterFacts<'_>) -> Option<Refusal> {
     facts.members_seen().find_map(|(member, seen)| {
-        let process = seen.host.processes.known()?.iter().find(|process| process.place == ProcessPlace::Here)?;
-        let running = &process.settings.known()?.name;
+        let running = &seen.host.process()?.settings.known()?.name;
         let is_listed = seen.listed().iter().any(|listed| listed.name == member.name);
         (*running != member.name && !is_listed).then(|| {
             refusal!(BackupImpossible, &facts.cluster.name, converge = Playbook::Etcd;

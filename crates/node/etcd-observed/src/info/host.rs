@@ -7,7 +7,7 @@ use etcd_config::version::Version;
 use etcd_database::member;
 use etcd_facts::backup::{BACKUP_STATUS, Backup, CHOSEN_DRILL, DRILL_STATUS, DRILLED_COPIES, Drill};
 use etcd_facts::{
-    Backups, Data, DataState, Fact, Facts, Installed, MemberRecord, ProcessPlace, StoppedMember, Supervised, clock, hex,
+    Backups, Data, DataState, Fact, Facts, Installed, MemberRecord, StoppedMember, Supervised, clock, hex,
 };
 use etcd_host::facts::{MemberPaths, installer};
 use etcd_host::patching::unattended;
@@ -97,15 +97,10 @@ fn add_other_data(params: &InfoRequest, data: &DataDir, host: &mut etcd_facts::H
     // Our unit does not start without its data, but that of another installer creates a cluster. Once data that was restored by hand
     // runs, its entries are counted anew, and only its keys can be compared.
     let is_by_etcd = data.identity().is_some_and(|identity| identity.by_etcd);
-    let is_in_doubt = host.has_other_installer() && (!has_process(host) || is_by_etcd);
+    let is_in_doubt = host.has_other_installer() && (host.process().is_none() || is_by_etcd);
     if is_in_doubt || *data == DataDir::Absent {
         host.displaced = displaced::observe(&params.data_dir);
     }
-}
-
-/// Whether an etcd runs with the member's data.
-pub(super) fn has_process(host: &etcd_facts::Host) -> bool {
-    host.processes.known().into_iter().flatten().any(|process| process.place == ProcessPlace::Here)
 }
 
 /// The member's certificate. That of another installer is not where runs put theirs.

@@ -15,7 +15,7 @@ use crate::release::user;
 use crate::service::wait::{self, AwaitedRun};
 use etcd_cluster::block_on;
 use etcd_errors::{Failure, Playbook, refused};
-use etcd_facts::{Context, Outcome, ProcessPlace};
+use etcd_facts::{Context, Outcome};
 use etcd_host::supervisor::{Exit, Supervisor, Systemd};
 use etcd_host::unit_file::{self, USER};
 use etcd_os::programs;
@@ -56,8 +56,7 @@ pub(crate) fn run(params: &ServiceParams, context: &Context) -> Result<Outcome<S
 /// The unit that runs etcd with the member's data.
 fn running_unit(params: &ServiceParams) -> Result<Option<String>, Failure> {
     let host = params.observe_host(&systemd::show(&params.name)?);
-    let process = host.processes.known().into_iter().flatten().find(|process| process.place == ProcessPlace::Here);
-    Ok(process.and_then(|process| process.unit.clone()))
+    Ok(host.process().and_then(|process| process.unit.clone()))
 }
 
 fn prepare(params: &ServiceParams) -> Result<(), Failure> {

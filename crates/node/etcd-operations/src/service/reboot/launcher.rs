@@ -3,7 +3,7 @@
 use super::params::RebootParams;
 use etcd_errors::{Failure, Playbook, refused};
 use etcd_facts::reboot::RebootObstacle;
-use etcd_facts::{ProcessPlace, Supervised};
+use etcd_facts::Supervised;
 use etcd_host::kubernetes::kubelet;
 use etcd_host::supervisor::{Supervisor, USUAL_UNIT};
 use etcd_local::executable::etcd_version;
@@ -31,8 +31,7 @@ impl Launcher {
     pub(super) fn find(params: &RebootParams) -> Result<Self, Failure> {
         let usual = systemd::show(USUAL_UNIT)?;
         let host = params.observe_host(&usual);
-        let mut processes = host.processes.known().into_iter().flatten();
-        let Some(process) = processes.find(|process| process.place == ProcessPlace::Here) else {
+        let Some(process) = host.process() else {
             return Err(refused!(RebootUnsafe, status = Playbook::Status;
                 "no etcd runs with {} on {}: {status} says what it needs", params.data_dir.display(), params.host));
         };
