@@ -11,7 +11,6 @@ use etcd_errors::Playbook;
 use etcd_host::own::{self, Contradiction, MARK};
 use etcd_local::datadir;
 use std::ffi::OsString;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -29,14 +28,8 @@ struct Arguments {
 
 /// Runs the program with its command-line arguments.
 pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
-    match check(&Arguments::parse_from(std::iter::once(NAME.into()).chain(words)).config_file) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(problem) => {
-            // Errors of a closed journal are ignored.
-            let _ = writeln!(std::io::stderr(), "{MARK}{problem}");
-            ExitCode::FAILURE
-        }
-    }
+    let arguments = Arguments::parse_from(std::iter::once(NAME.into()).chain(words));
+    crate::exit_code(check(&arguments.config_file).map_err(|problem| format!("{MARK}{problem}")))
 }
 
 /// The reason why etcd must not start, with the next step.

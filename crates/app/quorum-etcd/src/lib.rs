@@ -11,6 +11,20 @@ use ansible_protocol::ModuleSpec;
 use etcd_errors::Invocation;
 use etcd_facts::Object;
 use serde::Deserialize;
+use std::io::Write;
+use std::process::ExitCode;
+
+/// Writes to standard error. Errors of a closed terminal or journal are ignored.
+fn complain(text: &str) {
+    let _ = writeln!(std::io::stderr(), "{text}");
+}
+
+/// Ends a program that says nothing unless it fails.
+fn exit_code(result: Result<(), String>) -> ExitCode {
+    let Err(problem) = result else { return ExitCode::SUCCESS };
+    complain(&problem);
+    ExitCode::FAILURE
+}
 
 /// How the run of a task was started. The action plugin reports that; a call by hand does not.
 #[must_use]

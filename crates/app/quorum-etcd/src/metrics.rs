@@ -17,7 +17,6 @@ use etcd_os::files::{unread, write_public};
 use memory::Memory;
 use settings::{Extent, Settings};
 use std::ffi::OsString;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -35,14 +34,8 @@ struct Arguments {
 
 /// Runs the program with its command-line arguments.
 pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
-    match export(&Arguments::parse_from(std::iter::once(NAME.into()).chain(words)).config) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => {
-            // Errors of a closed journal are ignored.
-            let _ = writeln!(std::io::stderr(), "{NAME}: {failure}");
-            ExitCode::FAILURE
-        }
-    }
+    let arguments = Arguments::parse_from(std::iter::once(NAME.into()).chain(words));
+    crate::exit_code(export(&arguments.config).map_err(|failure| format!("{NAME}: {failure}")))
 }
 
 /// A cluster that is down is a result, and no failure.

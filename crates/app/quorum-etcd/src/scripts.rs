@@ -26,7 +26,7 @@ mod run;
 /// Finds the hosts that the arguments name.
 mod target;
 
-use report::complain;
+use crate::complain;
 use run::REFUSED;
 use std::ffi::OsString;
 use std::process::ExitCode;
