@@ -82,7 +82,7 @@ impl ClusterStatus<'_> {
         let alone = force_new_cluster::interrupted(self, self.live.is_some());
         let mut urgent: Vec<Refusal> = restoring.into_iter().chain(alone).chain(self.unclear()).collect();
         if urgent.is_empty() {
-            urgent.extend(self.leaderless().map(|usual| self.or_by_hand(usual)));
+            urgent.extend(self.leaderless().map(|usual| hosts::or_repair(self, usual)));
         }
         urgent
     }
@@ -96,7 +96,7 @@ impl ClusterStatus<'_> {
             return self.two.clone().into_iter().chain([unmanaged]).collect();
         }
         // Members with expired certificates reject each other, and us.
-        let expired = kubernetes::expired(self).or_else(|| self.expired().map(|usual| self.or_by_hand(usual)));
+        let expired = kubernetes::expired(self).or_else(|| self.expired().map(|usual| hosts::or_repair(self, usual)));
         let denied = self.denied().filter(|_| expired.is_none() && self.live.is_none()).map(|reason| {
             let name = &self.cluster.name;
             if self.is_undescribed() {
@@ -168,12 +168,7 @@ impl ClusterStatus<'_> {
                 "{}: {recover} repairs it{helps}", alarm_cause(name, kind))
             .suggesting((kind == AlarmKind::NoSpace).then(|| self.usage_command()))
         };
-        kinds.map(|kind| self.or_by_hand(alarm(kind))).dedup().collect()
-    }
-
-    /// Advice that names a repair or, where that would refuse the members of another installer, the steps by hand.
-    fn or_by_hand(&self, usual: Refusal) -> Refusal {
-        hosts::or_repair(self, usual)
+        kinds.map(|kind| hosts::or_repair(self, alarm(kind))).dedup().collect()
     }
 
     /// Operations that are too slow for etcd.
