@@ -94,8 +94,7 @@ impl MemberView {
     /// `etcd-2 (2b598bfbc0ad43e2)`, or the peer URL of a member that has no name yet.
     #[must_use]
     pub fn label(&self) -> String {
-        let name = if self.name.is_empty() { self.peer_urls.join(",") } else { self.name.clone() };
-        format!("{name} ({})", hex(self.id))
+        self.facts(false).label()
     }
 
     /// The member for module results. `corrupt` is whether a `CORRUPT` alarm names it.
