@@ -1,10 +1,10 @@
 //! Runs the plan: the countdown, the playbooks, the exit code.
 
+use crate::complain;
 use crate::scripts::action::Action;
 use crate::scripts::installation::{Installation, missing_inventories};
 use crate::scripts::interrupts::Interrupts;
 use crate::scripts::plan::{Plan, Run, plan};
-use crate::complain;
 use crate::scripts::report::{self, say};
 use crate::scripts::request::Request;
 use crate::scripts::{address, inventory};

@@ -2,8 +2,8 @@
 
 use super::params::RebootParams;
 use etcd_errors::{Failure, Playbook, refused};
-use etcd_facts::reboot::RebootObstacle;
 use etcd_facts::Supervised;
+use etcd_facts::reboot::RebootObstacle;
 use etcd_host::kubernetes::kubelet;
 use etcd_host::supervisor::{Supervisor, USUAL_UNIT};
 use etcd_local::executable::etcd_version;
