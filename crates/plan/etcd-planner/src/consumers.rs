@@ -91,12 +91,10 @@ fn updates<'a>(request: &'a ConsumersRequest, facts: &ClusterFacts<'_>, check_mo
         deletes_users: !check_mode || auth == Some(AuthState::On),
         due: due.map(|result| Due { item: &result.item, certify: result.certify, actions: &result.actions }).collect(),
         controller: applications.map(|desired| desired.controller.as_slice()).unwrap_or_default(),
-        waits: Vec::new(),
-        remaining: Vec::new(),
         behind: behind.map(|result| result.item.name.as_str()).collect(),
         failed: hosts(|result| result.failed),
         missed,
-        refusals: Vec::new(),
+        ..Plan::default()
     }
 }
 

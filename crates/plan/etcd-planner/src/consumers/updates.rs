@@ -8,7 +8,7 @@ use serde::Serialize;
 use std::collections::BTreeSet;
 
 /// The plan for the applications of a cluster.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub(crate) struct Plan<'a> {
     /// The inventory's voters that the cluster has; all of them if it does not answer.
     pub(super) endpoints: Vec<String>,
