@@ -190,7 +190,7 @@
               is 0 metric $host backup_last_run_success
               has 'not enough space' known $host status error
             done
-            on etcd-1 quorum-etcd etcd-backup --config /etc/etcd/backup.json --newest
+            on etcd-1 quorum-etcd verify "$(newest etcd-1)"
 
         - name: Without a mount, nothing is copied, and the snapshot is kept
           first: lead etcd-3 "${all[@]}"; for host in "${all[@]}"; do on $host mkdir -p /mnt/nas; done
@@ -202,7 +202,7 @@
               has etcd-backup.service failed $host
               has 'nothing is mounted on /mnt/nas' known $host status error
               is 0 metric $host backup_last_run_success
-              on $host quorum-etcd etcd-backup --config /etc/etcd/backup.json --newest
+              on $host quorum-etcd verify "$(newest $host)"
               is '' on $host ls -A /mnt/nas
             done
 
@@ -246,6 +246,6 @@
             for host in "${all[@]}"; do on $host systemctl reset-failed; done
           proves: |
             is "$(cat {{ bed_dir }}/kept-before)" newest etcd-1
-            on etcd-1 quorum-etcd etcd-backup --config /etc/etcd/backup.json --newest
+            on etcd-1 quorum-etcd verify "$(newest etcd-1)"
       loop_control:
         label: "{{ item.name }}"

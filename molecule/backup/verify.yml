@@ -130,7 +130,7 @@
         - name: The program on the host finds the damage
           more: [-t, etcd_backup_conf]
           proves: |
-            has 'is damaged' on etcd-1 quorum-etcd etcd-backup --config /etc/etcd/backup.json --newest
+            has 'is damaged' on etcd-1 sh -c '! quorum-etcd verify /var/backups/etcd'
 
         - name: The next backup is good again
           more: [-t, etcd_backup_run]

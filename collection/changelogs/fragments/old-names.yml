@@ -12,4 +12,5 @@ removed_features:
   - etcd_service - replace the state ``alone`` with ``force_new_cluster``.
   - etcd_snapshot - replace ``aside_time`` with ``rename_time``, ``note`` with ``restore_record``, and ``rehearsal`` with ``strict_check``.
   - Replace ``etcd_force=found`` with ``etcd_force=bootstrap``. The commands in ``refusals`` name ``bootstrap`` too.
+  - Replace ``quorum-etcd etcd-backup --newest`` with ``quorum-etcd backups -o json`` or ``quorum-etcd verify``.
   - In a checkout, replace ``make check`` with ``make lint``, and ``make scenarios`` with ``make journeys``.

@@ -10,9 +10,7 @@ use std::path::PathBuf;
 pub(crate) enum What {
     /// Take a snapshot, if it is this member's turn.
     Take,
-    /// Print the newest undamaged snapshot.
-    Newest,
-    /// Restore it on a scratch server, and compare.
+    /// Restore the newest snapshot on a scratch server, and compare.
     Drill,
     /// Record every revision.
     Record,
@@ -25,11 +23,8 @@ struct Flags {
     /// The configuration, a JSON object.
     #[arg(long, value_name = "FILE")]
     config: PathBuf,
-    /// Print the newest undamaged snapshot in dir, as JSON.
-    #[arg(long, conflicts_with = "drill")]
-    newest: bool,
     /// Record every revision of this member, until the configuration changes.
-    #[arg(long, conflicts_with_all = ["newest", "drill"])]
+    #[arg(long, conflicts_with = "drill")]
     record: bool,
     /// Restore the newest snapshot in dir, serve it on loopback, compare, and clean up.
     #[arg(long)]
@@ -39,7 +34,7 @@ struct Flags {
 /// Reads the command line: the configuration file, and the task.
 pub(crate) fn parse(words: impl Iterator<Item = OsString>) -> Result<(PathBuf, What), clap::Error> {
     let flags = Flags::try_parse_from(std::iter::once(NAME.into()).chain(words))?;
-    let tasks = [(flags.newest, What::Newest), (flags.drill, What::Drill), (flags.record, What::Record)];
+    let tasks = [(flags.drill, What::Drill), (flags.record, What::Record)];
     let what = tasks.into_iter().find(|(is_set, _)| *is_set).map_or(What::Take, |(_, what)| what);
     Ok((flags.config, what))
 }
@@ -51,12 +46,11 @@ mod tests {
     use test_case::test_case;
 
     #[test_case("--config a", Some(What::Take))]
-    #[test_case("--newest --config=a", Some(What::Newest); "another order")]
-    #[test_case("--config a --newest", Some(What::Newest))]
+    #[test_case("--record --config=a", Some(What::Record); "another order")]
     #[test_case("--config a --drill", Some(What::Drill))]
     #[test_case("--config a --verify", None; "unknown")]
-    #[test_case("--config a --newest --drill", None; "two things")]
-    #[test_case("--newest", None; "no configuration")]
+    #[test_case("--config a --record --drill", None; "two things")]
+    #[test_case("--record", None; "no configuration")]
     fn reads_words(text: &str, wanted: Option<What>) {
         Flags::command().debug_assert();
         let parsed = parse(text.split_whitespace().map(OsString::from)).ok();

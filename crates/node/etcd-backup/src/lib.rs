@@ -93,7 +93,6 @@ fn execute(path: &Path, what: What) -> Result<String, Failed> {
         (What::Drill, Ok(config)) => drill::drill(&config),
         (What::Drill, Err(failure)) => status::not_started::<Drill>(&SettingsFile::salvage(path), failure),
         (What::Record, config) => Ok(record::record(path, config)?),
-        (What::Newest, config) => Ok(stored::newest(&config?)?),
     }
 }
 
@@ -107,10 +106,6 @@ pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
             ExitCode::SUCCESS
         }
         Err(Failed { failure, .. }) => {
-            // Without a snapshot, the other results are still useful.
-            if let Some(found) = failure.details.get(stored::FOUND) {
-                let _ = writeln!(std::io::stdout(), "{found}");
-            }
             let _ = writeln!(std::io::stderr(), "{NAME}: {failure}");
             ExitCode::FAILURE
         }

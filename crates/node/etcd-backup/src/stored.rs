@@ -3,18 +3,14 @@
 use crate::config::Config;
 use etcd_catalog::{Histories, Lineage, NamedSnapshot};
 use etcd_database::VerifiedFile;
-use etcd_errors::{Failure, refused};
+use etcd_errors::Failure;
 use etcd_facts::backup::{self, Listing, Other};
 use etcd_facts::clock;
 use etcd_local::{datadir, disk, space};
 use etcd_os::files::existing;
 use etcd_snapshots::origin;
 use jiff::Timestamp;
-use serde_json::json;
 use std::path::{Path, PathBuf};
-
-/// The field of a failure that has the result so far.
-pub(crate) const FOUND: &str = "found";
 
 /// Verifies the file on the disk, not in the page cache.
 ///
@@ -94,23 +90,6 @@ pub fn list(config: &Config) -> Result<Listing, Failure> {
         taken_at: saved.entry.taken.to_string(),
     }));
     Ok(Listing { newest, damaged, ahead, others, held: held.ids().to_vec(), last })
-}
-
-/// The listing as JSON.
-///
-/// # Errors
-///
-/// Also if there is no snapshot, with the rest of the listing.
-pub(crate) fn newest(config: &Config) -> Result<String, Failure> {
-    let listing = list(config)?;
-    if listing.newest.is_some() {
-        return Ok(json!(listing).to_string());
-    }
-    let mut msg = format!("{} contains no undamaged snapshot of cluster {}", config.dir.display(), config.cluster);
-    if !listing.damaged.is_empty() {
-        msg = format!("{msg}: {}", listing.damaged.join("; "));
-    }
-    Err(refused!(NoBackup; "{msg}").with(FOUND, listing))
 }
 
 #[cfg(test)]

@@ -64,18 +64,6 @@ fn backup_settings_results_and_snapshots_load() {
     }
 }
 
-#[test]
-fn the_newest_snapshot_is_printed() {
-    let host = Host::of(&releases()[0]);
-    let printed = || serde_json::from_slice::<Value>(&host.backup(&["--newest"]).stdout).unwrap();
-    let found = printed()["newest"].take();
-    for field in ["path", "size", "sha256", "revision", "taken_at", "cluster_id"] {
-        assert!(!found[field].is_null(), "{field}: {found}");
-    }
-    fs::remove_file(found["path"].as_str().unwrap()).unwrap();
-    assert_eq!(printed().get("newest"), Some(&Value::Null));
-}
-
 #[test_case(&[], json!({}), "status.json", "etcd_backup", "cannot read the password"; "a backup fails")]
 #[test_case(&[], json!({ "keeps": 3 }), "status.json", "etcd_backup", "keeps is unknown"; "a backup does not start")]
 #[test_case(&[], json!({ "dir": null }), "status.json", "etcd_backup", "dir is required"; "a key is missing")]

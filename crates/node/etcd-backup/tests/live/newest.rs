@@ -1,6 +1,7 @@
 //! Finding the newest snapshot in a directory.
 
 use super::{Site, snapshots};
+use etcd_backup_program::{Config, list};
 use etcd_facts::backup::Listing;
 use etcd_testbed::{Options, Version};
 use serde_json::json;
@@ -9,7 +10,7 @@ use std::path::PathBuf;
 
 impl Site {
     fn newest(&self) -> Listing {
-        serde_json::from_str(self.run(0, &["--newest"]).ok()).unwrap()
+        list(&Config::read(&self.disk(0).join("backup.json")).unwrap()).unwrap()
     }
 
     /// Another snapshot.
@@ -25,8 +26,7 @@ impl Site {
 fn doubts_about_the_newest_are_reported() {
     let site = Site::start(Version::Debian, 1, Options::tls());
     site.configure(0, &json!({ "window": 1 }));
-    let done = site.run(0, &["--newest"]);
-    assert!(done.failed().contains("contains no undamaged snapshot of cluster main"), "{}", done.error);
+    assert_eq!(site.newest().newest, None);
     let first = site.take();
     let second = site.take();
     let (first_name, second_name) = (first.to_str().unwrap(), second.to_str().unwrap());
@@ -55,9 +55,8 @@ fn doubts_about_the_newest_are_reported() {
     assert!(last.taken_at > newest.taken_at);
     fs::remove_file(&first).unwrap();
     fs::remove_file(&ahead).unwrap();
-    let done = site.run(0, &["--newest"]);
-    let listing: Listing = serde_json::from_str(&done.out).unwrap();
-    assert_eq!((done.code, listing.newest), (Some(1), None));
+    let listing = site.newest();
+    assert_eq!(listing.newest, None);
     assert_eq!(listing.last.unwrap().path, second_name);
 }
 
