@@ -6,8 +6,11 @@ pub(crate) mod run;
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 use etcd_stores::KEY_FIELDS;
 
-const PATH: Opt =
-    Opt::new("path", Kind::Str, &["The destination that they apply to, or its bucket. By default all of their kind."]);
+const PATH: Opt = Opt::new(
+    "path",
+    Kind::Str,
+    &["The destination that they apply to, or its bucket. Keys for S3 without it apply to all buckets."],
+);
 
 /// The path, and the fields of the keys for all kinds of stores.
 const CREDENTIALS: &[Opt] = &{

@@ -109,7 +109,7 @@ impl Credentials {
     /// The keys for a bucket. Fails if it needs some and has none, and for keys that no request can carry.
     pub(crate) fn usable<'a>(all: &'a [Self], bucket: &StorePlace) -> Result<Option<&'a Self>, Failure> {
         let Some(keys) = Self::of(all, bucket) else {
-            return if bucket.needs_keys() { Err(missing(bucket)) } else { Ok(None) };
+            return if bucket.needs_keys() { Err(missing(all, bucket)) } else { Ok(None) };
         };
 
         let source = Advice::SetStoreKeys(&bucket.address);
@@ -134,19 +134,20 @@ impl Credentials {
         let first = self.kind.key_fields().next().and_then(|field| self.field(field.name));
         let is_unset = bucket.has_instance_credentials() && first == Some("");
 
-        let is_meant = match &self.path {
-            Some(path) => Path::new(&bucket.address).starts_with(path),
-            None => !bucket.needs_own_keys && !self.kind.sends_secret,
-        };
+        let (path, address) = (Path::new(self.path.as_deref().unwrap_or_default()), Path::new(&bucket.address));
+        let names_server = path.iter().count() > 1;
+        let is_meant = address.starts_with(path)
+            && (names_server || !self.kind.sends_secret)
+            && (self.path.is_some() || !bucket.needs_own_keys);
         self.kind.start == bucket.kind().start && is_meant && !is_unset
     }
 }
 
-fn missing(bucket: &StorePlace) -> Failure {
+fn missing(all: &[Credentials], bucket: &StorePlace) -> Failure {
     let (kind, address) = (bucket.kind(), bucket.address.as_str());
     let mut msg = format!("there are no keys for {bucket}: set {}", Advice::SetStoreKeys(address));
-    if kind.sends_secret {
-        msg += "; an item of etcd_backup_credentials applies to this kind of store only with its path";
+    if all.iter().any(|other| other.kind.start == kind.start) {
+        msg += " for it (no item has a path that covers it)";
     }
     if kind.options.contains(&"instance_credentials") {
         let option = Advice::SetStoreOption { address, name: "instance_credentials", value: "true" };
@@ -192,11 +193,17 @@ mod tests {
     }
 
     #[test]
+    fn keys_for_another_path_are_named_as_the_cause() {
+        let failure = Credentials::usable(&keys(kind_of("s3://"), Some("s3://b")), &in_s3()).unwrap_err();
+        assert!(failure.msg.contains("no item has a path that covers it"), "{failure}");
+    }
+
+    #[test]
     fn a_secret_that_is_sent_goes_only_to_its_path() {
         let kind = Box::leak(Box::new(StoreKind { sends_secret: true, ..*kind_of("s3://") }));
-        let applies =
-            [None, Some("s3://b"), Some("s3://a")].map(|path| Credentials::of(&keys(kind, path), &in_s3()).is_some());
-        assert_eq!(applies, [false, false, true]);
+        let applies = [None, Some(""), Some("s3://"), Some("s3://b"), Some("s3://a")]
+            .map(|path| Credentials::of(&keys(kind, path), &in_s3()).is_some());
+        assert_eq!(applies, [false, false, false, false, true]);
     }
 
     #[test_case::test_case("SECRET\n", None; "the last line break of a file")]

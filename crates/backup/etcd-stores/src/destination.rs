@@ -197,6 +197,7 @@ mod tests {
     #[test_case(json!("/srv/../etc"), "must have"; "upwards")]
     #[test_case(json!("-oProxyCommand=x:/srv"), "must have"; "an option of ssh")]
     #[test_case(json!({ "path": "h:/srv", "anywhere": true }), "must have"; "anywhere on a host")]
+    #[test_case(json!("sftp://nas/srv"), "must have"; "a URL of no kind")]
     #[test_case(json!("s3://backups/site b"), "prefix has ' '; use only"; "a space in a prefix")]
     #[test_case(json!("s3://key:SECRET@backups"), "a URL with a login"; "a login in the address")]
     #[test_case(json!({ "path": "s3://b", "secret_access_key": "SECRET" }), "belongs into etcd_backup_credentials"; "a key")]

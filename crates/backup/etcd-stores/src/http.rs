@@ -1,8 +1,11 @@
 //! What the kinds that speak HTTP share: the options `ca` and `proxy`, time limits, and waiting in code that has no async runtime.
 
+/// Services that `object_store` knows.
+mod objects;
 /// Connections, and retries.
 mod transport;
 
+pub(crate) use objects::{ObjectClient, RETRY};
 pub(crate) use transport::{METADATA_SERVICE, Transport};
 
 use crate::place::StorePlace;

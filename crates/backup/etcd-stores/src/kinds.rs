@@ -2,7 +2,8 @@
 //!
 //! Other crates tell by an address who reaches it. `/DIR` is a directory of the member, which they read directly. `SCHEME://…` is a
 //! bucket, which the controller reaches too: that is our word for every store with a URL. From any other store, a member fetches the
-//! object, as it does over SSH. A kind that speaks HTTP builds on `http.rs`.
+//! object, as it does over SSH. A kind that speaks HTTP builds on `http.rs`, and on `http/objects.rs` if `object_store` has a client
+//! for it.
 
 /// A directory of this host.
 pub(crate) mod directory;
@@ -27,6 +28,9 @@ pub const KEY_FIELDS: &[KeyField] = &[
     KeyField { kind: "s3://", name: "secret_access_key", about: "For S3: the secret.", variable: "AWS_SECRET_ACCESS_KEY", is_required: true, is_secret: true },
     KeyField { kind: "s3://", name: "session_token", about: "For S3: the token of temporary keys.", variable: "AWS_SESSION_TOKEN", is_required: false, is_secret: true },
 ];
+
+/// Schemes that people try, and that no kind has. They are refused, and not taken for the name of a host.
+const OTHER_SCHEMES: &[&str] = &["http://", "https://", "gs://", "az://", "dav://", "davs://", "sftp://"];
 
 /// The kind with the longest start that the address has. An unknown word before `://` is the name of a host.
 #[must_use]

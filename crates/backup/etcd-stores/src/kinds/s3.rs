@@ -6,18 +6,16 @@ mod bucket;
 mod client;
 /// Lists a bucket.
 mod listing;
-/// Streams an object into a bucket.
-mod upload;
 /// Buckets that keep what is deleted.
 mod versioning;
 
 use crate::content::ObjectContent;
+use crate::http::ObjectClient;
 use crate::kind::{MainOption, StoreKind};
 use crate::pack::Digest;
 use crate::store::{ObjectVersion, Objects, Store, StorePage};
 use client::Client;
 use etcd_errors::Failure;
-use futures_util::{StreamExt, TryStreamExt};
 use object_store::ObjectStoreExt;
 use std::io::Read;
 use std::sync::atomic::Ordering;
@@ -52,22 +50,18 @@ impl Store for Client {
     }
 
     fn read(&self, name: &str, version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure> {
-        Ok(Box::new(self.open(name, version)?))
+        Ok(self.download(self.get_object(name, version)?))
     }
 
     fn write(&self, name: &str, content: ObjectContent<'_>) -> Result<Digest, Failure> {
-        self.upload(name, content)
+        // The store checks each part against the SHA-256 in its signed request.
+        let (digest, put) = self.upload(name, content)?;
+        self.got_version.store(put.version.is_some_and(|id| id != "null"), Ordering::Relaxed);
+        Ok(digest)
     }
 
     fn delete(&self, names: &[String]) -> Result<(), Failure> {
-        let delete = async |name: &String| match self.store.delete(&self.key(name)).await {
-            Err(object_store::Error::NotFound { .. }) => Ok(()),
-            deleted => deleted,
-        };
-        self.call(
-            "delete old copies in",
-            futures_util::stream::iter(names).map(delete).buffer_unordered(8).try_collect(),
-        )
+        self.delete_all(names)
     }
 
     /// Begins an upload and aborts it, which leaves no object.

@@ -39,7 +39,7 @@ fn address(place: &StorePlace) -> Option<String> {
 
     let is_host = |letter: char| letter.is_ascii_alphanumeric() || "@._-:%".contains(letter);
     let is_named = !host.is_empty() && !host.starts_with('-') && host.chars().all(is_host);
-    let is_url = ["http://", "https://"].iter().any(|scheme| place.address.starts_with(scheme));
+    let is_url = super::OTHER_SCHEMES.iter().any(|scheme| place.address.starts_with(scheme));
     (is_named && !place.anywhere && !is_url).then(|| format!("{host}:/{}", path.trim_start_matches('/')))
 }
 

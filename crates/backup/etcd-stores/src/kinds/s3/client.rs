@@ -2,26 +2,16 @@
 
 use super::bucket::Bucket;
 use crate::credentials::Credentials;
-use crate::http::{HttpCalls, METADATA_SERVICE, unanswered};
+use crate::http::{HttpCalls, METADATA_SERVICE, ObjectClient, RETRY, unanswered};
 use crate::place::StorePlace;
 use crate::store::StoreAccess;
 use etcd_errors::{Advice, Failure, Fault, quoted};
 use etcd_http::root_cause;
-use futures_util::{TryFutureExt, TryStreamExt};
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::path::Path as Key;
-use object_store::{BackoffConfig, GetOptions, ObjectStore, RetryConfig};
+use object_store::{GetOptions, GetResult, ObjectStore};
 use std::error::Error;
-use std::io::Read;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
-
-/// What is left to `object_store`: downloads that break off, and errors in the body of a response. Our transport repeats the rest.
-const RETRY: RetryConfig = RetryConfig {
-    backoff: BackoffConfig { init_backoff: Duration::from_millis(100), max_backoff: Duration::from_secs(1), base: 2. },
-    max_retries: 10,
-    retry_timeout: Duration::MAX,
-};
 
 /// A prefix in a bucket.
 pub(crate) struct Client {
@@ -93,21 +83,8 @@ impl Client {
         })
     }
 
-    pub(super) fn key(&self, name: &str) -> Key {
-        Key::from(format!("{}/{name}", self.bucket.prefix))
-    }
-
-    /// Waits for a call. `what` is followed by the prefix in its failure.
-    pub(super) fn call<T>(
-        &self,
-        what: &str,
-        call: impl Future<Output = object_store::Result<T>>,
-    ) -> Result<T, Failure> {
-        self.http.wait(what, call.map_err(|error| self.cause(&error)))
-    }
-
-    /// The content of an object, or of one of its versions, as it arrives.
-    pub(super) fn open(&self, name: &str, version: Option<&str>) -> Result<impl Read + use<'_>, Failure> {
+    /// Asks for an object, or for one of its versions.
+    pub(super) fn get_object(&self, name: &str, version: Option<&str>) -> Result<GetResult, Failure> {
         let (key, options) =
             (self.key(name), GetOptions { version: version.map(str::to_owned), ..GetOptions::default() });
         let get = async {
@@ -116,10 +93,7 @@ impl Client {
                 answer => answer.map(Some),
             }
         };
-        let object = self.call(&format!("read {name} in"), get)?;
-
-        let body = object.ok_or_else(|| self.archived(name, version))?.into_stream();
-        Ok(self.http.download(body.map_ok(Vec::from).map_err(|error| self.cause(&error))))
+        self.call(&format!("read {name} in"), get)?.ok_or_else(|| self.archived(name, version))
     }
 
     /// The failure to read an object that a lifecycle rule has moved to Glacier, or to a like class of another store.
@@ -141,9 +115,23 @@ impl Client {
         );
         Failure::new(Fault::Io, msg)
     }
+}
 
-    /// The code and the message of the store, or why it was not reached. The rest of its answer may have keys and signed requests.
-    pub(super) fn cause(&self, error: &object_store::Error) -> String {
+impl ObjectClient for Client {
+    fn store(&self) -> &dyn ObjectStore {
+        &self.store
+    }
+
+    fn http(&self) -> &HttpCalls {
+        &self.http
+    }
+
+    fn key(&self, name: &str) -> Key {
+        Key::from(format!("{}/{name}", self.bucket.prefix))
+    }
+
+    /// The code and the message of the store, or why it was not reached.
+    fn cause(&self, error: &object_store::Error) -> String {
         let text = error.to_string();
         let element = |name: &str| element(&text, name);
         self.was_denied.store(element("Code") == Some("AccessDenied"), Ordering::Relaxed);

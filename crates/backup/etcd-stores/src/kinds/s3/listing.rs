@@ -3,6 +3,7 @@
 //! `object_store` knows no versions, and fails a whole listing for one key that is no path, such as `PREFIX//x`.
 
 use super::client::Client;
+use crate::http::ObjectClient;
 use crate::store::{self, ObjectVersion, Objects};
 use etcd_errors::{Failure, Fault};
 use object_store::aws::AwsAuthorizer;
