@@ -7,9 +7,8 @@ macro_rules! forces {
         /// Overrides one kind of refusal.
         #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
         #[display("{}", self.word())]
-        #[serde(into = "&str", try_from = "String")]
         pub enum Force {
-            $(#[doc = $permits] $name,)*
+            $(#[doc = $permits] #[serde(rename = $word)] $name,)*
         }
 
         impl Force {
@@ -121,19 +120,5 @@ impl Force {
     #[must_use]
     pub fn named(word: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|force| force.word() == word)
-    }
-}
-
-impl From<Force> for &str {
-    fn from(force: Force) -> Self {
-        force.word()
-    }
-}
-
-impl TryFrom<String> for Force {
-    type Error = String;
-
-    fn try_from(word: String) -> Result<Self, String> {
-        Self::named(&word).ok_or_else(|| format!("etcd_force has no value {word}"))
     }
 }
