@@ -3,13 +3,19 @@
 
 /// Markdown for the texts of tables.
 mod markup;
+/// What `ansible-doc` reads of a module.
+mod modules;
 /// The generated parts of the manual.
 mod reference;
+/// Python files for Ansible's tools.
+mod stub;
 /// The variables that the roles derive from those of users.
 mod variables;
+/// JSON as YAML.
+mod yaml;
 
 use crate::root;
-use ansible_protocol::{Kind, ModuleEntry, Opt, stub};
+use ansible_protocol::{Kind, ModuleEntry, Opt};
 use anyhow::{Context, Result, bail};
 use etcd_modules::MODULES;
 use etcd_monitoring::alerts;

@@ -8,8 +8,7 @@ use serde_saphyr::{FoldStr, SerializerOptions};
 const WIDTH: usize = 100;
 
 /// JSON as YAML in block style, with long strings folded.
-#[must_use]
-pub(crate) fn yaml(value: &Value) -> String {
+pub(super) fn yaml(value: &Value) -> String {
     let mut options = SerializerOptions::default();
     options.folded_wrap_chars = WIDTH;
     // Ansible's own documentation has lists indented below their keys.
