@@ -9,7 +9,7 @@ use etcd_stores::KEY_FIELDS;
 const PATH: Opt = Opt::new(
     "path",
     Kind::Str,
-    &["The destination that they apply to, or its bucket. Keys for S3 without it apply to all buckets."],
+    &["The destination that they apply to, or its bucket, as in C(etcd_backup_credentials)."],
 );
 
 /// The path, and the fields of the keys for all kinds of stores.

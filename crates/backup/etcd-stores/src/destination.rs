@@ -43,7 +43,7 @@ impl Destination {
     pub fn read(value: &Value) -> Result<Self, String> {
         let options = Options(value.as_object().cloned().unwrap_or_default());
         let path = if value.is_object() { &value["path"] } else { value };
-        let shown = if path.as_str().is_some_and(|text| text.contains("://") && text.contains('@')) {
+        let shown = if path.as_str().is_some_and(|text| text.contains("://") && text.contains(['@', '?'])) {
             "a URL with a login".to_owned()
         } else {
             path.to_string()
@@ -103,7 +103,7 @@ impl Destination {
     /// Tells where its copies are, and in which form. An address does not: it lacks the server and the recipients.
     #[must_use]
     pub fn fingerprint(&self) -> String {
-        let store = (self.place.kind().identity)(&self.place);
+        let store = (self.place.kind().fingerprint)(&self.place);
         let recipients = self.packing.recipients.iter().sorted().dedup().collect_vec();
         let parts = json!([self.place.address.trim_end_matches('/'), store, self.packing.compresses, recipients]);
         base16ct::lower::encode_string(&Sha256::digest(parts.to_string())[..8])
@@ -199,6 +199,7 @@ mod tests {
     #[test_case(json!({ "path": "h:/srv", "anywhere": true }), "must have"; "anywhere on a host")]
     #[test_case(json!("sftp://nas/srv"), "must have"; "a URL of no kind")]
     #[test_case(json!("s3://backups/site b"), "prefix has ' '; use only"; "a space in a prefix")]
+    #[test_case(json!("s3://backups?sig=SECRET"), "a URL with a login"; "a token in the address")]
     #[test_case(json!("s3://key:SECRET@backups"), "a URL with a login"; "a login in the address")]
     #[test_case(json!({ "path": "s3://b", "secret_access_key": "SECRET" }), "belongs into etcd_backup_credentials"; "a key")]
     #[test_case(json!({ "path": "s3://b", "recipients": ["AGE-SECRET-KEY-1"] }), "age-keygen -y"; "a private key")]

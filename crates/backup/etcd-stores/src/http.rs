@@ -27,8 +27,7 @@ pub(crate) struct HttpCalls {
     pub(crate) until: Instant,
     /// How long a download may pause. It has no limit as a whole.
     limit: Duration,
-    /// The address of the store, for messages.
-    address: String,
+    place: StorePlace,
 }
 
 impl HttpCalls {
@@ -40,13 +39,13 @@ impl HttpCalls {
             runtime: runtime.map_err(|error| place.unusable(error))?,
             until: Instant::now() + access.timeout,
             limit: access.timeout,
-            address: place.to_string(),
+            place: place.clone(),
         })
     }
 
     /// Waits for a call, whose error is its cause. Its failure reads "cannot {what} {address}: {cause}".
     pub(crate) fn wait<T>(&self, what: &str, call: impl Future<Output = Result<T, String>>) -> Result<T, Failure> {
-        let failed = |kind, cause: String| Failure::new(kind, format!("cannot {what} {}: {cause}", self.address));
+        let failed = |kind, cause: String| Failure::new(kind, format!("cannot {what} {}: {cause}", self.place));
         match self.runtime.block_on(async { tokio::time::timeout_at(self.until.into(), call).await }) {
             Ok(answer) => answer.map_err(|cause| failed(Fault::Io, cause)),
             Err(_) => Err(failed(Fault::Timeout, self.lateness())),
@@ -102,6 +101,11 @@ pub(crate) fn unanswered(server: &str, error: &dyn Error, settings: &str) -> Str
         "set ca in its destination to the store's certificate, or to that of its CA"
     };
     format!("{server} does not answer as expected ({cause}): {next_step}")
+}
+
+/// The content of an element in the XML of a store's error.
+pub(crate) fn element<'a>(error: &'a str, name: &str) -> Option<&'a str> {
+    Some(error.split_once(&format!("<{name}>"))?.1.split_once('<')?.0)
 }
 
 #[cfg(test)]

@@ -23,7 +23,7 @@ pub struct StoreKind {
     /// Checks a place as the user has written it, and returns its address in one form. `None` if it does not have the notation.
     pub(crate) address: fn(&StorePlace) -> Result<Option<String>, String>,
     /// The options with which the same address has other copies, such as a server. Hosts keep a digest of this.
-    pub(crate) identity: fn(&StorePlace) -> serde_json::Value,
+    pub(crate) fingerprint: fn(&StorePlace) -> serde_json::Value,
     pub(crate) open: Open,
 }
 

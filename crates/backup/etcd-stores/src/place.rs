@@ -5,6 +5,7 @@ use crate::kinds::kind_of;
 use crate::options::Options;
 use etcd_errors::Failure;
 use etcd_os::mounts;
+use itertools::Itertools;
 use std::fmt::Display;
 use std::path::{Component, Path};
 
@@ -46,6 +47,26 @@ impl StorePlace {
     #[must_use]
     pub fn is_bucket(&self) -> bool {
         self.kind().is_bucket()
+    }
+
+    /// The parts of `SCHEME://BUCKET/PREFIX`. The prefix has no slash at either end, and may be empty.
+    pub(crate) fn bucket_and_prefix(&self) -> (&str, String) {
+        let mut parts = self.address.split('/').filter(|part| !part.is_empty());
+        (parts.nth(1).unwrap_or_default(), parts.join("/"))
+    }
+
+    /// Checks `SCHEME://BUCKET/PREFIX` as a user has written it, and returns it in one form. `None` if it names no bucket.
+    pub(crate) fn bucket_address(&self) -> Result<Option<String>, String> {
+        let (scheme, path) = self.address.split_once("://").unwrap_or_default();
+        if let Some(letter) = path.chars().find(|letter| !letter.is_ascii_alphanumeric() && !"._-=/".contains(*letter))
+        {
+            return Err(format!(
+                "bucket or prefix has {letter:?}; use only letters and digits of ASCII, and . _ - = /"
+            ));
+        }
+
+        let parts = path.split('/').filter(|part| !part.is_empty()).collect_vec();
+        Ok((!parts.is_empty() && !parts.contains(&".")).then(|| format!("{scheme}://{}", parts.join("/"))))
     }
 
     /// Its path, if it is on the member's own host.

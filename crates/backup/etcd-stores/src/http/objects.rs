@@ -1,4 +1,4 @@
-//! Reads, writes and deletes through a client of `object_store`, whichever service that speaks to.
+//! Reads, writes and deletes through a client of `object_store`. A kind overrides what its service needs otherwise.
 
 use super::HttpCalls;
 use crate::content::ObjectContent;
@@ -28,11 +28,13 @@ pub(crate) trait ObjectClient {
 
     fn http(&self) -> &HttpCalls;
 
-    /// The key of the object with this name.
-    fn key(&self, name: &str) -> Key;
-
     /// What has gone wrong, and the next step. The error itself may have secrets and signed requests.
     fn cause(&self, error: &object_store::Error) -> String;
+
+    /// The key of the object with this name.
+    fn key(&self, name: &str) -> Key {
+        Key::from(format!("{}/{name}", self.http().place.bucket_and_prefix().1))
+    }
 
     /// Waits for a call. `what` is followed by the address in its failure.
     fn call<T>(&self, what: &str, call: impl Future<Output = object_store::Result<T>>) -> Result<T, Failure> {

@@ -23,7 +23,7 @@ pub(super) const KIND: StoreKind = StoreKind {
     main_options: &[],
     sends_secret: false,
     address: |place| Ok(Some(place.address.clone())),
-    identity: |_| serde_json::Value::Null,
+    fingerprint: |_| serde_json::Value::Null,
     open: |place, below, _| Ok(Box::new(DirectoryStore::new(place.address.as_ref(), below, !place.anywhere))),
 };
 

@@ -27,8 +27,8 @@ pub(super) const KIND: StoreKind = StoreKind {
     options: bucket::OPTIONS,
     main_options: MAIN_OPTIONS,
     sends_secret: false,
-    address: bucket::address,
-    identity: bucket::identity,
+    address: |place| bucket::Bucket::of(place).and(place.bucket_address()),
+    fingerprint: bucket::fingerprint,
     open: |place, below, access| Ok(Box::new(Client::new(&place.below(below), access)?)),
 };
 

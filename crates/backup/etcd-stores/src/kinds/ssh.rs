@@ -28,7 +28,7 @@ pub(super) const KIND: StoreKind = StoreKind {
     main_options: &[],
     sends_secret: false,
     address: |place| Ok(address(place)),
-    identity: |_| serde_json::Value::Null,
+    fingerprint: |_| serde_json::Value::Null,
     open: |place, below, access| Ok(Box::new(Ssh::new(&place.below(below), access))),
 };
 

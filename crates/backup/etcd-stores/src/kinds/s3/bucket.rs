@@ -53,8 +53,7 @@ impl Bucket {
     }
 
     pub(super) fn of(place: &StorePlace) -> Result<Self, String> {
-        let (options, mut parts) = (&place.options, place.address.split('/').filter(|part| !part.is_empty()));
-        let name = parts.nth(1).unwrap_or_default();
+        let (options, (name, prefix)) = (&place.options, place.bucket_and_prefix());
 
         let endpoint = options.url("endpoint")?;
         let kms_key_id = options.text("kms_key_id")?;
@@ -65,7 +64,7 @@ impl Bucket {
 
         Ok(Self {
             name: name.to_owned(),
-            prefix: parts.collect::<Vec<_>>().join("/"),
+            prefix,
             // A certificate for *.s3.amazonaws.com does not cover a name with dots.
             path_style: options.flag("path_style")?.unwrap_or(endpoint.is_some() || name.contains('.')),
             region: options.text("region")?,
@@ -77,16 +76,6 @@ impl Bucket {
     }
 }
 
-pub(super) fn address(place: &StorePlace) -> Result<Option<String>, String> {
-    let (_, path) = place.address.split_once("://").unwrap_or_default();
-    if let Some(letter) = path.chars().find(|letter| !letter.is_ascii_alphanumeric() && !"._-=/".contains(*letter)) {
-        return Err(format!("bucket or prefix has {letter:?}; use only letters and digits of ASCII, and . _ - = /"));
-    }
-
-    let bucket = Bucket::of(place)?;
-    Ok((!bucket.name.is_empty() && path.split('/').all(|part| part != ".")).then(|| bucket.to_string()))
-}
-
-pub(super) fn identity(place: &StorePlace) -> serde_json::Value {
+pub(super) fn fingerprint(place: &StorePlace) -> serde_json::Value {
     Bucket::of(place).ok().map(|bucket| [bucket.endpoint, bucket.server_side_encryption, bucket.kms_key_id]).into()
 }

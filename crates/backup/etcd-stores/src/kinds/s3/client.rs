@@ -2,13 +2,12 @@
 
 use super::bucket::Bucket;
 use crate::credentials::Credentials;
-use crate::http::{HttpCalls, METADATA_SERVICE, ObjectClient, RETRY, unanswered};
+use crate::http::{HttpCalls, METADATA_SERVICE, ObjectClient, RETRY, element, unanswered};
 use crate::place::StorePlace;
 use crate::store::StoreAccess;
 use etcd_errors::{Advice, Failure, Fault, quoted};
 use etcd_http::root_cause;
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
-use object_store::path::Path as Key;
 use object_store::{GetOptions, GetResult, ObjectStore};
 use std::error::Error;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -126,10 +125,6 @@ impl ObjectClient for Client {
         &self.http
     }
 
-    fn key(&self, name: &str) -> Key {
-        Key::from(format!("{}/{name}", self.bucket.prefix))
-    }
-
     /// The code and the message of the store, or why it was not reached.
     fn cause(&self, error: &object_store::Error) -> String {
         let text = error.to_string();
@@ -162,9 +157,4 @@ impl ObjectClient for Client {
             self.access_key_id.as_ref().map_or_else(|| message.to_owned(), |id| message.replace(id, "(the key)"))
         )
     }
-}
-
-/// The content of an element in the XML of a store's error.
-fn element<'a>(error: &'a str, name: &str) -> Option<&'a str> {
-    Some(error.split_once(&format!("<{name}>"))?.1.split_once('<')?.0)
 }
