@@ -19,8 +19,6 @@ static MASKER: Mutex<Option<Masker>> = Mutex::new(None);
 /// The multi-call executable, as far as it runs modules.
 #[derive(Clone, Copy)]
 pub struct Executable {
-    /// Its own name.
-    pub name: &'static str,
     /// Its release.
     pub version: &'static str,
     /// All its modules.
@@ -48,27 +46,12 @@ impl Executable {
         } else if let Some(entry) = words.get(1).and_then(|name| find(name)) {
             self.call(entry, &words[1..])
         } else {
-            self.overview(&words)
-        }
-    }
-
-    fn overview(&self, words: &[OsString]) -> ExitCode {
-        let subcommands = self.modules.iter().map(|entry| Command::new(entry.spec.name).about(entry.spec.summary));
-        let mut command = Command::new(self.name)
-            .version(self.version)
-            .about("The Ansible modules of quorum.etcd in one executable")
-            .subcommand_required(true)
-            .arg_required_else_help(true)
-            .disable_help_subcommand(true)
-            .subcommands(subcommands);
-        match (command.try_get_matches_from_mut(words), words.get(1)) {
-            (Ok(_), _) => ExitCode::SUCCESS,
-            (Err(error), Some(name)) if error.kind() == Usage::InvalidSubcommand => {
-                let name = name.to_string_lossy();
-                let hint = did_you_mean(&name, self.modules.iter().map(|entry| entry.spec.name));
-                usage(&command.error(Usage::InvalidSubcommand, format!("there is no module {name}{hint}")))
-            }
-            (Err(error), _) => usage(&error),
+            let name = words.get(1).map(|name| name.to_string_lossy()).unwrap_or_default();
+            let hint = did_you_mean(&name, self.modules.iter().map(|entry| entry.spec.name));
+            let msg = format!(
+                "there is no module {name}{hint}\n\nUsage: quorum-etcd MODULE FILE; quorum-etcd modules lists them\n"
+            );
+            usage(&clap::Error::raw(Usage::InvalidSubcommand, msg))
         }
     }
 

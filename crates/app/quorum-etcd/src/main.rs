@@ -43,7 +43,6 @@ fn run(name: Option<&str>, words: impl Iterator<Item = OsString>) -> ExitCode {
 
 fn run_module() -> ExitCode {
     let executable = ansible_protocol::Executable {
-        name: "quorum-etcd",
         version: env!("CARGO_PKG_VERSION"),
         modules: MODULES,
         // The job that defragments is a module with a file of settings.
