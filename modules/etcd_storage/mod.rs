@@ -4,7 +4,7 @@
 pub(crate) mod run;
 
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
-use etcd_stores::KEY_FIELDS;
+use etcd_stores::LOGIN_FIELDS;
 
 const PATH: Opt = Opt::new(
     "path",
@@ -14,10 +14,10 @@ const PATH: Opt = Opt::new(
 
 /// The path, and the fields of the keys for all kinds of stores.
 const CREDENTIALS: &[Opt] = &{
-    let (mut all, mut index) = ([PATH; KEY_FIELDS.len() + 1], 0);
-    while index < KEY_FIELDS.len() {
-        let field = Opt::new(KEY_FIELDS[index].name, Kind::Str, std::slice::from_ref(&KEY_FIELDS[index].about));
-        all[index + 1] = if KEY_FIELDS[index].is_secret { field.no_log() } else { field };
+    let (mut all, mut index) = ([PATH; LOGIN_FIELDS.len() + 1], 0);
+    while index < LOGIN_FIELDS.len() {
+        let field = Opt::new(LOGIN_FIELDS[index].name, Kind::Str, std::slice::from_ref(&LOGIN_FIELDS[index].about));
+        all[index + 1] = if LOGIN_FIELDS[index].is_secret { field.no_log() } else { field };
         index += 1;
     }
     all

@@ -38,8 +38,8 @@ impl Wording for Call {
             Advice::RaiseRequestLimit(bytes) => {
                 format!("restart the members one by one with etcd's --max-request-bytes {bytes}")
             }
-            Advice::SetStoreKeys(address) => kind_of(address)
-                .key_fields()
+            Advice::SetStoreLogin(address) => kind_of(address)
+                .login_fields()
                 .filter(|field| field.is_required)
                 .map(|field| field.variable)
                 .join(" and "),

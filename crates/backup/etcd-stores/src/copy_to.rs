@@ -14,9 +14,9 @@ fn read_all(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
     let (mut all, problems): (Vec<Destination>, _) = items.iter().map(read).partition_result();
 
     // If a bucket has no `instance_credentials`, the keys of its kind without a `path` are for that one.
-    let taken = all.iter().filter(|one| one.place.needs_keys()).map(|one| one.place.kind().start).collect_vec();
+    let taken = all.iter().filter(|one| one.place.needs_login()).map(|one| one.place.kind().start).collect_vec();
     for Destination { place, .. } in &mut all {
-        place.needs_own_keys = taken.contains(&place.kind().start) && place.has_instance_credentials();
+        place.needs_own_login = taken.contains(&place.kind().start) && place.has_instance_credentials();
     }
     (all, problems)
 }

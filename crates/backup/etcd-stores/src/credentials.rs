@@ -10,9 +10,9 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// A field of the keys for one kind of store.
+/// A field of the login for one kind of store.
 #[derive(Debug)]
-pub struct KeyField {
+pub struct LoginField {
     /// What the addresses of that kind begin with.
     pub(crate) kind: &'static str,
     /// Its name in an item of `etcd_backup_credentials`. No other kind has it, so no store gets the keys of another kind.
@@ -21,7 +21,7 @@ pub struct KeyField {
     pub about: &'static str,
     /// The variable of the environment that gives it to the command line.
     pub variable: &'static str,
-    /// Whether the keys are incomplete without it.
+    /// Whether the login is incomplete without it.
     pub is_required: bool,
     /// Whether Ansible must hide it. A name must not be hidden, because it may also be part of a path.
     pub is_secret: bool,
@@ -48,8 +48,8 @@ impl TryFrom<Fields> for Credentials {
         let path = fields.remove("path").map(|path| path.expose_secret().to_owned());
 
         let fits = |kind: &&StoreKind| {
-            fields.keys().all(|name| kind.key_fields().any(|field| field.name == name))
-                && kind.key_fields().all(|field| !field.is_required || fields.contains_key(field.name))
+            fields.keys().all(|name| kind.login_fields().any(|field| field.name == name))
+                && kind.login_fields().all(|field| !field.is_required || fields.contains_key(field.name))
         };
         let kind = KINDS.iter().find(fits).filter(|_| !fields.is_empty()).ok_or_else(expected_fields)?;
         Ok(Self { kind, path, fields })
@@ -85,11 +85,12 @@ impl Credentials {
     /// The keys for the store with this address, if the environment has the variable of their first field.
     #[must_use]
     pub fn from_environment(address: &str) -> Option<Self> {
-        let (kind, value) =
-            (kind_of(address), |field: &KeyField| std::env::var(field.variable).ok().filter(|value| !value.is_empty()));
-        value(kind.key_fields().next()?)?;
+        let (kind, value) = (kind_of(address), |field: &LoginField| {
+            std::env::var(field.variable).ok().filter(|value| !value.is_empty())
+        });
+        value(kind.login_fields().next()?)?;
 
-        let fields = kind.key_fields().filter_map(|field| Some((field.name.to_owned(), value(field)?.into())));
+        let fields = kind.login_fields().filter_map(|field| Some((field.name.to_owned(), value(field)?.into())));
         let server = kind.sends_secret.then(|| address.split('/').take(3).join("/"));
         Some(Self { kind, path: server, fields: fields.collect() })
     }
@@ -103,17 +104,17 @@ impl Credentials {
     #[must_use]
     pub fn are_same(some: &[Self], others: &[Self], bucket: &StorePlace) -> bool {
         let field = |all, name| Self::of(all, bucket)?.field(name);
-        bucket.kind().key_fields().all(|KeyField { name, .. }| field(some, name) == field(others, name))
+        bucket.kind().login_fields().all(|LoginField { name, .. }| field(some, name) == field(others, name))
     }
 
     /// The keys for a bucket. Fails if it needs some and has none, and for keys that no request can carry.
     pub(crate) fn usable<'a>(all: &'a [Self], bucket: &StorePlace) -> Result<Option<&'a Self>, Failure> {
         let Some(keys) = Self::of(all, bucket) else {
-            return if bucket.needs_keys() { Err(missing(all, bucket)) } else { Ok(None) };
+            return if bucket.needs_login() { Err(missing(all, bucket)) } else { Ok(None) };
         };
 
-        let source = Advice::SetStoreKeys(&bucket.address);
-        for KeyField { name, is_required, .. } in keys.kind.key_fields() {
+        let source = Advice::SetStoreLogin(&bucket.address);
+        for LoginField { name, is_required, .. } in keys.kind.login_fields() {
             let value = keys.field(name).unwrap_or_default();
             if *is_required && value.is_empty() {
                 return Err(bucket.unusable(format_args!("its {name} in {source} is empty")));
@@ -131,21 +132,21 @@ impl Credentials {
 
     fn applies_to(&self, bucket: &StorePlace) -> bool {
         // An empty variable, as on a machine with a role of its own.
-        let first = self.kind.key_fields().next().and_then(|field| self.field(field.name));
+        let first = self.kind.login_fields().next().and_then(|field| self.field(field.name));
         let is_unset = bucket.has_instance_credentials() && first == Some("");
 
         let (path, address) = (Path::new(self.path.as_deref().unwrap_or_default()), Path::new(&bucket.address));
         let names_server = path.iter().count() > 1;
         let is_meant = address.starts_with(path)
             && (names_server || !self.kind.sends_secret)
-            && (self.path.is_some() || !bucket.needs_own_keys);
+            && (self.path.is_some() || !bucket.needs_own_login);
         self.kind.start == bucket.kind().start && is_meant && !is_unset
     }
 }
 
 fn missing(all: &[Credentials], bucket: &StorePlace) -> Failure {
     let (kind, address) = (bucket.kind(), bucket.address.as_str());
-    let mut msg = format!("there are no keys for {bucket}: set {}", Advice::SetStoreKeys(address));
+    let mut msg = format!("there are no keys for {bucket}: set {}", Advice::SetStoreLogin(address));
     if all.iter().any(|other| other.kind.start == kind.start) {
         msg += " for it (no item has a path that covers it)";
     }
@@ -158,8 +159,8 @@ fn missing(all: &[Credentials], bucket: &StorePlace) -> Failure {
 
 /// What an item must have. It shows nothing of the wrong one, where even a name may be a secret.
 fn expected_fields() -> String {
-    let name = |field: &KeyField| format!("{}{}", field.name, if field.is_required { "" } else { " (optional)" });
-    let kinds = KINDS.iter().map(|kind| kind.key_fields().map(name).join(", ")).filter(|fields| !fields.is_empty());
+    let name = |field: &LoginField| format!("{}{}", field.name, if field.is_required { "" } else { " (optional)" });
+    let kinds = KINDS.iter().map(|kind| kind.login_fields().map(name).join(", ")).filter(|fields| !fields.is_empty());
     format!("each item has only these strings: path (optional), and {}", kinds.format("; or "))
 }
 

@@ -1,8 +1,8 @@
 //! Where copies of snapshots go, in which form, and how long they stay.
 
-use crate::kinds::{KEY_FIELDS, KINDS, kind_of};
+use crate::kinds::{KINDS, LOGIN_FIELDS, kind_of};
 use crate::options::Options;
-use crate::pack::{CopyPacking, check_recipients};
+use crate::pack::{CopyPacking, encryptor};
 use crate::place::StorePlace;
 use etcd_errors::nearest;
 use itertools::Itertools;
@@ -92,7 +92,7 @@ impl Destination {
     ///
     /// Names the place, and a key that cannot be used.
     pub fn check_recipients(&self) -> Result<(), String> {
-        check_recipients(&self.packing).map_err(|problem| format!("cannot encrypt for {}: {problem}", self.place))
+        encryptor(&self.packing).map(drop).map_err(|problem| format!("cannot encrypt for {}: {problem}", self.place))
     }
 
     fn is_encrypted(&self) -> bool {
@@ -114,7 +114,7 @@ fn check_keys(options: &Options) -> Result<(), String> {
     let all = || COMMON.iter().chain(&TIERS).chain(KINDS.iter().flat_map(|kind| kind.options)).copied().unique();
     let Some(key) = options.0.keys().find(|key| !all().any(|known| known == *key)) else { return Ok(()) };
     let is_login =
-        key.contains("access_key") || key.contains("secret") || KEY_FIELDS.iter().any(|field| field.name == key);
+        key.contains("access_key") || key.contains("secret") || LOGIN_FIELDS.iter().any(|field| field.name == key);
     Err(match nearest(key, all()) {
         _ if is_login => format!("{key} belongs into etcd_backup_credentials"),
         Some(near) => format!("key {key} is unknown (did you mean {near}?)"),
@@ -133,7 +133,7 @@ fn place(text: &str, options: &Options) -> Result<Option<StorePlace>, String> {
     }
 
     let anywhere = options.0.get("anywhere").is_some_and(|anywhere| *anywhere == true);
-    let written = StorePlace { address: text.to_owned(), options: own, anywhere, needs_own_keys: false };
+    let written = StorePlace { address: text.to_owned(), options: own, anywhere, needs_own_login: false };
     let address = (kind.address)(&written)?.filter(|_| !written.leads_upwards());
     Ok(address.map(|address| StorePlace { address, ..written }))
 }

@@ -1,7 +1,7 @@
 //! What a kind of store declares about itself. Messages, flags and help texts are made from that, so none of them names a kind.
 
-use crate::credentials::KeyField;
-use crate::kinds::KEY_FIELDS;
+use crate::credentials::LoginField;
+use crate::kinds::LOGIN_FIELDS;
 use crate::place::StorePlace;
 use crate::store::{Store, StoreAccess};
 use etcd_errors::Failure;
@@ -18,7 +18,7 @@ pub struct StoreKind {
     pub options: &'static [&'static str],
     /// The options that users set most often. On the command line, each has a flag of its own.
     pub main_options: &'static [MainOption],
-    /// Whether the server gets to see the secret, as with a password. Then keys apply only to the `path` that they name.
+    /// Whether the server gets to see the secret, as with a password. Then a login applies only to the `path` that it names.
     pub(crate) sends_secret: bool,
     /// Checks a place as the user has written it, and returns its address in one form. `None` if it does not have the notation.
     pub(crate) address: fn(&StorePlace) -> Result<Option<String>, String>,
@@ -56,8 +56,8 @@ impl StoreKind {
         is_in_bucket(self.start)
     }
 
-    /// The fields of its keys. A kind without any finds its credentials itself.
-    pub fn key_fields(&self) -> impl Iterator<Item = &'static KeyField> {
-        KEY_FIELDS.iter().filter(|field| field.kind == self.start)
+    /// The fields of its login. A kind without any finds its credentials itself.
+    pub fn login_fields(&self) -> impl Iterator<Item = &'static LoginField> {
+        LOGIN_FIELDS.iter().filter(|field| field.kind == self.start)
     }
 }

@@ -1,4 +1,4 @@
-//! The kinds of stores. A further one is a module with a [`StoreKind`], an entry in [`KINDS`], and its login in [`KEY_FIELDS`].
+//! The kinds of stores. A further one is a module with a [`StoreKind`], an entry in [`KINDS`], and its login in [`LOGIN_FIELDS`].
 //!
 //! Other crates tell by an address who reaches it. `/DIR` is a directory of the member, which they read directly. `SCHEME://…` is a
 //! bucket, which the controller reaches too: that is our word for every store with a URL. From any other store, a member fetches the
@@ -12,7 +12,7 @@ mod s3;
 /// A directory of another host.
 mod ssh;
 
-use crate::credentials::KeyField;
+use crate::credentials::LoginField;
 use crate::kind::StoreKind;
 use crate::place::StorePlace;
 use crate::store::{Store, StoreAccess};
@@ -23,10 +23,10 @@ pub const KINDS: &[StoreKind] = &[directory::KIND, ssh::KIND, s3::KIND];
 
 /// What an item of `etcd_backup_credentials` has for each kind of bucket.
 #[rustfmt::skip]
-pub const KEY_FIELDS: &[KeyField] = &[
-    KeyField { kind: "s3://", name: "access_key_id", about: "For S3: the ID of the key.", variable: "AWS_ACCESS_KEY_ID", is_required: true, is_secret: false },
-    KeyField { kind: "s3://", name: "secret_access_key", about: "For S3: the secret.", variable: "AWS_SECRET_ACCESS_KEY", is_required: true, is_secret: true },
-    KeyField { kind: "s3://", name: "session_token", about: "For S3: the token of temporary keys.", variable: "AWS_SESSION_TOKEN", is_required: false, is_secret: true },
+pub const LOGIN_FIELDS: &[LoginField] = &[
+    LoginField { kind: "s3://", name: "access_key_id", about: "For S3: the ID of the key.", variable: "AWS_ACCESS_KEY_ID", is_required: true, is_secret: false },
+    LoginField { kind: "s3://", name: "secret_access_key", about: "For S3: the secret.", variable: "AWS_SECRET_ACCESS_KEY", is_required: true, is_secret: true },
+    LoginField { kind: "s3://", name: "session_token", about: "For S3: the token of temporary keys.", variable: "AWS_SESSION_TOKEN", is_required: false, is_secret: true },
 ];
 
 /// Schemes that people try, and that no kind has. They are refused, and not taken for the name of a host.
@@ -63,9 +63,9 @@ mod tests {
 
     /// Otherwise a store could get the keys that are meant for another kind.
     #[test]
-    fn each_field_of_keys_belongs_to_one_kind() {
-        assert!(KEY_FIELDS.iter().map(|field| field.name).all_unique());
-        assert_eq!(KINDS.iter().flat_map(StoreKind::key_fields).count(), KEY_FIELDS.len());
+    fn each_field_of_a_login_belongs_to_one_kind() {
+        assert!(LOGIN_FIELDS.iter().map(|field| field.name).all_unique());
+        assert_eq!(KINDS.iter().flat_map(StoreKind::login_fields).count(), LOGIN_FIELDS.len());
     }
 
     #[test]

@@ -29,12 +29,12 @@ mod unpack;
 
 pub use content::ObjectContent;
 pub use copy_to::{check_destinations, cluster_in, destinations, place_of, read_destinations};
-pub use credentials::{Credentials, KeyField};
+pub use credentials::{Credentials, LoginField};
 pub use destination::Destination;
 pub use kind::{MainOption, StoreKind};
 pub use kinds::directory::DirectoryStore;
-pub use kinds::{KEY_FIELDS, KINDS, kind_of, open, open_below};
-pub use pack::{BUFFER, CopyPacking, Digest, check_recipients, digest};
+pub use kinds::{KINDS, LOGIN_FIELDS, kind_of, open, open_below};
+pub use pack::{BUFFER, CopyPacking, Digest, digest};
 pub use place::StorePlace;
 pub use store::{ObjectVersion, Objects, Store, StoreAccess, StorePage};
 pub use unpack::{damaged, layers, peek};

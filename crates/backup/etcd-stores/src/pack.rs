@@ -93,7 +93,7 @@ pub fn digest(path: &Path) -> io::Result<Digest> {
 }
 
 #[expect(deprecated, reason = "age-keygen of most distributions creates only these keys")]
-fn encryptor(packing: &CopyPacking) -> Result<Option<age::Encryptor>, String> {
+pub(crate) fn encryptor(packing: &CopyPacking) -> Result<Option<age::Encryptor>, String> {
     let read = |key: &String| -> Result<Box<dyn Recipient>, String> {
         let classic = key.parse::<age::x25519::Recipient>().map(|key| Box::new(key) as _);
         classic
@@ -106,15 +106,6 @@ fn encryptor(packing: &CopyPacking) -> Result<Option<age::Encryptor>, String> {
     encryptor
         .transpose()
         .map_err(|_| "recipients has both post-quantum and other keys, which age does not combine".into())
-}
-
-/// Checks the public keys.
-///
-/// # Errors
-///
-/// Names one that cannot be used.
-pub fn check_recipients(packing: &CopyPacking) -> Result<(), String> {
-    encryptor(packing).map(drop)
 }
 
 /// Writes the packed form of a file, and fails unless that has this SHA-256. Returns the digest of what was written.

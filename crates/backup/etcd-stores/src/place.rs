@@ -24,7 +24,7 @@ pub struct StorePlace {
     /// Whether a directory need not be a mount point.
     pub(crate) anywhere: bool,
     /// Whether keys without a `path` are meant for other destinations.
-    pub(crate) needs_own_keys: bool,
+    pub(crate) needs_own_login: bool,
 }
 
 impl StorePlace {
@@ -103,14 +103,14 @@ impl StorePlace {
 
     /// Whether an item of `etcd_backup_credentials` can be meant for it.
     #[must_use]
-    pub fn takes_keys(&self) -> bool {
-        self.kind().key_fields().next().is_some()
+    pub fn takes_login(&self) -> bool {
+        self.kind().login_fields().next().is_some()
     }
 
     /// Whether it works only with an item of `etcd_backup_credentials`.
     #[must_use]
-    pub fn needs_keys(&self) -> bool {
-        self.takes_keys() && !self.has_instance_credentials()
+    pub fn needs_login(&self) -> bool {
+        self.takes_login() && !self.has_instance_credentials()
     }
 
     /// Whether the store itself can be told to encrypt its objects.

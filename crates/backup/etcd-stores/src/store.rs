@@ -25,7 +25,8 @@ pub trait Store: Send {
     /// The content of an object, or of one of its [`Self::earlier_versions`], as it arrives. Fails at once if there is none.
     fn read(&self, name: &str, version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure>;
 
-    /// Stores an object. It gets its name only once it is complete, durable, and known to have this digest.
+    /// Stores an object. It gets its name only once it is complete and durable, and has passed what checks the kind has.
+    /// Returns the digest of what was sent.
     fn write(&self, name: &str, content: ObjectContent<'_>) -> Result<Digest, Failure>;
 
     /// Deletes objects. One that is missing is no failure.

@@ -19,7 +19,7 @@ pub enum Advice<'a> {
     /// The members have to accept requests of this many bytes.
     RaiseRequestLimit(usize),
     /// The store with this address needs other keys. It is shown as the place where the user sets them.
-    SetStoreKeys(&'a str),
+    SetStoreLogin(&'a str),
     /// A store needs an option. It is shown as the user writes that.
     SetStoreOption {
         /// The address of the store.
@@ -47,7 +47,7 @@ impl Advice<'_> {
             Self::RepairCorruption | Self::CompareData => Some(Playbook::Recover.run()),
             Self::RaiseRequestLimit(_) => Some(Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch")),
             Self::RenewCertificate { .. } => Some(Playbook::Etcd.run().tag("etcd_cert")),
-            Self::StartMembers | Self::ReadSnapshot | Self::SetStoreKeys(_) | Self::SetStoreOption { .. } => None,
+            Self::StartMembers | Self::ReadSnapshot | Self::SetStoreLogin(_) | Self::SetStoreOption { .. } => None,
         }
     }
 
@@ -68,7 +68,7 @@ impl Advice<'_> {
             Self::RaiseRequestLimit(bytes) => {
                 format!("set max-request-bytes: {bytes} in etcd_config_extra, apply it with {command}")
             }
-            Self::SetStoreKeys(_) => "etcd_backup_credentials".to_owned(),
+            Self::SetStoreLogin(_) => "etcd_backup_credentials".to_owned(),
             Self::SetStoreOption { name, value, .. } => format!("{name}: {value}"),
             Self::RenewCertificate { problem, .. } => format!("{problem}: renew it with {command}"),
         }

@@ -159,7 +159,7 @@ impl Config {
 
     /// The keys that a destination may need. A file that is invalid concerns only the stores that take keys.
     pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure> {
-        if destination.place.takes_keys() { self.credentials() } else { Ok(Vec::new()) }
+        if destination.place.takes_login() { self.credentials() } else { Ok(Vec::new()) }
     }
 
     /// The store of a destination, for calls that take this long together.

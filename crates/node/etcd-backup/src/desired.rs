@@ -31,7 +31,7 @@ impl DesiredCopies {
         problems.extend(copy_to.iter().filter_map(|destination| destination.check_recipients().err()));
         let credentials = Credentials::parse(credentials.as_bytes());
         for Destination { place, .. } in copy_to.iter().filter(|destination| destination.place.is_bucket()) {
-            let keys = if place.takes_keys() { credentials.as_deref().map_err(Failure::clone) } else { Ok(&[][..]) };
+            let keys = if place.takes_login() { credentials.as_deref().map_err(Failure::clone) } else { Ok(&[][..]) };
             let store = keys.and_then(|keys| etcd_stores::open(place, StoreAccess::new(keys, timeout)));
             problems.extend(store.err().map(|failure| failure.msg));
         }
@@ -42,9 +42,9 @@ impl DesiredCopies {
 
     /// Whether any of these items of `etcd_backup_copy_to` is a bucket that works only with given keys.
     #[must_use]
-    pub fn need_keys(copy_to: &[Value]) -> bool {
+    pub fn need_login(copy_to: &[Value]) -> bool {
         let mut destinations = copy_to.iter().filter_map(|item| Destination::read(item).ok());
-        destinations.any(|Destination { place, .. }| place.needs_keys())
+        destinations.any(|Destination { place, .. }| place.needs_login())
     }
 
     /// Checks the destinations before they replace those in the file `config`. Returns warnings about dropped ones, and about new

@@ -48,7 +48,7 @@ pub(crate) fn probe(
     keys: &[Credentials],
     timeout: Duration,
 ) -> Result<Option<Vec<String>>, Failure> {
-    etcd_stores::check_recipients(&destination.packing).map_err(Failure::invalid_option)?;
+    destination.check_recipients().map_err(Failure::invalid_option)?;
     let store = etcd_stores::open(&destination.place, StoreAccess::new(keys, timeout))?;
     // The trial of an upload would be a write.
     if destination.place.is_bucket() {

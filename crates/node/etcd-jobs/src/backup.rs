@@ -28,7 +28,7 @@ pub(crate) fn credentials(given: Option<&str>, settings: &Settings) -> Result<Op
 /// Whether the run changes the destinations to some of which none needs keys.
 fn ends_use_of_keys(settings: &Settings) -> bool {
     settings.changed.iter().any(|name| name == "etcd_backup_copy_to")
-        && !DesiredCopies::need_keys(&settings.values.copy_to)
+        && !DesiredCopies::need_login(&settings.values.copy_to)
 }
 
 fn installed_credentials() -> Option<String> {

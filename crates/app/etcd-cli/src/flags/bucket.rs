@@ -93,7 +93,7 @@ pub(crate) fn store_flag(kind: &StoreKind, name: &str) -> String {
 }
 
 fn flags_of(kind: &StoreKind) -> Vec<Arg> {
-    let keys = kind.key_fields().map(|field| field.variable).join(", ");
+    let keys = kind.login_fields().map(|field| field.variable).join(", ");
     let heading =
         format!("{}{}", kind.notation, if keys.is_empty() { keys } else { format!(" (the keys are in {keys})") });
     let flag = |name| Arg::new(store_flag(kind, name)).long(store_flag(kind, name)).help_heading(&heading);

@@ -18,7 +18,7 @@ pub(crate) const RETRY: RetryConfig = RetryConfig {
     retry_timeout: Duration::MAX,
 };
 
-/// S3 takes 10,000 parts, so this is enough for 80 GB.
+/// With the usual limit of 10,000 parts, this is enough for 80 GB.
 const PART: usize = 8 << 20;
 const AT_ONCE: usize = 3;
 

@@ -141,7 +141,7 @@ impl ObjectClient for Client {
         };
         let next = match code {
             "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "ExpiredToken" | "InvalidToken" | "AccessDenied" => {
-                &format!("; check {}, and what those keys may do", Advice::SetStoreKeys(super::KIND.start))
+                &format!("; check {}, and what those keys may do", Advice::SetStoreLogin(super::KIND.start))
             }
             "InvalidRequest" | "MissingContentMD5" if text.contains("MD5") => {
                 "; a bucket with object lock needs checksum: true in its destination"
