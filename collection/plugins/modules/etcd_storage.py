@@ -96,7 +96,7 @@ options:
     suboptions:
       path:
         description:
-          - The destination that they apply to, or its bucket. By default all of their kind.
+          - The destination that they apply to, or its bucket, as in C(etcd_backup_credentials).
         type: str
       access_key_id:
         description:

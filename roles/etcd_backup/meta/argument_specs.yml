@@ -52,9 +52,9 @@ argument_specs:
       etcd_backup_credentials:
         description:
           - >
-            The keys for object stores. An item has the fields of one kind of store, such as C(access_key_id),
-            C(secret_access_key) and perhaps C(session_token) for S3. With C(path), it applies only to that
-            destination.
+            The keys for object stores. An item has the fields of one kind of store, and the C(path) of the
+            destination that it applies to. For S3, the fields are C(access_key_id), C(secret_access_key) and
+            perhaps C(session_token), and an item without C(path) applies to all buckets.
         type: list
         elements: dict
         default: []
