@@ -71,8 +71,8 @@ idle_timers() {
   (
     umask 022
     mkdir -p "$units"/etcd-{backup,drill}.timer.d
-    printf '[Service]\nType=oneshot\nExecStart=true\n' >"$units/idle.service"
-    for job in backup drill; do printf '[Timer]\nUnit=idle.service\n' >"$units/etcd-$job.timer.d/idle.conf"; done
+    printf '[Service]\nType=oneshot\nExecStart=true\n' >"$units/testbed-no-job.service"
+    for job in backup drill; do printf '[Timer]\nUnit=testbed-no-job.service\n' >"$units/etcd-$job.timer.d/idle.conf"; done
   )
 }
 
