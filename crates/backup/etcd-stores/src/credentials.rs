@@ -161,7 +161,7 @@ fn missing(all: &[Credentials], bucket: &StorePlace) -> Failure {
 fn expected_fields() -> String {
     let name = |field: &LoginField| format!("{}{}", field.name, if field.is_required { "" } else { " (optional)" });
     let kinds = KINDS.iter().map(|kind| kind.login_fields().map(name).join(", ")).filter(|fields| !fields.is_empty());
-    format!("each item has only these strings: path (optional), and {}", kinds.format("; or "))
+    format!("each item has only these fields, in quotes: path (optional), and {}", kinds.format("; or "))
 }
 
 #[cfg(test)]
