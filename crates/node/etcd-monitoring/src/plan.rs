@@ -183,7 +183,7 @@ impl<'a> ServerPlan<'a> {
         let rules = self.server.rules.iter().flat_map(|rules| params.clusters.keys().map(|name| rules.file(name)));
         let files =
             self.client_files.iter().chain(&self.server.config).cloned().chain(rules).chain(files::targets(params));
-        let times = files.filter_map(|file| Timestamp::try_from(file.metadata().ok()?.modified().ok()?).ok());
+        let times = files.filter_map(|file| Timestamp::try_from(etcd_os::files::modified(&file)?).ok());
         // A copied file may have a time of another clock.
         let now = clock::now();
         times.filter(|time| *time <= now + SignedDuration::from_secs(1)).max().unwrap_or_default()

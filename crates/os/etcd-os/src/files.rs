@@ -10,6 +10,7 @@ use crate::log::Logged;
 use crate::temporary;
 use etcd_errors::Failure;
 use nix::fcntl::OFlag;
+use rustix::fs::{AtFlags, CWD, StatxFlags, statx};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::fmt::Display;
@@ -17,7 +18,7 @@ use std::fs::{DirBuilder, DirEntry, File, OpenOptions, Permissions};
 use std::io::{self, Read};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, chown, fchown};
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 /// The suffix of temporary files.
 pub const END: &str = ".tmp";
@@ -163,6 +164,20 @@ pub fn is_missing(error: &io::Error) -> bool {
 /// The entries of a directory, in no order. What cannot be read is left out.
 pub fn entries(directory: impl AsRef<Path>) -> impl Iterator<Item = DirEntry> {
     std::fs::read_dir(directory).into_iter().flatten().flatten()
+}
+
+/// When a file was last modified, if it can be inspected.
+#[must_use]
+pub fn modified(path: &Path) -> Option<SystemTime> {
+    path.metadata().ok()?.modified().ok()
+}
+
+/// When a file was created, if its file system records that. With musl, the standard library never knows it.
+#[must_use]
+pub fn created(path: &Path) -> Option<SystemTime> {
+    let found = statx(CWD, path, AtFlags::empty(), StatxFlags::BTIME).ok()?;
+    let since_epoch = Duration::new(found.stx_btime.tv_sec.try_into().ok()?, found.stx_btime.tv_nsec);
+    (found.stx_mask & StatxFlags::BTIME.bits() != 0).then(|| SystemTime::UNIX_EPOCH + since_epoch)
 }
 
 /// Reads and parses a text file. `None` if it does not exist.

@@ -1,7 +1,7 @@
 //! The logs of a static pod, which the kubelet keeps in a file for each run of a container.
 
 use super::Component;
-use etcd_os::files::entries;
+use etcd_os::files::{entries, modified};
 use itertools::Itertools;
 use serde_json::Value;
 use std::fs::File;
@@ -30,11 +30,7 @@ pub fn of(component: Component) -> Vec<ContainerLog> {
     let pods = entries(DIRECTORY).filter(|pod| pod.file_name().to_string_lossy().starts_with(&start));
     let files = pods.flat_map(|pod| entries(pod.path().join(component.to_string()))).map(|entry| entry.path());
     let current = files.filter(|path| path.extension().is_some_and(|end| end == "log"));
-    current
-        .sorted_by_cached_key(|path| path.metadata().and_then(|found| found.modified()).ok())
-        .rev()
-        .map(ContainerLog)
-        .collect()
+    current.sorted_by_cached_key(|path| modified(path)).rev().map(ContainerLog).collect()
 }
 
 impl ContainerLog {

@@ -2,13 +2,13 @@
 
 use etcd_facts::{DisplacedData, Listed, clock};
 use etcd_host::facts::installer::USUAL_DATA;
-use etcd_os::files;
+use etcd_local::datadir;
+use etcd_os::files::{self, modified};
 use etcd_salvage::MemberFiles;
 use itertools::Itertools;
 use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::fs::{DirEntry, File};
-use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
@@ -25,7 +25,7 @@ pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
     let is_continued =
         |index: u64| index == *logged || files_of(&member).later_writes(index).is_some_and(|later| later.continue_it);
 
-    let started = started_empty(&member);
+    let started = started_empty(data_dir);
     let is_earlier = |data: &DisplacedData| modified(&database_of(data)).is_some_and(|at| Some(at) < started);
     let found = near(data_dir).map(|data| {
         let fits_log = data.database.is_some() && data.applied > applied && is_continued(data.applied);
@@ -82,17 +82,15 @@ fn displaced_log(data_dir: &Path, found: &[DisplacedData]) -> Option<DisplacedDa
     Some(DisplacedData { path, is_log: true, database, applied: last, written_at, ..own })
 }
 
-/// When etcd has created this directory, as long as its files show that no restore has.
-fn started_empty(member: &Path) -> Option<SystemTime> {
-    // The name of a raft snapshot begins with its term, which is 1 only after a restore.
-    let is_restored =
-        files::entries(member.join("snap")).any(|file| file.file_name().as_bytes().starts_with(b"0000000000000001-"));
-    let has_first_segment = member.join("wal/0000000000000000-0000000000000000.wal").exists();
-    modified(member).filter(|_| has_first_segment && !is_restored)
+/// When etcd has created this data, as long as its log shows that no restore has.
+fn started_empty(data_dir: &Path) -> Option<SystemTime> {
+    datadir::observe(data_dir, None).identity().filter(|identity| identity.by_etcd)?;
+    first_start(&data_dir.join("member"))
 }
 
-fn modified(path: &Path) -> Option<SystemTime> {
-    path.metadata().ok()?.modified().ok()
+/// Either time may be too late: each start of etcd modifies the directory, and a move to another disk creates it anew.
+fn first_start(member: &Path) -> Option<SystemTime> {
+    files::created(&member.join("wal")).into_iter().chain(modified(member)).min()
 }
 
 /// The directories inside, beside and above it, those beside its parent and in root's home, and the usual ones.
@@ -151,21 +149,19 @@ fn shown_time(time: SystemTime) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::time::Duration;
 
     #[test]
-    fn only_a_new_cluster_has_started_empty() {
+    fn neither_a_later_start_nor_a_copy_hides_the_first_start() {
         let member = tempfile::tempdir().unwrap();
-        let create = |name: &str| {
-            let path = member.path().join(name);
-            std::fs::create_dir_all(files::parent(&path)).and_then(|()| File::create(path)).unwrap();
+        std::fs::create_dir(member.path().join("wal")).unwrap();
+        let (now, day) = (SystemTime::now(), Duration::from_secs(86_400));
+        let with_time = |time| {
+            File::open(member.path()).unwrap().set_modified(time).unwrap();
+            first_start(member.path()).unwrap()
         };
-        create("snap/0000000000000002-0000000000002711.snap");
-        assert_eq!(started_empty(member.path()), None);
 
-        create("wal/0000000000000000-0000000000000000.wal");
-        assert!(started_empty(member.path()).is_some());
-
-        create("snap/0000000000000001-0000000000000003.snap");
-        assert_eq!(started_empty(member.path()), None);
+        assert!(with_time(now + day) <= now);
+        assert_eq!(with_time(now - day), now - day);
     }
 }

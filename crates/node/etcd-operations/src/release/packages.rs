@@ -285,8 +285,7 @@ fn is_version(found: &str, wanted: &str) -> bool {
 fn is_outdated(lists: &Path) -> bool {
     let is_list = |name: &OsStr| !["lock", "partial", "auxfiles"].iter().any(|other| name == *other);
     let has_some = files::entries(lists).any(|entry| is_list(&entry.file_name()));
-    let time = lists.metadata().and_then(|metadata| metadata.modified());
-    let is_recent = time.is_ok_and(|time| time.elapsed().is_ok_and(|age| age < LIST_AGE));
+    let is_recent = files::modified(lists).is_some_and(|time| time.elapsed().is_ok_and(|age| age < LIST_AGE));
     !has_some || !is_recent
 }
 
