@@ -34,6 +34,14 @@ tools: |
   launch() { on etcd-$1 sh -c 'systemctl reset-failed {{ unit }}; systemctl start --no-block {{ unit }}'; }
   has_crashed() { on etcd-$1 sh -c 'systemctl show --value --property=SubState {{ unit }} | grep -E "failed|auto-restart"'; }
   crash() { launch $1; await has_crashed $1; }
+  # Holds a crash loop at the start of its second run, until `variable` replaces the drop-in.
+  is_held() { on etcd-$1 sh -c 'systemctl show --property=SubState,NRestarts {{ unit }} | sort | xargs | grep "=1 SubState=start-pre"'; }
+  crash_and_hold() {
+    on etcd-$1 sh -c 'mkdir -p $0; printf "%s\n" [Service] Restart=always RestartSec=0 TimeoutStartSec=600 "$1" >$0/fault.conf; systemctl daemon-reload' \
+      /run/systemd/system/{{ unit }}.d 'ExecStartPre=+/bin/sh -c "mkdir /run/crashed || sleep 600"'
+    launch $1
+    await is_held $1
+  }
   damage() { on etcd-$1 dd if=/dev/zero of={{ data }}/member/snap/db bs=4096 count=2 conv=notrunc status=none; }
   empty() { on etcd-$1 rm -r {{ data }}/member; }
   # A variable for the member until the next call.
@@ -75,7 +83,7 @@ down:
       for n in 1 2 3; do ask $n get /app/old; done
       for n in 1 2 3; do halt $n; done
       damage 2
-      crash 2
+      crash_and_hold 2
     playbook: etcd-recover.yml
     inventory: "{{ names }}"
     alone: true
@@ -89,6 +97,11 @@ down:
       on etcd-1 sh -c '! pgrep -x etcd'
 
   - name: They are described while they are down
+    prepare: |
+      {{ tools }}
+      halt 2
+      variable 2
+      crash 2
     playbook: etcd-adopt.yml
     args: [-e, "etcd_adopt_inventory={{ bed_dir }}/adopted.yml"]
     says: [cluster etcd has the members, "{{ addresses[1] }}: {{ unit }} is down", start or repair those that are down]

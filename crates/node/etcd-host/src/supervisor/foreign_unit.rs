@@ -7,7 +7,7 @@ use crate::facts::{installer, owners};
 use crate::supervisor::interface::{Definition, Exit, LogTail, ProcessPhase, SupervisedState, Supervisor};
 use crate::supervisor::systemd::Systemd;
 use crate::supervisor::systemd::command::Launch;
-use crate::unit_file;
+use crate::{startup, unit_file};
 use async_trait::async_trait;
 use etcd_errors::{Failure, quoted, refused};
 use etcd_facts::{ForeignUnit, Object, Supervised, Unit, clock};
@@ -146,9 +146,13 @@ impl Foreign {
     /// A unit of the type `simple` is active from each start until the next crash.
     fn stays_up(unit: &Unit) -> bool {
         let age = clock::now().as_second() - (unit.started_at / 1_000_000).cast_signed();
-        let is_restarted = || property(&unit.name, "NRestarts").is_ok_and(|count| !matches!(&*count, "" | "0"));
         let is_notified = || property(&unit.name, "Type").is_ok_and(|kind| kind == "notify");
-        unit.is_active() && (age >= SETTLING || is_notified() || !is_restarted())
+        unit.is_active() && (age >= SETTLING || is_notified() || !Self::is_restarted(unit))
+    }
+
+    /// Whether systemd has started it again after an exit.
+    fn is_restarted(unit: &Unit) -> bool {
+        property(&unit.name, "NRestarts").is_ok_and(|count| !matches!(&*count, "" | "0"))
     }
 
     fn description(&self) -> Supervised {
@@ -250,6 +254,14 @@ impl Supervisor for Foreign {
 
     fn log(&self, state: &SupervisedState) -> LogTail {
         self.systemd.log(state)
+    }
+
+    /// In a crash loop, the run that has just begun has not failed yet. The cause is then in the log of those before it.
+    fn failure(&self) -> Option<String> {
+        let state = SupervisedState::from(self.unit.clone());
+        let is_looping = || state.may_run() && !self.description().runs && Self::is_restarted(&self.unit);
+        let run = if state.has_failed { state.run.clone() } else { is_looping().then(String::new)? };
+        startup::complaint(&self.log(&SupervisedState { run, ..state }).lines)
     }
 
     fn full_log(&self, limit: u64) -> [String; 2] {
