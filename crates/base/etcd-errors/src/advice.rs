@@ -1,10 +1,10 @@
 //! Next steps that a user of the playbooks and a user of the command line take in different ways.
 
 use crate::{Command, Invocation, Playbook};
-use std::fmt::{self, Display, Formatter};
 
 /// What a library advises. It is shown in the words of the [`crate::Wording`] that runs, or else in those of the playbooks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
+#[display("{}", self.render(Invocation::current()))]
 pub enum Advice<'a> {
     /// A login was tried, and the cluster has no authentication.
     MatchAuthentication,
@@ -72,11 +72,5 @@ impl Advice<'_> {
             Self::SetStoreOption { name, value, .. } => format!("{name}: {value}"),
             Self::RenewCertificate { problem, .. } => format!("{problem}: renew it with {command}"),
         }
-    }
-}
-
-impl Display for Advice<'_> {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        formatter.write_str(&self.render(Invocation::current()))
     }
 }

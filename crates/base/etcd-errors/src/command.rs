@@ -3,13 +3,14 @@
 use crate::{Force, Invocation, setting};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use std::fmt::{self, Display, Formatter};
+use std::fmt::Display;
 
 /// Where `ansible-galaxy` installs the scripts by default.
 const USUAL_SCRIPTS: &str = "~/.ansible/collections/ansible_collections/quorum/etcd/scripts";
 
 /// The playbooks, by their names in the collection.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, derive_more::Display)]
+#[display("{}", self.run())]
 #[expect(missing_docs, reason = "the names say it")]
 pub enum Playbook {
     #[serde(rename = "etcd")]
@@ -37,7 +38,8 @@ pub enum Playbook {
 }
 
 /// A run of a playbook, or of the script `etcd-rm`.
-#[derive(Clone, Debug, Default, Serialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, Serialize, PartialEq, Eq, derive_more::Display)]
+#[display("{}", self.render(Invocation::current()))]
 pub struct Command {
     /// `None` stands for the user's last command, with the options below added.
     pub playbook: Option<Playbook>,
@@ -311,18 +313,6 @@ pub fn quoted(word: &str) -> String {
         return word.to_owned();
     }
     format!("'{}'", word.replace('\'', r"'\''"))
-}
-
-impl Display for Command {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        formatter.write_str(&self.render(Invocation::current()))
-    }
-}
-
-impl Display for Playbook {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        self.run().fmt(formatter)
-    }
 }
 
 impl From<Playbook> for Command {

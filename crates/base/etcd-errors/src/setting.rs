@@ -2,7 +2,6 @@
 //! flag of the command line.
 
 use crate::{Force, Invocation};
-use std::fmt::{self, Display, Formatter};
 
 /// An option, and the words for a module that has it.
 type OptionWords = (&'static str, &'static str);
@@ -10,7 +9,8 @@ type OptionWords = (&'static str, &'static str);
 macro_rules! settings {
     ($($name:ident: $variable:literal, $options:expr;)*) => {
         /// A setting that a message of a module names. Advice to run a playbook names the variable itself.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
+        #[display("{}", self.render(Invocation::current()))]
         pub enum Setting {
             $(#[doc = concat!("`", $variable, "`")] $name,)*
         }
@@ -82,12 +82,6 @@ impl Setting {
         let (variable, options) = Self::WORDS[self as usize];
         let flag = invocation.program.as_ref().and_then(|program| program.setting(self));
         flag.or_else(|| choose(options, invocation)).unwrap_or(variable)
-    }
-}
-
-impl Display for Setting {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        formatter.write_str(self.render(Invocation::current()))
     }
 }
 

@@ -44,17 +44,12 @@ impl<'a> Change<'a> {
 }
 
 /// Why nothing more can be appended.
-#[derive(Debug)]
+#[derive(Debug, derive_more::From)]
 pub(crate) enum Stop {
     /// What follows the timeline is lost, or belongs to other data.
     Break(&'static str),
+    #[from]
     Failed(Failure),
-}
-
-impl From<Failure> for Stop {
-    fn from(failure: Failure) -> Self {
-        Self::Failed(failure)
-    }
 }
 
 /// Appends to a timeline. It expects the last revision of that again, if etcd still has it, and compares it.
