@@ -30,7 +30,8 @@ steps:
       on etcd-1 sh -c 'systemctl stop kubelet; sed -i s/snapshot-count=10000/snapshot-count=50/ /etc/kubernetes/manifests/etcd.yaml'
       manifests >{{ bed_dir }}/manifests
       stop_member etcd-1
-      on etcd-1 sh -c 'cp {{ db }} /root/older.db; systemctl start kubelet'
+      # An API server that outlives etcd is ready before all its connections are, and a first write may time out.
+      on etcd-1 sh -c 'pkill -KILL -x kube-apiserver; cp {{ db }} /root/older.db; systemctl start kubelet'
       await are_ready
       for n in $(seq 60); do printf 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: map-%s}\n---\n' $n; done | kubectl etcd-1 -n shop create -f -
       create_last older
