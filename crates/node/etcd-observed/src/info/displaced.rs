@@ -25,13 +25,18 @@ pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
     let is_continued =
         |index: u64| index == *logged || files_of(&member).later_writes(index).is_some_and(|later| later.continue_it);
 
-    let started = started_empty(data_dir);
+    let by_etcd = datadir::observe(data_dir, None).identity().map(|identity| identity.by_etcd);
+    let started = first_start(&member).filter(|_| by_etcd == Some(true));
+    let is_restored = by_etcd == Some(false) && member.join("wal/0000000000000000-0000000000000000.wal").exists();
     let is_earlier = |data: &DisplacedData| modified(&database_of(data)).is_some_and(|at| Some(at) < started);
     let found = near(data_dir).map(|data| {
         let fits_log = data.database.is_some() && data.applied > applied && is_continued(data.applied);
         DisplacedData { fits_log, ..data }
     });
-    let is_ahead = |data: &DisplacedData| data.applied > applied && data.applied > *logged;
+    // A restore counts the entries anew, but goes on with the revisions.
+    let is_ahead = |data: &DisplacedData| {
+        data.applied > applied && data.applied > *logged && (!is_restored || has_later_revision(data, &member))
+    };
     let found = Vec::from_iter(found.filter(|data| data.fits_log || is_ahead(data) || is_earlier(data)));
 
     let mut all = Vec::from_iter(displaced_log(data_dir, &found));
@@ -82,13 +87,14 @@ fn displaced_log(data_dir: &Path, found: &[DisplacedData]) -> Option<DisplacedDa
     Some(DisplacedData { path, is_log: true, database, applied: last, written_at, ..own })
 }
 
-/// When etcd has created this data, as long as its log shows that no restore has.
-fn started_empty(data_dir: &Path) -> Option<SystemTime> {
-    datadir::observe(data_dir, None).identity().filter(|identity| identity.by_etcd)?;
-    first_start(&data_dir.join("member"))
+/// A damaged database may have one. Nothing shows that the member is behind if its own is damaged.
+fn has_later_revision(data: &DisplacedData, member: &Path) -> bool {
+    let revision = |path: PathBuf| etcd_database::read_file(&path, etcd_database::read_revision).ok();
+    revision(member.join("snap/db")).is_some_and(|own| revision(database_of(data)).is_none_or(|other| other > own))
 }
 
-/// Either time may be too late: each start of etcd modifies the directory, and a move to another disk creates it anew.
+/// When the log was begun. Either time may be too late: each start of etcd modifies the directory, and a move to another disk creates
+/// it anew.
 fn first_start(member: &Path) -> Option<SystemTime> {
     files::created(&member.join("wal")).into_iter().chain(modified(member)).min()
 }
