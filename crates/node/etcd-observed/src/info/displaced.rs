@@ -26,18 +26,20 @@ pub(super) fn observe(data_dir: &Path) -> Vec<DisplacedData> {
         |index: u64| index == *logged || files_of(&member).later_writes(index).is_some_and(|later| later.continue_it);
 
     let by_etcd = datadir::observe(data_dir, None).identity().map(|identity| identity.by_etcd);
-    let started = first_start(&member).filter(|_| by_etcd == Some(true));
     let is_restored = by_etcd == Some(false) && member.join("wal/0000000000000000-0000000000000000.wal").exists();
+    let started = first_start(&member);
     let is_earlier = |data: &DisplacedData| modified(&database_of(data)).is_some_and(|at| Some(at) < started);
-    let found = near(data_dir).map(|data| {
-        let fits_log = data.database.is_some() && data.applied > applied && is_continued(data.applied);
-        DisplacedData { fits_log, ..data }
-    });
+
     // A restore counts the entries anew, but goes on with the revisions.
+    let found = near(data_dir).map(|data| {
+        let may_fit = data.database.is_some() && data.applied > applied && !(is_restored && is_earlier(&data));
+        DisplacedData { fits_log: may_fit && is_continued(data.applied), ..data }
+    });
     let is_ahead = |data: &DisplacedData| {
         data.applied > applied && data.applied > *logged && (!is_restored || has_later_revision(data, &member))
     };
-    let found = Vec::from_iter(found.filter(|data| data.fits_log || is_ahead(data) || is_earlier(data)));
+    let is_before_empty_start = |data: &DisplacedData| by_etcd == Some(true) && is_earlier(data);
+    let found = Vec::from_iter(found.filter(|data| data.fits_log || is_ahead(data) || is_before_empty_start(data)));
 
     let mut all = Vec::from_iter(displaced_log(data_dir, &found));
     all.extend(found);
