@@ -13,6 +13,14 @@ tools: |
   # offset FILE TEXT: where the file has that text last.
   offset() { on etcd-1 sh -c 'grep --text --byte-offset --only-matching "$1" $0 | tail -n 1 | cut -d: -f1' "$@"; }
   zero() { on etcd-1 sh -c 'dd if=/dev/zero of="$(ls $0)" bs=1 seek=$1 count=$2 conv=notrunc status=none' "$@"; }
+  # number OFFSET BYTES: in the database.
+  number() { on etcd-1 od --address-radix=n --format="u$2" --skip-bytes="$1" --read-bytes="$2" {{ db }} | xargs; }
+  # The first page of the leaf at an offset. Only that has a header: its own number, and at byte 12 how many pages follow.
+  leaf_at() {
+    local page=$(($1 / 4096)) first=$(($1 / 4096))
+    until [[ $(number $((first * 4096)) 8) == "$first" ]]; do first=$((first - 1)); done
+    echo $((first + $(number $((first * 4096 + 12)) 4) >= page ? first : page))
+  }
   has_crashed() { on etcd-1 sh -c 'grep -Eq "panic|fatal" /var/log/pods/kube-system_etcd-*/etcd/*.log'; }
   power_on() { on etcd-1 sh -c 'rm -f /var/log/pods/kube-system_etcd-*/etcd/*.log; systemctl start kubelet'; await has_crashed; }
 is_whole: |
@@ -62,9 +70,8 @@ steps:
       {{ tools }}
       create_last leaf
       stop_member etcd-1
-      for at in $(on etcd-1 grep --text --byte-offset --only-matching mark-of-leaf {{ db }} | cut -d: -f1); do
-        zero {{ db }} $((at / 4096 * 4096)) 4096
-      done
+      pages=$(for at in $(on etcd-1 grep --text --byte-offset --only-matching mark-of-leaf {{ db }} | cut -d: -f1); do leaf_at $at; done)
+      for page in $pages; do zero {{ db }} $((page * 4096)) 4096; done
       power_on
     playbook: etcd-recover.yml
     args: [-e, etcd_force=salvage, --skip-tags, etcd_pause]
