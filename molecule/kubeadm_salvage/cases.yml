@@ -39,8 +39,12 @@ steps:
       manifests >{{ bed_dir }}/manifests
       stop_member etcd-1
       # An API server that outlives etcd is ready before all its connections are, and a first write may time out.
-      on etcd-1 sh -c 'pkill -KILL -x kube-apiserver; cp {{ db }} /root/older.db; systemctl start kubelet'
+      on etcd-1 sh -c 'pkill -KILL -x kube-apiserver; systemctl start kubelet'
       await are_ready
+      # The copy has seen that start. Otherwise a transaction of the kubelet that fails by chance would be in doubt.
+      kubectl etcd-1 -n shop create configmap seen --from-literal value=mark-of-seen
+      await on etcd-1 grep --quiet mark-of-seen {{ db }}
+      on etcd-1 sh -c 'pkill -STOP -x etcd; cp {{ db }} /root/older.db; pkill -CONT -x etcd'
       for n in $(seq 60); do printf 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: map-%s}\n---\n' $n; done | kubectl etcd-1 -n shop create -f -
       create_last older
       stop_member etcd-1
