@@ -57,10 +57,10 @@ impl Command {
             Self::Status(command) => return Ok(command.run(run)),
             Self::Verify(command) => return command.run(run),
             Self::Salvage(command) => return command.run(run),
+            Self::Diff(command) => return command.run(run),
             Self::Ls(command) => command.run(run),
             Self::Get(command) => command.run(run),
             Self::Usage(command) => command.run(run),
-            Self::Diff(command) => command.run(run),
             Self::History(command) => command.run(run),
             Self::Backups(command) => command.run(run),
             Self::Export(command) => command.run(run),
@@ -71,6 +71,11 @@ impl Command {
             Self::Modules => list_modules(run, modules),
         }
         .map(|()| 0)
+    }
+
+    /// The exit code after a failure.
+    pub(crate) fn failure_code(&self) -> u8 {
+        if matches!(self, Self::Diff(diff) if diff.exit_code) { 2 } else { 1 }
     }
 }
 

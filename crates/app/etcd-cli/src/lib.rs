@@ -91,7 +91,7 @@ pub fn main(words: impl Iterator<Item = OsString>, modules: &'static [ModuleEntr
         Err(failure) => {
             run.output.warn_all(&failure.warnings);
             run.output.say(format_args!("{NAME}: {failure}{}", run.advice(&failure)));
-            ExitCode::FAILURE
+            ExitCode::from(arguments.command.failure_code())
         }
     }
 }

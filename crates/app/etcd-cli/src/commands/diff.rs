@@ -3,6 +3,7 @@
 use super::ls::{described, with_key};
 use crate::flags::{KeyFlags, Side, SourceFlags, key_name};
 use crate::origin::{self, Opened};
+use crate::output::unless_closed;
 use crate::run::Run;
 use clap::Args;
 use etcd_catalog::recording::RestorePoint;
@@ -21,6 +22,7 @@ Examples:
   quorum-etcd diff monday.db tuesday.db
   quorum-etcd diff snapshot.db                      against the running cluster
   quorum-etcd diff 4700 4711 --values               two revisions of the running cluster
+  quorum-etcd diff release.db --prefix /app/ --exit-code      for CI
   quorum-etcd diff 2h 1h --from s3://backups/etcd --namespace shop --values";
 
 const NO_REWIND: &str = "no undo, because it would rewind the control plane of Kubernetes while that runs: compare one --object, or \
@@ -42,6 +44,9 @@ pub(crate) struct Diff {
     /// Shows the lines of the values that differ. They may be secrets
     #[arg(long)]
     values: bool,
+    /// Exits as diff(1) does: with 1 if keys differ, and with 2 after a failure
+    #[arg(long)]
+    pub(super) exit_code: bool,
     #[command(flatten)]
     keys: KeyFlags,
     #[command(flatten)]
@@ -61,13 +66,21 @@ struct State<'a> {
 type Values = BTreeMap<Vec<u8>, Vec<u8>>;
 
 impl Diff {
-    pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
+    pub(super) fn run(&self, run: &Run) -> Result<u8, Failure> {
         let selection = self.keys.selection(self.prefix.as_deref(), false)?;
         let scope = KeyScope::new(&selection)?;
         let mut earlier = self.read(run, self.earlier.clone(), &scope)?;
         let mut later =
             self.read(run, self.later.clone().unwrap_or(Side { from: None, target: RestorePoint::Latest }), &scope)?;
+        let differs = self.exit_code && earlier.listing.changes(&later.listing).any(|one| !is_lock(&one));
 
+        // The exit code counts, also if nobody reads the rest.
+        unless_closed(self.print(run, &selection, [&mut earlier, &mut later]))?;
+        Ok(differs.into())
+    }
+
+    fn print(&self, run: &Run, selection: &KeySelection, [earlier, later]: [&mut State<'_>; 2]) -> Result<(), Failure> {
+        let scope = KeyScope::new(selection)?;
         let valued = earlier.listing.changes(&later.listing).filter(|_| self.values);
         let differing = BTreeSet::from_iter(valued.map(|one| one.key.to_vec()));
         let (old, new) = (earlier.values(&scope, &differing)?, later.values(&scope, &differing)?);
@@ -77,8 +90,8 @@ impl Diff {
         };
 
         let changes = || earlier.listing.changes(&later.listing);
-        let mut undo = undo(&earlier, &later, &selection);
-        if undo.is_some() && control_plane::is_rewound_by(changes().filter(is_undone), &selection, &earlier.listing) {
+        let mut undo = undo(earlier, later, selection);
+        if undo.is_some() && control_plane::is_rewound_by(changes().filter(is_undone), selection, &earlier.listing) {
             run.output.say(NO_REWIND);
             undo = None;
         }
@@ -138,7 +151,12 @@ fn kind(change: &KeyChange<'_>) -> &'static str {
 /// Whether put-back writes such a key.
 fn is_undone(change: &KeyChange<'_>) -> bool {
     let is_leased = change.before.into_iter().chain(change.after).any(|entry| entry.has_lease);
-    !is_leased && !change.key.starts_with(claim::PREFIX.as_bytes())
+    !is_leased && !is_lock(change)
+}
+
+/// Whether it is a key that our runs and jobs hold while they work. Each scheduled snapshot has the lock of its own backup.
+fn is_lock(change: &KeyChange<'_>) -> bool {
+    change.key.starts_with(claim::PREFIX.as_bytes())
 }
 
 /// It names revisions, because an age or the newest state moves on. `None` if put-back would write nothing.

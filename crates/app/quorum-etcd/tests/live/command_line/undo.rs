@@ -181,3 +181,18 @@ fn keys_are_put_back_only_after_a_yes_and_only_into_their_own_cluster() {
     shell.ok(&format!("{elsewhere} --other-cluster"));
     assert_eq!(other.etcdctl(&["get", "/app/a"]), "/app/a\n1\n");
 }
+
+#[test]
+fn the_exit_code_of_diff_tells_a_difference_from_a_failure() {
+    let (_cluster, shell) = single();
+    shell.ok("etcdctl put /app/a 1; etcdctl put /quorum.etcd/backup/claim etcd-1; etcdctl snapshot save s.db");
+    shell.ok("etcdctl del /quorum.etcd/backup/claim; etcdctl put /app/a 1");
+    let code = |arguments: &str| shell.run(&format!("quorum-etcd diff {arguments}")).code;
+    assert_eq!(code("s.db --exit-code"), 0);
+
+    shell.ok("etcdctl put /app/a 2");
+    let differing = ["s.db --exit-code", "s.db --exit-code -o json", "s.db --exit-code --values | true"];
+    assert_eq!(differing.map(code), [1; 3]);
+    assert_eq!(["s.db", "s.db --exit-code --prefix /other/"].map(code), [0; 2]);
+    assert_eq!(["./absent.db", "./absent.db --exit-code"].map(code), [1, 2]);
+}
