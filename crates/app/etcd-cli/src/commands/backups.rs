@@ -1,17 +1,23 @@
 //! `backups`: the snapshots and the recorded periods that can be restored.
 
-use crate::flags::SourceFlags;
+use crate::flags::{SourceFlags, duration};
 use crate::origin::Origin;
+use crate::output::unless_closed;
 use crate::run::Run;
 use clap::Args;
-use etcd_errors::Failure;
+use etcd_catalog::Catalog;
+use etcd_errors::{Failure, refused};
+use etcd_facts::clock;
+use jiff::SignedDuration;
 use serde_json::json;
+use std::time::Duration;
 
 const EXAMPLES: &str = "\
 Examples:
   quorum-etcd backups                               on a member of quorum.etcd: all its places
   quorum-etcd backups /var/backups/etcd
   quorum-etcd backups s3://backups/etcd --s3-endpoint https://store.example.org
+  quorum-etcd backups /var/backups/etcd --max-age 26h >/dev/null      for cron
 
 It goes by the names of the files. The command verify reads them.";
 
@@ -22,6 +28,9 @@ pub(crate) struct ListBackups {
     /// The same as --from
     #[arg(value_name = "SOURCE", conflicts_with = "from")]
     named: Option<String>,
+    /// Fails if the newest backup is older than this, such as 26h, or if a place cannot be listed
+    #[arg(long, value_name = "AGE", value_parser = duration)]
+    max_age: Option<Duration>,
     #[command(flatten)]
     source: SourceFlags,
 }
@@ -41,8 +50,25 @@ impl ListBackups {
             let spans = Vec::from_iter(one.spans.iter().map(|[from, to]| json!({ "from": from, "to": to })));
             json!({ "timeline": one.timeline, "place": one.place, "cluster_id": one.lineage.first(), "encrypted": one.encrypted, "spans": spans, "missing": one.missing })
         });
-        run.output.result(json!({ "cluster": backups.settings.cluster, "snapshots": index.snapshots, "recordings": Vec::from_iter(timelines) }), all.lines)
+        let json = json!({ "cluster": backups.settings.cluster, "snapshots": index.snapshots, "recordings": Vec::from_iter(timelines) });
+
+        // The exit code counts, also if nobody reads the table.
+        unless_closed(run.output.result(json, all.lines))?;
+        self.max_age.map_or(Ok(()), |max_age| check_age(&backups.catalog(), max_age))
     }
+}
+
+fn check_age(catalog: &Catalog, max_age: Duration) -> Result<(), Failure> {
+    let last = catalog.most_recent()?.found;
+    let age = clock::now().duration_since(last.taken);
+    if age.is_negative() || age.unsigned_abs() <= max_age {
+        return Ok(());
+    }
+
+    let age = SignedDuration::from_secs(age.as_secs());
+    Err(refused!(NoBackup;
+        "the newest backup of cluster {}, {}, is from {}, and so {age:#} old: check that backups still run, and reach this place",
+        catalog.name, last.name, last.taken))
 }
 
 /// What the flags name, or else this host's backups.

@@ -9,6 +9,7 @@ use super::source::ChosenSource;
 use super::timelines::Recorded;
 use crate::recording::RestorePoint;
 use crate::salvage;
+use crate::series::SeriesEntry;
 use etcd_errors::{Failure, Findings, Refusal, Setting, refusal};
 use etcd_facts::backup::Form;
 use etcd_facts::changes::Query;
@@ -105,6 +106,26 @@ impl Catalog {
             };
             let asked = Location { form, path, ..Location::default() };
             listing.choice(&asked, findings).map(|choice| (choice.location, choice.lines))
+        })
+    }
+
+    /// The snapshot, or the end of a recording, with the latest time in the cluster's history. Times in the future do not count.
+    ///
+    /// # Errors
+    ///
+    /// A refusal if a place did not answer, if the user has to choose a history, or if all times are in the future.
+    pub fn most_recent(&self) -> Result<Explained<SeriesEntry>, Failure> {
+        self.answer(|listing, _| {
+            listing.check_listed()?;
+            let newest = listing.ask("", |query| listing.combined.choose(query))?;
+            let all = newest.lineage.ids().iter().flat_map(|id| listing.combined.of(id)).map(|one| &one.entry);
+
+            let Some(last) = all.filter(|entry| !entry.is_ahead(clock::now())).max_by_key(|entry| entry.taken) else {
+                return Err(refusal!(NoBackup, self.name;
+                    "all backups of cluster {} are dated in the future, such as {}: check the clocks of the members and of this machine",
+                    self.name, newest.snapshot.entry.name));
+            };
+            Ok((last.clone(), Vec::new()))
         })
     }
 

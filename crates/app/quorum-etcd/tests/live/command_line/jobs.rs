@@ -51,7 +51,7 @@ fn an_etcd_whose_name_does_not_resolve_returns_from_a_bucket_to_a_second_with_s3
     shell.ok("rm -r .local");
 
     let from = "--from s3://backups/site --identity key";
-    assert!(shell.ok(&format!("quorum-etcd backups {from}")).contains("2 to 15"));
+    assert!(shell.ok(&format!("quorum-etcd backups {from} --max-age 1h")).contains("2 to 15"));
     assert!(shell.ok(&format!("quorum-etcd verify {from}")).contains(": revision 15, 1 keys"));
     shell.refuses("quorum-etcd ls --from s3://backups/site", "set --identity");
     shell.refuses(&format!("quorum-etcd ls {from} --at 16"), "the nearest earlier state is revision 15");

@@ -1,4 +1,4 @@
-//! What `backup` and `record` neither delete nor send.
+//! What `backup` and `record` neither delete nor send, and how cron notices that backups have stopped.
 
 use super::single;
 use test_case::test_case;
@@ -48,4 +48,28 @@ fn nothing_leaves_the_machine_unencrypted_unasked(command: &str) {
         shell.refuses(&format!("quorum-etcd {command}"), advice);
     }
     shell.ok("test ! -e here");
+}
+
+#[test]
+fn only_a_recent_backup_is_within_the_maximum_age() {
+    let (_cluster, shell) = single();
+    let check = "quorum-etcd backups one --max-age 26h";
+    let date_all = |when: &str| {
+        let time = format!("$(date --utc --date '{when}' +%Y%m%dT%H%M%SZ)");
+        shell.ok(&format!(
+            r#"for file in one/*; do mv "$file" "$(sed -E "s/[0-9]{{8}}T[0-9]{{6}}Z/{time}/" <<<"$file")"; done"#
+        ));
+    };
+    shell.ok("etcdctl put /a 1; quorum-etcd backup --to one");
+    date_all("25 hours ago");
+    assert!(shell.ok(check).contains("REVISION"));
+
+    date_all("27 hours ago");
+    shell.refuses(check, "and so 27h");
+    shell.refuses(&format!("{check} -o json | true"), "and so 27h");
+    shell.ok("quorum-etcd backups one");
+
+    date_all("next year");
+    shell.refuses(check, "dated in the future");
+    shell.ok(&format!("quorum-etcd backup --to one; {check}"));
 }
