@@ -2,10 +2,11 @@
 
 use ansible_protocol::ResultValues;
 use etcd_errors::{Failure, Findings};
+use etcd_facts::Urgency;
 use etcd_facts::{Context, Outcome};
 use etcd_planner::backups::catalogue::history::{HistoryRequest, MergedChanges};
 use etcd_planner::backups::{self, catalogue, fetching};
-use etcd_planner::health::is_critical;
+use etcd_planner::health::has_finding;
 use etcd_planner::maintenance::{self, jobs};
 use etcd_planner::removal::{self, last_snapshot};
 use etcd_planner::restore::{self, keys, worker};
@@ -66,7 +67,8 @@ fn status_report(request: &StatusRequest, findings: &mut Findings) -> Result<Out
     Ok(Outcome::new(false)
         .with("page", page)
         .with("report", etcd_report::status::report(&clusters))
-        .with("critical", is_critical(&clusters))
+        .with("critical", has_finding(&clusters, Urgency::Critical))
+        .with("warning", has_finding(&clusters, Urgency::Warning))
         .with("status", clusters))
 }
 

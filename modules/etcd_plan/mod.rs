@@ -232,6 +232,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("stopped", "list", "Why clusters were not written to, or not to the end.").when("O(state=perf)"),
         Ret::new("page", "str", "RV(status) as a web page in one file. Null without O(page).").when("O(state=status) or O(state=usage)"),
         Ret::new("critical", "bool", "Whether any finding is critical.").when("O(state=status)"),
+        Ret::new("warning", "bool", "Whether any finding is a warning, or critical.").when("O(state=status)"),
         Ret::new("remains", "str", "The problems that only the user can solve; empty if there are none.").when("O(state=recover)"),
         Ret::new("fetch", "dict", include_str!("docs/returned_fetch.txt")).when("O(state=fetch)"),
         Ret::new("waves", "dict", "The wave in which each host restarts, counted from 0. Other hosts have none.").when("O(state=restart)"),

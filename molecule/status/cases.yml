@@ -34,6 +34,13 @@ cases:
     says: ["cluster etcd serves, with 3 of 3 members", etcd-1, leader, 3649 days, "WARNING: etcd 3.5.16", "./etcd-upgrade.yml -l etcd -e "]
     omits: [CRITICAL, not checked]
 
+  - name: That warning fails a stricter status
+    args: [-e, etcd_status_strict=warning]
+    fails: true
+    leaves: []
+    says: ["WARNING: etcd 3.5.16", a cluster needs attention]
+    omits: [CRITICAL]
+
   - name: As data, and as a page that browsers show without an error, or a request to anywhere
     args: [-e, etcd_status_format=json, -e, "etcd_status_html={{ bed_dir }}/status.html", -e, "etcd_status_json={{ bed_dir }}/status.json"]
     leaves: []

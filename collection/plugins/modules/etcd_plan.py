@@ -990,6 +990,10 @@ critical:
   description: Whether any finding is critical.
   type: bool
   returned: O(state=status)
+warning:
+  description: Whether any finding is a warning, or critical.
+  type: bool
+  returned: O(state=status)
 remains:
   description: The problems that only the user can solve; empty if there are none.
   type: str

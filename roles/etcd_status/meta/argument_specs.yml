@@ -33,8 +33,10 @@ argument_specs:
         type: path
       etcd_status_strict:
         description:
-          - Whether the run fails if anything is critical, for cron and CI.
-        type: bool
+          - >
+            For cron and CI: with V(true), the run fails if anything is critical. With V(warning), it fails for
+            a warning too.
+        type: raw
         default: false
       etcd_diagnose_dir:
         description:

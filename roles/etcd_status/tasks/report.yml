@@ -57,8 +57,10 @@
   vars:
     _etcd_status_page: "{{ _etcd_status_plan.page }}"
 
-- name: Fail if anything is critical
+- name: Fail if a cluster needs attention
   ansible.builtin.fail:
     msg: a cluster needs attention now, for the reasons above
-  when: _etcd_parsed_status_strict | bool and _etcd_status_plan.critical
+  when: >-
+    (_etcd_status_plan.warning if _etcd_parsed_status_strict == 'warning'
+    else _etcd_parsed_status_strict | bool and _etcd_status_plan.critical)
   run_once: true

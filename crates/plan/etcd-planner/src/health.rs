@@ -37,4 +37,4 @@ pub use evidence::{CertificateExpiry, Evidence, HostFacts, Witness};
 pub(crate) use limits::{CERTIFICATE_WARNING_DAYS, DEFRAG_MIN_UNUSED_PERCENT, DefragLimits, QUOTA_WARNING_PERCENT};
 pub(crate) use members::row;
 pub use members::{MemberRole, MemberStatus};
-pub use status::{HealthReport, is_critical};
+pub use status::{HealthReport, has_finding};

@@ -91,6 +91,8 @@ pub enum Values {
     AtLeast(u64),
     /// Any of these words, separated by commas.
     Words(&'static [&'static str]),
+    /// True, false, or one of these words.
+    BooleanOr(&'static [&'static str]),
     /// A TCP port.
     Port,
     /// A version of etcd, or a series.

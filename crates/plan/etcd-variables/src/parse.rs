@@ -52,6 +52,10 @@ impl Variable {
                 Some(wrong) => Err(one_of(wrong, all)),
                 None => Ok(word.into()),
             },
+            (Values::BooleanOr(all), _) if all.contains(&word) => Ok(word.into()),
+            (Values::BooleanOr(all), _) => {
+                boolean(&word.into()).map(Value::from).ok_or_else(|| one_of(word, &[&["true", "false"], all].concat()))
+            }
             (Values::Version, _) => {
                 version(word).ok_or_else(|| "a version such as 3.6.14, or a series such as 3.6".to_owned())
             }
@@ -163,6 +167,7 @@ mod tests {
     #[test_case("etcd_version", json!("v3"), "a version such as"; "no version")]
     #[test_case("etcd_config_extra", json!([]), "not a mapping"; "list for a mapping")]
     #[test_case("etcd_safeguard", json!("flase"), "true or false"; "misspelt boolean")]
+    #[test_case("etcd_status_strict", json!("warnings"), "did you mean warning?"; "misspelt word beside booleans")]
     #[test_case("etcd_roles", json!({}), "is not a list"; "mapping for a list")]
     #[test_case("etcd_users", json!("app:secret"), "is not a list"; "string for a list of mappings")]
     #[test_case("etcd_recording_keep", json!("6m"), "from 1h to 5y"; "a window of minutes")]
@@ -196,6 +201,8 @@ mod tests {
     #[test_case("etcd_version", json!(3.6), json!("3.6"); "series")]
     #[test_case("etcd_version", json!("v3.6.17"), json!("3.6.17"); "the tag of a release")]
     #[test_case("etcd_learner", json!("yes"), json!(true); "a boolean of Ansible's")]
+    #[test_case("etcd_status_strict", json!("yes"), json!(true); "a boolean beside words")]
+    #[test_case("etcd_status_strict", json!("warning # for CI"), json!("warning"); "a word beside booleans")]
     #[test_case("etcd_init", json!("existing ; for now"), json!("existing"); "a choice with a comment")]
     #[test_case("etcd_defrag_schedule", json!(false), json!(false); "off")]
     #[test_case("etcd_cert_names", json!("a.example"), json!(["a.example"]); "one item")]

@@ -32,9 +32,10 @@ pub(crate) const ROLE: RoleSpec = RoleSpec {
         .read(Read::Host),
         Variable::new(
             "etcd_status_strict",
-            VariableType::Bool,
-            &["Whether the run fails if anything is critical, for cron and CI."],
+            VariableType::Raw,
+            &["For cron and CI: with V(true), the run fails if anything is critical. With V(warning), it fails for a warning too."],
         )
+        .values(Values::BooleanOr(&["warning"]))
         .default(DefaultValue::Bool(false))
         .read(Read::Host),
         Variable::new("etcd_diagnose_dir", VariableType::Path, &["With the tag C(etcd_diagnose), the directory on the controller for the files. By default C(files/diagnoses) beside the inventory file, or C(DIRECTORY.files/diagnoses) beside an inventory directory."]).read(Read::Host),

@@ -274,6 +274,7 @@ proptest! {
         let urgencies: Vec<usize> = findings(&plan).iter().map(|(urgency, _)| order.iter().position(|one| one == urgency).unwrap()).collect();
         prop_assert!(urgencies.is_sorted());
         prop_assert_eq!(plan["critical"].as_bool().unwrap(), urgencies.contains(&0));
+        prop_assert_eq!(plan["warning"].as_bool().unwrap(), urgencies.contains(&0) || urgencies.contains(&1));
         prop_assert!(findings(&plan).iter().all(|(_, message)| message.contains(": ")));
     }
 }

@@ -27,10 +27,10 @@ pub struct HealthReport {
     pub not_checked: Vec<NotChecked>,
 }
 
-/// Whether any finding is critical.
+/// Whether any finding has this urgency, or a greater one.
 #[must_use]
-pub fn is_critical(clusters: &BTreeMap<String, HealthReport>) -> bool {
-    clusters.values().flat_map(|status| &status.findings).any(|finding| finding.urgency == Urgency::Critical)
+pub fn has_finding(clusters: &BTreeMap<String, HealthReport>, urgency: Urgency) -> bool {
+    clusters.values().flat_map(|status| &status.findings).any(|finding| finding.urgency <= urgency)
 }
 
 impl Evidence {
