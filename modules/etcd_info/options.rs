@@ -49,5 +49,6 @@ pub(super) const OPTIONS: &[Opt] = &[
     Opt::new("authentication", Kind::Dict, &["Options of M(quorum.etcd.etcd_auth), without those of the connection: tell what it would change, if the host's member serves."]).hidden(),
     Opt::new("jobs", Kind::Dict, &["That option of M(quorum.etcd.etcd_jobs): report how the installed jobs differ."]),
     crate::etcd_jobs::CREDENTIALS,
+    crate::etcd_jobs::RECEIVERS,
     Opt::new("perf", Kind::Dict, &["Options of M(quorum.etcd.etcd_perf), without those of the connection: tell how fast the host's member is, if it serves. Like that module, it keeps counters on the host, except in check mode."]),
 ];

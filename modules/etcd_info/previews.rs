@@ -21,6 +21,7 @@ pub(super) struct Previews {
     authentication: Option<Object>,
     perf: Option<Object>,
     credentials: Option<SecretString>,
+    receivers: Option<SecretString>,
 }
 
 impl Previews {
@@ -41,7 +42,7 @@ impl Previews {
         if let Some(options) = self.authentication.filter(|_| facts.serving) {
             facts.authentication_changes = changes(authentication(options, facts, request), &mut warnings);
         }
-        add_jobs(facts, request, self.credentials.as_ref());
+        add_jobs(facts, request, self.credentials.as_ref(), self.receivers.as_ref());
 
         if let Some(options) = self.perf.filter(|_| facts.serving) {
             // Its metrics need no login.
@@ -100,12 +101,18 @@ fn authentication(options: Object, facts: &mut Facts, request: &InfoRequest) -> 
     })
 }
 
-fn add_jobs(facts: &mut Facts, request: &InfoRequest, credentials: Option<&SecretString>) {
+fn add_jobs(
+    facts: &mut Facts,
+    request: &InfoRequest,
+    credentials: Option<&SecretString>,
+    receivers: Option<&SecretString>,
+) {
     let Some(jobs) = &request.jobs else { return };
     let host = etcd_scheduled::JobHost {
         has_other_installer: facts.host.has_other_installer(),
         root_password: request.connection.login_password.as_ref().map(ExposeSecret::expose_secret),
         credentials: credentials.map(ExposeSecret::expose_secret),
+        receivers: receivers.map(ExposeSecret::expose_secret),
         ..Default::default()
     };
     facts.job_differences = etcd_scheduled::differences(jobs, &host);

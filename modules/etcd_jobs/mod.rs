@@ -9,13 +9,17 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 pub(crate) const CREDENTIALS: Opt =
     Opt::new("credentials", Kind::Str, &["For O(jobs): C(etcd_backup_credentials) as JSON."]).no_log();
 
+/// The option with the URLs that the autopilot calls.
+pub(crate) const RECEIVERS: Opt =
+    Opt::new("receivers", Kind::Str, &["For O(jobs): C(etcd_notify) and C(etcd_heartbeat_url) as JSON."]).no_log();
+
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_jobs",
     version_added: "1.1.0",
     private: true,
     summary: "Installs, updates and removes the scheduled jobs of a member",
     description: &[
-        "The jobs are backups, restore drills, defragmentation and the export of metrics. Each has a timer, a service and settings.",
+        "The jobs are backups, restore drills, defragmentation, the export of metrics and the autopilot. Each has a timer, a service and settings.",
         "The recorder is a service without a timer. If its member runs, the task waits until it records.",
         "A job that cannot be installed fails the task if the inventory was read for the job's own role. Otherwise it is a warning.",
     ],
@@ -23,9 +27,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new(
             "state",
             Kind::Str,
-            &["With V(absent), all jobs are removed, with their results and metrics. Snapshots and recordings stay."],
+            &["With V(absent), all jobs are removed, with their results and metrics. Snapshots and recordings stay.", "With V(tested), a test message is sent to the receivers."],
         )
-        .choices(&["present", "absent"])
+        .choices(&["present", "absent", "tested"])
         .default(Default::Str("present")),
         Opt::new(
             "jobs",
@@ -39,6 +43,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         )
         .default(Default::EmptyDict),
         CREDENTIALS,
+        RECEIVERS,
         Opt::new(
             "root_password",
             Kind::Str,

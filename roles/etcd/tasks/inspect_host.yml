@@ -5,7 +5,7 @@
     read:
       own: _etcd_inventory
       options: {cluster: _etcd_asks, login_password: _etcd_parsed_root_password, timeout: _etcd_parsed_timeout}
-      as_json: {credentials: _etcd_credentials}
+      as_json: {credentials: _etcd_credentials, receivers: _etcd_receivers}
     authentication: >-
       {{ _etcd_authentication if _etcd_inventory.steps.auth and inventory_hostname == _etcd_first and _etcd_member.authentication else omit }}
   register: _etcd_info

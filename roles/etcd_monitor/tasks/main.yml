@@ -10,8 +10,17 @@
     _etcd_role: etcd_monitor
     _etcd_selects: true
 
+# From each member, because any of them may be the one that tells a finding.
+- name: Send a test message to the receivers
+  quorum.etcd.etcd_jobs:
+    state: tested
+    jobs: "{{ _etcd_member.jobs }}"
+    read: {as_json: {receivers: _etcd_receivers}}
+  tags: [never, etcd_notify_test]
+
 - name: Monitoring of etcd clusters
   any_errors_fatal: true
+  when: _etcd_inventory.tags != ['etcd_notify_test']
   vars:
     _etcd_sets_up_monitors: true
     _etcd_steps: "{{ _etcd_plan.steps }}"

@@ -5,7 +5,7 @@
     read:
       own: _etcd_inventory
       options: {login_password: _etcd_parsed_root_password, timeout: _etcd_parsed_timeout}
-      as_json: {credentials: _etcd_credentials}
+      as_json: {credentials: _etcd_credentials, receivers: _etcd_receivers}
     cluster: true
     compare: true
     logins: true

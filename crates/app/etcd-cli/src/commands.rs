@@ -1,5 +1,6 @@
 //! The commands, in the order of the help. Each returns its exit code.
 
+mod autopilot;
 mod backup;
 mod backups;
 mod diff;
@@ -39,6 +40,7 @@ pub(crate) enum Command {
     Backup(backup::Backup),
     Record(record::Record),
     PutBack(put_back::PutBack),
+    Autopilot(autopilot::Autopilot),
     /// Prints the completions for a shell
     #[command(after_help = "Example:\n  quorum-etcd completions bash >/etc/bash_completion.d/quorum-etcd")]
     Completions {
@@ -67,6 +69,7 @@ impl Command {
             Self::Backup(command) => command.run(run),
             Self::Record(command) => command.run(run),
             Self::PutBack(command) => command.run(run),
+            Self::Autopilot(command) => command.run(run),
             Self::Completions { shell } => completions(run, *shell),
             Self::Modules => list_modules(run, modules),
         }

@@ -45,7 +45,7 @@ Examples:
   quorum-etcd record --to s3://backups/etcd         keep every revision
   quorum-etcd salvage /var/lib/etcd rescued.db      etcd does not start, and there is no backup
 
-A member of quorum.etcd, and a node of kubeadm, k3s or RKE2, need no options. Only put-back writes to etcd. Temporary files \
+A member of quorum.etcd, and a node of kubeadm, k3s or RKE2, need no options. Only put-back and autopilot change etcd. Temporary files \
 are in TMPDIR, or else in /var/tmp. The exit code is 1 after a failure, and 2 for wrong arguments. quorum-etcd COMMAND --help \
 has more examples.";
 

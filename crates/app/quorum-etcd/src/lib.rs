@@ -2,8 +2,6 @@
 
 /// The check before each start of a member.
 pub mod check;
-/// The timer that exports a member's status.
-pub mod metrics;
 /// The scripts in `bin/`.
 pub mod scripts;
 
@@ -24,6 +22,14 @@ fn exit_code(result: Result<(), String>) -> ExitCode {
     let Err(problem) = result else { return ExitCode::SUCCESS };
     complain(&problem);
     ExitCode::FAILURE
+}
+
+/// Whether a task belongs to a run that may change members. The status and the modules for keys may run at any time, as from cron.
+#[must_use]
+pub fn excludes_repairs(module: &ModuleSpec, given: &Object) -> bool {
+    let is_set = |option: &str| given.get(option).is_some_and(|value| value == true);
+    let only_reads = ["etcd_kv", "etcd3", "etcd_inventory", "etcd_plan"].contains(&module.name);
+    !(only_reads || is_set("_ansible_check_mode") || module.name == "etcd_info" && is_set("timers"))
 }
 
 /// How the run of a task was started. The action plugin reports that; a call by hand does not.

@@ -1,18 +1,25 @@
 //! The multi-call executable: dispatches on the name of the module, script or program; all else is the command line.
 //! After the last module of a removal, it deletes itself.
 
+use etcd_autopilot::{job as autopilot, metrics};
 use etcd_errors::Invocation;
+use etcd_facts::autopilot::AUTOPILOT_DIR;
+use etcd_host::tasks::RunningTask;
 use etcd_modules::MODULES;
 use etcd_os::signals;
-use quorum_etcd::{check, invocation_of_task, metrics, scripts};
+use quorum_etcd::{check, excludes_repairs, invocation_of_task, scripts};
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 use std::process::ExitCode;
+use std::sync::OnceLock;
 
 /// Keeps what is freed. musl's gives buffers as large as those of a stream back to the kernel, and saving a snapshot
 /// would spend more time there than on anything else.
 #[global_allocator]
 static ALLOCATOR: dlmalloc::GlobalDlmalloc = dlmalloc::GlobalDlmalloc;
+
+/// Keeps the autopilot from repairing while this process runs a module.
+static TASK: OnceLock<RunningTask> = OnceLock::new();
 
 fn main() -> ExitCode {
     let mut words = std::env::args_os().skip(1);
@@ -32,6 +39,7 @@ fn main() -> ExitCode {
 fn run(name: Option<&str>, words: impl Iterator<Item = OsString>) -> ExitCode {
     let program = match name {
         Some(etcd_backup_program::NAME) => etcd_backup_program::main,
+        Some(autopilot::NAME) => autopilot::main,
         Some(check::NAME) => check::main,
         Some(metrics::NAME) => metrics::main,
         _ if names_module() => return run_module(),
@@ -47,9 +55,17 @@ fn run_module() -> ExitCode {
         modules: MODULES,
         // The job that defragments is a module with a file of settings.
         read_file: etcd_host::access::read_settings,
-        prepare: |module, given| invocation_of_task(module, given).set(),
+        prepare: |module, given| {
+            invocation_of_task(module, given).set();
+            if let Some(task) =
+                excludes_repairs(module, given).then(|| RunningTask::begin(Path::new(AUTOPILOT_DIR))).flatten()
+            {
+                TASK.get_or_init(|| task);
+            }
+        },
     };
     let code = executable.main();
+    TASK.get().inspect(|task| task.touch());
     if std::env::var_os("QUORUM_ETCD_UNINSTALL").is_some() {
         uninstall();
     }

@@ -10,7 +10,8 @@ use itertools::Itertools;
 use std::cmp::Reverse;
 
 /// Lists have `top` entries, and those of groups enough to compare two databases.
-pub(crate) fn of(census: &Census, top: usize) -> Breakdown {
+#[must_use]
+pub fn of(census: &Census, top: usize) -> Breakdown {
     let live: i64 = census.records().map(|records| i64::from(records.live)).sum();
     let history: i64 = census.records().map(|records| records.history).sum();
     let (size, in_use) = (census.size.cast_signed(), census.in_use.cast_signed());

@@ -7,7 +7,7 @@
 /// Carries files of a recording from a host to the controller.
 mod archive;
 /// What fills a database.
-mod breakdown;
+pub mod breakdown;
 /// What has happened to keys.
 pub mod changes;
 /// A running cluster.

@@ -250,6 +250,8 @@ codes! {
             "their timers could only fail, and are not installed";
         UnencryptedCopies: Conflict, "a new destination off the host without `recipients`, encryption by the store, or `plain: true`",
             "a snapshot has every secret of the cluster; the message has the commands that create a key";
+        InvalidReceiver: InvalidOption, "an item of `etcd_notify`, or `etcd_heartbeat_url`, that cannot be called",
+            "nobody would be told of a problem; the message names the item, and not its URL";
         NoBackup: Conflict, "fetching a snapshot while no host has an undamaged one",
             "`./etcd-backup.yml` takes one";
         SingleVoter: QuorumRisk, "a cluster with a single voting member; for a reboot, also one with two",

@@ -97,6 +97,12 @@ impl File {
         Self { sensitive: true, ..Self::absent(BACKUP_CREDENTIALS) }
     }
 
+    /// Deletes the URLs that the autopilot calls, without showing them in a diff.
+    #[must_use]
+    pub fn no_receivers() -> Self {
+        Self { sensitive: true, ..Self::absent(crate::autopilot::RECEIVERS_FILE) }
+    }
+
     /// The same file with these permissions, in octal.
     #[must_use]
     pub fn mode(self, mode: &str) -> Self {

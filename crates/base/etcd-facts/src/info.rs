@@ -92,6 +92,10 @@ pub struct Facts {
     pub clock: i64,
     /// The last backups that the host knows of. `None` if none was ever tried there, and none is scheduled.
     pub backups: Option<Backups>,
+    /// What the host's autopilot reports. Only with the timers.
+    #[serde_with(skip_apply)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub autopilot: Option<crate::autopilot::AutopilotStatus>,
 }
 
 /// The etcd that a member's unit starts.

@@ -1,5 +1,6 @@
 //! The table of jobs. All code that installs, compares, reports or removes a job reads it.
 
+use crate::autopilot::AUTOPILOT_STATUS;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -18,6 +19,8 @@ pub enum Job {
     Metrics,
     /// `etcd-recorder.service`.
     Recorder,
+    /// `etcd-autopilot.timer`.
+    Autopilot,
 }
 
 /// What starts the service of a job.
@@ -192,9 +195,29 @@ const METRICS: JobSpec = JobSpec {
     activation: Activation::Timer { template: include_str!("../templates/etcd-metrics.timer.j2"), schedule: None },
 };
 
+const AUTOPILOT: JobSpec = JobSpec {
+    name: "autopilot",
+    noun: "run of the autopilot",
+    role: JobRole::Monitor,
+    comes_with_role: false,
+    is_default: false,
+    named_by: &["etcd_autopilot"],
+    base: Job::Autopilot,
+    variables: &[("mode", "etcd_autopilot"), ("hash_interval", "etcd_monitor_hash_interval")],
+    of_member: METRICS.of_member,
+    constants: r#"{"password_file": "/etc/etcd/etcd.pass", "status_dir": "/var/lib/etcd-autopilot"}"#,
+    mark: &["member", "mode", "hash_interval"],
+    records: &[AUTOPILOT_STATUS, "/var/lib/etcd-autopilot/memory.json", "/var/lib/etcd-autopilot/tasks.lock"],
+    metrics: "etcd_autopilot.prom",
+    is_stoppable: true,
+    service: include_str!("../templates/etcd-autopilot.service.j2"),
+    activation: Activation::Timer { template: include_str!("../templates/etcd-autopilot.timer.j2"), schedule: None },
+};
+
 impl Job {
     /// All jobs, in the order in which they are installed.
-    pub const ALL: [Self; 5] = [Self::Backup, Self::Drill, Self::Recorder, Self::Defrag, Self::Metrics];
+    pub const ALL: [Self; 6] =
+        [Self::Backup, Self::Drill, Self::Recorder, Self::Defrag, Self::Metrics, Self::Autopilot];
 
     /// The key that is false in settings that exist only for another job than their base.
     pub const SCHEDULED: &str = "scheduled";
@@ -208,6 +231,7 @@ impl Job {
             Self::Recorder => &RECORDER,
             Self::Defrag => &DEFRAG,
             Self::Metrics => &METRICS,
+            Self::Autopilot => &AUTOPILOT,
         }
     }
 
@@ -246,7 +270,10 @@ impl Job {
     /// What messages call it.
     #[must_use]
     pub fn title(self) -> String {
-        format!("the {}{}", if self.is_service() { "" } else { "scheduled " }, self.spec().noun)
+        match self {
+            Self::Recorder | Self::Autopilot => format!("the {}", self.spec().name),
+            _ => format!("the scheduled {}", self.spec().noun),
+        }
     }
 
     /// Whether a host with these files has it, or had it.

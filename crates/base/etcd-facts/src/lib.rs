@@ -3,6 +3,8 @@
 //! Fields that affect a decision have no default, so a renamed field is an error instead of a missing value. Serde
 //! would accept a missing `Option` as `None`, which `deserialize_with = "Option::deserialize"` prevents.
 
+/// What the autopilot reports.
+pub mod autopilot;
 /// Facts about backups and restore drills.
 pub mod backup;
 /// What has happened to keys.

@@ -1,8 +1,9 @@
 //! The keys that this collection writes to clusters. A claim is such a key with a lease, so that it expires after its writer has died.
 
 use crate::client::MemberClient;
-use etcd_client::{Compare, CompareOp, PutOptions, ResponseHeader, Txn, TxnOp, TxnResponse};
+use etcd_client::{Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp, TxnResponse};
 use etcd_errors::{Failure, refused};
+use std::collections::BTreeMap;
 use std::time::Duration;
 use tonic::Code;
 
@@ -11,6 +12,29 @@ pub const PREFIX: &str = "/quorum.etcd/";
 
 /// The prefix of the keys through which members agree on a backup. While one runs, `claim` names its member.
 pub const BACKUPS: &str = "/quorum.etcd/backup/";
+
+/// The prefix of the keys through which the autopilots of a cluster agree on who tells a finding.
+pub const AUTOPILOT: &str = "/quorum.etcd/autopilot/";
+
+/// A claim that exists.
+#[derive(Clone, Debug)]
+pub struct StoredClaim {
+    /// The value of its key.
+    pub holder: String,
+    /// Its lease.
+    pub lease: i64,
+}
+
+/// The claims with this prefix, by the rest of their keys.
+pub async fn list(client: &MemberClient, prefix: &str) -> Result<BTreeMap<String, StoredClaim>, Failure> {
+    let options = GetOptions::new().with_prefix();
+    let found = client.call("list the claims", async |mut etcd| etcd.get(prefix, Some(options.clone())).await).await?;
+    let entry = |key: &KeyValue| {
+        let claim = StoredClaim { holder: key.value_str().ok()?.to_owned(), lease: key.lease() };
+        Some((key.key_str().ok()?.strip_prefix(prefix)?.to_owned(), claim))
+    };
+    Ok(found.kvs().iter().filter_map(entry).collect())
+}
 
 /// A successful claim.
 #[derive(Clone, Copy, Debug)]

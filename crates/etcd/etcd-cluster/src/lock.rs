@@ -12,5 +12,5 @@ mod renewed;
 pub mod reserved;
 
 pub use acquire::{Acquired, unavailable_warning, until_free};
-pub use holder::Purpose;
+pub use holder::{Purpose, operation};
 pub use renewed::{Lock, acquire};

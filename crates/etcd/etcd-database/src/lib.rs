@@ -22,6 +22,7 @@ pub mod member;
 /// Values as text.
 pub mod objects;
 pub mod packing;
+mod reclaimable;
 pub mod remains;
 mod seal;
 #[cfg(test)]
@@ -38,6 +39,7 @@ pub use damage::{Damage, read_file};
 pub use fingerprint::{Access, Fingerprint, Permission, PermissionType};
 pub use keys::{Stored, StoredKeys, read_compacted, read_keys, read_parts, walk_changes};
 pub use load::Loader;
+pub use reclaimable::Reclaimable;
 pub use seal::{SEAL_LENGTH, Seal};
 pub use verify::{
     SnapshotDefect, VerifiedFile, count_members_ever, is_other_file, read_applied, read_authentication,

@@ -36,6 +36,8 @@ pub const NAMES: &[&str] = &[
     "etcd-defrag.timer",
     "etcd-metrics.service",
     "etcd-metrics.timer",
+    "etcd-autopilot.service",
+    "etcd-autopilot.timer",
 ];
 
 fn source(name: &str) -> Option<&'static str> {

@@ -32,5 +32,7 @@ pub mod running;
 pub mod startup;
 /// What starts and stops a member: a unit of systemd, or a static pod.
 pub mod supervisor;
+/// Keeps repairs of the autopilot and tasks apart.
+pub mod tasks;
 /// The file of the member's unit.
 pub mod unit_file;

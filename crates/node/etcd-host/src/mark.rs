@@ -6,6 +6,7 @@
 use crate::release::{CURRENT, PROGRAMS, Releases};
 use crate::unit_file::HEADER;
 use etcd_errors::{Force, Refusal, refusal};
+use etcd_facts::autopilot::RECEIVERS_FILE;
 use etcd_facts::{ForeignFile, Found, Job, Object, Part, clock};
 use etcd_os::programs;
 use itertools::Itertools;
@@ -54,6 +55,7 @@ const UNIT: &str = "etc/systemd/system/etcd.service";
 const CONFIG: &str = "etc/etcd/etcd.conf";
 const PROGRAM: &str = "usr/local/bin/quorum-etcd";
 const BACKUP: &str = "etc/systemd/system/etcd-backup.service";
+const AUTOPILOT: &str = "etc/systemd/system/etcd-autopilot.service";
 
 /// The other directories in which systemd looks for units.
 const OTHER_UNITS: [&str; 7] = [
@@ -105,6 +107,7 @@ static KNOWN: LazyLock<Vec<Known>> = LazyLock::new(|| {
         commented("etc/profile.d/etcdctl.sh", Part::Environment),
         file(PROGRAM, Part::Program, Mark::Program, &[]),
         file(etcd_facts::BACKUP_CREDENTIALS, Part::Job(Job::Backup), Mark::Array, &[BACKUP]),
+        file(RECEIVERS_FILE, Part::Job(Job::Autopilot), Mark::Keys(&["notify", "heartbeat_url"]), &[AUTOPILOT]),
         commented("etc/systemd/system/etcd.service.d/restore.conf", Part::Restore),
     ];
     let certificates = ["ca.crt", "server.crt", "server.key", "peer-ca.crt", "peer.crt", "peer.key"].map(certificate);

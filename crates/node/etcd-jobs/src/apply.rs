@@ -2,7 +2,7 @@
 
 use crate::installed::InstalledJobs;
 use crate::plan::{JobHost, Plan, compare};
-use crate::{node_exporter, recorder};
+use crate::{autopilot, node_exporter, recorder};
 use etcd_errors::Failure;
 use etcd_facts::{Context, Job, JobMember, JobRun, Jobs, Outcome, Presence};
 use etcd_files::WrittenFiles;
@@ -19,6 +19,7 @@ pub struct HostJobsRequest {
     jobs: Box<Jobs>,
     inherited: InstalledJobs,
     credentials: Option<SecretString>,
+    receivers: Option<SecretString>,
     root_password: Option<SecretString>,
 }
 
@@ -34,11 +35,12 @@ pub struct JobsReport {
 
 /// Installs, updates and removes jobs or, in check mode, predicts that.
 pub fn apply(request: HostJobsRequest, context: &Context) -> Result<Outcome<JobsReport>, Failure> {
-    let HostJobsRequest { jobs, inherited, credentials, root_password } = request;
+    let HostJobsRequest { jobs, inherited, credentials, receivers, root_password } = request;
     let host = JobHost {
         has_other_installer: observe(&jobs.member)?.has_other_installer(),
         root_password: root_password.as_ref().map(ExposeSecret::expose_secret),
         credentials: credentials.as_ref().map(ExposeSecret::expose_secret),
+        receivers: receivers.as_ref().map(ExposeSecret::expose_secret),
         inherited,
     };
     let plans = compare(&jobs, &host);
@@ -136,6 +138,22 @@ fn restart_readers(base: Job) -> Result<(), Failure> {
 /// Whether the member has a process. A host may get its jobs before its member, or while that is down.
 fn runs(member: &JobMember) -> Result<bool, Failure> {
     Ok(observe(member)?.process().is_some())
+}
+
+/// The member from whose host a test message is sent, and the receivers of the inventory.
+#[derive(Debug, Deserialize)]
+pub struct TestMessageRequest {
+    jobs: Box<Jobs>,
+    receivers: Option<SecretString>,
+}
+
+/// Sends a test message to the receivers that a run would install. In check mode, it only checks their URLs.
+pub fn send_test_message(request: &TestMessageRequest, context: &Context) -> Result<Outcome<()>, Failure> {
+    let receivers = autopilot::receivers(request.receivers.as_ref().map(ExposeSecret::expose_secret))?;
+    if !context.check_mode {
+        receivers.test(&request.jobs.cluster, &request.jobs.member.member)?;
+    }
+    Ok(Outcome::of(false, ()))
 }
 
 /// Removes all jobs or, in check mode, predicts that.

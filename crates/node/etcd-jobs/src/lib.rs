@@ -7,6 +7,8 @@
 
 /// Installs, updates and removes jobs.
 mod apply;
+/// What the autopilot needs beyond its row of the table.
+mod autopilot;
 /// What backups need beyond their row of the table.
 mod backup;
 /// The files and units of a job.
@@ -22,7 +24,8 @@ mod recorder;
 /// The settings of a job.
 mod settings;
 
-pub use apply::{HostJobsRequest, JobsReport, apply, remove_all};
+pub use apply::{HostJobsRequest, JobsReport, TestMessageRequest, apply, remove_all, send_test_message};
+pub use autopilot::installed_receivers;
 pub use etcd_backup_program::{look_for_bases, storage};
 pub use installed::{InstalledJobs, timers};
 pub use plan::{JobHost, differences};

@@ -2,7 +2,7 @@
 
 use crate::installed::InstalledJobs;
 use crate::settings::{Settings, Values};
-use crate::{backup, files, node_exporter};
+use crate::{autopilot, backup, files, node_exporter};
 use etcd_errors::{Code, Failure};
 use etcd_facts::{Context, DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE, Presence};
 use etcd_files::{FilesRequest, Prepared, WrittenFiles};
@@ -20,6 +20,8 @@ pub struct JobHost<'a> {
     pub root_password: Option<&'a str>,
     /// `etcd_backup_credentials` as JSON, unless it is empty.
     pub credentials: Option<&'a str>,
+    /// Those of `etcd_notify` and `etcd_heartbeat_url` that are set, as JSON.
+    pub receivers: Option<&'a str>,
     /// The files of other members, for a host that joins or has lost some.
     pub inherited: InstalledJobs,
 }
@@ -71,7 +73,7 @@ fn lost(desired: &DesiredJob, known: &InstalledJobs) -> Option<PathBuf> {
 pub(crate) fn compare(jobs: &Jobs, host: &JobHost<'_>) -> Vec<(Job, Result<Plan, Failure>)> {
     let own = InstalledJobs::read();
     let known = own.or_inherited(&host.inherited);
-    let jobs = &known.with_defaults(jobs, host.has_other_installer);
+    let jobs = &autopilot::named_by_receivers(known.with_defaults(jobs, host.has_other_installer), host.receivers);
     let mut plans = Vec::new();
     let removed = jobs.desired.iter().rev().filter(|desired| desired.presence == Presence::Absent);
     for job in removed.map(|desired| desired.job) {
@@ -181,6 +183,9 @@ impl Installation<'_> {
         if self.has_destinations(settings) {
             needed.extend(backup::credentials(self.host.credentials, settings)?);
         }
+        if job == Job::Autopilot {
+            needed.extend(autopilot::receivers_file(self.host.receivers)?);
+        }
         set.files.splice(..0, needed);
         Ok(set)
     }
@@ -209,6 +214,7 @@ impl Plan {
     pub(crate) fn removal(job: Job, installed: &InstalledJobs, with_settings: bool) -> Result<Self, Failure> {
         let mut set = files::absent(job, installed, with_settings);
         set.files.splice(..0, (with_settings && job.spec().base == Job::Backup).then(File::no_backup_credentials));
+        set.files.splice(..0, (job == Job::Autopilot).then(File::no_receivers));
         let files = set.prepare(&Context::default())?;
         let differences = Vec::from_iter((!files.changes().is_empty()).then_some(Difference::Obsolete));
         Ok(Self { job, values: None, with_settings, files, differences, warnings: Vec::new() })

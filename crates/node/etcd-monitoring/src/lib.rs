@@ -4,7 +4,7 @@
 //! The user's configuration file gets marked entries, and is otherwise kept byte for byte. Nothing is replaced before the server's own
 //! validator has accepted it.
 //!
-//! The rules and the dashboard are in `alerts/`. This crate must not install or restart a server.
+//! The rules and the dashboard are in `alerts/`, and the autopilot's messages in `notify/`. This crate must not install or restart a server.
 
 /// The alerting rules and the dashboard.
 pub mod alerts;
@@ -20,6 +20,8 @@ mod jobs;
 mod json;
 /// Whether a loaded rule is the one in its file.
 mod loaded;
+/// Messages to webhooks.
+pub mod notify;
 /// What one server needs.
 mod plan;
 /// The series that the rules select.

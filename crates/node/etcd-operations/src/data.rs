@@ -10,7 +10,7 @@ use etcd_local::storage::{self, DataLock, Disposal, DisposalRequest, ObservedDat
 use etcd_os::systemd;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The options.
 #[derive(Debug, Deserialize)]
@@ -93,6 +93,22 @@ pub fn run(params: DataParams, context: &Context) -> Result<Outcome<DataReport>,
         Err(failure) => return Err(failure),
     }
     Ok(outcome)
+}
+
+/// Renames the data of a stopped member of this cluster, also if it cannot be read. Returns its new path, if there was any.
+pub(crate) fn rename(data_dir: &Path, wal_dir: Option<&Path>, cluster_id: u64) -> Result<Option<PathBuf>, Failure> {
+    let params = DataParams {
+        data_dir: data_dir.to_owned(),
+        wal_dir: wal_dir.map(Path::to_owned),
+        state: DataState::Renamed,
+        rename_time: None,
+        member_id: None,
+        cluster_id: Some(hex(cluster_id)),
+        unit: etcd_host::supervisor::USUAL_UNIT.into(),
+        force: true,
+        predicted: Vec::new(),
+    };
+    Ok(run(params, &Context::default())?.values.data.moved_to)
 }
 
 /// Parses an ID in the format of etcdctl.

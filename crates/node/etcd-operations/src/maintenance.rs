@@ -19,6 +19,8 @@ mod plan;
 mod recount;
 /// Which members are defragmented, and whether their disks have room for it.
 mod room;
+/// Single operations, for a caller that decides on each.
+pub mod steps;
 
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
@@ -28,6 +30,9 @@ use itertools::Itertools;
 use metrics::Metrics;
 use plan::Operations;
 use serde::{Deserialize, Serialize};
+
+/// The operation in the cluster's lock while a member is defragmented.
+pub const DEFRAGMENTATION: &str = "defragmentation";
 
 /// The options.
 #[derive(Debug, Deserialize)]

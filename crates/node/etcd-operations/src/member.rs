@@ -17,6 +17,8 @@ mod plan_tests;
 /// etcd's refusals to change the member list.
 #[doc(hidden)] // Public for tests/live.
 pub mod rejection;
+/// The changes of the member list with which a member is replaced.
+pub(crate) mod rejoining;
 /// The result.
 mod report;
 

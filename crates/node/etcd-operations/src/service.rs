@@ -30,6 +30,8 @@ pub mod quorum;
 pub mod reboot;
 /// The record of the member that serves.
 mod record;
+/// A new member in the place of the host's own.
+pub mod replacement;
 /// The result.
 mod report;
 /// The steps of a plan.

@@ -9,5 +9,7 @@ mod client;
 pub mod crypto;
 /// Verification of the certificates of servers.
 pub mod trust;
+/// Calls of webhooks.
+pub mod webhook;
 
 pub use client::{HttpClient, Response, root_cause};

@@ -6,6 +6,8 @@
 //! To add a check, give it a variant of [`Check`] and a line in `make_all`, both in `checks.rs`, and write its function in the file
 //! of its topic, with its next step. A check that needs the inventory goes into `status/needs.rs` instead.
 
+/// What the autopilots report.
+mod autopilot;
 /// Backups, and the timers of jobs.
 mod backups;
 /// The list of checks, and their findings.

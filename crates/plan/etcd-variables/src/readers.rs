@@ -108,7 +108,14 @@ const SETTINGS: &[Row] = &[
     (&["etcd_fetch_dir"], &[FETCH, UPGRADE]),
     (&["etcd_maintain_", "etcd_reboot_"], &[tagged("etcd_maintain", "etcd_reboot")]),
     (
-        &["etcd_monitoring", "etcd_monitor_", "etcd_node_exporter_port"],
+        &[
+            "etcd_autopilot",
+            "etcd_heartbeat_url",
+            "etcd_monitoring",
+            "etcd_monitor_",
+            "etcd_node_exporter_port",
+            "etcd_notify",
+        ],
         &[all("etcd_monitor"), ETCD, STATUS, RECOVER, ADOPT],
     ),
     (&["etcd_quota_backend_bytes"], &[ETCD, STATUS, RECOVER, ADOPT, UPGRADE, MAINTAIN, RESTORE]),

@@ -1,9 +1,9 @@
 //! `status`: health and findings, with the exit codes of Nagios.
 
 /// The facts that the endpoints give.
-mod endpoints;
+pub(super) mod endpoints;
 /// The facts that this machine gives.
-mod machine;
+pub(super) mod machine;
 
 use crate::output::unless_closed;
 use crate::run::Run;

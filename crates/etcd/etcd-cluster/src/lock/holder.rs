@@ -21,6 +21,11 @@ pub struct Purpose<'a> {
     pub avoid: &'a [String],
 }
 
+/// The operation for which the lock is held. `None` if it is free.
+pub async fn operation(client: &MemberClient) -> Result<Option<String>, Failure> {
+    Ok(Holder::read(client).await?.map(|holder| holder.operation))
+}
+
 /// The run that holds the lock.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(default)]

@@ -5,6 +5,7 @@ use etcd_catalog::Lineage;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_database::member;
+use etcd_facts::autopilot::AUTOPILOT_STATUS;
 use etcd_facts::backup::{BACKUP_STATUS, Backup, CHOSEN_DRILL, DRILL_STATUS, DRILLED_COPIES, Drill};
 use etcd_facts::{
     Backups, Data, DataState, Fact, Facts, Installed, MemberRecord, StoppedMember, Supervised, clock, hex,
@@ -139,6 +140,7 @@ impl Host {
             schedules: reads_schedules.then(etcd_scheduled::InstalledJobs::read).unwrap_or_default().0,
             clock: clock::now().as_second(),
             backups: backups(params, &self.data),
+            autopilot: params.timers.then(|| recorded(Path::new(AUTOPILOT_STATUS))).flatten(),
             ..self.facts
         }
     }

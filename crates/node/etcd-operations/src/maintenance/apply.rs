@@ -59,7 +59,7 @@ impl Completed {
 pub(crate) struct Maintenance<'a> {
     session: &'a Session,
     requested: &'a Operations,
-    view: ClusterView,
+    pub(super) view: ClusterView,
     client: MemberClient,
     disks: Disks<'a>,
     /// A lock that cannot be acquired causes only one warning.
@@ -89,7 +89,7 @@ impl<'a> Maintenance<'a> {
     /// Predicts the changes. How much space a compaction frees is unknown before it runs.
     pub(crate) async fn predict(&mut self) -> Result<(), Failure> {
         if self.requested.compact {
-            self.done.compacted = compaction::target(&self.client, &mut self.done.warnings).await?;
+            self.done.compacted = compaction::target(&self.client, i64::MAX, &mut self.done.warnings).await?;
         }
         if self.requested.defragment {
             for member in &self.view.members {
@@ -113,7 +113,7 @@ impl<'a> Maintenance<'a> {
 
     pub(crate) async fn run(&mut self) -> Result<(), Failure> {
         if self.requested.compact {
-            self.compact().await?;
+            self.compact(i64::MAX).await?;
         }
         if self.requested.defragment {
             for id in plan::turns(&self.view) {
@@ -148,8 +148,11 @@ impl<'a> Maintenance<'a> {
         self.disks.selects(member) && (self.requested.compact || wasteful)
     }
 
-    async fn compact(&mut self) -> Result<(), Failure> {
-        let Some(revision) = compaction::target(&self.client, &mut self.done.warnings).await? else { return Ok(()) };
+    /// Compacts at the newest safe revision that is not after `limit`.
+    pub(super) async fn compact(&mut self, limit: i64) -> Result<(), Failure> {
+        let Some(revision) = compaction::target(&self.client, limit, &mut self.done.warnings).await? else {
+            return Ok(());
+        };
         // With this option, etcd answers only after the compaction is completed.
         let options = CompactionOptions::new().with_physical();
         let compact = async |mut etcd: Client| etcd.compact(revision, Some(options.clone())).await;
@@ -176,7 +179,7 @@ impl<'a> Maintenance<'a> {
     }
 
     /// Defragments a member, if all members serve, and waits until all serve again.
-    async fn defragment(&mut self, id: u64, again: bool) -> Result<(), Failure> {
+    pub(super) async fn defragment(&mut self, id: u64, again: bool) -> Result<(), Failure> {
         self.view = self.until_all_serve(id).await?;
         let Some(member) = self.view.member(id).filter(|member| again || self.is_due(member)) else { return Ok(()) };
         let before = sizes(member);
@@ -232,7 +235,7 @@ impl<'a> Maintenance<'a> {
     /// Claims the lock to take a member down. A cluster without space accepts no claims, and is defragmented anyway.
     async fn lock(&self, member: &MemberView) -> Result<Acquired<Lock>, Failure> {
         let label = member.label();
-        let purpose = Purpose { operation: "defragmentation", member: &label, avoid: &member.client_urls };
+        let purpose = Purpose { operation: super::DEFRAGMENTATION, member: &label, avoid: &member.client_urls };
         let others = self.view.members.iter().flat_map(|member| &member.client_urls);
         match lock::acquire(&self.session.beside(others), purpose).await? {
             Acquired::Unavailable { reason, serves: false } => Err(reason),
@@ -257,7 +260,7 @@ impl<'a> Maintenance<'a> {
         Ok(answer.alarms().iter().filter_map(|raised| Some((raised.member_id(), requested(raised.alarm())?))).collect())
     }
 
-    async fn disarm(&mut self) -> Result<(), Failure> {
+    pub(super) async fn disarm(&mut self) -> Result<(), Failure> {
         (self.view, self.client) = find_leader(self.session).await?;
         for (member, alarm) in self.raised().await? {
             if alarm == Alarm::Nospace {

@@ -11,9 +11,13 @@ use std::collections::BTreeSet;
 /// How many of the newest revisions are read, in turn, until one is safe. Nearly always, the newest one is.
 const DEPTHS: [i64; 3] = [1, 16, 1000];
 
-/// Where to compact. `None` if no revision since the last compaction is safe, or there is none. A warning says why history is left.
-pub(super) async fn target(client: &MemberClient, warnings: &mut Vec<String>) -> Result<Option<i64>, Failure> {
-    let newest = revision_of_read(client, 0).await?.unwrap_or(0);
+/// Where to compact, and not after `limit`. `None` if no revision since the last compaction is safe, or there is none. A warning says why history is left.
+pub(super) async fn target(
+    client: &MemberClient,
+    limit: i64,
+    warnings: &mut Vec<String>,
+) -> Result<Option<i64>, Failure> {
+    let newest = revision_of_read(client, 0).await?.unwrap_or(0).min(limit);
     // The first revision has no changes, and a watch would wait for them for ever. So has one that a restore has marked as compacted.
     if newest < 2 || revision_of_read(client, newest - 1).await?.is_none() {
         return Ok(None);

@@ -3,7 +3,7 @@
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view;
 use etcd_errors::Failure;
-use etcd_facts::Host;
+use etcd_facts::{Host, JobMember};
 use etcd_host::facts::{self, MemberPaths};
 use etcd_host::running::{StartedSettings, StartupFiles};
 use etcd_local::datadir::{self, DataDir};
@@ -12,7 +12,7 @@ use serde::Deserialize;
 use std::path::PathBuf;
 
 /// The host's own member. The first endpoint of its connection is its own.
-#[derive(Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize)]
 pub struct LocalMember {
     #[serde(flatten)]
     pub(super) connection: Connection,
@@ -28,6 +28,20 @@ pub struct LocalMember {
 }
 
 impl LocalMember {
+    /// The member that the settings of a job describe.
+    #[must_use]
+    pub fn of_job(own: &JobMember, connection: Connection) -> Self {
+        Self {
+            connection,
+            files: StartupFiles::default(),
+            binary: own.etcd.clone(),
+            host: own.member.clone(),
+            data_dir: own.data_dir.clone(),
+            wal_dir: own.wal_dir.clone(),
+            force: false,
+        }
+    }
+
     /// The configuration of the running process.
     pub(super) fn started(&self) -> StartedSettings {
         StartedSettings::read(&self.files)

@@ -56,6 +56,31 @@ pub struct ServiceParams {
     pub(super) downgrade: bool,
 }
 
+impl ServiceParams {
+    /// The options that start a member, and wait until it serves.
+    pub(super) fn starting(member: LocalMember, initial_cluster: Option<String>) -> Self {
+        Self {
+            member,
+            name: etcd_host::supervisor::USUAL_UNIT.into(),
+            state: Desired::Started,
+            restart_when: RestartWhen::Needed,
+            enabled: true,
+            wait: true,
+            kill: false,
+            keep_unit: true,
+            initial_cluster,
+            serving_config: None,
+            predicted: Vec::new(),
+            version: None,
+            release_dir: PathBuf::new(),
+            bin_dir: PathBuf::new(),
+            check_v2_store: false,
+            delete_v2_store: false,
+            downgrade: false,
+        }
+    }
+}
+
 /// The service of a member in one call: the options, and the supervisor that carries them out.
 #[derive(derive_more::Deref)]
 pub(super) struct Service<'a> {

@@ -125,15 +125,16 @@ pub(crate) fn differs(observed: &Observed, job: Job) -> bool {
     observed.job_differences.iter().any(|(other, _)| *other == job)
 }
 
-/// The host's refusal of a destination for unencrypted copies, if the difference is that.
-pub(crate) fn exposure(difference: &Difference) -> Option<&str> {
+/// The code and the cause of a host's refusal that ends any run: a destination for unencrypted copies, or an invalid receiver. As a
+/// warning, like other problems of jobs, it would leave a green run without copies or messages.
+pub(crate) fn refusing(difference: &Difference) -> Option<(Code, &str)> {
     let Difference::Blocked { cause, code, .. } = difference else { return None };
-    (*code == Some(Code::UnencryptedCopies)).then_some(cause)
+    code.filter(|code| matches!(code, Code::UnencryptedCopies | Code::InvalidReceiver)).zip(Some(cause))
 }
 
 /// Whether the plan warns of a difference that the run leaves. If the host has other changes, their step reports a blocked job.
 pub(crate) fn remains(observed: &Observed, _: Job, difference: &Difference) -> bool {
-    let is_blocked = matches!(difference, Difference::Blocked { .. }) && exposure(difference).is_none();
+    let is_blocked = matches!(difference, Difference::Blocked { .. }) && refusing(difference).is_none();
     matches!(difference, Difference::Unlisted(_)) || is_blocked && changes("", observed).is_empty()
 }
 

@@ -45,6 +45,8 @@ pub enum Check {
     Jobs,
     /// The recorders keep up, without gaps.
     Recording,
+    /// The autopilots can make the repairs that are needed, and their messages arrive.
+    Autopilot,
     /// Authentication is enabled and works.
     Logins,
     /// Disks and network are fast enough.
@@ -154,6 +156,7 @@ impl<'a> Checks<'a> {
         self.backups();
         self.jobs();
         self.recording();
+        self.autopilot();
 
         if self.inventory.is_none() {
             for code in Check::OF_INVENTORY {

@@ -3,6 +3,7 @@
 use super::limits::{CERTIFICATE_WARNING_DAYS, DefragLimits, SECONDS_PER_DAY};
 use super::members::{MemberStatus, row};
 use crate::common::disk_space::MemberDisks;
+use etcd_facts::autopilot::AutopilotStatus;
 use etcd_facts::{Backups, Fact, Facts, Hashes, Live, Timer};
 use std::collections::BTreeMap;
 
@@ -93,6 +94,8 @@ pub struct HostFacts {
     pub backups: Option<Backups>,
     /// Its scheduled jobs. `None` if they were not read.
     pub timers: Option<Vec<Timer>>,
+    /// What its autopilot reports.
+    pub autopilot: Option<AutopilotStatus>,
 }
 
 impl HostFacts {
@@ -105,6 +108,7 @@ impl HostFacts {
             serving: facts.serving,
             backups: facts.backups.clone(),
             timers: facts.timers.clone(),
+            autopilot: facts.autopilot.clone(),
         }
     }
 }

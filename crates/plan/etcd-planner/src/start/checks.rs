@@ -51,7 +51,7 @@ impl ClusterStart<'_> {
         findings.problems.extend(self.outdated_password());
         authorities::check_rotation(self, findings);
         self.check_firewalls(findings);
-        findings.problems.extend(self.exposed_copies());
+        findings.problems.extend(self.refused_jobs());
         if self.scope.starts {
             findings.problems.extend(self.unprotected());
             findings.problems.extend(self.incomplete());

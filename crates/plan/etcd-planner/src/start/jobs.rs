@@ -29,18 +29,19 @@ impl ClusterStart<'_> {
         (self.starts_late(member) || self.bootstraps(member, observed)) && member.jobs_on.is_empty()
     }
 
-    /// Refuses new destinations for unencrypted copies. As a warning, like other problems of jobs, it would leave a green run without them.
-    pub(super) fn exposed_copies(&self) -> Vec<Refusal> {
+    /// The refusals of jobs that end the run.
+    pub(super) fn refused_jobs(&self) -> Vec<Refusal> {
         // A host that joins with -l gets the installed destinations from members that it has not seen.
-        let can_tell = |observed: &Observed| observed.has_job(Job::Backup) || self.has_all_hosts();
-        let hosts = self.seen.iter().filter(|(_, observed)| self.scope.steps.jobs && can_tell(observed));
-        let causes = hosts.flat_map(|(host, observed)| {
-            observed.job_differences.iter().filter_map(|(_, difference)| Some((jobs::exposure(difference)?, *host)))
+        let can_tell = |observed: &Observed, code| {
+            code != Code::UnencryptedCopies || observed.has_job(Job::Backup) || self.has_all_hosts()
+        };
+        let causes = self.seen.iter().filter(|_| self.scope.steps.jobs).flat_map(|(host, observed)| {
+            let refused = observed.job_differences.iter().filter_map(|(_, difference)| jobs::refusing(difference));
+            refused.filter(move |(code, _)| can_tell(observed, *code)).map(|refusal| (refusal, *host))
         });
 
-        let refusal = |(cause, hosts): (&str, Vec<&str>)| {
-            Refusal::new(Code::UnencryptedCopies, hosts.join(","), cause.to_owned())
-        };
+        let refusal =
+            |((code, cause), hosts): ((Code, &str), Vec<&str>)| Refusal::new(code, hosts.join(","), cause.to_owned());
         grouped(causes).into_iter().map(refusal).collect()
     }
 

@@ -30,12 +30,23 @@ pub(super) async fn collect(session: &Session) -> Result<Evidence, Failure> {
     }
 
     let mut evidence = survey.evidence(&view);
-    add_certificates(session, &mut evidence).await;
+    Box::pin(add_certificates_and_backup(session, &view, &mut evidence)).await;
     if evidence.serves == Some(true) {
-        evidence.hosts.extend(Box::pin(recorded_backup(session, &view)).await);
         evidence.hashes = Box::pin(etcd_observed::hashes::compare(session, &view, &[Scratch::parent()])).await.into();
     }
     Ok(evidence)
+}
+
+/// Adds the certificates that the members present, and the last backup that they have recorded.
+pub(in crate::commands) async fn add_certificates_and_backup(
+    session: &Session,
+    view: &ClusterView,
+    evidence: &mut Evidence,
+) {
+    add_certificates(session, evidence).await;
+    if evidence.serves == Some(true) {
+        evidence.hosts.extend(Box::pin(recorded_backup(session, view)).await);
+    }
 }
 
 /// What the endpoints have answered, one by one.

@@ -12,7 +12,7 @@ use std::path::Path;
 const NAME: &str = "this host";
 
 /// `is_own` is whether the endpoints are those of this host's member.
-pub(super) fn add(evidence: &mut Evidence, connection: &Connection, is_own: bool) {
+pub(in crate::commands) fn add(evidence: &mut Evidence, connection: &Connection, is_own: bool) {
     evidence.certificates.extend(client_certificate(connection));
 
     let processes = running().unwrap_or_default();

@@ -3,7 +3,7 @@
 use crate::metrics::memory::Memory;
 use crate::metrics::settings::Settings;
 use etcd_facts::{Facts, Urgency};
-use etcd_planner::health::{CertificateExpiry, Check, Evidence, HealthReport, HostFacts, MemberDisks};
+use etcd_planner::health::{Check, Evidence, HealthReport};
 use std::collections::BTreeMap;
 
 /// The level of each check's worst finding: 0 for none, 1 for a note, 2 for a warning, and 3 if it is critical. A check without a
@@ -23,25 +23,8 @@ fn level(status: &HealthReport, code: Check) -> Option<u8> {
 }
 
 fn evidence(settings: &Settings, facts: &Facts, memory: &Memory) -> Evidence {
-    let member = &settings.own.member;
     let mut evidence = Evidence::of_cluster(settings.cluster.clone(), facts.cluster.clone(), &BTreeMap::new());
     evidence.hashes = memory.hashes.clone().ok_or("another host compares them").into();
-    evidence.hosts = vec![HostFacts::of(member, facts)];
-    evidence.has_all_hosts = evidence.members.len() == 1;
-
-    for (kind, expiry) in settings.expiries() {
-        let end = expiry.certificate.min(expiry.authority.unwrap_or(i64::MAX));
-        evidence.certificates.push(CertificateExpiry::at(format!("{member} ({kind})"), end, facts.clock));
-    }
-    if let Some(space) = facts.space {
-        evidence.add_disk(MemberDisks {
-            member: member.clone(),
-            host: member.clone(),
-            data_dir: settings.own.data_dir.display().to_string(),
-            wal_dir: settings.own.wal_dir.as_ref().map(|path| path.display().to_string()),
-            space,
-            large_wal: facts.host.large_wal,
-        });
-    }
+    settings.add_host(&mut evidence, facts);
     evidence
 }

@@ -89,8 +89,9 @@ mod tests {
     #[test]
     fn the_files_of_earlier_releases_load() {
         for file in etcd_releases::written("etc/etcd/metrics.json").unwrap() {
-            let mut settings = Settings::read(&file).unwrap().unwrap();
-            settings.status_dir = file.ancestors().nth(3).unwrap().join(settings.status_dir.strip_prefix("/").unwrap());
+            let mut settings: Settings = crate::member::read(&file).unwrap();
+            settings.member.status_dir =
+                file.ancestors().nth(3).unwrap().join(settings.status_dir.strip_prefix("/").unwrap());
             assert!(Memory::read(&settings).checked_at > 0, "{}", file.display());
         }
     }

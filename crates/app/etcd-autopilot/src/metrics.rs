@@ -13,7 +13,7 @@ mod settings;
 use clap::Parser;
 use etcd_errors::Failure;
 use etcd_facts::clock;
-use etcd_os::files::{unread, write_public};
+use etcd_os::files::write_public;
 use memory::Memory;
 use settings::{Extent, Settings};
 use std::ffi::OsString;
@@ -35,12 +35,12 @@ struct Arguments {
 /// Runs the program with its command-line arguments.
 pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
     let arguments = Arguments::parse_from(std::iter::once(NAME.into()).chain(words));
-    crate::exit_code(export(&arguments.config).map_err(|failure| format!("{NAME}: {failure}")))
+    crate::exit_code(NAME, export(&arguments.config))
 }
 
 /// A cluster that is down is a result, and no failure.
 fn export(path: &Path) -> Result<(), Failure> {
-    let settings = Settings::read(path)?.ok_or_else(|| unread(path, "it does not exist"))?;
+    let settings: Settings = crate::member::read(path)?;
     let mut memory = Memory::read(&settings);
     let facts = settings.observe(Extent::default())?;
     memory.note_learners(&facts, &settings.own.learners, clock::now().as_second());

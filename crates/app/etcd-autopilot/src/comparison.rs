@@ -1,0 +1,112 @@
+//! When the members' data is compared. That reads all of it, so it happens at an interval, and when there is a reason to doubt a member.
+
+use crate::claims::Claims;
+use crate::is_within;
+use crate::observation::{Observation, ObservedCluster};
+use crate::settings::AutopilotSettings;
+use etcd_cluster::block_on;
+use etcd_errors::Failure;
+use etcd_facts::{AlarmKind, Hashes, clock};
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+
+/// The claim of a host that has found a difference. It makes the others compare, because each host repairs only its own member.
+const DIFFERENCE: &str = "difference";
+/// The seconds between comparisons while there is a doubt.
+const DOUBT_INTERVAL_SECONDS: i64 = 300;
+const TIMEOUT: Duration = Duration::from_secs(1800);
+
+/// The last comparison of this host, and its circumstances.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Comparison {
+    /// Its result. One that has failed leaves the earlier result.
+    pub hashes: Option<Hashes>,
+    at: i64,
+    /// The voters that served.
+    voters: Vec<u64>,
+    /// The process of this host's member. Its data may have been changed while none ran.
+    process: Option<String>,
+    /// Whether an alarm or another host had raised a doubt.
+    was_doubted: bool,
+}
+
+impl Comparison {
+    pub(crate) fn has_difference(&self) -> bool {
+        self.hashes.as_ref().is_some_and(|hashes| !hashes.agree())
+    }
+
+    /// Compares the members if that is due.
+    pub(crate) fn update(&mut self, settings: &AutopilotSettings<'_>, seen: &Observation) {
+        let Some(cluster) = seen.serving() else { return };
+        let claims = Claims { cluster: Some(cluster), sender: &settings.sender };
+        let present = Self {
+            hashes: None,
+            at: seen.now,
+            voters: cluster.view.voters().filter(|member| member.health.is_healthy()).map(|member| member.id).collect(),
+            process: seen.facts.as_ref().filter(|facts| facts.serving).map(|facts| facts.unit.invocation_id.clone()),
+            was_doubted: claims.exists(DIFFERENCE) || cluster.has_alarm(AlarmKind::Corrupt),
+        };
+        let leads =
+            settings.member().is_none() || cluster.member(&settings.sender).map(|own| own.id) == cluster.view.leader;
+
+        if present.voters.len() < 2 {
+            self.hashes = None;
+        } else if self.is_due(&present, settings.hash_interval, leads) {
+            let hashes = compare(settings, cluster).inspect_err(|failure| tracing::debug!("no comparison: {failure}"));
+            *self = Self { hashes: hashes.ok().or(self.hashes.take()), at: clock::now().as_second(), ..present };
+        } else {
+            self.was_doubted &= present.was_doubted;
+            self.process = self.process.take().or(present.process);
+        }
+
+        if self.has_difference() {
+            claims.hold(DIFFERENCE);
+        } else {
+            claims.release(DIFFERENCE);
+        }
+    }
+
+    fn is_due(&self, present: &Self, interval: i64, leads: bool) -> bool {
+        if present.was_doubted || self.has_difference() {
+            let is_new =
+                present.was_doubted && !self.was_doubted && !self.has_difference() || present.voters != self.voters;
+            return is_new || !is_within(DOUBT_INTERVAL_SECONDS, self.at, present.at);
+        }
+        let has_restarted = self.process.is_some() && present.process.is_some() && self.process != present.process;
+        interval > 0 && (has_restarted || leads && !is_within(interval, self.at, present.at))
+    }
+}
+
+/// Compares the voters that serve. It holds up no write.
+pub(crate) fn compare(settings: &AutopilotSettings<'_>, cluster: &ObservedCluster) -> Result<Hashes, Failure> {
+    let data_dir = settings.member().map(|member| member.own.data_dir.clone());
+    let scratch = Vec::from_iter([settings.state_dir.clone()].into_iter().chain(data_dir));
+    block_on(Box::pin(etcd_observed::hashes::compare(&cluster.session(TIMEOUT), &cluster.view, &scratch)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(time: i64, process: &str, was_doubted: bool) -> Comparison {
+        Comparison { hashes: None, at: time, voters: vec![1, 2, 3], process: Some(process.into()), was_doubted }
+    }
+
+    #[test]
+    fn only_the_leader_compares_without_a_reason() {
+        let last = at(1000, "a", false);
+        assert!(!last.is_due(&at(4599, "a", false), 3600, true));
+        assert!(last.is_due(&at(4600, "a", false), 3600, true));
+        assert!(!last.is_due(&at(4600, "a", false), 3600, false));
+        assert!(last.is_due(&at(-9000, "a", false), 3600, true), "the clock was set back");
+    }
+
+    #[test]
+    fn a_restart_and_a_new_doubt_are_reasons() {
+        assert!(at(1000, "a", false).is_due(&at(1060, "b", false), 3600, false));
+        assert!(!at(1000, "a", false).is_due(&at(1060, "b", false), 0, false));
+        assert!(at(1000, "a", false).is_due(&at(1060, "a", true), 0, false));
+        assert!(!at(1000, "a", true).is_due(&at(1060, "a", true), 3600, true));
+    }
+}

@@ -1,0 +1,162 @@
+//! What one look at the cluster and at this host shows, and the findings that follow from it.
+
+use crate::memory::Memory;
+use crate::settings::{AutopilotSettings, AutopilotSite};
+use etcd_cluster::claim::{self, StoredClaim};
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::connection::Session;
+use etcd_cluster::quota::Quotas;
+use etcd_cluster::view::{ClusterView, Health, MemberView};
+use etcd_cluster::{block_on, leader, lock};
+use etcd_errors::{ErrorKind, Failure, Fault};
+use etcd_facts::{AlarmKind, Facts, clock, hex};
+use etcd_observed::info::{self, InfoRequest};
+use etcd_planner::health::{Check, Evidence, Finding, HostFacts};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// The cluster and this host at one moment.
+pub(crate) struct Observation {
+    /// The host's time, in seconds since 1970.
+    pub now: i64,
+    /// The facts of this host, without those of the cluster. `None` if the autopilot has only endpoints.
+    pub facts: Option<Facts>,
+    pub cluster: Result<ObservedCluster, Failure>,
+}
+
+/// A cluster of which at least one member answers.
+pub(crate) struct ObservedCluster {
+    /// It has logged in, which costs a member more than all other questions.
+    session: Session,
+    pub view: ClusterView,
+    /// The quotas that the members report, in bytes, by their IDs.
+    pub quotas: BTreeMap<u64, i64>,
+    /// The claims of the autopilots. `None` if they cannot be read.
+    pub claims: Option<BTreeMap<String, StoredClaim>>,
+    /// The operation for which the cluster's lock is held.
+    pub locked_for: Option<String>,
+}
+
+impl Observation {
+    pub(crate) fn make(settings: &AutopilotSettings<'_>) -> Result<Self, Failure> {
+        let request = settings.member().map(|member| member.request(settings.connection.clone()));
+        let facts = request.map(|request| info::observe(&mut InfoRequest { cluster: false, ..request })).transpose()?;
+        let cluster =
+            Session::new(&settings.connection).and_then(|session| block_on(Box::pin(ObservedCluster::ask(session))));
+        Ok(Self { now: clock::now().as_second(), facts, cluster })
+    }
+
+    /// The cluster, if a member serves.
+    pub(crate) fn serving(&self) -> Option<&ObservedCluster> {
+        self.cluster.as_ref().ok().filter(|cluster| cluster.serving_voter().is_some())
+    }
+
+    /// The findings of the checks of health, the most urgent first.
+    pub(crate) fn findings(&self, settings: &AutopilotSettings<'_>, memory: &Memory) -> Vec<Finding> {
+        let mut evidence = self.evidence(settings);
+        evidence.hashes = memory.comparison.hashes.clone().ok_or("another host compares them").into();
+
+        let rejection = self.rejection();
+        let mut status = memory.status(self.now);
+        status.problems.extend(
+            rejection.map(|cause| format!("cannot query the cluster ({cause}): correct its login or its certificate")),
+        );
+        match evidence.hosts.iter_mut().find(|host| host.name == settings.sender) {
+            Some(host) => host.autopilot = Some(status),
+            None => {
+                let (name, autopilot) = (settings.sender.clone(), Some(status));
+                evidence.hosts.push(HostFacts { name, clock: self.now, autopilot, ..HostFacts::default() });
+            }
+        }
+
+        let mut findings = evidence.status().findings;
+        // A cluster that rejects this client may be well.
+        findings.retain(|finding| rejection.is_none() || finding.code != Check::Leader);
+        findings
+    }
+
+    fn evidence(&self, settings: &AutopilotSettings<'_>) -> Evidence {
+        let cluster = self.cluster.as_ref().ok();
+        let quotas = cluster.iter().flat_map(|cluster| &cluster.quotas).map(|(id, quota)| (hex(*id), *quota)).collect();
+        let mut evidence =
+            Evidence::of_cluster(settings.cluster.clone(), cluster.map(|cluster| cluster.view.facts()), &quotas);
+
+        match (&settings.site, &self.facts, cluster) {
+            (AutopilotSite::Member(member), Some(facts), _) => member.add_host(&mut evidence, facts),
+            (AutopilotSite::Endpoints(add), _, Some(cluster)) => {
+                add(&cluster.session(Duration::from_secs(20)), &cluster.view, &mut evidence)
+            }
+            _ => {}
+        }
+        evidence
+    }
+
+    /// Why the members do not let this client in.
+    fn rejection(&self) -> Option<&str> {
+        let shuts_out = |kind| matches!(kind, ErrorKind::Auth | ErrorKind::Tls);
+        match &self.cluster {
+            Err(failure) => shuts_out(failure.kind).then_some(&failure.msg),
+            Ok(_) if self.serving().is_some() => None,
+            Ok(cluster) => cluster.view.members.iter().find_map(|member| match &member.health {
+                Health::Unhealthy(ErrorKind::Auth, reason) => Some(reason.as_str()),
+                _ => None,
+            }),
+        }
+    }
+}
+
+impl ObservedCluster {
+    /// Waits for an election, as after a transfer of the leadership.
+    async fn ask(session: Session) -> Result<Self, Failure> {
+        let view = Box::pin(leader::find(&session)).await?.view;
+        let mut cluster = Self { session, view, quotas: BTreeMap::new(), claims: None, locked_for: None };
+        let Ok(client) = cluster.client().await else { return Ok(cluster) };
+        cluster.claims = claim::list(&client, claim::AUTOPILOT).await.ok();
+        cluster.locked_for = lock::operation(&client).await.ok().flatten();
+
+        // A member that is down would take its time again.
+        let mut answering = cluster.view.clone();
+        answering.members.retain(|member| member.status.is_some());
+        let quotas = Quotas::observe(&cluster.session(Duration::from_secs(20)), &answering, 0).await.running;
+        cluster.quotas =
+            quotas.into_iter().filter(|(_, quota)| *quota > 0).map(|(id, quota)| (id, quota.cast_signed())).collect();
+        Ok(cluster)
+    }
+
+    /// The same cluster a moment later.
+    pub(crate) fn again(&self) -> Result<Self, Failure> {
+        block_on(Box::pin(Self::ask(self.session(Duration::from_secs(20)))))
+    }
+
+    /// A session that ends after this time.
+    pub(crate) fn session(&self, time: Duration) -> Session {
+        self.session.with_deadline(Instant::now() + time)
+    }
+
+    /// A client for short questions.
+    pub(crate) async fn client(&self) -> Result<MemberClient, Failure> {
+        let url = self.serving_voter().and_then(|member| member.reached_at().first());
+        let url = url.ok_or_else(|| Failure::new(Fault::NoLeader, "no member serves"))?;
+        self.session(Duration::from_secs(10)).connect(url).await
+    }
+
+    pub(crate) fn has_alarm(&self, kind: AlarmKind) -> bool {
+        self.view.alarms().iter().any(|alarm| alarm.kind == kind)
+    }
+
+    /// The member with this name.
+    pub(crate) fn member(&self, name: &str) -> Option<&MemberView> {
+        self.view.members.iter().find(|member| member.name == name)
+    }
+
+    /// The members that run, whether or not they have a leader.
+    pub(crate) fn running(&self) -> impl Iterator<Item = &MemberView> {
+        let lacks_leader = |member: &MemberView| matches!(member.health, Health::Unhealthy(ErrorKind::NoLeader, _));
+        self.view.members.iter().filter(move |member| member.status.is_some() || lacks_leader(member))
+    }
+
+    fn serving_voter(&self) -> Option<&MemberView> {
+        self.view.voters().find(|member| member.health.is_healthy())
+    }
+}
