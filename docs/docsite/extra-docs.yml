@@ -23,6 +23,7 @@ sections:
       - recording
       - upgrades
       - jobs
+      - autopilot
       - maintenance
       - reboots
   - title: When something is wrong
@@ -61,6 +62,7 @@ sections:
       - sandbox
       - metrics
       - thresholds
+      - autopilot_rules
       - limits
       - benchmarks
       - comparison

@@ -20,6 +20,7 @@ steps:
       etcd_backup_copy_to: [{path: /srv/copies, anywhere: true}]
       etcd_recording: true
       etcd_defrag_schedule: '2199-01-01'
+      etcd_autopilot: true
       etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
 
   - name: Members without node_exporter, and a monitoring host without a server, are refused

@@ -155,6 +155,8 @@ options:
           - etcd-defrag.timer
           - etcd-metrics.service
           - etcd-metrics.timer
+          - etcd-autopilot.service
+          - etcd-autopilot.timer
       template_values:
         description:
           - The values for O(files[].template).
@@ -528,6 +530,8 @@ def main():
                             "etcd-defrag.timer",
                             "etcd-metrics.service",
                             "etcd-metrics.timer",
+                            "etcd-autopilot.service",
+                            "etcd-autopilot.timer",
                         ],
                     },
                     "template_values": {

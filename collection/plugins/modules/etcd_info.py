@@ -194,6 +194,10 @@ options:
     description:
       - "For O(jobs): C(etcd_backup_credentials) as JSON."
     type: str
+  receivers:
+    description:
+      - "For O(jobs): C(etcd_notify) and C(etcd_heartbeat_url) as JSON."
+    type: str
   perf:
     description:
       - >
@@ -606,6 +610,10 @@ def main():
                 "type": "dict",
             },
             "credentials": {
+                "type": "str",
+                "no_log": True,
+            },
+            "receivers": {
                 "type": "str",
                 "no_log": True,
             },

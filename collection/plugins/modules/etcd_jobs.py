@@ -16,8 +16,8 @@ description:
     B(This module is private to the roles of this collection.) Its options and results can change in
     any release, so call the roles instead.
   - >
-    The jobs are backups, restore drills, defragmentation and the export of metrics. Each has a timer,
-    a service and settings.
+    The jobs are backups, restore drills, defragmentation, the export of metrics and the autopilot.
+    Each has a timer, a service and settings.
   - The recorder is a service without a timer. If its member runs, the task waits until it records.
   - >
     A job that cannot be installed fails the task if the inventory was read for the job's own role.
@@ -26,11 +26,13 @@ options:
   state:
     description:
       - With V(absent), all jobs are removed, with their results and metrics. Snapshots and recordings stay.
+      - With V(tested), a test message is sent to the receivers.
     type: str
     default: present
     choices:
       - present
       - absent
+      - tested
   jobs:
     description:
       - The desired jobs, as M(quorum.etcd.etcd_inventory) returns them for the host.
@@ -45,6 +47,10 @@ options:
   credentials:
     description:
       - "For O(jobs): C(etcd_backup_credentials) as JSON."
+    type: str
+  receivers:
+    description:
+      - "For O(jobs): C(etcd_notify) and C(etcd_heartbeat_url) as JSON."
     type: str
   root_password:
     description:
@@ -95,7 +101,7 @@ def main():
             "state": {
                 "type": "str",
                 "default": "present",
-                "choices": ["present", "absent"],
+                "choices": ["present", "absent", "tested"],
             },
             "jobs": {
                 "type": "dict",
@@ -105,6 +111,10 @@ def main():
                 "default": {},
             },
             "credentials": {
+                "type": "str",
+                "no_log": True,
+            },
+            "receivers": {
                 "type": "str",
                 "no_log": True,
             },

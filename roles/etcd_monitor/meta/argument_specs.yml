@@ -12,6 +12,29 @@ argument_specs:
     author:
       - The quorum.etcd authors
     options:
+      etcd_autopilot:
+        description:
+          - >
+            With V(true), each member checks the cluster every minute, makes room within the quota, and
+            replaces itself if its data is damaged.
+          - >
+            With V(observe), it checks and sends messages, and repairs nothing. V(false) removes the job. By
+            default, what is installed stays.
+        type: raw
+      etcd_notify:
+        description:
+          - >
+            The receivers of the autopilot's messages, which it installs. Each has a C(url), and a C(format):
+            V(json), V(slack), V(ntfy) or V(alertmanager).
+          - V([]) removes the installed ones.
+        type: list
+        elements: dict
+      etcd_heartbeat_url:
+        description:
+          - >
+            A URL that the autopilot calls each minute, while the cluster serves and its backups are fresh. An
+            empty string removes the installed one.
+        type: str
       etcd_monitoring:
         description:
           - >

@@ -57,6 +57,7 @@ pub(crate) struct Member {
     etcd_drill_schedule: Option<Value>,
     etcd_defrag_schedule: Option<Value>,
     etcd_monitoring: Option<Value>,
+    etcd_autopilot: Option<Value>,
     etcd_recording: Option<Value>,
     #[serde(rename = "etcd_backup_copy_to", default)]
     pub(crate) destinations: Vec<Value>,
@@ -119,12 +120,13 @@ impl Member {
         format!("https://{}:{}", self.address, self.etcd_peer_port.unwrap_or(2380))
     }
 
-    fn schedules(&self) -> [(&'static str, Option<&Value>); 4] {
+    fn schedules(&self) -> [(&'static str, Option<&Value>); 5] {
         [
             ("backup", self.etcd_backup_schedule.as_ref()),
             ("drill", self.etcd_drill_schedule.as_ref()),
             ("defrag", self.etcd_defrag_schedule.as_ref()),
             ("metrics", self.etcd_monitoring.as_ref()),
+            ("autopilot", self.etcd_autopilot.as_ref()),
         ]
     }
 
@@ -149,7 +151,7 @@ impl Member {
         let named = jobs.filter(|(job, value)| value.is_some() || *job == "backup" && !self.destinations.is_empty());
         named
             .filter(|(job, _)| !self.jobs_off().contains(job))
-            .map(|(job, value)| (job, value.and_then(Value::as_str)))
+            .map(|(job, value)| (job, value.and_then(Value::as_str).filter(|_| job != "autopilot")))
             .collect()
     }
 

@@ -13,6 +13,8 @@
 
 #![expect(clippy::expect_used, reason = "a test that cannot have its servers is to fail, with the reason")]
 
+/// Debian's Alertmanager.
+mod alertmanager;
 /// An API server of Kubernetes.
 mod api_server;
 /// Clusters of several members.
@@ -27,6 +29,8 @@ mod pki;
 mod ports;
 /// Processes that end with this one.
 mod process;
+/// A webhook.
+mod receiver;
 /// Object stores.
 mod store;
 /// Small file systems.
@@ -36,12 +40,14 @@ mod version;
 /// Writes to a cluster during a change.
 mod writes;
 
+pub use alertmanager::Alertmanager;
 pub use api_server::ApiServer;
 pub use cluster::{Cluster, Options};
 pub use member::Member;
 pub use needs::{program, require_root};
 pub use pki::{CertFiles, Leaf, Pki};
 pub use ports::free_port;
+pub use receiver::{Received, Receiver};
 pub use store::Store;
 pub use tmpfs::Tmpfs;
 pub use version::Version;

@@ -8,10 +8,11 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_cluster::{block_on, leader, lock};
-use etcd_errors::{ErrorKind, Failure, Fault};
+use etcd_errors::{ErrorKind, Failure, Fault, Playbook};
 use etcd_facts::{AlarmKind, Facts, clock, hex};
 use etcd_observed::info::{self, InfoRequest};
 use etcd_planner::health::{Check, Evidence, Finding, HostFacts};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -73,7 +74,24 @@ impl Observation {
         let mut findings = evidence.status().findings;
         // A cluster that rejects this client may be well.
         findings.retain(|finding| rejection.is_none() || finding.code != Check::Leader);
+        for finding in
+            findings.iter_mut().filter(|finding| finding.code == Check::Leader && settings.member().is_some())
+        {
+            finding.message = self.without_leader(settings);
+        }
         findings
+    }
+
+    /// A host that is cut off sees the same as the last one, so it must not advise a new cluster.
+    fn without_leader(&self, settings: &AutopilotSettings<'_>) -> String {
+        let running = self.cluster.iter().flat_map(ObservedCluster::running).map(|member| &member.name).join(", ");
+        format!(
+            "{} reaches no member that has a leader (answering: {}): unless only that host is cut off, clients are not served; bring \
+             the other members back, or run {}, which says what they need",
+            settings.sender,
+            if running.is_empty() { "none" } else { &running },
+            Playbook::Recover.run().limit(&settings.cluster)
+        )
     }
 
     fn evidence(&self, settings: &AutopilotSettings<'_>) -> Evidence {

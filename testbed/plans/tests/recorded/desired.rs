@@ -19,15 +19,17 @@ fn the_scenario_knows_each_variable() {
     assert_eq!(&known ^ &all, BTreeSet::new());
 }
 
-#[test_case("etcd", json!({ "etcd_backup_keep": 3, "etcd_backup_copy_to": [] }), "by_default by_default as_installed as_installed as_installed"; "none")]
-#[test_case("etcd", json!({ "etcd_backup_copy_to": "/mnt", "etcd_monitoring": "yes" }), "present by_default as_installed as_installed present"; "named")]
-#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_defrag_schedule": "False" }), "present present as_installed absent as_installed"; "drills")]
-#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_backup_schedule": false }), "absent absent absent as_installed as_installed"; "off")]
+#[test_case("etcd", json!({ "etcd_backup_keep": 3, "etcd_backup_copy_to": [] }), "by_default by_default as_installed as_installed as_installed as_installed"; "none")]
+#[test_case("etcd", json!({ "etcd_backup_copy_to": "/mnt", "etcd_monitoring": "yes" }), "present by_default as_installed as_installed present as_installed"; "named")]
+#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_defrag_schedule": "False" }), "present present as_installed absent as_installed as_installed"; "drills")]
+#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_backup_schedule": false }), "absent absent absent as_installed as_installed as_installed"; "off")]
+#[test_case("etcd", json!({ "etcd_autopilot": "observe" }), "by_default by_default as_installed as_installed as_installed present"; "observing")]
+#[test_case("etcd_monitor", json!({ "etcd_autopilot": "off" }), "present absent"; "no autopilot")]
 #[test_case("etcd_backup", json!({}), "present by_default as_installed"; "own role")]
 #[test_case("etcd_maintain", json!({}), "as_installed"; "own role of an optional job")]
-#[test_case("etcd", json!({ "etcd_recording": true }), "present by_default present as_installed as_installed"; "recording")]
-#[test_case("etcd", json!({ "etcd_recording": false }), "by_default by_default absent as_installed as_installed"; "no recording")]
-#[test_case("etcd", json!({ "etcd_recording": true, "etcd_backup_schedule": false }), "absent absent present as_installed as_installed"; "only recording")]
+#[test_case("etcd", json!({ "etcd_recording": true }), "present by_default present as_installed as_installed as_installed"; "recording")]
+#[test_case("etcd", json!({ "etcd_recording": false }), "by_default by_default absent as_installed as_installed as_installed"; "no recording")]
+#[test_case("etcd", json!({ "etcd_recording": true, "etcd_backup_schedule": false }), "absent absent present as_installed as_installed as_installed"; "only recording")]
 fn the_inventory_decides_about_jobs(role: &str, variables: Value, expected: &str) {
     let result = Run::on("healthy").set(variables).with(json!({ "role": role })).inventory().accepted();
     let desired = result["hosts"][FIRST]["jobs"]["desired"].as_array().unwrap();
@@ -68,6 +70,13 @@ fn a_new_destination_for_unencrypted_copies_is_refused() {
         .plan("etcd_backup", json!({ "state": "backup" }))
         .refused(&[Code::UnencryptedCopies], &["add recipients"]);
     run.tags(&["etcd_cert"]).converge().accepted();
+}
+
+#[test]
+fn an_invalid_receiver_is_refused() {
+    let run =
+        with_difference(json!({ "blocked": { "cause": "receiver 1 needs a format", "code": "invalid_receiver" } }));
+    run.converge().refused(&[Code::InvalidReceiver], &["receiver 1 needs a format"]);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The command line, as a person types it. etcdctl, etcdutl and kubectl say whether it is right.
 
+mod autopilot;
 mod data_directories;
 mod endpoints;
 mod files;

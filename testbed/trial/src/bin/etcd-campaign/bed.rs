@@ -138,6 +138,11 @@ impl Campaign {
         output(Command::new(self.root.join("testbed/hosts")).args(words))
     }
 
+    /// Runs a script on a host.
+    pub(crate) fn on(&self, host: &str, script: &str) -> Result<String> {
+        self.hosts(&["exec", &self.bed, host, "sh", "-c", script])
+    }
+
     pub(crate) fn fresh_hosts(&self, count: u8) -> Result<()> {
         self.hosts(&["down", &self.bed])?;
         self.hosts(&["up", &self.bed, "--count", &count.to_string(), "--etcd", &self.etcd]).map(drop)

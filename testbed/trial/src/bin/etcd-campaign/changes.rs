@@ -11,8 +11,6 @@ use std::time::Instant;
 
 /// Runs playbooks, and follows their suggestions.
 mod operator;
-/// The application that must not lose its leader.
-mod patroni;
 /// The hosts and the controller's files.
 mod site;
 

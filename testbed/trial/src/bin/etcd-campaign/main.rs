@@ -10,6 +10,8 @@ use etcd_trial::sequence::step::Hosts;
 use kills::Kills;
 use situations::Tally;
 
+/// A cluster that only its autopilot looks after.
+mod alone;
 /// The hosts, and playbook runs on them.
 mod bed;
 /// Ordinary changes of a cluster with timers and applications.
@@ -30,6 +32,8 @@ mod killed;
 mod kills;
 /// Sequences of members that join and leave.
 mod members;
+/// The application that must not lose its leader.
+mod patroni;
 /// Real power cuts, in a virtual machine.
 mod power;
 /// Recovery of damaged clusters while controllers and hosts fail.
@@ -72,6 +76,7 @@ fn main() -> Result<()> {
                     "restart",
                     "consumers",
                     "changes",
+                    "alone",
                     "members",
                     "hosts",
                     "restore",
@@ -86,7 +91,7 @@ fn main() -> Result<()> {
                 .help("Only this one; all without"),
         )
         .arg(number("points").help(
-            "How many of each: moments (20), sequences of members (60), situations of hosts (150), changes (200), times 60 \
+            "How many of each: moments (20), sequences of members (60), situations of hosts (150), changes and rounds alone (200), times 60 \
              damages to snapshots or 50 to data directories or 50 histories, kills of each kind on each version of etcd, power cuts in 100 writes to a disk",
         ))
         .arg(number("seed").help("Repeats the campaign that printed it, or the sequence"))
@@ -179,6 +184,9 @@ fn main() -> Result<()> {
     }
     if wanted("changes") {
         changes::run(&campaign(usual)?, points(200)?, seed)?;
+    }
+    if wanted("alone") {
+        alone::run(&campaign(usual)?, points(200)?, seed)?;
     }
     if wanted("power") {
         // It installs an archive of etcd 3.6.

@@ -24,12 +24,12 @@ impl<'a> Operator<'a> {
     /// Creates the cluster, starts Patroni, and installs the timers.
     pub(super) fn create(site: &'a Site<'a>, setup: Setup) -> Result<Self> {
         let operator = Self { site, present: setup, told: Vec::new() };
-        site.install_patroni()?;
+        site.patroni().install()?;
         site.create_files(operator.present.shape)?;
         for playbook in ["etcd.yml", "etcd-backup.yml", "etcd-maintain.yml"] {
             green(operator.play(playbook, &operator.present, &[])?)?;
         }
-        site.restart_patroni()?;
+        site.patroni().restart()?;
         operator.audit(true)?;
         Ok(operator)
     }
@@ -45,7 +45,7 @@ impl<'a> Operator<'a> {
         let runs = step.runs(&self.present, self.site.place());
         let pauses = step.interrupts(&self.present);
         if pauses {
-            self.site.pause_patroni(true)?;
+            self.site.patroni().pause(true)?;
         }
         for (number, run) in runs.iter().enumerate() {
             let done = self.complete(step, run).and_then(|played| {
@@ -55,7 +55,7 @@ impl<'a> Operator<'a> {
             done.with_context(|| self.told.join("; "))?;
         }
         if pauses {
-            self.site.pause_patroni(false)?;
+            self.site.patroni().pause(false)?;
         }
         Ok(self.told.join("; "))
     }
@@ -77,7 +77,7 @@ impl<'a> Operator<'a> {
             if played.succeeded {
                 // Nothing keeps a leader while all members are stopped.
                 if followed.contains(&Way::Force("outage".to_owned())) {
-                    self.site.restart_patroni()?;
+                    self.site.patroni().restart()?;
                 }
                 return Ok(played);
             }
@@ -113,10 +113,10 @@ impl<'a> Operator<'a> {
                 }
                 // The host has left its old address, and its member serves at the new one only after the next run.
                 let is_moving = sets_password && matches!(step.change, Change::Address(_));
-                let checked = if is_moving { self.site.patroni_leads() } else { self.audit(false) };
+                let checked = if is_moving { self.site.patroni().leads() } else { self.audit(false) };
                 checked.with_context(|| format!("after:\n{}", played.text))?;
                 if step.change == (Change::Port { waits: false }) && !sets_password {
-                    self.site.restart_patroni()?;
+                    self.site.patroni().restart()?;
                 }
             }
             Way::Mount | Way::Systemctl(..) | Way::Force(_) => bail!("no ordinary change needs that"),
@@ -155,7 +155,7 @@ impl<'a> Operator<'a> {
             let quota = self.site.quota(&self.present, *seq)?;
             ensure!(quota == self.present.quota_bytes() as f64, "etcd-{seq} has a quota of {quota} bytes");
         }
-        self.site.patroni_leads()
+        self.site.patroni().leads()
     }
 }
 

@@ -1,6 +1,7 @@
 //! The hosts of a sequence of changes, and the files on the controller.
 
 use crate::bed::{Campaign, output};
+use crate::patroni::Patroni;
 use anyhow::{Context, Result};
 use etcd_trial::change::runs::Preparation;
 use etcd_trial::change::setup::{HOSTS, Place, Series, Setup, Shape};
@@ -95,7 +96,11 @@ impl<'a> Site<'a> {
     }
 
     pub(super) fn on(&self, host: &str, script: &str) -> Result<String> {
-        self.campaign.hosts(&["exec", &self.campaign.bed, host, "sh", "-c", script])
+        self.campaign.on(host, script)
+    }
+
+    pub(super) fn patroni(&self) -> Patroni<'_> {
+        Patroni { campaign: self.campaign, host: APPLICATIONS }
     }
 
     /// Writes the inventory for hosts that have `present`.

@@ -1,6 +1,6 @@
 //! The newest Patroni at its default timing, which must keep PostgreSQL's leadership.
 
-use super::site::{APPLICATIONS, Site};
+use crate::bed::Campaign;
 use anyhow::{Result, ensure};
 
 const INSTALL: &str = r#"set -e
@@ -40,36 +40,42 @@ sys.exit('Patroni has not applied it')
 
 const LEADS: &str = "the leader with the lock";
 
-impl Site<'_> {
+/// Patroni on a host of the shape `clients`.
+pub(crate) struct Patroni<'a> {
+    pub(crate) campaign: &'a Campaign,
+    pub(crate) host: &'a str,
+}
+
+impl Patroni<'_> {
     /// Everything but its settings for etcd.
-    pub(super) fn install_patroni(&self) -> Result<()> {
-        self.on(APPLICATIONS, INSTALL).map(drop)
+    pub(crate) fn install(&self) -> Result<()> {
+        self.campaign.on(self.host, INSTALL).map(drop)
     }
 
     /// Starts a new process, and waits until it leads.
-    pub(super) fn restart_patroni(&self) -> Result<()> {
-        self.on(APPLICATIONS, "systemctl restart patroni")?;
-        self.await_patroni()
+    pub(crate) fn restart(&self) -> Result<()> {
+        self.campaign.on(self.host, "systemctl restart patroni")?;
+        self.await_leadership()
     }
 
-    fn await_patroni(&self) -> Result<()> {
+    fn await_leadership(&self) -> Result<()> {
         let script = format!(
             "for try in $(seq 120); do {JOURNAL} | grep --quiet '{LEADS}' && exit; sleep 1; done; {JOURNAL}; exit 1"
         );
-        self.on(APPLICATIONS, &script).map(drop)
+        self.campaign.on(self.host, &script).map(drop)
     }
 
     /// Like `patronictl pause --wait`, or `resume`.
-    pub(super) fn pause_patroni(&self, paused: bool) -> Result<()> {
-        let command = ["exec", &self.campaign.bed, APPLICATIONS, "python3", "-c", PAUSE, &paused.to_string()];
+    pub(crate) fn pause(&self, paused: bool) -> Result<()> {
+        let command = ["exec", &self.campaign.bed, self.host, "python3", "-c", PAUSE, &paused.to_string()];
         self.campaign.hosts(&command).map(drop)
     }
 
     /// It has not given up the leadership since it took it.
-    pub(super) fn patroni_leads(&self) -> Result<()> {
+    pub(crate) fn leads(&self) -> Result<()> {
         // A run may have restarted it.
-        self.await_patroni()?;
-        let journal = self.on(APPLICATIONS, JOURNAL)?;
+        self.await_leadership()?;
+        let journal = self.campaign.on(self.host, JOURNAL)?;
         let since = journal.split_once(LEADS).map(|(_, since)| since);
         let kept = since.is_some_and(|since| !since.to_lowercase().contains("demot"));
         let lines: Vec<&str> = journal.lines().filter(|line| line.contains("INFO") || line.contains("ERROR")).collect();

@@ -1,0 +1,86 @@
+---
+helpers: ". {{ root }}/molecule/autopilot/helpers.sh"
+receiver: "http://{{ addresses[0] }}:8080"
+checks: "{{ 'experimental-corrupt-check-time' if etcd in ['package', '3.5'] else 'corrupt-check-time' }}"
+
+steps:
+  - name: A receiver that cannot be called is refused, and its URL is not shown
+    set: {etcd_notify: [{url: hooks.example.invalid/Token.Secret, format: slack}]}
+    args: [-vvv]
+    fails: true
+    refuses: [invalid_receiver]
+    leaves: []
+    says: [receiver 1 has a URL that does not begin with https]
+    omits: [Token.Secret]
+
+  - name: A receiver brings the autopilot
+    prepare: "{{ helpers }}; start_receiver; setting etcd_config_extra '{bcrypt-cost: 4, {{ checks }}: 2s}'"
+    set:
+      etcd_notify: [{url: "{{ receiver }}/Token.Secret", format: json}]
+      etcd_heartbeat_url: "{{ receiver }}/Beat.Secret"
+    args: [--diff, -vvv]
+    omits: [Token.Secret, Beat.Secret]
+    proves: |
+      [[ $(all sh -c 'grep -rl Token.Secret /etc | xargs stat -c "%n %a"' | uniq) == '/etc/etcd/autopilot-receivers.json 600' ]]
+
+  - name: An idle cluster calls the heartbeat, and keeps its revision
+    playbook: etcd-status.yml
+    args: [-e, etcd_status_strict=true]
+    proves: |
+      {{ helpers }}
+      before=$({{ shared }}/state {{ bed }})
+      minute; idle; minute
+      [[ $({{ shared }}/state {{ bed }}) == "$before" ]]
+      (($(received 'GET /Beat.Secret') >= 6 && $(received POST) == 0))
+
+  - name: A tag sends a test message from each member
+    playbook: etcd-monitor.yml
+    args: [-t, etcd_notify_test]
+    leaves: []
+    proves: |
+      {{ helpers }}
+      (($(received '"event":"test"') == 3))
+
+  - name: A variable that the inventory no longer has keeps its value, and observing repairs nothing
+    prepare: rm {{ bed_dir }}/group_vars/etcd/etcd_notify.yml
+    set: {etcd_autopilot: observe}
+    predicted: true
+    leaves: [autopilot.json]
+    proves: |
+      {{ helpers }}
+      damage etcd-2; idle; minute; minute
+      no_files 'on etcd-2' /data -name 'etcd.*'
+      (($(received '"event":"firing"') == 1))
+    unaudited: a member is down
+
+  - name: A damaged member is replaced, but not beside a run
+    set: {etcd_autopilot: true}
+    args: [-t, etcd_jobs]
+    proves: |
+      {{ helpers }}
+      minute
+      no_files 'on etcd-2' /data -name 'etcd.*'
+      idle; minute; minute
+      was_replaced etcd-2
+      (($(received '"event":"repaired"') == 1 && $(received '"event":"resolved"') == 1))
+
+  - name: The status shows that, and a second damage is left to a person
+    prepare: "{{ helpers }}; damage etcd-2; idle; minute"
+    playbook: etcd-status.yml
+    says: [the autopilot of etcd-2 replaced its member, because it did not start with its damaged data, it has done that within the last day]
+    unaudited: a member is down
+
+  - name: The command that it names works
+    playbook: etcd-recover.yml
+    args: [--skip-tags, etcd_pause]
+
+  - name: A member whose data differs is replaced, CORRUPT ends, and a run finds nothing to change
+    prepare: "{{ helpers }}; corrupt etcd-3; idle; minute; was_replaced etcd-3"
+    recap: 0
+    proves: prints_nothing etcdctl etcd-1 alarm list
+
+  - name: The autopilot is removed with its secrets
+    set: {etcd_autopilot: false}
+    predicted: true
+    omits: [Token.Secret]
+    proves: no_files all '/etc /var/lib/etcd-autopilot' -path '*autopilot*' -type f
