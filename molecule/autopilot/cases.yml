@@ -42,7 +42,7 @@ steps:
       (($(received '"event":"test"') == 3))
 
   - name: A variable that the inventory no longer has keeps its value, and observing repairs nothing
-    prepare: rm {{ bed_dir }}/group_vars/etcd/etcd_notify.yml
+    prepare: rm -f {{ bed_dir }}/group_vars/etcd/etcd_notify.yml
     set: {etcd_autopilot: observe}
     predicted: true
     leaves: [autopilot.json]
@@ -67,7 +67,10 @@ steps:
   - name: The status shows that, and a second damage is left to a person
     prepare: "{{ helpers }}; damage etcd-2; idle; minute"
     playbook: etcd-status.yml
-    says: [the autopilot of etcd-2 replaced its member, because it did not start with its damaged data, it has done that within the last day]
+    says:
+      - "the autopilot of {{ addresses[1] }} replaced its member"
+      - because it did not start with its damaged data
+      - it has done that within the last day
     unaudited: a member is down
 
   - name: The command that it names works

@@ -14,6 +14,8 @@ use std::time::Duration;
 const DIFFERENCE: &str = "difference";
 /// The seconds between comparisons while there is a doubt.
 const DOUBT_INTERVAL_SECONDS: i64 = 300;
+/// After this many failures in a row, that is a finding.
+const MAX_QUICK_ATTEMPTS: u8 = 3;
 const TIMEOUT: Duration = Duration::from_secs(1800);
 
 /// The last comparison of this host, and its circumstances.
@@ -29,6 +31,10 @@ pub(crate) struct Comparison {
     process: Option<String>,
     /// Whether an alarm or another host had raised a doubt.
     was_doubted: bool,
+    /// How many comparisons in a row have failed.
+    failures: u8,
+    /// Why the last one has failed.
+    cause: Option<String>,
 }
 
 impl Comparison {
@@ -36,16 +42,23 @@ impl Comparison {
         self.hashes.as_ref().is_some_and(|hashes| !hashes.agree())
     }
 
+    pub(crate) fn problem(&self) -> Option<String> {
+        let cause = self.cause.as_ref().filter(|_| self.failures >= MAX_QUICK_ATTEMPTS)?;
+        Some(format!(
+            "cannot compare the members' data ({cause}): correct that, or a member that differs goes unnoticed"
+        ))
+    }
+
     /// Compares the members if that is due.
     pub(crate) fn update(&mut self, settings: &AutopilotSettings<'_>, seen: &Observation) {
         let Some(cluster) = seen.serving() else { return };
         let claims = Claims { cluster: Some(cluster), sender: &settings.sender };
         let present = Self {
-            hashes: None,
             at: seen.now,
             voters: cluster.view.voters().filter(|member| member.health.is_healthy()).map(|member| member.id).collect(),
             process: seen.facts.as_ref().filter(|facts| facts.serving).map(|facts| facts.unit.invocation_id.clone()),
             was_doubted: claims.exists(DIFFERENCE) || cluster.has_alarm(AlarmKind::Corrupt),
+            ..Self::default()
         };
         let leads =
             settings.member().is_none() || cluster.member(&settings.sender).map(|own| own.id) == cluster.view.leader;
@@ -53,8 +66,12 @@ impl Comparison {
         if present.voters.len() < 2 {
             self.hashes = None;
         } else if self.is_due(&present, settings.hash_interval, leads) {
-            let hashes = compare(settings, cluster).inspect_err(|failure| tracing::debug!("no comparison: {failure}"));
-            *self = Self { hashes: hashes.ok().or(self.hashes.take()), at: clock::now().as_second(), ..present };
+            let (hashes, cause) = match compare(settings, cluster) {
+                Ok(hashes) => (Some(hashes), None),
+                Err(failure) => (self.hashes.take(), Some(failure.msg)),
+            };
+            let failures = if cause.is_some() { self.failures.saturating_add(1) } else { 0 };
+            *self = Self { hashes, at: clock::now().as_second(), failures, cause, ..present };
         } else {
             self.was_doubted &= present.was_doubted;
             self.process = self.process.take().or(present.process);
@@ -73,8 +90,15 @@ impl Comparison {
                 present.was_doubted && !self.was_doubted && !self.has_difference() || present.voters != self.voters;
             return is_new || !is_within(DOUBT_INTERVAL_SECONDS, self.at, present.at);
         }
+        // One that keeps failing may overload a member, and waits for its interval.
+        let has_failed = self.failures > 0
+            && !is_within(
+                if self.failures < MAX_QUICK_ATTEMPTS { DOUBT_INTERVAL_SECONDS } else { interval },
+                self.at,
+                present.at,
+            );
         let has_restarted = self.process.is_some() && present.process.is_some() && self.process != present.process;
-        interval > 0 && (has_restarted || leads && !is_within(interval, self.at, present.at))
+        interval > 0 && (has_failed || has_restarted || leads && !is_within(interval, self.at, present.at))
     }
 }
 
@@ -90,7 +114,13 @@ mod tests {
     use super::*;
 
     fn at(time: i64, process: &str, was_doubted: bool) -> Comparison {
-        Comparison { hashes: None, at: time, voters: vec![1, 2, 3], process: Some(process.into()), was_doubted }
+        Comparison {
+            at: time,
+            voters: vec![1, 2, 3],
+            process: Some(process.into()),
+            was_doubted,
+            ..Comparison::default()
+        }
     }
 
     #[test]

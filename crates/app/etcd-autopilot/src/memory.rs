@@ -33,7 +33,8 @@ impl Memory {
 
     /// What the checks of health read.
     pub(crate) fn status(&self, now: i64) -> AutopilotStatus {
-        let problems = self.repairs.problems().chain(self.telling.problems(now)).collect();
+        let problems =
+            self.repairs.problems().chain(self.comparison.problem()).chain(self.telling.problems(now)).collect();
         AutopilotStatus { repairs: self.repairs.completed.clone(), problems }
     }
 

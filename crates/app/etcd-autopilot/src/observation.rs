@@ -101,7 +101,13 @@ impl Observation {
             Evidence::of_cluster(settings.cluster.clone(), cluster.map(|cluster| cluster.view.facts()), &quotas);
 
         match (&settings.site, &self.facts, cluster) {
-            (AutopilotSite::Member(member), Some(facts), _) => member.add_host(&mut evidence, facts),
+            (AutopilotSite::Member(member), Some(facts), _) => {
+                member.add_host(&mut evidence, facts);
+                // A host that dies while it replaces its member leaves a cluster that looks complete.
+                let intended = member.own.endpoints.len().saturating_sub(member.own.learners.len());
+                evidence.removed_voters =
+                    cluster.map_or(0, |cluster| intended.saturating_sub(cluster.view.voters().count()));
+            }
             (AutopilotSite::Endpoints(add), _, Some(cluster)) => {
                 add(&cluster.session(Duration::from_secs(20)), &cluster.view, &mut evidence)
             }

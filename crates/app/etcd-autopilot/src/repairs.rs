@@ -103,12 +103,15 @@ impl Repairing<'_> {
     }
 
     fn forget_old_failures(&mut self) {
-        let (now, last_task) = (self.seen.now, self.tasks.and_then(HostTasks::last));
-        let is_current = |failed: &FailedRepair| {
-            is_within(PAUSE_SECONDS, failed.at, now)
-                && !last_task.is_some_and(|task| (failed.at + 1..=now).contains(&task))
-        };
-        self.memory.repairs.failed.retain(|_, failed| is_current(failed));
+        let mut failed = std::mem::take(&mut self.memory.repairs.failed);
+        failed.retain(|_, failed| {
+            is_within(PAUSE_SECONDS, failed.at, self.seen.now) && !self.has_had_task_since(failed.at)
+        });
+        self.memory.repairs.failed = failed;
+    }
+
+    fn has_had_task_since(&self, time: i64) -> bool {
+        self.tasks.and_then(HostTasks::last).is_some_and(|task| (time + 1..=self.seen.now).contains(&task))
     }
 
     /// `None` while a run of Ansible is active on this host, and after this repair has failed.
@@ -137,10 +140,10 @@ impl Repairing<'_> {
         self.memory.repairs.failed.remove(&kind);
     }
 
-    /// `what` follows "could not". Another run that has come first is no failure.
+    /// `what` follows "could not". Another run or an alarm that has come first is no failure.
     fn note_failure(&mut self, kind: RepairKind, what: &str, failure: &Failure) {
         (self.settings.log)(&format!("could not {what}: {failure}"));
-        if matches!(failure.code, Some(Code::TurnTaken | Code::OtherRun)) {
+        if matches!(failure.code, Some(Code::TurnTaken | Code::OtherRun | Code::Alarm)) {
             return;
         }
 

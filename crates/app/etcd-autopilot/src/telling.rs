@@ -49,10 +49,14 @@ impl TellingMemory {
             now: seen.now,
             sender: &settings.sender,
             serves: seen.serving().is_some(),
+            accepts_claims: seen.serving().is_some_and(|cluster| cluster.view.alarms().is_empty()),
             is_excused: is_worked_on
                 && self.excused_since.is_none_or(|since| is_within(EXCUSE_SECONDS, since, seen.now)),
             is_first_host: is_first_host(settings, seen),
         };
+
+        self.outboxes
+            .welcome(&settings.receivers.notify, &message(settings, MessageEvent::Firing, self.episodes.told()));
 
         // Without a receiver, each host writes to its journal, and no key is written.
         let has_receivers = !settings.receivers.notify.is_empty();

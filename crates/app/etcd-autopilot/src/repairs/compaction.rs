@@ -41,6 +41,8 @@ pub(super) struct Examined {
     /// What it has left in use, in bytes.
     in_use: i64,
     had_alarm: bool,
+    /// The revision of the recorder.
+    recorded: Option<i64>,
     obstacle: Option<String>,
 }
 
@@ -62,8 +64,14 @@ pub(super) fn make(
     if has_kubernetes && !has_alarm {
         return Ok(CompactionOutcome::default());
     }
-    let present =
-        Examined { at: repairing.seen.now, revision, in_use: leader.in_use, had_alarm: has_alarm, obstacle: None };
+    let present = Examined {
+        at: repairing.seen.now,
+        revision,
+        in_use: leader.in_use,
+        had_alarm: has_alarm,
+        recorded: recorded_revision(repairing),
+        obstacle: None,
+    };
     if let Some(last) = repairing.memory.repairs.examined.as_ref().filter(|last| last.still_holds(&present, leader)) {
         return Ok(CompactionOutcome { done: None, obstacle: last.obstacle.clone() });
     }
@@ -173,6 +181,8 @@ impl Examined {
         let has_grown = leader.percent(present.in_use - self.in_use) >= MIN_RELEASED_PERCENT;
         let is_old = !is_within(EXAMINE_AFTER_SECONDS, self.at, present.at);
         let may_have_deleted = present.revision != self.revision && (present.had_alarm || is_old);
-        !has_grown && !may_have_deleted && present.had_alarm == self.had_alarm
+        let is_recorded = |state: &Self| state.recorded.is_none_or(|recorded| recorded >= self.revision);
+        let has_caught_up = !is_recorded(self) && is_recorded(present);
+        !has_grown && !may_have_deleted && !has_caught_up && present.had_alarm == self.had_alarm
     }
 }

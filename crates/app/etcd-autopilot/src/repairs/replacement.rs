@@ -7,7 +7,7 @@ use crate::observation::ObservedCluster;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use etcd_cluster::view::MemberView;
-use etcd_errors::Failure;
+use etcd_errors::{Failure, refused};
 use etcd_facts::autopilot::RepairKind::Replacement;
 use etcd_facts::{AlarmKind, Facts, Hashes, Mismatch, hex};
 use etcd_host::startup;
@@ -31,6 +31,7 @@ const START_FAILS_WITHIN: Duration = Duration::from_secs(10);
 pub(super) struct Unfinished {
     replacement: MemberReplacement,
     cause: Cause,
+    since: i64,
 }
 
 /// Why a member is replaced.
@@ -72,6 +73,7 @@ impl MemberHost<'_> {
     fn begin(&self, repairing: &mut Repairing<'_>) -> Result<Option<String>, Failure> {
         let Some((own, cause)) = self.own_member().and_then(|own| Some((own, self.cause(repairing, own)?))) else {
             repairing.note_no_need(Replacement);
+            self.disarm_late(repairing);
             return Ok(None);
         };
         let Some(_permit) = repairing.permit(Replacement).filter(|_| self.cluster.locked_for.is_none()) else {
@@ -92,15 +94,20 @@ impl MemberHost<'_> {
         }
 
         let replacement = MemberReplacement::of(&self.local, &self.cluster.view, own)?;
-        self.finish(repairing, Unfinished { replacement, cause })
+        self.finish(repairing, Unfinished { replacement, cause, since: repairing.seen.now })
     }
 
     /// A playbook may have finished it, or removed the member, which it disables first.
     fn resume(&self, repairing: &mut Repairing<'_>, unfinished: Unfinished) -> Result<Option<String>, Failure> {
         let (replacement, view) = (&unfinished.replacement, &self.cluster.view);
-        if replacement.cluster_id != view.id || self.facts.unit.is_disabled() {
+        // While the old member is listed, nothing but its stop has happened. After a start or a playbook, all is checked again.
+        let is_overtaken = self.may_run() || repairing.has_had_task_since(unfinished.since);
+        if replacement.cluster_id != view.id
+            || self.facts.unit.is_disabled()
+            || replacement.has_old_member(view) && is_overtaken
+        {
             repairing.memory.repairs.unfinished = None;
-            return Ok(None);
+            return self.begin(repairing);
         }
         if replacement.is_done(view) {
             return Ok(Some(self.complete(repairing, &unfinished)));
@@ -117,24 +124,53 @@ impl MemberHost<'_> {
     }
 
     fn finish(&self, repairing: &mut Repairing<'_>, mut unfinished: Unfinished) -> Result<Option<String>, Failure> {
-        let earlier = repairing.memory.repairs.unfinished.replace(unfinished.clone());
-        if let Err(failure) = repairing.memory.write_durably(repairing.settings) {
-            repairing.memory.repairs.unfinished = earlier;
-            return Err(failure);
+        let record = unfinished.clone();
+        let result = unfinished.replacement.run(&self.local, || self.record(repairing, record));
+        if let Some(stored) = &mut repairing.memory.repairs.unfinished {
+            stored.replacement.kept_in.clone_from(&unfinished.replacement.kept_in);
         }
-
-        (repairing.settings.log)(&format!(
-            "replacing member {}, because {}",
-            hex(unfinished.replacement.member_id),
-            unfinished.cause
-        ));
-        let result = unfinished.replacement.run(&self.local);
-        repairing.memory.repairs.unfinished = Some(unfinished.clone());
         result.map(|()| Some(self.complete(repairing, &unfinished)))
     }
 
+    /// Stores a new replacement directly before its first change, so that a record shows who has stopped the member.
+    fn record(&self, repairing: &mut Repairing<'_>, unfinished: Unfinished) -> Result<(), Failure> {
+        if repairing.memory.repairs.unfinished.is_some() {
+            return Ok(());
+        }
+        if !self.may_run() {
+            return Err(refused!(OtherRun; "it has just been stopped"));
+        }
+
+        let line = format!("replacing member {}, because {}", hex(unfinished.replacement.member_id), unfinished.cause);
+        repairing.memory.repairs.unfinished = Some(unfinished);
+        let written = repairing.memory.write_durably(repairing.settings);
+        match written {
+            Ok(()) => (repairing.settings.log)(&line),
+            Err(_) => repairing.memory.repairs.unfinished = None,
+        }
+        written
+    }
+
+    /// Whether the member runs, or its supervisor will start it.
+    fn may_run(&self) -> bool {
+        supervisor::of_data(&self.member.own.data_dir).state().is_ok_and(|state| state.may_run())
+    }
+
+    /// `CORRUPT` outlasts a replacement whose last comparison has failed.
+    fn disarm_late(&self, repairing: &mut Repairing<'_>) {
+        let is_left =
+            self.cluster.has_alarm(AlarmKind::Corrupt) && repairing.recent(Replacement, PAUSE_SECONDS).is_some();
+        if is_left
+            && !repairing.memory.comparison.has_difference()
+            && let Some(_permit) = repairing.permit(Replacement)
+        {
+            // The alarm remains a finding.
+            let _ = self.confirm(repairing);
+        }
+    }
+
     fn complete(&self, repairing: &mut Repairing<'_>, unfinished: &Unfinished) -> String {
-        let Unfinished { replacement, cause } = unfinished;
+        let Unfinished { replacement, cause, .. } = unfinished;
         let kept_in = replacement.kept_in.as_ref().map_or_else(
             || format!("a directory beside or in {}", self.member.own.data_dir.display()),
             |path| path.display().to_string(),

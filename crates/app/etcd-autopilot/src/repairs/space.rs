@@ -45,8 +45,10 @@ pub(super) fn make(repairing: &mut Repairing<'_>, cluster: &ObservedCluster) -> 
     let _permit = repairing.permit(Space)?;
     let mut work =
         SpaceRepair { repairing, done: Vec::new(), has_compacted: false, is_finished: false, obstacle: None };
-    if let Err(failure) = work.run(cluster) {
-        work.repairing.note_failure(Space, "make room in the database", &failure);
+    match work.run(cluster) {
+        Err(failure) => work.repairing.note_failure(Space, "make room in the database", &failure),
+        Ok(()) if !work.done.is_empty() => drop(work.repairing.memory.repairs.failed.remove(&Space)),
+        Ok(()) => {}
     }
     work.report(&space)
 }

@@ -15,11 +15,24 @@ use std::collections::BTreeMap;
 /// A finding that returns within this many seconds is flapping, and ends only after it has been gone for as long.
 const FLAPPING_SECONDS: i64 = 3600;
 
+/// For how many seconds the first host may claim what it has told, once the cluster accepts claims again.
+const FIRST_HOST_SECONDS: i64 = 300;
+
 /// The checks of one host. Each host tells its own findings.
 const OF_HOST: [Check; 3] = [Check::Disks, Check::Jobs, Check::Autopilot];
+/// The checks whose findings the first host need not see. Each host tells them while nothing can be claimed.
+const OF_OWN_FACTS: [Check; 3] = [Check::Backups, Check::Certificates, Check::Recording];
 /// The checks that need a cluster that serves. Their findings neither begin nor end without one.
-const OF_SERVING_CLUSTER: [Check; 7] =
-    [Check::Alarms, Check::Data, Check::Quorum, Check::Members, Check::Quota, Check::Versions, Check::Recording];
+const OF_SERVING_CLUSTER: [Check; 8] = [
+    Check::Backups,
+    Check::Alarms,
+    Check::Data,
+    Check::Quorum,
+    Check::Members,
+    Check::Quota,
+    Check::Versions,
+    Check::Recording,
+];
 /// The checks that a restart or an upgrade fails for a while.
 const OF_OUTAGE: [Check; 5] = [Check::Leader, Check::Quorum, Check::Members, Check::Versions, Check::Recording];
 
@@ -28,6 +41,7 @@ pub(super) struct Circumstances<'a> {
     pub now: i64,
     pub sender: &'a str,
     pub serves: bool,
+    pub accepts_claims: bool,
     /// Whether somebody works on the cluster.
     pub is_excused: bool,
     /// Whether this host tells what cannot be claimed.
@@ -47,8 +61,8 @@ pub(super) struct Episodes {
 struct Episode {
     code: Check,
     finding: ToldFinding,
-    /// Its message without the next steps.
-    headline: String,
+    /// Its messages without their next steps, by their [`subject`].
+    headlines: BTreeMap<String, String>,
     teller: Teller,
     is_flapping: bool,
     gone_since: Option<i64>,
@@ -62,8 +76,10 @@ enum Teller {
     ThisHost,
     /// The host that has the claim.
     Claimant,
-    /// The first host, because it began while nothing could be claimed.
-    FirstHost,
+    /// The first host, because nothing could be claimed, last at this time.
+    FirstHost {
+        at: i64,
+    },
 }
 
 /// What this host has to tell and to release.
@@ -103,29 +119,26 @@ impl Episodes {
         self.begin(findings, circumstances);
 
         for (name, episode) in &mut self.open {
-            let may_take_over = episode.teller != Teller::FirstHost && episode.is_among(findings);
-            if episode.teller != Teller::ThisHost && !may_take_over {
-                continue;
+            let was_told = episode.teller == Teller::ThisHost;
+            if was_told || episode.is_among(findings) && episode.teller.may_be_replaced(circumstances) {
+                let claimant = if OF_HOST.contains(&episode.code) { Claimant::ThisHost } else { hold(name) };
+                episode.teller = episode.teller.after(claimant, circumstances, OF_OWN_FACTS.contains(&episode.code));
             }
-            let claimant = if OF_HOST.contains(&episode.code) { Claimant::ThisHost } else { hold(name) };
-            let teller = episode.teller.after(claimant, circumstances.is_first_host);
-            if teller == Teller::ThisHost && episode.teller != teller {
+
+            let has_grown = circumstances.may_begin(episode.code) && episode.add(findings);
+            if episode.teller == Teller::ThisHost && (has_grown || !was_told) {
                 changes.begun.push(episode.finding.clone());
             }
-            episode.teller = teller;
         }
         changes.begun.sort_by_key(|finding| finding.urgency);
         changes
     }
 
     fn begin(&mut self, findings: &[Finding], circumstances: &Circumstances<'_>) {
-        let is_expected = |code| circumstances.is_excused && OF_OUTAGE.contains(&code);
-        for finding in
-            worst(findings).filter(|finding| circumstances.can_check(finding.code) && !is_expected(finding.code))
-        {
+        for finding in worst(findings).filter(|finding| circumstances.may_begin(finding.code)) {
             let name = format!("{}.{}", finding.code, finding.urgency).to_lowercase();
             let is_flapping = self.ended_at.contains_key(&name);
-            self.open.entry(name).or_insert_with(|| Episode::new(finding, findings, circumstances.sender, is_flapping));
+            self.open.entry(name).or_insert_with(|| Episode::new(finding, circumstances.sender, is_flapping));
         }
     }
 
@@ -141,9 +154,10 @@ impl Episodes {
             }
 
             if episode.teller == Teller::ThisHost {
-                changes
-                    .ended
-                    .push(ToldFinding { message: format!("no longer true: {}", episode.headline), ..episode.finding });
+                changes.ended.push(ToldFinding {
+                    message: format!("no longer true: {}", episode.headlines.values().join("; ")),
+                    ..episode.finding
+                });
                 changes.released.push(name.clone());
             }
             self.ended_at.insert(name, now);
@@ -156,20 +170,38 @@ impl Circumstances<'_> {
     fn can_check(&self, code: Check) -> bool {
         self.serves || !OF_SERVING_CLUSTER.contains(&code)
     }
+
+    fn may_begin(&self, code: Check) -> bool {
+        self.can_check(code) && !(self.is_excused && OF_OUTAGE.contains(&code))
+    }
 }
 
 impl Episode {
-    fn new(worst: &Finding, findings: &[Finding], sender: &str, is_flapping: bool) -> Self {
-        let all =
-            Vec::from_iter(findings.iter().filter(|other| other.code == worst.code && other.urgency != Urgency::Note));
+    fn new(worst: &Finding, sender: &str, is_flapping: bool) -> Self {
         let finding = ToldFinding {
             code: worst.code.to_string(),
             urgency: worst.urgency,
             member: OF_HOST.contains(&worst.code).then(|| sender.to_owned()),
-            message: all.iter().map(|finding| &finding.message).join("\n"),
+            message: String::new(),
         };
-        let headline = all.iter().map(|finding| finding.headline()).join("; ");
-        Self { code: worst.code, finding, headline, teller: Teller::Undecided, is_flapping, gone_since: None }
+        let headlines = BTreeMap::new();
+        Self { code: worst.code, finding, headlines, teller: Teller::Undecided, is_flapping, gone_since: None }
+    }
+
+    /// Takes the present messages of its check, unless a more urgent episode has them. Returns whether one has a new subject.
+    fn add(&mut self, findings: &[Finding]) -> bool {
+        let own =
+            Vec::from_iter(findings.iter().filter(|other| other.code == self.code && other.urgency != Urgency::Note));
+        if own.iter().map(|finding| finding.urgency).min() != Some(self.finding.urgency) {
+            return false;
+        }
+
+        let known = self.headlines.len();
+        for finding in &own {
+            self.headlines.entry(subject(finding)).or_insert_with(|| finding.headline().to_owned());
+        }
+        self.finding.message = own.iter().map(|finding| &finding.message).join("\n");
+        self.headlines.len() > known
     }
 
     /// A finding that has become worse has not ended.
@@ -183,15 +215,32 @@ impl Episode {
 }
 
 impl Teller {
-    fn after(self, claimant: Claimant, is_first_host: bool) -> Self {
+    /// The first host may lack the job, or have died.
+    fn may_be_replaced(self, circumstances: &Circumstances<'_>) -> bool {
+        let Self::FirstHost { at } = self else { return true };
+        !circumstances.accepts_claims || !is_within(FIRST_HOST_SECONDS, at, circumstances.now)
+    }
+
+    fn after(self, claimant: Claimant, circumstances: &Circumstances<'_>, is_of_own_facts: bool) -> Self {
         match (claimant, self) {
             (Claimant::ThisHost, _) => Self::ThisHost,
             (Claimant::AnotherHost, _) => Self::Claimant,
-            (Claimant::Nobody, Self::Undecided) if is_first_host => Self::ThisHost,
-            (Claimant::Nobody, Self::Undecided) => Self::FirstHost,
+            (Claimant::Nobody, Self::Undecided) if circumstances.is_first_host || is_of_own_facts => Self::ThisHost,
+            (Claimant::Nobody, Self::Undecided | Self::FirstHost { .. }) => Self::FirstHost { at: circumstances.now },
             (Claimant::Nobody, _) => self,
         }
     }
+}
+
+/// What stays the same while a finding lasts: its headline without numbers, times, and the details in parentheses.
+fn subject(finding: &Finding) -> String {
+    let mut depth = 0;
+    let is_outside = |letter: &char| {
+        depth += i32::from(*letter == '(') - i32::from(*letter == ')');
+        depth == 0 && *letter != ')'
+    };
+    let outside = String::from_iter(finding.headline().chars().filter(is_outside));
+    outside.split_whitespace().filter(|word| !word.starts_with(|first: char| first.is_ascii_digit())).join(" ")
 }
 
 /// The most urgent finding of each check, unless it can wait.
@@ -233,7 +282,14 @@ mod tests {
                     entry => [Claimant::AnotherHost, Claimant::ThisHost][usize::from(*entry.or_insert(host) == host)],
                 };
                 let (now, is_excused) = (self.minute * 60, self.is_excused);
-                let circumstances = Circumstances { now, sender: "a", serves, is_excused, is_first_host: host == 0 };
+                let circumstances = Circumstances {
+                    now,
+                    sender: "a",
+                    serves,
+                    accepts_claims: serves && !self.is_read_only,
+                    is_excused,
+                    is_first_host: host == 0,
+                };
                 let changes = self.episodes[host].update(&findings, &circumstances, hold);
                 self.claims.borrow_mut().retain(|name, _| !changes.released.contains(name));
                 messages.extend(changes.ended.iter().map(|finding| format!("{host} ends {}", finding.code)));
@@ -284,6 +340,36 @@ mod tests {
         let mut hosts = Hosts::default();
         hosts.minute(&[0], &[(Check::Disks, Urgency::Warning)]);
         assert_eq!(hosts.minute(&[0], &[(Check::Disks, Urgency::Critical)]), ["0 begins disks"]);
+    }
+
+    #[test]
+    fn another_cause_is_told_while_its_check_has_a_finding_and_another_number_is_not() {
+        let circumstances = Circumstances {
+            now: 0,
+            sender: "a",
+            serves: true,
+            accepts_claims: true,
+            is_excused: false,
+            is_first_host: true,
+        };
+        let mut episodes = Episodes::default();
+        let mut begun = |messages: &[&str]| {
+            let findings = Vec::from_iter(
+                messages.iter().map(|text| Finding::new(Check::Autopilot, Urgency::Warning, (*text).into())),
+            );
+            episodes.update(&findings, &circumstances, |_| Claimant::ThisHost).begun.len()
+        };
+        assert_eq!(begun(&["etcd-1 lacks 5 MB (connect: (a)): free them"]), 1);
+        assert_eq!(begun(&["etcd-1 lacks 70 MB (refused): free 70 MB"]), 0);
+        assert_eq!(begun(&["etcd-1 lacks 5 MB: free them", "etcd-2 lacks 5 MB: free them"]), 1);
+    }
+
+    #[test]
+    fn a_finding_that_the_first_host_has_not_claimed_is_told_later() {
+        let mut hosts = Hosts { is_read_only: true, ..Hosts::default() };
+        assert_eq!(hosts.minute(&[1, 2], &[DOWN]), NONE);
+        hosts.is_read_only = false;
+        assert_eq!(Vec::from_iter((0..6).flat_map(|_| hosts.minute(&[1, 2], &[DOWN]))), ["1 begins members"]);
     }
 
     #[test]

@@ -41,10 +41,10 @@ fn json_payload(body: &Value) -> Payload {
     Payload { headers: vec![("content-type", "application/json".into())], body: body.to_string() }
 }
 
-/// In a block of code, the name of a key is no mention, link or markup. `<` would still begin one, also for Mattermost.
+/// In a block of code, the name of a key is no mention or markup. `<` would still begin one, and Mattermost would show an entity as it is.
 fn slack(message: &Notification) -> Value {
-    let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('`', "'");
-    json!({ "text": format!("{}\n```\n{}\n```", escaped(&message.title()), escaped(&shortened(message.text()))) })
+    let inert = |text: String| text.replace('<', "\u{2039}").replace('`', "'");
+    json!({ "text": format!("{}\n```\n{}\n```", inert(message.title()), inert(shortened(message.text()))) })
 }
 
 fn ntfy(message: &Notification) -> Payload {
@@ -99,9 +99,9 @@ mod tests {
 
     #[test]
     fn the_name_of_a_key_cannot_leave_its_block_in_slack() {
-        let body = slack(&firing("``` @channel <!here> <http://a|b> &"));
+        let body = slack(&firing("``` @channel <!here> <http://a|b> &\0"));
         let text = body["text"].as_str().unwrap();
-        let start = "CRITICAL: etcd cluster main\n```\n''' @channel &lt;!here&gt; &lt;http://a|b&gt; &amp;\n";
+        let start = "CRITICAL: etcd cluster main\n```\n''' @channel \u{2039}!here> \u{2039}http://a|b> &?\n";
         assert!(text.starts_with(start), "{text}");
         assert_eq!(text.matches("```").count(), 2);
     }

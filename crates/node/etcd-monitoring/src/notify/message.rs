@@ -86,6 +86,7 @@ impl Notification {
     pub(super) fn text(&self) -> String {
         let mut lines = Vec::from_iter(self.findings.iter().map(|finding| finding.message.clone()));
         lines.push(format!("Sent by {} at {}. For the present state: {}", self.sender, self.time, self.status_command));
-        lines.join("\n\n")
+        // Mattermost rejects some, each time.
+        lines.join("\n\n").replace(|letter: char| letter.is_control() && letter != '\n', "?")
     }
 }

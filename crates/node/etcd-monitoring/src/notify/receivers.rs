@@ -41,7 +41,9 @@ impl Webhook {
 
         let path = url.path().trim_end_matches('/').to_owned();
         match format {
-            MessageFormat::Ntfy if path.is_empty() => return Err("names no topic: add it to the URL, as /TOPIC".into()),
+            MessageFormat::Ntfy if !ends_with_topic(&path) => {
+                return Err("names no topic: end its URL with one, of up to 64 letters, digits, - and _".into());
+            }
             MessageFormat::Ntfy => url.set_path(&path),
             MessageFormat::Alertmanager => {
                 url.set_path(&format!("{}{ALERTS_PATH}", path.trim_end_matches(ALERTS_PATH)))
@@ -138,6 +140,12 @@ impl Receivers {
     }
 }
 
+fn ends_with_topic(path: &str) -> bool {
+    let topic = path.rsplit('/').next().unwrap_or_default();
+    (1..=64).contains(&topic.len())
+        && topic.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_".contains(letter))
+}
+
 fn read_url(value: &Value) -> Result<Url, String> {
     let text = value.as_str().ok_or("has no URL: give one that begins with https://")?.trim();
     // The parser would encode or drop it.
@@ -161,6 +169,7 @@ mod tests {
     #[test_case(json!({ "url": "https://a/SECRET # ops", "format": "slack" }), "has a space"; "a comment")]
     #[test_case(json!({ "url": "https://a:SECRET/", "format": "json" }), "invalid port"; "no port")]
     #[test_case(json!({ "url": "https://SECRET/", "format": "ntfy" }), "names no topic"; "no topic")]
+    #[test_case(json!({ "url": "https://a/SECRET.prod", "format": "ntfy" }), "names no topic"; "a dot in the topic")]
     #[test_case(json!({ "https://a/SECRET": "slack" }), "other keys"; "a URL as the key")]
     fn a_receiver_that_cannot_be_called_is_refused_without_its_url(item: Value, part: &str) {
         let message = Receivers::read(&json!({ "notify": [item] })).err().unwrap().msg;

@@ -64,6 +64,8 @@ pub(crate) struct Maintenance<'a> {
     disks: Disks<'a>,
     /// A lock that cannot be acquired causes only one warning.
     has_warned_of_lock: bool,
+    /// Whether a member is defragmented only with the lock.
+    pub(super) needs_lock: bool,
     pub(crate) done: Completed,
 }
 
@@ -76,8 +78,16 @@ impl<'a> Maintenance<'a> {
             find_leader(session).await?
         };
         let disks = Disks::of(requested, &view)?;
-        let work =
-            Self { session, requested, view, client, disks, has_warned_of_lock: false, done: Completed::default() };
+        let work = Self {
+            session,
+            requested,
+            view,
+            client,
+            disks,
+            has_warned_of_lock: false,
+            needs_lock: false,
+            done: Completed::default(),
+        };
         // Before the first member pauses. What a compaction leaves in use is known only afterwards.
         if requested.defragment && !requested.compact {
             let mut due = work.view.members.iter().filter(|member| work.is_due(member));
@@ -239,6 +249,10 @@ impl<'a> Maintenance<'a> {
         let others = self.view.members.iter().flat_map(|member| &member.client_urls);
         match lock::acquire(&self.session.beside(others), purpose).await? {
             Acquired::Unavailable { reason, serves: false } => Err(reason),
+            // Other hosts that have waited for the lock would go on too.
+            Acquired::Unavailable { reason, .. } if self.needs_lock => {
+                Err(refused!(Alarm; "cannot defragment {label}, because the cluster accepts no lock: {reason}"))
+            }
             asked => Ok(asked),
         }
     }

@@ -51,6 +51,7 @@ pub async fn defragment(
         ..Operations::default()
     };
     let mut work = Maintenance::begin(session, &requested).await?;
+    work.needs_lock = !has_no_space;
     Box::pin(work.defragment(id, false)).await?;
     Ok(work.done.sizes.first().and_then(|sizes| Some((sizes.before, sizes.after?))))
 }

@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use std::os::unix::fs::{MetadataExt, chown};
 use std::path::PathBuf;
 
-/// A replacement, with what only the old member shows. The caller stores it before the first step.
+/// A replacement, with what only the old member shows. The caller stores it before the first change.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct MemberReplacement {
     /// The ID of the cluster.
@@ -64,8 +64,18 @@ impl MemberReplacement {
         view.members.iter().all(|member| member.health.is_healthy() || same_urls(&member.peer_urls, &self.peer_urls))
     }
 
-    /// Takes the steps that remain, and holds the cluster's lock meanwhile.
-    pub fn run(&mut self, local: &LocalMember) -> Result<(), Failure> {
+    /// Whether the old member is still in the member list.
+    #[must_use]
+    pub fn has_old_member(&self, view: &ClusterView) -> bool {
+        view.member(self.member_id).is_some()
+    }
+
+    /// Takes the steps that remain, and holds the cluster's lock meanwhile. `before_change` follows the last check, and may refuse.
+    pub fn run(
+        &mut self,
+        local: &LocalMember,
+        before_change: impl FnOnce() -> Result<(), Failure>,
+    ) -> Result<(), Failure> {
         let supervisor = etcd_host::supervisor::of_data(&local.data_dir);
         let mut session = local.session()?;
         let lock = match block_on(guard::lock(local, "replacement", &mut session))? {
@@ -84,8 +94,14 @@ impl MemberReplacement {
         let has_new_data =
             listed.is_some_and(|member| member.id != self.member_id && local.stored_id() == Some(member.id));
 
+        if let Some(member) = listed.filter(|member| member.health.is_healthy()) {
+            block_on(Box::pin(leader::hand_over(&session, &view, member.id)))?;
+        }
         lock.as_ref().map_or(Ok(()), Lock::check_lease)?;
-        block_on(Box::pin(stop(local, &session, listed, supervisor.as_ref())))?;
+        before_change()?;
+
+        block_on(supervisor.stop(Exit::Rolling))?;
+        supervisor.reset_failure()?;
         if !has_new_data {
             self.get_new_data(local, &session, listed, supervisor.as_ref())?;
         }
@@ -105,6 +121,9 @@ impl MemberReplacement {
         }
         if !self.has_healthy_peers(view) {
             return Err(refused!(RestartUnsafe; "another member than {} does not serve", self.name));
+        }
+        if view.voters().filter(|member| !same_urls(&member.peer_urls, &self.peer_urls)).count() < 2 {
+            return Err(refused!(RestartUnsafe; "the cluster has fewer than two other voters than {}", self.name));
         }
         Ok(())
     }
@@ -136,20 +155,6 @@ impl MemberReplacement {
     fn rejoining<'a>(&'a self, session: &'a Session) -> Rejoining<'a> {
         Rejoining { session, cluster_id: self.cluster_id, name: &self.name, peer_urls: &self.peer_urls }
     }
-}
-
-/// A voter that serves may lead, and counts for the quorum.
-async fn stop(
-    local: &LocalMember,
-    session: &Session,
-    listed: Option<&MemberView>,
-    supervisor: &dyn Supervisor,
-) -> Result<(), Failure> {
-    if listed.is_some_and(|member| member.is_voter() && member.health.is_healthy()) {
-        guard::check(local, session).await?.hand_over(session).await?;
-    }
-    supervisor.stop(Exit::Rolling).await?;
-    supervisor.reset_failure()
 }
 
 /// Our unit starts only the member that the host's record names.
