@@ -44,7 +44,7 @@ pub(super) fn make(repairing: &mut Repairing<'_>, cluster: &ObservedCluster) -> 
 
     let _permit = repairing.permit(Space)?;
     let mut work =
-        SpaceRepair { repairing, done: Vec::new(), has_compacted: false, is_finished: false, obstacle: None };
+        SpaceRepair { repairing, taken: Vec::new(), done: Vec::new(), has_compacted: false, is_finished: false, obstacle: None };
     match work.run(cluster) {
         Err(failure) => work.repairing.note_failure(Space, "make room in the database", &failure),
         Ok(()) if !work.done.is_empty() => drop(work.repairing.memory.repairs.failed.remove(&Space)),
@@ -55,6 +55,7 @@ pub(super) fn make(repairing: &mut Repairing<'_>, cluster: &ObservedCluster) -> 
 
 struct SpaceRepair<'a, 'b> {
     repairing: &'a mut Repairing<'b>,
+    taken: Vec<SpaceStep>,
     done: Vec<String>,
     has_compacted: bool,
     /// Whether no step is left for any host.
@@ -66,19 +67,19 @@ impl SpaceRepair<'_, '_> {
     fn run(&mut self, first: &ObservedCluster) -> Result<(), Failure> {
         let compacted = self.compact(first)?;
         let (mut later, mut proposed) = (if compacted { Some(first.again()?) } else { None }, None);
-        let (mut taken, mut waiting_since) = (Vec::new(), Instant::now());
+        let mut waiting_since = Instant::now();
         loop {
             let cluster = later.as_ref().unwrap_or(first);
             let space = ClusterSpace::of(cluster);
             self.is_finished = !space.has_alarm && space.fragmented().next().is_none();
 
-            let step = self.next(&space).filter(|step| !taken.contains(step));
+            let step = self.next(&space).filter(|step| !self.taken.contains(step));
             let is_confirmed =
-                !space.has_alarm || step == proposed || step == Some(SpaceStep::Disarm) && !taken.is_empty();
+                !space.has_alarm || step == proposed || step == Some(SpaceStep::Disarm) && !self.taken.is_empty();
             match step {
                 Some(step) if is_confirmed => {
                     self.take(cluster, &space, step)?;
-                    taken.push(step);
+                    self.taken.push(step);
                     waiting_since = Instant::now();
                 }
                 None if !self.awaits_others(&space) || waiting_since.elapsed() > WAIT_FOR_TURN => return Ok(()),
@@ -165,8 +166,12 @@ impl SpaceRepair<'_, '_> {
         };
         let message = format!("{}, because {cause}", self.done.join(", and "));
 
-        let is_told = self.has_compacted
-            || self.is_finished && (before.has_alarm || self.repairing.recent(Space, SAME_REPAIR_SECONDS).is_none());
+        let is_last = if before.has_alarm {
+            self.taken.contains(&SpaceStep::Disarm)
+        } else {
+            self.is_finished && self.repairing.recent(Space, SAME_REPAIR_SECONDS).is_none()
+        };
+        let is_told = self.has_compacted || is_last;
         self.repairing.note_completion(Space, &message);
         if !is_told {
             (self.repairing.settings.log)(&message);
