@@ -5,8 +5,9 @@ use crate::is_within;
 use crate::observation::{Observation, ObservedCluster};
 use crate::settings::AutopilotSettings;
 use etcd_cluster::block_on;
+use etcd_cluster::view::ClusterView;
 use etcd_errors::Failure;
-use etcd_facts::{AlarmKind, Hashes, clock};
+use etcd_facts::{AlarmKind, Hashes, clock, hex};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
@@ -40,6 +41,13 @@ pub(crate) struct Comparison {
 impl Comparison {
     pub(crate) fn has_difference(&self) -> bool {
         self.hashes.as_ref().is_some_and(|hashes| !hashes.agree())
+    }
+
+    /// Leaves out the members that the cluster no longer has.
+    pub(crate) fn forget_removed(&mut self, view: &ClusterView) {
+        if let Some(hashes) = &mut self.hashes {
+            hashes.members.retain(|id, _| view.members.iter().any(|member| hex(member.id) == *id));
+        }
     }
 
     pub(crate) fn problem(&self) -> Option<String> {

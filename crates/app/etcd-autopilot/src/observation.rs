@@ -9,7 +9,7 @@ use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_cluster::{block_on, leader, lock};
 use etcd_errors::{ErrorKind, Failure, Fault, Playbook};
-use etcd_facts::{AlarmKind, Facts, clock, hex};
+use etcd_facts::{AlarmKind, Facts, Urgency, clock, hex};
 use etcd_observed::info::{self, InfoRequest};
 use etcd_planner::health::{Check, Evidence, Finding, HostFacts};
 use itertools::Itertools;
@@ -74,12 +74,23 @@ impl Observation {
         let mut findings = evidence.status().findings;
         // A cluster that rejects this client may be well.
         findings.retain(|finding| rejection.is_none() || finding.code != Check::Leader);
-        for finding in
-            findings.iter_mut().filter(|finding| finding.code == Check::Leader && settings.member().is_some())
-        {
-            finding.message = self.without_leader(settings);
+        if settings.member().is_some() {
+            findings.iter_mut().for_each(|finding| self.name_playbook(settings, finding));
         }
         findings
+    }
+
+    /// The checks have no inventory here, and give steps by hand, although a playbook has installed this job.
+    fn name_playbook(&self, settings: &AutopilotSettings<'_>, finding: &mut Finding) {
+        match finding.code {
+            Check::Leader => finding.message = self.without_leader(settings),
+            Check::Alarms | Check::Data | Check::Quorum | Check::Members if finding.urgency != Urgency::Note => {
+                let recover = Playbook::Recover.run().limit(&settings.cluster);
+                finding.message =
+                    format!("{}: if that lasts, {recover} repairs it, or says what it needs", finding.headline());
+            }
+            _ => {}
+        }
     }
 
     /// A host that is cut off sees the same as the last one, so it must not advise a new cluster.

@@ -80,8 +80,11 @@ impl AutopilotRun<'_> {
         Ok((seen, findings))
     }
 
-    fn look(&self) -> Result<(Observation, Vec<Finding>), Failure> {
+    fn look(&mut self) -> Result<(Observation, Vec<Finding>), Failure> {
         let seen = Observation::make(self.settings)?;
+        if let Some(cluster) = seen.serving() {
+            self.memory.comparison.forget_removed(&cluster.view);
+        }
         let findings = seen.findings(self.settings, &self.memory);
         Ok((seen, findings))
     }

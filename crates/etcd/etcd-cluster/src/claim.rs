@@ -107,5 +107,6 @@ pub async fn keep_alive(client: &MemberClient, lease: i64) -> Result<(), Failure
 ///
 /// Fails if the member rejects the call, or the lease has expired already.
 pub async fn give_back(client: &MemberClient, lease: i64) -> Result<(), Failure> {
+    client.authorize().await?;
     client.call("revoke a lease", async |mut etcd| etcd.lease_revoke(lease).await).await.map(drop)
 }

@@ -200,6 +200,19 @@ impl MemberClient {
         self.with_login(what, call).await
     }
 
+    /// Logs in if that is needed, before a call that deletes. Such a call must not be tried without a login, because it goes through the
+    /// raft log. With `NOSPACE`, etcd up to 3.5 checks its permission only on members that have restarted since the alarm was raised, so
+    /// the others would apply it, and the members' data would differ.
+    pub(crate) async fn authorize(&self) -> Result<(), Failure> {
+        if self.login.is_none() || self.token.get().is_some() || self.adopt_session_token() {
+            return Ok(());
+        }
+        let options = GetOptions::new().with_serializable().with_count_only();
+        let read = async |mut etcd: Client| etcd.get(crate::claim::PREFIX, Some(options.clone())).await;
+        // The user may lack the permission for this key.
+        self.ask("find out whether a login is needed", read).await.map(drop)
+    }
+
     /// Returns the authentication status, or an error status. etcd 3.4 does not implement the call, and crashes if a newer member passes it
     /// on, so it is only made if no member has that version.
     ///

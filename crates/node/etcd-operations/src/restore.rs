@@ -12,7 +12,7 @@ mod record;
 /// The temporary directory of a restore.
 mod stage;
 /// The host's tool that restores.
-mod tool;
+pub(crate) mod tool;
 /// Saves the keys of the v2 API.
 mod v2_keys;
 /// The store of the v2 API.

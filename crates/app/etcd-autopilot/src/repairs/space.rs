@@ -43,8 +43,14 @@ pub(super) fn make(repairing: &mut Repairing<'_>, cluster: &ObservedCluster) -> 
     }
 
     let _permit = repairing.permit(Space)?;
-    let mut work =
-        SpaceRepair { repairing, taken: Vec::new(), done: Vec::new(), has_compacted: false, is_finished: false, obstacle: None };
+    let mut work = SpaceRepair {
+        repairing,
+        taken: Vec::new(),
+        done: Vec::new(),
+        has_compacted: false,
+        is_finished: false,
+        obstacle: None,
+    };
     match work.run(cluster) {
         Err(failure) => work.repairing.note_failure(Space, "make room in the database", &failure),
         Ok(()) if !work.done.is_empty() => drop(work.repairing.memory.repairs.failed.remove(&Space)),
@@ -110,13 +116,16 @@ impl SpaceRepair<'_, '_> {
 
     /// Whether other hosts may soon take a step, after which this one has its turn.
     fn awaits_others(&self, space: &ClusterSpace) -> bool {
-        space.has_alarm && self.obstacle.is_none() && self.repairing.settings.member().is_some()
+        space.has_alarm
+            && self.taken.is_empty()
+            && self.obstacle.is_none()
+            && self.repairing.settings.member().is_some()
     }
 
     fn next(&mut self, space: &ClusterSpace) -> Option<SpaceStep> {
         let mut own = space.databases.iter().filter(|database| self.acts_for(database));
         if space.may_disarm() {
-            return (!self.done.is_empty() || own.any(|database| database.leads)).then_some(SpaceStep::Disarm);
+            return (!self.taken.is_empty() || own.any(|database| database.leads)).then_some(SpaceStep::Disarm);
         }
 
         let database = own.find(|database| space.has_turn(database.id))?;

@@ -235,6 +235,7 @@ async fn set(voters: &[MemberClient], key: &[u8], value: Option<(&[u8], i64)>) -
         }
     };
     for client in voters {
+        client.authorize().await?;
         match client.ask(WRITE, request).await? {
             Ok(revision) => return Ok(revision.ok_or(Unwritten::Conflicting)),
             Err(status) if is_too_large(status.message()) => {}

@@ -8,6 +8,7 @@ use etcd_os::log::Logged;
 use etcd_os::paced::syncing;
 use etcd_os::programs;
 use std::ffi::OsString;
+use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
@@ -33,15 +34,7 @@ impl Tool {
                 .map_err(|cause| failure(format!("{} cannot restore: {cause}; {next}", path.display())));
         }
         let etcd = etcd_host::supervisor::of_data(&params.data_dir).etcd(&params.binary)?;
-        let directories = programs::directories();
-        let others = directories.iter().map(|directory| directory.join("etcd")).filter(|etcd| etcd.is_file());
-        // The directory of the executable, and that of a link to it.
-        let places = etcd.into_iter().chain(others).flat_map(|etcd| [etcd.canonicalize().unwrap_or_default(), etcd]);
-        let next_to_etcd = places.filter_map(|etcd| etcd.parent().map(Path::to_path_buf));
-        let tools = next_to_etcd.chain(directories.iter().cloned()).flat_map(|directory| {
-            ["etcdutl", "etcdctl"].map(|tool| directory.join(tool)).into_iter().filter(|tool| tool.is_file())
-        });
-        tools.into_iter().find_map(|tool| Self::ask(&tool).ok()).ok_or_else(|| {
+        Self::beside(etcd).ok_or_else(|| {
             if let Some(pod) = MemberPod::find() {
                 return failure(format!("the image of etcd has no etcdutl: {}", image::advice(pod.version())));
             }
@@ -52,6 +45,28 @@ impl Tool {
                 params.binary
             ))
         })
+    }
+
+    /// The first one in the directory of this etcd, or else in the usual directories.
+    pub(crate) fn beside(etcd: Option<PathBuf>) -> Option<Self> {
+        let directories = programs::directories();
+        let others = directories.iter().map(|directory| directory.join("etcd")).filter(|etcd| etcd.is_file());
+        // The directory of the executable, and that of a link to it.
+        let places = etcd.into_iter().chain(others).flat_map(|etcd| [etcd.canonicalize().unwrap_or_default(), etcd]);
+        let next_to_etcd = places.filter_map(|etcd| etcd.parent().map(Path::to_path_buf));
+        let tools = next_to_etcd.chain(directories.iter().cloned()).flat_map(|directory| {
+            ["etcdutl", "etcdctl"].map(|tool| directory.join(tool)).into_iter().filter(|tool| tool.is_file())
+        });
+        tools.into_iter().find_map(|tool| Self::ask(&tool).ok())
+    }
+
+    /// Defragments the database of a stopped member, as the user and the group that own it.
+    pub(crate) fn defragment(&self, data_dir: &Path, (user, group): (u32, u32)) -> Result<(), Failure> {
+        let what = format!("defragment {} with {}", data_dir.display(), self.path.display());
+        let mut command = command(&self.path);
+        command.args(["defrag", "--data-dir"]).arg(data_dir).uid(user).gid(group).stdin(Stdio::null());
+        let output = command.logged().output().map_err(|error| Failure::io(&what, error))?;
+        if output.status.success() { Ok(()) } else { Err(Failure::io(&what, said(&output))) }
     }
 
     /// The etcdutl of a release that an earlier task would have unpacked.

@@ -27,6 +27,8 @@ pub(super) async fn run(service: &Service<'_>, state: &SupervisedState) -> Resul
     let mut member = TemporaryEtcd::start(service, &etcd, "join", |config, _| {
         config.insert("initial-cluster".into(), members.into());
         config.insert("initial-cluster-state".into(), "existing".into());
+        // A member that replays the log of a young cluster repeats none of its defragmentations, and would raise NOSPACE for all.
+        config.insert("quota-backend-bytes".into(), (-1).into());
     })?;
 
     let session = Session::new(&member.connection(service))?;

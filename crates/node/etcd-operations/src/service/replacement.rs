@@ -8,6 +8,7 @@ use super::params::{Service, ServiceParams};
 use super::{converge, guard, join};
 use crate::data;
 use crate::member::rejoining::Rejoining;
+use crate::restore::tool::Tool;
 use etcd_cluster::connection::Session;
 use etcd_cluster::lock::{Acquired, Lock};
 use etcd_cluster::membership::address::same_urls;
@@ -104,6 +105,7 @@ impl MemberReplacement {
         supervisor.reset_failure()?;
         if !has_new_data {
             self.get_new_data(local, &session, listed, supervisor.as_ref())?;
+            self.shrink(local, &view, supervisor.as_ref())?;
         }
 
         start(local, supervisor.as_ref())?;
@@ -150,6 +152,22 @@ impl MemberReplacement {
         let params = ServiceParams::starting(local.clone(), Some(initial_cluster));
         let service = Service { params: &params, supervisor, check_mode: false };
         block_on(Box::pin(join::run(&service, &supervisor.state()?)))
+    }
+
+    /// A replayed log leaves the largest file that the cluster ever had, which may exceed the quota. A learner cannot be defragmented
+    /// while it runs.
+    fn shrink(&self, local: &LocalMember, view: &ClusterView, supervisor: &dyn Supervisor) -> Result<(), Failure> {
+        let largest =
+            view.members.iter().filter_map(|member| Some(member.status.as_ref()?.db_size.unsigned_abs())).max();
+        let size = local.data_dir.join("member/snap/db").metadata().map_or(0, |database| database.len());
+        if largest.is_some_and(|largest| size > largest)
+            && let Some(tool) = Tool::beside(supervisor.etcd(&local.binary)?)
+            && let Err(failure) = tool.defragment(&local.data_dir, self.owner)
+        {
+            // The member works without it.
+            tracing::debug!("{failure}");
+        }
+        Ok(())
     }
 
     fn rejoining<'a>(&'a self, session: &'a Session) -> Rejoining<'a> {

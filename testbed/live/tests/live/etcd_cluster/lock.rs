@@ -178,3 +178,24 @@ fn a_reserved_turn_counts_until_its_member_is_gone_or_it_is_ended() {
         assert!(matches!(take_now(), Ok(Acquired::Held(_))), "for a member of another cluster");
     }
 }
+
+#[test]
+fn a_release_under_nospace_reaches_a_member_that_has_restarted() {
+    let cluster = Cluster::start(Version::Debian, 3, Options::auth("secret"));
+    let session = Session::new(&root(&cluster, "secret")).unwrap();
+    let Acquired::Held(turn) = run(take(&session, "a")).unwrap() else { panic!("the turn was not taken") };
+    run(async {
+        let raise = async |mut etcd: Client| etcd.alarm(AlarmAction::Activate, AlarmType::Nospace, None).await;
+        session.connect_any().await?.call("raise the alarm", raise).await
+    })
+    .unwrap();
+    let restarted = cluster.member(cluster.follower());
+    restarted.stop();
+    restarted.spawn();
+    wait_for("the member", || restarted.metric("etcd_server_has_leader") == Some(1.0));
+
+    drop(turn);
+    for member in cluster.members() {
+        wait_for("the release on each member", || member.metric("etcd_debugging_lease_revoked_total") == Some(1.0));
+    }
+}

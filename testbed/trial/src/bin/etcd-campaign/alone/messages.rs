@@ -49,16 +49,16 @@ impl Expected {
         for ((code, ..), events) in &events {
             ensure!(
                 self.told.contains(code) || self.perhaps.contains(code),
-                "{code} is told without a cause: {messages:#?}"
+                "{code} is told without a cause: {messages:?}"
             );
             // Under churn, the quota is a finding that flaps, and ends an hour later.
-            ensure!(*code == "quota" || *events == ["firing", "resolved"], "{code} is not told once: {messages:#?}");
+            ensure!(*code == "quota" || *events == ["firing", "resolved"], "{code} is not told once: {messages:?}");
         }
         for code in self.told {
-            ensure!(events.keys().any(|(told, ..)| told == code), "{code} is not told: {messages:#?}");
+            ensure!(events.keys().any(|(told, ..)| told == code), "{code} is not told: {messages:?}");
         }
         let repairs = messages.iter().filter(|message| message.event == "repaired").count();
-        ensure!(self.repairs.contains(&repairs), "{repairs} repairs are told: {messages:#?}");
+        ensure!(self.repairs.contains(&repairs), "{repairs} repairs are told: {messages:?}");
 
         let summary = |message: &Message| {
             let codes = Vec::from_iter(message.findings.iter().map(|finding| finding.code.as_str()));
