@@ -15,6 +15,8 @@ use std::time::{Duration, Instant};
 
 /// For how long a host waits for its turn while the cluster has `NOSPACE`. The next run begins soon after that.
 const WAIT_FOR_TURN: Duration = Duration::from_secs(50);
+/// For how long it lets the leader's host compact first, so that its member is not defragmented twice.
+const WAIT_FOR_COMPACTION: Duration = Duration::from_secs(20);
 /// With `NOSPACE`, a turn has to last for this long, by when another member that has begun no longer answers.
 const POLL: Duration = Duration::from_secs(2);
 const STEP_TIMEOUT: Duration = Duration::from_secs(900);
@@ -79,7 +81,10 @@ impl SpaceRepair<'_, '_> {
             let space = ClusterSpace::of(cluster);
             self.is_finished = !space.has_alarm && space.fragmented().next().is_none();
 
-            let step = self.next(&space).filter(|step| !self.taken.contains(step));
+            let awaits_compaction = space.has_alarm
+                && space.crowded().is_some_and(|leader| !self.acts_for(&leader))
+                && waiting_since.elapsed() < WAIT_FOR_COMPACTION;
+            let step = self.next(&space).filter(|step| !awaits_compaction && !self.taken.contains(step));
             let is_confirmed =
                 !space.has_alarm || step == proposed || step == Some(SpaceStep::Disarm) && !self.taken.is_empty();
             match step {

@@ -234,6 +234,11 @@ impl Teller {
 
 /// What stays the same while a finding lasts: its headline without numbers, times, and the details in parentheses.
 fn subject(finding: &Finding) -> String {
+    // It names whichever database is the largest.
+    if finding.code == Check::Quota {
+        return String::new();
+    }
+
     let mut depth = 0;
     let is_outside = |letter: &char| {
         depth += i32::from(*letter == '(') - i32::from(*letter == ')');
