@@ -20,7 +20,7 @@ pub(super) const OPTIONS: &[Opt] = &[
     Opt::new("compare", Kind::Bool, &["Like O(hash), but only if the host's member leads, and without holding up writes. If that fails, C(not_compared) of the cluster has the reason."])
         .default(Default::Bool(false)),
     Opt::new("contents_at", Kind::Int, &["Tell what the cluster holds, as of this revision: how many keys, and which users and roles there are now. Needs O(cluster) and, where the cluster asks for a login, one as root."]),
-    Opt::new("timers", Kind::Bool, &["Report the timers of backups, drills, defragmentation and metrics."]).default(Default::Bool(false)),
+    Opt::new("timers", Kind::Bool, &["Report the timers of backups, drills and the autopilot."]).default(Default::Bool(false)),
     Opt::new("restore_file", Kind::Path, &["What role P(quorum.etcd.etcd_restore#role) notes on the host of a restore."])
         .default(Default::Str(RESTORE_RECORD)),
     Opt::new("backup_status_dir", Kind::Path, &["Where C(etcd-backup) notes its last runs."]).default(Default::Str(BACKUP_STATUS_DIR)),

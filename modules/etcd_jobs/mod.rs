@@ -19,7 +19,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     private: true,
     summary: "Installs, updates and removes the scheduled jobs of a member",
     description: &[
-        "The jobs are backups, restore drills, defragmentation, the export of metrics and the autopilot. Each has a timer, a service and settings.",
+        "The jobs are backups, restore drills and the autopilot. Each has a timer, a service and settings.",
         "The recorder is a service without a timer. If its member runs, the task waits until it records.",
         "A job that cannot be installed fails the task if the inventory was read for the job's own role. Otherwise it is a warning.",
     ],

@@ -32,7 +32,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new(
             "status",
             Kind::Bool,
-            &["Whether the members export their status with C(etcd-metrics.timer). Then the servers must have it too."],
+            &["Whether the members export their status with the autopilot. Then the servers must have it too."],
         )
         .default(Default::Bool(false)),
         Opt::new("foreign_files", Kind::Str, &["With V(refuse), the task fails instead of replacing a file or unit without the mark of this collection. With V(backup), that is replaced, and kept as C(NAME.TIME~)."])

@@ -381,11 +381,11 @@ described:
   - name: A run with that description only has the backups use the copies that it names
     args: [-i, "{{ bed_dir }}/again.yml"]
     # A backup that is due writes its claim.
-    leaves: [" file /etc/etcd/backup.json ", " revision "]
+    leaves: [" file /etc/etcd/(backup|autopilot).json ", " revision "]
     pending: true
 
   - name: The first description takes that back
-    leaves: [" file /etc/etcd/backup.json ", " revision "]
+    leaves: [" file /etc/etcd/(backup|autopilot).json ", " revision "]
     alters: [/etc/etcd/backup.json]
 
 restore:

@@ -9,6 +9,8 @@ first:
       {{ watch }} exporters
       {{ watch }} servers
     set:
+      # The commands of the manual have to end the faults.
+      etcd_autopilot: observe
       etcd_monitor_interval: 3
       etcd_monitor_hash_interval: 1
       # The conditions are the usual ones, without their waits.
@@ -28,8 +30,8 @@ faults:
     cause: on etcd-2 systemctl disable --now etcd-backup.timer
 
   - alert: EtcdMetricsStale
-    name: the timer for metrics is stopped
-    cause: on etcd-2 sh -c 'systemctl stop etcd-metrics.timer etcd-metrics.service; rm /var/lib/prometheus/node-exporter/etcd_status.prom'
+    name: the autopilot is stopped
+    cause: on etcd-2 sh -c 'systemctl stop etcd-autopilot.timer etcd-autopilot.service; rm /var/lib/prometheus/node-exporter/etcd_status.prom'
 
   - alert: EtcdMemberDown
     name: a member is stopped

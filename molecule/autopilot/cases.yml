@@ -13,7 +13,7 @@ steps:
     says: [receiver 1 has a URL that does not begin with https]
     omits: [Token.Secret]
 
-  - name: A receiver brings the autopilot
+  - name: A new cluster gets its receivers
     prepare: "{{ helpers }}; start_receiver; setting etcd_config_extra '{bcrypt-cost: 4, {{ checks }}: 2s}'"
     set:
       etcd_notify: [{url: "{{ receiver }}/Token.Secret", format: json}]
@@ -82,8 +82,27 @@ steps:
     recap: 0
     proves: prints_nothing etcdctl etcd-1 alarm list
 
+  - name: A schedule defragments a member that needs it
+    set: {etcd_defrag_schedule: '*:*:*', etcd_defrag_megabytes: 1}
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_maintain_conf]
+    leaves: [autopilot.json]
+    proves: |
+      {{ helpers }}
+      fragment
+      defragments() { idle; minute; on etcd-2 journalctl --unit etcd-autopilot | grep 'defragmented etcd-2 on schedule'; }
+      await defragments
+
   - name: The autopilot is removed with its secrets
-    set: {etcd_autopilot: false}
+    set: {etcd_autopilot: false, etcd_defrag_schedule: false}
     predicted: true
     omits: [Token.Secret]
     proves: no_files all '/etc /var/lib/etcd-autopilot' -path '*autopilot*' -type f
+
+  - name: It takes the place of the timers of earlier releases, with their settings
+    prepare: "{{ helpers }}; rm -f {{ bed_dir }}/group_vars/etcd/etcd_{autopilot,defrag_*}.yml; install_earlier_jobs"
+    predicted: true
+    proves: |
+      no_files all '/etc /var/lib/etcd-status' -name '*defrag*' -o -name 'etcd-metrics*' -o -name metrics.json
+      [[ $(on etcd-3 cat /etc/etcd/autopilot.json | jq -c '[.defrag_schedule, .exports, .metrics_dir]') == '["2199-01-01",true,"/var/lib/metrics"]' ]]
+      all sh -c 'rm /var/lib/metrics/etcd_status.prom; systemctl start etcd-autopilot; grep "^etcd_status_serving.* 1" /var/lib/metrics/etcd_status.prom'

@@ -39,3 +39,26 @@ corrupt() {
 has_alarm() { [[ $(etcdctl etcd-1 alarm list) == *CORRUPT* ]]; }
 
 was_replaced() { on "$1" sh -c 'ls -d /data/etcd.*/member'; }
+
+# Leaves 5 MB unused in each database.
+fragment() {
+  on etcd-1 bash -lec 'for _ in $(seq 10); do head -c 500000 /dev/zero | etcdctl put large; done; etcdctl del large
+    etcdctl compact --physical "$(etcdctl put small value --write-out=fields | sed -n "s/^\"Revision\" : //p")"
+    for _ in 1 2 3; do sleep 0.2; etcdctl put small value; done'
+}
+
+# The jobs for metrics and defragmentation with the settings of an earlier release. Its command for metrics still works.
+install_earlier_jobs() {
+  local host job network
+  network=10.10.$(<"$BED_DIR/subnet")
+  for host in etcd-1 etcd-2 etcd-3; do
+    for job in defrag metrics; do
+      sed "s/10\.10\.[0-9]*/$network/; s/etcd-3/$host/" "$CHECKOUT/testbed/releases/13e571b3/files/etc/etcd/$job.json" |
+        on $host sh -ec 'cat >/etc/etcd/$0.json; cd /etc/systemd/system; mark="# Managed by quorum.etcd: the next run overwrites changes."
+          printf "%s\n[Service]\nType=oneshot\nExecStart=/usr/local/bin/quorum-etcd etcd-$0 --config /etc/etcd/$0.json\n" "$mark" >etcd-$0.service
+          printf "%s\n[Timer]\nOnCalendar=2199-01-01\n[Install]\nWantedBy=timers.target\n" "$mark" >etcd-$0.timer
+          systemctl enable --quiet --now etcd-$0.timer' $job
+    done
+    on $host sh -ec 'mkdir -p /var/lib/metrics; systemctl start etcd-metrics; test -s /var/lib/metrics/etcd_status.prom'
+  done
+}

@@ -47,7 +47,7 @@ steps:
     prepare: members 1 2 3 4
     args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]
     writer: [etcd-1]
-    leaves: ['^etcd-4 ', ' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/(etcd.conf|backup.json) ', ' file /etc/profile.d/etcdctl.sh ']
+    leaves: ['^etcd-4 ', ' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/(etcd.conf|backup.json|autopilot.json) ', ' file /etc/profile.d/etcdctl.sh ']
 
   - name: A snapshot is taken and fetched
     # The audit expects exactly the writes in the ledger.

@@ -4,6 +4,7 @@
   gather_facts: false
   vars:
     intended:
+      - file /etc/etcd/autopilot.json root:root 644
       - file /etc/etcd/backup.json root:root 644
       - file /etc/etcd/ca.crt root:etcd 644
       - file /etc/etcd/etcd.conf root:etcd 640
@@ -13,10 +14,13 @@
       - file /etc/etcd/server.key root:etcd 640
       - file /etc/profile.d/etcdctl.sh root:root 755
       - file /etc/systemd/system/etcd.service root:root 644
+      - file /etc/systemd/system/etcd-autopilot.service root:root 644
+      - file /etc/systemd/system/etcd-autopilot.timer root:root 644
       - file /etc/systemd/system/etcd-backup.service root:root 644
       - file /etc/systemd/system/etcd-backup.timer root:root 644
       - file /etc/systemd/system/etcd-drill.service root:root 644
       - file /etc/systemd/system/etcd-drill.timer root:root 644
+      - link /etc/systemd/system/timers.target.wants/etcd-autopilot.timer /etc/systemd/system/etcd-autopilot.timer
       - link /etc/systemd/system/timers.target.wants/etcd-backup.timer /etc/systemd/system/etcd-backup.timer
       - link /etc/systemd/system/timers.target.wants/etcd-drill.timer /etc/systemd/system/etcd-drill.timer
       - link /etc/systemd/system/multi-user.target.wants/etcd.service /etc/systemd/system/etcd.service

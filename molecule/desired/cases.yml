@@ -15,24 +15,24 @@ creation:
     etcd_defrag_schedule: 2199-01-01 UTC
     etcd_monitoring: true
     etcd_monitor_interval: 3
-  says: [done - install etcd-backup.timer, done - install etcd-drill.timer, done - install etcd-defrag.timer, done - install etcd-metrics.timer]
+  says: [done - install etcd-backup.timer, done - install etcd-drill.timer, done - install etcd-autopilot.timer]
   proves: "{{ watch }} up 6"
 
 by_hand:
   - name: Timers are stopped, disabled, edited and deleted
     prepare: |
       on etcd-1 systemctl stop etcd-backup.timer
-      on etcd-2 systemctl disable etcd-metrics.timer
-      on etcd-3 sed -i s/2199/2150/ {{ units }}/etcd-defrag.timer
+      on etcd-2 systemctl disable etcd-autopilot.timer
+      on etcd-3 sed -i s/2199/2150/ /etc/etcd/autopilot.json
       on etcd-3 rm {{ units }}/etcd-drill.timer
-    findings: [etcd-backup.timer is inactive, etcd-metrics.timer does not start, in etcd_defrag_schedule, "drill on {{ addresses[2] }} is not installed"]
+    findings: [etcd-backup.timer is inactive, etcd-autopilot.timer does not start, in etcd_defrag_schedule, "drill on {{ addresses[2] }} is not installed"]
 
   - name: Services and settings are edited, damaged and deleted
     prepare: |
       on etcd-1 sed -i /^Nice/d {{ units }}/etcd-drill.service
       on etcd-2 truncate --size 9 /etc/etcd/backup.json
-      on etcd-3 rm /etc/etcd/metrics.json /etc/profile.d/etcdctl.sh
-    findings: [etcd-drill.service, /etc/etcd/backup.json, /etc/etcd/metrics.json, etcdctl.sh]
+      on etcd-3 rm /etc/etcd/autopilot.json /etc/profile.d/etcdctl.sh
+    findings: [etcd-drill.service, /etc/etcd/backup.json, /etc/etcd/autopilot.json, etcdctl.sh]
 
   - name: The files of members are edited and deleted
     prepare: |
@@ -70,21 +70,21 @@ steps:
     says: ["done - update etcd-backup.timer ({{ addresses[1] }})"]
     proves: "on etcd-2 grep -q '\"keep\": 30' /etc/etcd/backup.json"
 
-  - name: So does one that has lost the timer of a job that the inventory does not name
+  - name: So does one that has lost a schedule of defragmentation that the inventory does not name
     prepare: |
       rm {{ bed_dir }}/group_vars/etcd/etcd_defrag_schedule.yml
-      on etcd-3 rm {{ units }}/etcd-defrag.timer
+      on etcd-3 rm /etc/etcd/autopilot.json
     args: [-t, etcd_jobs]
-    proves: on etcd-3 grep -q OnCalendar=2198 {{ units }}/etcd-defrag.timer
+    proves: on etcd-3 grep -q 'defrag_schedule.. .2198' /etc/etcd/autopilot.json
 
   # Otherwise, systemd would count from that run, and start the job for a time of the new schedule that has passed since.
   - name: A timer with another schedule forgets its last run
     prepare: |
-      on etcd-1 sh -c 'printf "[Timer]\nOnActiveSec=1ms\nRandomizedDelaySec=0\nAccuracySec=1ms\n" >>$0' {{ units }}/etcd-defrag.timer
-      on etcd-1 sh -c 'systemctl daemon-reload && systemctl restart etcd-defrag.timer'
-      on etcd-1 timeout 60 sh -c 'until systemctl show -p LastTriggerUSec etcd-defrag.timer | grep -q 20; do sleep 0.2; done'
+      on etcd-1 sh -c 'printf "[Timer]\nOnActiveSec=1ms\nRandomizedDelaySec=0\nAccuracySec=1ms\n" >>$0' {{ units }}/etcd-drill.timer
+      on etcd-1 sh -c 'systemctl daemon-reload && systemctl restart etcd-drill.timer'
+      on etcd-1 timeout 60 sh -c 'until systemctl show -p LastTriggerUSec etcd-drill.timer | grep -q 20; do sleep 0.2; done'
     args: [-t, etcd_jobs]
-    proves: on etcd-1 sh -c 'systemctl show -p LastTriggerUSec etcd-defrag.timer | grep -qx LastTriggerUSec='
+    proves: on etcd-1 sh -c 'systemctl show -p LastTriggerUSec etcd-drill.timer | grep -qx LastTriggerUSec='
 
   - name: The status names a drop-in with another schedule
     prepare: |
@@ -129,7 +129,7 @@ steps:
 
   - name: Check mode predicts the jobs of a replaced cluster
     args: [--check, -e, etcd_clean=true, -e, etcd_force=in_use]
-    says: [install etcd-backup.timer, "which lacks: etcd-defrag.timer"]
+    says: [install etcd-backup.timer, "which lacks: etcd_backup_keep: 30; etcd_defrag_schedule"]
     omits: [is not removed]
 
   - name: The job's own playbook keeps that value too, also on a member that has lost its settings
@@ -157,14 +157,14 @@ steps:
     says: [cannot be installed or updated, etcd_defrag_schedule is not a valid OnCalendar expression]
 
   - name: False removes the jobs, and keeps the snapshots
-    set: {etcd_backup_schedule: false, etcd_recording: false, etcd_backup_copy_to: [], etcd_defrag_schedule: false}
+    set: {etcd_backup_schedule: false, etcd_recording: false, etcd_backup_copy_to: [], etcd_autopilot: false}
     prepare: |
       on etcd-1 sh -c 'rm -f $0 && systemctl daemon-reload' {{ units }}/etcd-drill.timer
-      on etcd-2 rm -f {{ units }}/etcd-defrag.timer
+      on etcd-2 rm -f {{ units }}/etcd-autopilot.timer
     predicted: true
     proves: |
       prints_nothing all systemctl list-units --all --no-legend 'etcd-*.timer'
-      no_files all '{{ units }} /etc/etcd /var/lib/prometheus' -name 'etcd[-_]*' -o -name 'backup*' -o -name 'defrag*'
+      no_files all '{{ units }} /etc/etcd /var/lib/prometheus' -name 'etcd[-_]*' -o -name 'backup*' -o -name 'autopilot*'
       test -n "$(all find '/srv/own snapshots' -name '*.db')"
 
   - name: A member that is removed by its name loses its target

@@ -18,7 +18,7 @@ walked:
   etcd_defrag_schedule: {value: 2198-01-01 UTC}
   etcd_defrag_percent: {value: 60}
   etcd_defrag_megabytes: {value: 200}
-  etcd_autopilot: {value: observe, finding: the autopilot}
+  etcd_autopilot: {value: observe}
   etcd_notify: {value: [{url: "http://127.0.0.1:1/messages", format: json}], finding: autopilot-receivers.json}
   etcd_heartbeat_url: {value: "http://127.0.0.1:1/heartbeat", finding: autopilot-receivers.json}
   etcd_monitor_hash_interval: {value: 60}

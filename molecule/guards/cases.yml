@@ -179,7 +179,7 @@ steps:
     args: [-l, "{{ addresses[0] }}", -e, etcd_timeout=8]
     fails: true
     refuses: [turn_taken]
-    leaves: [revision, /etc/systemd/system/etcd.service, /etc/etcd/backup.json]
+    leaves: [revision, /etc/systemd/system/etcd.service, /etc/etcd/backup.json, /etc/etcd/autopilot.json]
     says:
       - "the restart of {{ addresses[0] }} has waited"
       - since 2026-11-21T01:04:47Z a run on db-7 has been doing the restart of elsewhere
@@ -192,7 +192,7 @@ steps:
       etcdctl etcd-1 put --lease $(etcdctl etcd-1 lease grant 8 | cut -d ' ' -f 2) /quorum.etcd/turn '{}'
     set: {etcd_binary: /usr/local/bin/etcd-copy}
     settings: {ANSIBLE_STRATEGY: free}
-    leaves: [process, revision, /etc/systemd/system/etcd.service, /etc/etcd/backup.json]
+    leaves: [process, revision, /etc/systemd/system/etcd.service, /etc/etcd/backup.json, /etc/etcd/autopilot.json]
     alters: [etcd-1 process, etcd-2 process, etcd-3 process]
     proves: "{{ shared }}/apart {{ bed }} etcd-1 etcd-2 etcd-3"
 

@@ -75,7 +75,7 @@ steps:
     args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]
     predicted: true
     writer: [etcd-1]
-    leaves: ['^etcd-4 ', ' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/(etcd.conf|backup.json) ', ' file /etc/profile.d/etcdctl.sh ']
+    leaves: ['^etcd-4 ', ' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/(etcd.conf|backup.json|autopilot.json) ', ' file /etc/profile.d/etcdctl.sh ']
 
   - name: A member that left the inventory, by its address
     # etcd adds none until its members have been connected for some time.
@@ -98,7 +98,7 @@ steps:
     pending: true
 
   - name: The next run takes it out of their files, and restarts nothing
-    leaves: [' file /etc/etcd/(etcd.conf|backup.json) ', ' file /etc/profile.d/etcdctl.sh ']
+    leaves: [' file /etc/etcd/(etcd.conf|backup.json|autopilot.json) ', ' file /etc/profile.d/etcdctl.sh ']
     alters: "{{ configurations }}"
 
   - name: The status names a fragmented database, and changes nothing
@@ -126,13 +126,13 @@ steps:
     omits: [xxxxxxxx, ignoring]
     unaudited: it has changed nothing since the last audit
 
-  - name: The named command defragments it, and installs the timer
+  - name: The named command defragments it, and installs the schedule
     set: {etcd_defrag_schedule: '2199-01-01 03:00 UTC'}
     playbook: etcd-maintain.yml
     args: [-l, etcd]
     writer: [etcd-1]
-    leaves: [defrag, ' revision ']
-    alters: [etcd-1 file /etc/systemd/system/etcd-defrag.timer]
+    leaves: [autopilot.json, ' revision ']
+    alters: [etcd-1 file /etc/etcd/autopilot.json]
     says: [of its database are unused]
     proves: for host in etcd-1 etcd-2 etcd-3; do own $host endpoint status --write-out=json | jq -e '.[0].Status.dbSize | numbers < 5000000'; done
 

@@ -20,7 +20,6 @@ steps:
       etcd_backup_copy_to: [{path: /srv/copies, anywhere: true}]
       etcd_recording: true
       etcd_defrag_schedule: '2199-01-01'
-      etcd_autopilot: true
       etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
 
   - name: Members without node_exporter, and a monitoring host without a server, are refused
@@ -80,7 +79,9 @@ steps:
     playbook: etcd-backup.yml
     args: [-t, "all,etcd_drill"]
     proves: |
-      all systemctl start etcd-defrag etcd-drill
+      all systemctl start etcd-autopilot etcd-drill
+      # The time of the defragmentation has come.
+      all sh -c 'sed -i "s/\"due_at\": [0-9]*/\"due_at\": $(date +%s)/" /var/lib/etcd-autopilot/memory.json'
       await all grep -q '^etcd_recorder_recording.* 1$' /var/lib/prometheus/node-exporter/etcd_recorder.prom
       {{ complete }}
 

@@ -286,7 +286,7 @@ third_member_removed() {
     for n in 1 2; do stored $n /after-removal; done
     record removed host cluster member
 
-    on 3 sh -c 'systemctl disable --quiet etcd; systemctl disable --quiet --now etcd-backup.timer etcd-drill.timer
+    on 3 sh -c 'systemctl disable --quiet etcd; systemctl disable --quiet --now etcd-autopilot.timer etcd-backup.timer etcd-drill.timer
         rm -r /data /etc/etcd /etc/systemd/system/etcd.service /etc/systemd/system/etcd-*; systemctl daemon-reload'
     record new_host host cluster member
 }

@@ -27,15 +27,15 @@
   block:
     - name: Inspect only the certificate of the member
       ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_jobs.yml
-      when: "'etcd_metrics' not in _etcd_inventory.tags"
+      when: "'etcd_metrics' not in _etcd_inventory.tags and 'etcd_autopilot' not in _etcd_inventory.tags"
       # The other members show the CA as well.
       ignore_unreachable: true
       any_errors_fatal: false
       tags: [etcd_monitor_conf]
 
-    - name: Inspect the timer that exports its status too
+    - name: Inspect its autopilot too
       ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_jobs.yml
-      tags: [etcd_metrics]
+      tags: [etcd_autopilot, etcd_metrics]
 
     - name: Inspect the servers
       ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_monitors.yml

@@ -120,14 +120,18 @@ impl Member {
         format!("https://{}:{}", self.address, self.etcd_peer_port.unwrap_or(2380))
     }
 
-    fn schedules(&self) -> [(&'static str, Option<&Value>); 5] {
+    fn schedules(&self) -> [(&'static str, Option<&Value>); 3] {
+        let mut outputs = [&self.etcd_monitoring, &self.etcd_defrag_schedule].into_iter().flatten();
+        let output = outputs.find(|value| **value != false);
         [
             ("backup", self.etcd_backup_schedule.as_ref()),
             ("drill", self.etcd_drill_schedule.as_ref()),
-            ("defrag", self.etcd_defrag_schedule.as_ref()),
-            ("metrics", self.etcd_monitoring.as_ref()),
-            ("autopilot", self.etcd_autopilot.as_ref()),
+            ("autopilot", self.etcd_autopilot.as_ref().or(output)),
         ]
+    }
+
+    pub(crate) fn defrag_schedule(&self) -> Option<&str> {
+        self.etcd_defrag_schedule.as_ref()?.as_str().filter(|schedule| !schedule.is_empty())
     }
 
     /// Whether it turns the recorder on or off.

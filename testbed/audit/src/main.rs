@@ -65,7 +65,7 @@ fn main() -> Result<()> {
             Arg::new("unscheduled")
                 .long("unscheduled")
                 .action(ArgAction::Append)
-                .value_parser(["backup", "drill", "recorder", "defrag", "metrics", "autopilot"])
+                .value_parser(["backup", "drill", "recorder", "defrag", "autopilot"])
                 .help("The inventory names this job, and the playbook that installs it has not run"),
         )
         .arg(

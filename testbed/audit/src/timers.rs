@@ -22,6 +22,11 @@ pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: 
         let has_schedule = unit.lines().any(|line| line.strip_prefix("OnCalendar=") == Some(schedule));
         ensure!(has_schedule, "{timer} does not have the inventory's schedule {schedule}:\n{unit}");
     }
+    if let Some(schedule) = member.defrag_schedule().filter(|_| !unscheduled.iter().any(|job| job == "defrag")) {
+        let settings: serde_json::Value =
+            serde_json::from_str(&bed.on(&member.host, &["cat", "/etc/etcd/autopilot.json"])?)?;
+        ensure!(settings["defrag_schedule"] == schedule, "the autopilot does not defragment at {schedule}: {settings}");
+    }
     for timer in member.jobs_off().iter().map(|job| format!("etcd-{job}.timer")) {
         ensure!(!installed.contains(&timer), "it has {timer}, which the inventory turns off");
     }
@@ -54,7 +59,6 @@ fn works(bed: &Bed, member: &Member, timer: &str, due: Due) -> Result<()> {
         bed.on(&member.host, &["systemctl", question, timer]).with_context(|| format!("{timer} would not fire"))?;
     }
     let service = timer.replace(".timer", ".service");
-    // A defragmentation that fails tries again after ten minutes.
     if due.jobs && bed.on(&member.host, &["timeout", "180", "systemctl", "start", &service]).is_err() {
         let log = bed.on(&member.host, &["journalctl", "--unit", &service, "--lines=10", "--output=cat"])?;
         bail!("{service} fails:\n{log}");

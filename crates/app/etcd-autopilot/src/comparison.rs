@@ -43,6 +43,16 @@ impl Comparison {
         self.hashes.as_ref().is_some_and(|hashes| !hashes.agree())
     }
 
+    /// Whether the last comparison had a result. `None` if this host has made none.
+    pub(crate) fn has_succeeded(&self) -> Option<bool> {
+        (self.hashes.is_some() || self.failures > 0).then_some(self.failures == 0)
+    }
+
+    /// What findings and metrics show of it.
+    pub(crate) fn outcome(&self) -> (Option<bool>, bool) {
+        (self.has_succeeded(), self.has_difference())
+    }
+
     /// Leaves out the members that the cluster no longer has.
     pub(crate) fn forget_removed(&mut self, view: &ClusterView) {
         if let Some(hashes) = &mut self.hashes {

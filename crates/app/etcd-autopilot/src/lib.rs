@@ -1,4 +1,5 @@
-//! The autopilot: one run checks a cluster, tells what has begun or ended, and makes the repair that is due.
+//! The autopilot: one run checks a cluster, tells what has begun or ended, and makes the repair that is due. It also exports
+//! the status as metrics, and defragments on a schedule.
 //!
 //! A timer starts it each minute on every member ([`job`]), and each host repairs only its own member, whose disk and log it can see.
 //! The command line runs it for a cluster that is known by its endpoints. The hosts agree through claims in the cluster, which they
@@ -16,14 +17,16 @@ pub mod job;
 mod member;
 /// What a run keeps for the next one.
 mod memory;
-/// The program that exports a member's status.
-pub mod metrics;
+/// The status as metrics.
+mod metrics;
 /// What one look at the cluster shows.
 mod observation;
 /// The repairs, and what keeps them from beginning.
 mod repairs;
 /// One run.
 mod run;
+/// The scheduled defragmentation.
+mod schedule;
 /// Where the autopilot runs, and what it may do.
 mod settings;
 /// The messages.
@@ -31,22 +34,6 @@ mod telling;
 
 pub use run::run;
 pub use settings::{AutopilotSettings, AutopilotSite, EndpointFacts};
-
-use etcd_errors::Failure;
-use std::io::Write;
-use std::process::ExitCode;
-
-/// Writes a line to the journal. Errors of a closed one are ignored.
-fn log(line: &str) {
-    let _ = writeln!(std::io::stderr(), "{line}");
-}
-
-/// Ends the program of a job.
-fn exit_code(name: &str, result: Result<(), Failure>) -> ExitCode {
-    let Err(failure) = result else { return ExitCode::SUCCESS };
-    log(&format!("{name}: {failure}"));
-    ExitCode::FAILURE
-}
 
 /// Whether a time is less than that many seconds ago. One that is further in the future comes from a wrong clock, and is not.
 fn is_within(seconds: i64, time: i64, now: i64) -> bool {

@@ -1,15 +1,16 @@
-//! The settings that the jobs of a member share. Runs of role `etcd` keep those keys up to date that follow from the inventory.
+//! `/etc/etcd/autopilot.json`. Runs of role `etcd` keep those keys up to date that follow from the inventory.
 
 use etcd_cluster::connection::{Connection, DEFAULT_DIAL_SECONDS};
 use etcd_errors::Failure;
+use etcd_facts::autopilot::AUTOPILOT_DIR;
 use etcd_facts::{Facts, JobMember};
 use etcd_host::access::read_settings;
 use etcd_observed::info::InfoRequest;
 use etcd_os::files::{existing, unread};
 use etcd_pki::ca::{ChainExpiry, expiry};
 use etcd_planner::health::{CertificateExpiry, Evidence, HostFacts, MemberDisks};
-use serde::Deserialize;
-use serde::de::DeserializeOwned;
+use serde::{Deserialize, Deserializer};
+use serde_json::Value;
 use std::path::{Path, PathBuf};
 
 /// The settings of one member.
@@ -22,16 +23,50 @@ pub struct MemberSettings {
     /// The seconds between the checks that cost more; 0 for none.
     pub(crate) hash_interval: i64,
     pub(crate) status_dir: PathBuf,
+    /// `etcd_autopilot`. Like the other variables, it is an empty string if it is not set.
+    #[serde(default)]
+    mode: Value,
+    #[serde(default, deserialize_with = "is_true")]
+    pub(crate) exports: bool,
+    metrics_dir: PathBuf,
+    #[serde(default)]
+    defrag_schedule: Value,
+    /// The percentage of a database that has to be unused for a scheduled defragmentation, and the bytes.
+    #[serde(default)]
+    pub(crate) unused_above: u64,
+    #[serde(default)]
+    pub(crate) unused_bytes: u64,
 }
 
-/// Reads the settings of a job.
-pub(crate) fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Failure> {
-    read_settings(path)
-        .and_then(|text| Ok(serde_json::from_str(&text)?))
-        .map_err(|error| Failure::io("read the settings", format!("{}: {error}", path.display())))
+fn is_true<'de, D: Deserializer<'de>>(value: D) -> Result<bool, D::Error> {
+    Ok(Value::deserialize(value)? == true)
 }
 
 impl MemberSettings {
+    /// Also reads the `metrics.json` of earlier releases, whose timer lasts until a run replaces it, and only exports the status.
+    pub(crate) fn read(path: &Path) -> Result<Self, Failure> {
+        let read = read_settings(path).and_then(|text| Ok(serde_json::from_str::<Self>(&text)?));
+        let settings =
+            read.map_err(|error| Failure::io("read the settings", format!("{}: {error}", path.display())))?;
+        if settings.mode.is_null() {
+            return Ok(Self { mode: "observe".into(), exports: true, status_dir: AUTOPILOT_DIR.into(), ..settings });
+        }
+        Ok(settings)
+    }
+
+    /// Whether it repairs. `None` if the inventory does not say.
+    pub(crate) fn repairs(&self) -> Option<bool> {
+        (self.mode != "").then_some(self.mode == true)
+    }
+
+    pub(crate) fn metrics_dir(&self) -> Option<&Path> {
+        Some(self.metrics_dir.as_path()).filter(|path| !path.as_os_str().is_empty())
+    }
+
+    pub(crate) fn defrag_schedule(&self) -> Option<&str> {
+        self.defrag_schedule.as_str().filter(|schedule| !schedule.is_empty())
+    }
+
     /// The member's certificate.
     fn certificate(&self) -> &Path {
         Path::new(self.own.cert_file.as_ref().unwrap_or(&self.own.files.client_cert))
@@ -74,7 +109,6 @@ impl MemberSettings {
             data_dir: self.own.data_dir.clone(),
             wal_dir: self.own.wal_dir.clone(),
             timers: true,
-            hash_dirs: vec![self.status_dir.clone(), self.own.data_dir.clone()],
             ..InfoRequest::new(connection)
         }
     }
@@ -98,6 +132,24 @@ impl MemberSettings {
                 space,
                 large_wal: facts.host.large_wal,
             });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_metrics_of_earlier_releases_go_on_and_repair_nothing() {
+        let files = etcd_releases::written("etc/etcd/metrics.json").unwrap();
+        assert!(files.len() >= 3);
+        for settings in files.iter().map(|file| MemberSettings::read(file).unwrap()) {
+            assert_eq!((settings.exports, settings.repairs()), (true, Some(false)));
+            assert_eq!(
+                (settings.metrics_dir(), settings.defrag_schedule()),
+                (Some(Path::new("/var/lib/metrics")), None)
+            );
         }
     }
 }

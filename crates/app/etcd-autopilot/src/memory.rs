@@ -1,7 +1,9 @@
 //! What a run keeps for the next one. Times are in seconds since 1970.
 
 use crate::comparison::Comparison;
+use crate::metrics::MetricsMemory;
 use crate::repairs::RepairMemory;
+use crate::schedule::DefragSchedule;
 use crate::settings::AutopilotSettings;
 use crate::telling::TellingMemory;
 use etcd_errors::Failure;
@@ -22,6 +24,8 @@ pub(crate) struct Memory {
     pub telling: TellingMemory,
     pub comparison: Comparison,
     pub repairs: RepairMemory,
+    pub schedule: DefragSchedule,
+    pub metrics: MetricsMemory,
 }
 
 impl Memory {
@@ -33,8 +37,13 @@ impl Memory {
 
     /// What the checks of health read.
     pub(crate) fn status(&self, now: i64) -> AutopilotStatus {
-        let problems =
-            self.repairs.problems().chain(self.comparison.problem()).chain(self.telling.problems(now)).collect();
+        let problems = self
+            .repairs
+            .problems()
+            .chain(self.comparison.problem())
+            .chain(self.schedule.problem())
+            .chain(self.telling.problems(now))
+            .collect();
         AutopilotStatus { repairs: self.repairs.completed.clone(), problems }
     }
 

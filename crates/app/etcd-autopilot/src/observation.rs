@@ -9,9 +9,9 @@ use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_cluster::{block_on, leader, lock};
 use etcd_errors::{ErrorKind, Failure, Fault, Playbook};
-use etcd_facts::{AlarmKind, Facts, Urgency, clock, hex};
+use etcd_facts::{AlarmKind, Facts, Live, Urgency, clock, hex, parse_id};
 use etcd_observed::info::{self, InfoRequest};
-use etcd_planner::health::{Check, Evidence, Finding, HostFacts};
+use etcd_planner::health::{Check, Evidence, Finding, HealthReport, HostFacts};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -21,7 +21,7 @@ use tokio::time::Instant;
 pub(crate) struct Observation {
     /// The host's time, in seconds since 1970.
     pub now: i64,
-    /// The facts of this host, without those of the cluster. `None` if the autopilot has only endpoints.
+    /// The facts of this host. `None` if the autopilot has only endpoints.
     pub facts: Option<Facts>,
     pub cluster: Result<ObservedCluster, Failure>,
 }
@@ -42,9 +42,13 @@ pub(crate) struct ObservedCluster {
 impl Observation {
     pub(crate) fn make(settings: &AutopilotSettings<'_>) -> Result<Self, Failure> {
         let request = settings.member().map(|member| member.request(settings.connection.clone()));
-        let facts = request.map(|request| info::observe(&mut InfoRequest { cluster: false, ..request })).transpose()?;
+        let mut facts =
+            request.map(|request| info::observe(&mut InfoRequest { cluster: false, ..request })).transpose()?;
         let cluster =
             Session::new(&settings.connection).and_then(|session| block_on(Box::pin(ObservedCluster::ask(session))));
+        if let Some((facts, cluster)) = facts.as_mut().zip(cluster.as_ref().ok()) {
+            cluster.add_to(facts, &settings.sender);
+        }
         Ok(Self { now: clock::now().as_second(), facts, cluster })
     }
 
@@ -53,8 +57,8 @@ impl Observation {
         self.cluster.as_ref().ok().filter(|cluster| cluster.serving_voter().is_some())
     }
 
-    /// The findings of the checks of health, the most urgent first.
-    pub(crate) fn findings(&self, settings: &AutopilotSettings<'_>, memory: &Memory) -> Vec<Finding> {
+    /// The results of the checks of health.
+    pub(crate) fn report(&self, settings: &AutopilotSettings<'_>, memory: &Memory) -> HealthReport {
         let mut evidence = self.evidence(settings);
         evidence.hashes = memory.comparison.hashes.clone().ok_or("another host compares them").into();
 
@@ -71,13 +75,15 @@ impl Observation {
             }
         }
 
-        let mut findings = evidence.status().findings;
+        let mut report = evidence.status();
         // A cluster that rejects this client may be well.
-        findings.retain(|finding| rejection.is_none() || finding.code != Check::Leader);
+        report.findings.retain(|finding| rejection.is_none() || finding.code != Check::Leader);
         if settings.member().is_some() {
-            findings.iter_mut().for_each(|finding| self.name_playbook(settings, finding));
+            for finding in &mut report.findings {
+                self.name_playbook(settings, finding);
+            }
         }
-        findings
+        report
     }
 
     /// The checks have no inventory here, and give steps by hand, although a playbook has installed this job.
@@ -157,6 +163,15 @@ impl ObservedCluster {
         cluster.quotas =
             quotas.into_iter().filter(|(_, quota)| *quota > 0).map(|(id, quota)| (id, quota.cast_signed())).collect();
         Ok(cluster)
+    }
+
+    /// Completes the facts of a host, which were read without a second login.
+    fn add_to(&self, facts: &mut Facts, name: &str) {
+        let id = facts.data.member_id.as_deref().and_then(parse_id).or_else(|| Some(self.member(name)?.id));
+        let local_member = id.and_then(|id| self.view.member_facts(id));
+        facts.serving |= local_member.as_ref().is_some_and(|own| own.healthy);
+        facts.learner |= local_member.as_ref().is_some_and(|own| own.is_learner);
+        facts.cluster = Some(Live { local_member, ..self.view.facts() });
     }
 
     /// The same cluster a moment later.

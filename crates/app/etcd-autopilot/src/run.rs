@@ -1,6 +1,7 @@
 //! One run: it looks, tells, compares, repairs, and tells what that has changed.
 
 use crate::memory::Memory;
+use crate::metrics;
 use crate::observation::Observation;
 use crate::repairs::{self, Repairing};
 use crate::settings::AutopilotSettings;
@@ -23,25 +24,29 @@ const OUTAGE_LASTS: Duration = Duration::from_secs(10);
 pub fn run(settings: &AutopilotSettings<'_>) -> Result<Vec<Finding>, Failure> {
     let _only_run = lock_directory(settings)?;
     let tasks = settings.member().map(|_| HostTasks::watch(&settings.state_dir));
-    let mut run = AutopilotRun { settings, tasks, memory: Memory::read(settings) };
+    let mut run = AutopilotRun { settings, tasks, memory: Memory::read(settings), output_failure: None };
 
     // Before the steps that may take minutes.
     let (seen, findings) = run.look_and_tell()?;
     run.send_heartbeat(&seen, &findings);
 
     let before = run.memory.status(seen.now);
-    let had_difference = run.memory.comparison.has_difference();
+    let compared = run.memory.comparison.outcome();
     if !run.is_worked_on(&seen) {
         run.memory.comparison.update(settings, &seen);
     }
     let messages =
         repairs::make(&mut Repairing { settings, tasks: run.tasks.as_ref(), memory: &mut run.memory, seen: &seen });
+    if let Some(tasks) = run.tasks.as_ref().filter(|_| messages.is_empty()) {
+        let kept = run.memory.schedule.keep(settings, tasks, &seen);
+        run.output_failure = run.output_failure.or(kept.err());
+    }
     run.memory.telling.tell_repairs(settings, messages);
     run.memory.write(settings, seen.now)?;
 
-    let is_unchanged =
-        before == run.memory.status(seen.now) && had_difference == run.memory.comparison.has_difference();
-    if is_unchanged { Ok(findings) } else { Ok(run.look_and_tell()?.1) }
+    let is_unchanged = before == run.memory.status(seen.now) && compared == run.memory.comparison.outcome();
+    let findings = if is_unchanged { findings } else { run.look_and_tell()?.1 };
+    run.output_failure.map_or(Ok(findings), Err)
 }
 
 /// cron starts a run while the last one still repairs.
@@ -61,6 +66,8 @@ struct AutopilotRun<'a> {
     settings: &'a AutopilotSettings<'a>,
     tasks: Option<HostTasks>,
     memory: Memory,
+    /// Why the metrics or the schedule do not work. That fails the run, but holds up no repair.
+    output_failure: Option<Failure>,
 }
 
 impl AutopilotRun<'_> {
@@ -85,8 +92,14 @@ impl AutopilotRun<'_> {
         if let Some(cluster) = seen.serving() {
             self.memory.comparison.forget_removed(&cluster.view);
         }
-        let findings = seen.findings(self.settings, &self.memory);
-        Ok((seen, findings))
+        let report = seen.report(self.settings, &self.memory);
+
+        if let Some(member) = self.settings.member()
+            && let Err(failure) = metrics::export(member, &self.settings.connection, &seen, &report, &mut self.memory)
+        {
+            self.output_failure = Some(failure);
+        }
+        Ok((seen, report.findings))
     }
 
     /// Whether a run of Ansible, or an autopilot, may have taken a member down on purpose.

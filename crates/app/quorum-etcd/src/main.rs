@@ -1,7 +1,7 @@
 //! The multi-call executable: dispatches on the name of the module, script or program; all else is the command line.
 //! After the last module of a removal, it deletes itself.
 
-use etcd_autopilot::{job as autopilot, metrics};
+use etcd_autopilot::job as autopilot;
 use etcd_errors::Invocation;
 use etcd_facts::autopilot::AUTOPILOT_DIR;
 use etcd_host::tasks::RunningTask;
@@ -39,9 +39,8 @@ fn main() -> ExitCode {
 fn run(name: Option<&str>, words: impl Iterator<Item = OsString>) -> ExitCode {
     let program = match name {
         Some(etcd_backup_program::NAME) => etcd_backup_program::main,
-        Some(autopilot::NAME) => autopilot::main,
+        Some(autopilot::NAME | autopilot::EARLIER_NAME) => autopilot::main,
         Some(check::NAME) => check::main,
-        Some(metrics::NAME) => metrics::main,
         _ if names_module() => return run_module(),
         _ => return etcd_cli::main(std::env::args_os(), MODULES),
     };
@@ -53,7 +52,7 @@ fn run_module() -> ExitCode {
     let executable = ansible_protocol::Executable {
         version: env!("CARGO_PKG_VERSION"),
         modules: MODULES,
-        // The job that defragments is a module with a file of settings.
+        // The job with which earlier releases defragment is a module with a file of settings.
         read_file: etcd_host::access::read_settings,
         prepare: |module, given| {
             invocation_of_task(module, given).set();

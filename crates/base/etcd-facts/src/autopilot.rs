@@ -12,6 +12,9 @@ pub const AUTOPILOT_STATUS: &str = "/var/lib/etcd-autopilot/status.json";
 /// The file with the URLs that it calls. They are secrets.
 pub const RECEIVERS_FILE: &str = "/etc/etcd/autopilot-receivers.json";
 
+/// The file with the metrics of its scheduled defragmentation, beside those of the status.
+pub const DEFRAG_METRICS: &str = "etcd_defrag.prom";
+
 /// What the autopilot has done, and what it cannot do.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct AutopilotStatus {

@@ -13,10 +13,6 @@ pub enum Job {
     Backup,
     /// `etcd-drill.timer`.
     Drill,
-    /// `etcd-defrag.timer`.
-    Defrag,
-    /// `etcd-metrics.timer`.
-    Metrics,
     /// `etcd-recorder.service`.
     Recorder,
     /// `etcd-autopilot.timer`.
@@ -42,8 +38,6 @@ pub enum Activation {
 pub enum JobRole {
     /// `etcd_backup`.
     Backup,
-    /// `etcd_maintain`.
-    Maintain,
     /// `etcd_monitor`.
     Monitor,
 }
@@ -78,8 +72,6 @@ pub struct JobSpec {
     pub records: &'static [&'static str],
     /// The file that it writes in `metrics_dir`.
     pub metrics: &'static str,
-    /// Whether a removal may stop its service.
-    pub is_stoppable: bool,
     /// The template of its service, which gets the settings.
     pub service: &'static str,
     /// What starts that.
@@ -110,7 +102,6 @@ const BACKUP: JobSpec = JobSpec {
     mark: &["cluster", "member", "password_file"],
     records: &["/var/lib/etcd-backup/status.json"],
     metrics: "etcd_backup.prom",
-    is_stoppable: true,
     service: include_str!("../templates/etcd-backup.service.j2"),
     activation: Activation::Timer {
         template: include_str!("../templates/etcd-backup.timer.j2"),
@@ -152,72 +143,35 @@ const RECORDER: JobSpec = JobSpec {
     ..BACKUP
 };
 
-const DEFRAG: JobSpec = JobSpec {
-    name: "defrag",
-    noun: "defragmentation",
-    role: JobRole::Maintain,
-    comes_with_role: false,
-    is_default: false,
-    named_by: &["etcd_defrag_schedule"],
-    base: Job::Defrag,
-    variables: &[("unused_above", "etcd_defrag_percent"), ("unused_bytes", "etcd_defrag_megabytes"), METRICS_DIR],
-    of_member: &[],
-    // Only its own host knows whether a member's disk has room.
-    constants: r#"{"login_user": "root", "defragment": true, "only_local": true, "timeout": 3600}"#,
-    mark: &["defragment", "login_user"],
-    records: &[],
-    metrics: "etcd_defrag.prom",
-    // etcd would go on defragmenting, while the next member takes its turn.
-    is_stoppable: false,
-    service: include_str!("../templates/etcd-defrag.service.j2"),
-    activation: Activation::Timer {
-        template: include_str!("../templates/etcd-defrag.timer.j2"),
-        schedule: Some("etcd_defrag_schedule"),
-    },
-};
-
-const METRICS: JobSpec = JobSpec {
-    name: "metrics",
-    noun: "export of metrics",
-    role: JobRole::Monitor,
-    comes_with_role: true,
-    is_default: false,
-    named_by: &["etcd_monitoring"],
-    base: Job::Metrics,
-    variables: &[("hash_interval", "etcd_monitor_hash_interval"), METRICS_DIR],
-    of_member: &["cert_file", "authentication", "etcd", "data_dir", "wal_dir", "learners"],
-    constants: r#"{"password_file": "/etc/etcd/etcd.pass", "status_dir": "/var/lib/etcd-status"}"#,
-    mark: &["member", "hash_interval"],
-    records: &["/var/lib/etcd-status/metrics.json"],
-    metrics: "etcd_status.prom",
-    is_stoppable: true,
-    service: include_str!("../templates/etcd-metrics.service.j2"),
-    activation: Activation::Timer { template: include_str!("../templates/etcd-metrics.timer.j2"), schedule: None },
-};
-
 const AUTOPILOT: JobSpec = JobSpec {
     name: "autopilot",
     noun: "run of the autopilot",
     role: JobRole::Monitor,
-    comes_with_role: false,
-    is_default: false,
-    named_by: &["etcd_autopilot"],
+    comes_with_role: true,
+    is_default: true,
+    named_by: &["etcd_autopilot", "etcd_monitoring", "etcd_defrag_schedule"],
     base: Job::Autopilot,
-    variables: &[("mode", "etcd_autopilot"), ("hash_interval", "etcd_monitor_hash_interval")],
-    of_member: METRICS.of_member,
+    variables: &[
+        ("mode", "etcd_autopilot"),
+        ("hash_interval", "etcd_monitor_hash_interval"),
+        ("exports", "etcd_monitoring"),
+        ("defrag_schedule", "etcd_defrag_schedule"),
+        ("unused_above", "etcd_defrag_percent"),
+        ("unused_bytes", "etcd_defrag_megabytes"),
+        METRICS_DIR,
+    ],
+    of_member: &["cert_file", "authentication", "etcd", "data_dir", "wal_dir", "learners"],
     constants: r#"{"password_file": "/etc/etcd/etcd.pass", "status_dir": "/var/lib/etcd-autopilot"}"#,
     mark: &["member", "mode", "hash_interval"],
     records: &[AUTOPILOT_STATUS, "/var/lib/etcd-autopilot/memory.json", "/var/lib/etcd-autopilot/tasks.lock"],
-    metrics: "etcd_autopilot.prom",
-    is_stoppable: true,
+    metrics: "etcd_status.prom",
     service: include_str!("../templates/etcd-autopilot.service.j2"),
     activation: Activation::Timer { template: include_str!("../templates/etcd-autopilot.timer.j2"), schedule: None },
 };
 
 impl Job {
     /// All jobs, in the order in which they are installed.
-    pub const ALL: [Self; 6] =
-        [Self::Backup, Self::Drill, Self::Recorder, Self::Defrag, Self::Metrics, Self::Autopilot];
+    pub const ALL: [Self; 4] = [Self::Backup, Self::Drill, Self::Recorder, Self::Autopilot];
 
     /// The key that is false in settings that exist only for another job than their base.
     pub const SCHEDULED: &str = "scheduled";
@@ -229,8 +183,6 @@ impl Job {
             Self::Backup => &BACKUP,
             Self::Drill => &DRILL,
             Self::Recorder => &RECORDER,
-            Self::Defrag => &DEFRAG,
-            Self::Metrics => &METRICS,
             Self::Autopilot => &AUTOPILOT,
         }
     }

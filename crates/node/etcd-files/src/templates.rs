@@ -32,10 +32,6 @@ pub const NAMES: &[&str] = &[
     "etcd-backup.timer",
     "etcd-drill.service",
     "etcd-drill.timer",
-    "etcd-defrag.service",
-    "etcd-defrag.timer",
-    "etcd-metrics.service",
-    "etcd-metrics.timer",
     "etcd-autopilot.service",
     "etcd-autopilot.timer",
 ];

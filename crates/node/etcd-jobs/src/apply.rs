@@ -4,7 +4,7 @@ use crate::installed::InstalledJobs;
 use crate::plan::{JobHost, Plan, compare};
 use crate::{autopilot, node_exporter, recorder};
 use etcd_errors::Failure;
-use etcd_facts::{Context, Job, JobMember, JobRun, Jobs, Outcome, Presence};
+use etcd_facts::{Context, Job, JobMember, JobRun, Jobs, Outcome};
 use etcd_files::WrittenFiles;
 use etcd_host::facts::{self, MemberPaths};
 use etcd_host::mark;
@@ -50,7 +50,7 @@ pub fn apply(request: HostJobsRequest, context: &Context) -> Result<Outcome<Jobs
         return Err(failure.clone().with("changed", false));
     }
 
-    let write = |job, plan| Unstarted::write(&jobs, job, plan, context);
+    let write = |job, plan| Unstarted::write(job, plan, context);
     let written = Vec::from_iter(plans.into_iter().map(|(job, plan)| (job, plan.and_then(|plan| write(job, plan)))));
     WrittenFiles::reload(written.iter().filter_map(|(_, job)| Some(&job.as_ref().ok()?.files)))?;
 
@@ -83,11 +83,10 @@ struct Unstarted {
 }
 
 impl Unstarted {
-    fn write(jobs: &Jobs, job: Job, plan: Plan, context: &Context) -> Result<Self, Failure> {
-        let is_named = jobs.desired.iter().any(|desired| desired.job == job && desired.presence == Presence::Present);
+    fn write(job: Job, plan: Plan, context: &Context) -> Result<Self, Failure> {
         let values = plan.values.as_ref();
         let exported = values.and_then(|values| Some(values.metrics_dir.as_ref()?.join(job.spec().metrics)));
-        let exported = exported.filter(|_| job == Job::Metrics && is_named);
+        let exported = exported.filter(|_| plan.exports);
         let recording = values.filter(|_| job == Job::Recorder && !context.check_mode);
         let recording = recording.and_then(|values| values.status_dir.clone());
 

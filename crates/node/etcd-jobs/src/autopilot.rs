@@ -1,8 +1,9 @@
-//! What the autopilot needs beyond its row of the table: the URLs that it calls.
+//! What the autopilot needs beyond its row of the table: the URLs that it calls, and its outputs.
 
+use crate::settings::Values;
 use etcd_errors::{Failure, refused};
-use etcd_facts::autopilot::RECEIVERS_FILE;
-use etcd_facts::{File, Job, Jobs, Presence};
+use etcd_facts::autopilot::{DEFRAG_METRICS, RECEIVERS_FILE};
+use etcd_facts::{DesiredJob, File, Presence};
 use etcd_host::access::read_settings;
 use etcd_monitoring::notify::Receivers;
 use etcd_os::files::{existing, unread};
@@ -44,12 +45,12 @@ pub(crate) fn receivers_file(given: Option<&str>) -> Result<Option<File>, Failur
     Ok(Some(File::secret(RECEIVERS_FILE, format!("{:#}\n", receivers(given)?.exposed()))))
 }
 
-/// The jobs, in which a receiver asks for the autopilot, unless the inventory turns that off.
-pub(crate) fn named_by_receivers(mut jobs: Jobs, given: Option<&str>) -> Jobs {
-    let has_receivers = given.is_some() && !receivers(given).is_ok_and(|receivers| receivers.is_empty());
-    let unnamed = jobs.desired.iter_mut().filter(|desired| desired.presence == Presence::AsInstalled);
-    for desired in unnamed.filter(|desired| has_receivers && desired.job == Job::Autopilot) {
-        desired.presence = Presence::Present;
-    }
-    jobs
+/// Whether the run is asked for the metrics of the status, and so has to show that they work.
+pub(crate) fn is_asked_to_export(desired: &DesiredJob) -> bool {
+    desired.presence == Presence::Present && desired.variables.get("etcd_monitoring").is_some_and(|value| value == true)
+}
+
+/// Whether it writes this one of its files with metrics.
+pub(crate) fn writes(values: &Values, file: &Path) -> bool {
+    if file.ends_with(DEFRAG_METRICS) { values.defrag_schedule.is_string() } else { values.exports }
 }

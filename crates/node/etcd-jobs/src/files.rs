@@ -1,8 +1,10 @@
 //! The files and units of a job, by its row of the table. Pure.
 
+use crate::autopilot;
 use crate::installed::InstalledJobs;
 use crate::settings::Settings;
 use etcd_errors::Failure;
+use etcd_facts::autopilot::DEFRAG_METRICS;
 use etcd_facts::{Directory, File, Job, Policy};
 use etcd_files::FilesRequest;
 use etcd_files::templates::render;
@@ -16,7 +18,8 @@ pub(crate) fn present(
     text: String,
     installed: &InstalledJobs,
 ) -> Result<FilesRequest, Failure> {
-    let reserved = metrics(job, settings.values.metrics_dir.as_deref());
+    let mut reserved = metrics(job, settings.values.metrics_dir.as_deref());
+    reserved.retain(|file| job != Job::Autopilot || autopilot::writes(&settings.values, file));
     let mut set = FilesRequest { units: vec![job.unit()], reserved, ..FilesRequest::default() };
     let mut values = json!(settings.keys);
     values["schedule"] = json!(settings.schedule);
@@ -67,5 +70,6 @@ fn timed(job: Job) -> impl Iterator<Item = Job> {
 
 /// The files with the metrics of the jobs that it owns.
 fn metrics(job: Job, directory: Option<&Path>) -> Vec<PathBuf> {
-    job.owned().filter_map(|owned| Some(directory?.join(owned.spec().metrics))).collect()
+    let names = job.owned().map(|owned| owned.spec().metrics).chain((job == Job::Autopilot).then_some(DEFRAG_METRICS));
+    names.filter_map(|name| Some(directory?.join(name))).collect()
 }

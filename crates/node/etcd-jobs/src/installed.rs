@@ -4,8 +4,9 @@ use etcd_facts::{DesiredJob, Job, Jobs, Object, PROGRAM, Presence, Timer};
 use etcd_host::mark;
 use etcd_os::systemd::{self, Unit};
 use serde::Deserialize;
+use serde_json::Value;
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The settings and units of our jobs, by path. They have no secrets, unlike those of others with the same names.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -17,7 +18,13 @@ impl InstalledJobs {
     pub fn read() -> Self {
         let paths = Job::ALL.into_iter().flat_map(|job| [job.settings_file(), job.service_file(), job.unit_file()]);
         let ours = paths.filter(|path| mark::is_ours(path));
-        Self(ours.filter_map(|path| Some((path.clone(), std::fs::read_to_string(path).ok()?))).collect())
+        let mut files =
+            BTreeMap::from_iter(ours.filter_map(|path| Some((path.clone(), std::fs::read_to_string(path).ok()?))));
+
+        if let Some(settings) = crate::earlier::settings(Path::new("/")) {
+            files.entry(Job::Autopilot.settings_file()).or_insert_with(|| Value::from(settings).to_string());
+        }
+        Self(files)
     }
 
     /// These files, and the inherited ones that the host lacks or cannot read.

@@ -11,6 +11,8 @@ mod apply;
 mod autopilot;
 /// What backups need beyond their row of the table.
 mod backup;
+/// The jobs of earlier releases whose work the autopilot does.
+mod earlier;
 /// The files and units of a job.
 mod files;
 /// The jobs that the host has.

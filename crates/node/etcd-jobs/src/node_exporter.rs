@@ -33,7 +33,7 @@ pub(crate) fn check(jobs: &Jobs) -> Result<(), Failure> {
 
 /// Exports the status to this file now, and checks that node_exporter serves it.
 pub(crate) fn export(jobs: &Jobs, file: &Path) -> Result<(), Failure> {
-    let service = Job::Metrics.service();
+    let service = Job::Autopilot.service();
     // A run of the timer that has begun may have the old settings.
     if systemd::systemctl(&["restart", &service]).is_err() {
         let log = systemd::journal_of_run(&service, &systemd::show(&service)?.invocation_id, 5).join("; ");

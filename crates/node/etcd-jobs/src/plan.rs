@@ -2,7 +2,7 @@
 
 use crate::installed::InstalledJobs;
 use crate::settings::{Settings, Values};
-use crate::{autopilot, backup, files, node_exporter};
+use crate::{autopilot, backup, earlier, files, node_exporter};
 use etcd_errors::{Code, Failure};
 use etcd_facts::{Context, DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE, Presence};
 use etcd_files::{FilesRequest, Prepared, WrittenFiles};
@@ -33,6 +33,8 @@ pub(crate) struct Plan {
     pub(crate) values: Option<Values>,
     /// Whether its removal takes the file with the settings along.
     with_settings: bool,
+    /// Whether the run shows that it exports the status.
+    pub(crate) exports: bool,
     files: Prepared,
     differences: Vec<Difference>,
     warnings: Vec<String>,
@@ -73,7 +75,7 @@ fn lost(desired: &DesiredJob, known: &InstalledJobs) -> Option<PathBuf> {
 pub(crate) fn compare(jobs: &Jobs, host: &JobHost<'_>) -> Vec<(Job, Result<Plan, Failure>)> {
     let own = InstalledJobs::read();
     let known = own.or_inherited(&host.inherited);
-    let jobs = &autopilot::named_by_receivers(known.with_defaults(jobs, host.has_other_installer), host.receivers);
+    let jobs = &known.with_defaults(jobs, host.has_other_installer);
     let mut plans = Vec::new();
     let removed = jobs.desired.iter().rev().filter(|desired| desired.presence == Presence::Absent);
     for job in removed.map(|desired| desired.job) {
@@ -114,7 +116,8 @@ struct Installation<'a> {
 impl Installation<'_> {
     fn plan(&self) -> Result<Plan, Failure> {
         let (job, is_named) = (self.desired.job, self.desired.presence == Presence::Present);
-        let settings = self.settings()?;
+        let mut settings = self.settings()?;
+        let mut unexported = self.find_metrics_dir(&mut settings).err();
         let files = self.files(&settings)?.prepare(&Context::default())?;
         let (mut differences, mut warnings) = (Vec::new(), Vec::new());
         let changes = files.changes();
@@ -128,9 +131,29 @@ impl Installation<'_> {
             {
                 backup::check_encryption(&settings.values, self.known)?;
                 warnings = backup::check(&settings.values, self.host.credentials, self.jobs.run)?;
-            } else if job == Job::Metrics && is_named {
-                node_exporter::check(self.jobs)?;
             }
+            if job == Job::Autopilot {
+                if let Some(schedule) = settings.values.defrag_schedule.as_str() {
+                    etcd_files::check_schedule("etcd_defrag_schedule", schedule)?;
+                }
+                if autopilot::is_asked_to_export(self.desired) {
+                    unexported = unexported.or_else(|| node_exporter::check(self.jobs).err());
+                }
+            }
+        }
+
+        // Only a run for monitoring leaves a cluster without its autopilot because of node_exporter.
+        let exports = autopilot::is_asked_to_export(self.desired) && unexported.is_none();
+        match unexported {
+            Some(failure) if self.jobs.run == JobRun::OwnRole && autopilot::is_asked_to_export(self.desired) => {
+                return Err(failure);
+            }
+            Some(failure) if self.jobs.run != JobRun::OwnRole => {
+                let cause = format!("it exports no metrics: {}", failure.cause.unwrap_or(failure.msg));
+                warnings.extend((!changes.is_empty()).then(|| format!("the autopilot is installed, but {cause}")));
+                differences.push(Difference::Blocked { cause, code: failure.code, lost: None });
+            }
+            _ => {}
         }
         if !self.own.has(job) {
             differences.push(Difference::Missing);
@@ -141,7 +164,7 @@ impl Installation<'_> {
         if is_named && !settings.unlisted.is_empty() {
             differences.push(Difference::Unlisted(settings.unlisted.clone()));
         }
-        Ok(Plan { job, values: Some(settings.values), with_settings: false, files, differences, warnings })
+        Ok(Plan { job, values: Some(settings.values), with_settings: false, exports, files, differences, warnings })
     }
 
     fn settings(&self) -> Result<Settings, Failure> {
@@ -150,11 +173,18 @@ impl Installation<'_> {
         if let Some(problem) = shaping.find_map(|other| other.invalid.clone()).or_else(|| self.lost()) {
             return Err(Failure::invalid_option(problem));
         }
-        let mut settings = Settings::of(self.jobs, self.desired, self.known, self.host.has_other_installer);
-        if job == Job::Metrics && Values::of(&settings.keys)?.metrics_dir.is_none() {
-            settings.keys["metrics_dir"] = json!(node_exporter::directory(self.jobs)?);
-        }
+        let settings = Settings::of(self.jobs, self.desired, self.known, self.host.has_other_installer);
         Ok(Settings { values: Values::of(&settings.keys)?, ..settings })
+    }
+
+    /// Without the variable, the status is exported to the directory of node_exporter.
+    fn find_metrics_dir(&self, settings: &mut Settings) -> Result<(), Failure> {
+        if settings.values.exports && settings.values.metrics_dir.is_none() {
+            let directory = node_exporter::directory(self.jobs)?;
+            settings.keys["metrics_dir"] = json!(directory);
+            settings.values.metrics_dir = Some(directory);
+        }
+        Ok(())
     }
 
     /// Why the values of a job that the inventory does not name are unknown.
@@ -171,7 +201,7 @@ impl Installation<'_> {
         let mut set = files::present(job, settings, self.text(settings), self.own)?;
         set.foreign_files = self.jobs.foreign_files;
         // A new host may get its node_exporter later.
-        if job == Job::Metrics || self.host.inherited.has(job) {
+        if settings.values.exports || self.host.inherited.has(job) {
             files::add_directory(&mut set, settings.values.metrics_dir.clone(), "0755");
         }
         let mut needed = Vec::new();
@@ -185,6 +215,7 @@ impl Installation<'_> {
         }
         if job == Job::Autopilot {
             needed.extend(autopilot::receivers_file(self.host.receivers)?);
+            earlier::remove(&mut set);
         }
         set.files.splice(..0, needed);
         Ok(set)
@@ -214,10 +245,13 @@ impl Plan {
     pub(crate) fn removal(job: Job, installed: &InstalledJobs, with_settings: bool) -> Result<Self, Failure> {
         let mut set = files::absent(job, installed, with_settings);
         set.files.splice(..0, (with_settings && job.spec().base == Job::Backup).then(File::no_backup_credentials));
-        set.files.splice(..0, (job == Job::Autopilot).then(File::no_receivers));
+        if job == Job::Autopilot {
+            set.files.insert(0, File::no_receivers());
+            earlier::remove(&mut set);
+        }
         let files = set.prepare(&Context::default())?;
         let differences = Vec::from_iter((!files.changes().is_empty()).then_some(Difference::Obsolete));
-        Ok(Self { job, values: None, with_settings, files, differences, warnings: Vec::new() })
+        Ok(Self { job, values: None, with_settings, exports: false, files, differences, warnings: Vec::new() })
     }
 
     /// Writes its files, or stops it and removes them.
@@ -235,8 +269,8 @@ impl Plan {
     }
 
     fn stop(&self) -> Result<(), Failure> {
-        let stoppable = self.job.owned().filter(|job| job.spec().is_stoppable);
-        let units = stoppable.flat_map(|job| [(job.unit(), job.unit_file()), (job.service(), job.service_file())]);
+        let units =
+            self.job.owned().flat_map(|job| [(job.unit(), job.unit_file()), (job.service(), job.service_file())]);
         let mut ours = units.filter(|(_, file)| mark::is_ours(file));
         ours.try_for_each(|(unit, _)| systemd::systemctl(&["stop", &unit]).map(drop))
     }

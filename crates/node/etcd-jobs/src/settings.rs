@@ -38,6 +38,10 @@ pub(crate) struct Values {
     pub timeout: Option<u64>,
     /// The destinations of its copies.
     pub copy_to: Vec<Value>,
+    /// Whether the autopilot exports the status.
+    pub exports: bool,
+    /// When it defragments, unless that is no string.
+    pub defrag_schedule: Value,
 }
 
 impl Values {
@@ -111,8 +115,9 @@ impl Settings {
             return value;
         }
 
-        // Without the variable, that job has the directory of node_exporter.
-        let is_derived = (desired.job, name) == (Job::Metrics, "etcd_backup_metrics_dir");
+        // Role `etcd_monitor` sets these two by itself, and what is turned off needs no variable.
+        let is_of_monitoring = ["etcd_monitoring", "etcd_backup_metrics_dir"].contains(&name);
+        let is_derived = desired.job == Job::Autopilot && (is_of_monitoring || installed == false);
         self.unlisted.extend((!is_derived).then(|| format!("{name}: {installed}")));
         installed
     }

@@ -179,6 +179,21 @@ pub fn read_calendar(time: &str) -> Result<(), String> {
     }
 }
 
+/// When an `OnCalendar` expression elapses next, in UTC, such as `2027-01-10 03:00:00`. `None` if it never does.
+///
+/// # Errors
+///
+/// If systemd cannot tell.
+pub fn next_elapse(time: &str) -> Result<Option<String>, Failure> {
+    let failure = |cause: &dyn std::fmt::Display| Failure::io("read the schedule with systemd-analyze", cause);
+    let said = run(command("systemd-analyze").args(["calendar", "--", time]).env("SYSTEMD_COLORS", "0"));
+    let said = said.map_err(|error| failure(&error))?.map_err(|said| failure(&said))?;
+
+    // A second line has it in UTC, unless that is the host's zone.
+    let mut times = said.lines().skip_while(|line| !line.contains("Next elapse:"));
+    Ok(times.find_map(|line| Some(line.split_once(": ")?.1.strip_suffix(" UTC")?.split_once(' ')?.1.to_owned())))
+}
+
 /// The last log lines of one run of a unit, selected by its invocation ID. The journal does not know the invocation ID
 /// of processes that exited immediately. In that case, returns the last run with any output. Empty if the journal
 /// cannot be read.

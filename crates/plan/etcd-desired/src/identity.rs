@@ -65,6 +65,8 @@ pub(crate) struct Inventory {
     pub(crate) configures: bool,
     /// Whether the run issues certificates, so that problems of the authorities are errors.
     pub(crate) certifies: bool,
+    /// Whether the run sets up the metrics of the members, although the inventory does not ask for them.
+    pub(crate) exports_metrics: bool,
     /// Whether it removes members, so that the inventory has more than the cluster will.
     pub(crate) removes: bool,
     /// Whether a recovery runs role `etcd`, to recreate a member.

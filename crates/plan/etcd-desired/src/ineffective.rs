@@ -90,6 +90,15 @@ pub(crate) fn overridden(cluster: &Cluster, hosts: &BTreeMap<String, Object>, mo
         let is_unscheduled = variables.get("etcd_backup_schedule").is_some_and(|schedule| schedule == false);
         let drills = variables.get("etcd_drill_schedule").is_some_and(Value::is_string);
         reasons.push(("etcd_drill_schedule", is_unscheduled && drills, "etcd_backup_schedule is false"));
+        let has_no_autopilot = variables.get("etcd_autopilot").is_some_and(|mode| mode == false);
+        for output in ["etcd_defrag_schedule", "etcd_monitoring"] {
+            let is_on = variables.get(output).is_some_and(|value| value != false);
+            reasons.push((
+                output,
+                has_no_autopilot && is_on,
+                "etcd_autopilot is false, and that job does the work: set it to observe",
+            ));
+        }
         let security = security::read(variables);
         let is = |method| security.method == method;
         reasons.extend([

@@ -148,6 +148,8 @@ impl<'a> InventoryRun<'a> {
             role: params.role.clone(),
             configures: params.configures,
             certifies: params.configures && steps.certify,
+            exports_metrics: params.role == "etcd_monitor"
+                && steps::expanded(params.selecting_tags(), &params.skip_tags).iter().any(|tag| tag == "etcd_metrics"),
             removes: params.removes,
             repairs: params.repairs,
             resolved: params.resolved.clone(),

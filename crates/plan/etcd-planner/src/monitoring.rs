@@ -1,4 +1,4 @@
-//! Plans `state=monitor`: the members' timer, and the monitoring servers.
+//! Plans `state=monitor`: the members' autopilot, and the monitoring servers.
 
 use crate::common::answers::HostResults;
 use crate::common::cluster::ClusterFacts;
@@ -51,7 +51,7 @@ pub fn plan<'a>(
     }
     findings.problems.extend(request.servers.useless().filter(|_| configures));
     let mut steps = StepList::default();
-    if request.tags.contains(&Tag::EtcdMetrics) {
+    if request.tags.iter().any(|tag| matches!(tag, Tag::EtcdAutopilot | Tag::EtcdMetrics)) {
         steps = jobs::plan(Action::ApplyJobs, &request.clusters, &request.observed, findings);
     }
     findings.report()?;

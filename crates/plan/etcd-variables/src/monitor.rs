@@ -8,17 +8,17 @@ pub(crate) const ROLE: RoleSpec = RoleSpec {
     description: &[include_str!("../docs/description.txt")],
     variables: &[
         Variable::new("etcd_autopilot", VariableType::Raw, &[
-            "With V(true), each member checks the cluster every minute, makes room within the quota, and replaces itself if its data is damaged.",
-            "With V(observe), it checks and sends messages, and repairs nothing. V(false) removes the job. By default, what is installed stays.",
+            "With V(true), each member checks the cluster every minute, makes room within the quota, and replaces itself if its data is damaged. That is the default, except for the members of another installer.",
+            "With V(observe), it checks and sends messages, and repairs nothing. V(false) removes the job, and with it the metrics of the status and the scheduled defragmentation.",
         ]).values(Values::BooleanOr(&["observe"])).read(Read::Play),
         Variable::new("etcd_notify", VariableType::List(&VariableType::Dict), &[
-            "The receivers of the autopilot's messages, which it installs. Each has a C(url), and a C(format): V(json), V(slack), V(ntfy) or V(alertmanager).",
+            "The receivers of the autopilot's messages. Each has a C(url), and a C(format): V(json), V(slack), V(ntfy) or V(alertmanager).",
             "V([]) removes the installed ones.",
         ]).read(Read::No),
         Variable::new("etcd_heartbeat_url", VariableType::Str, &[
             "A URL that the autopilot calls each minute, while the cluster serves and its backups are fresh. An empty string removes the installed one.",
         ]).read(Read::No),
-        Variable::new("etcd_monitoring", VariableType::Bool, &["With V(true), role C(etcd) sets up monitoring too. V(false) removes the timer, the scrape jobs and the rules. By default, what is installed stays."]).read(Read::Play),
+        Variable::new("etcd_monitoring", VariableType::Bool, &["With V(true), role C(etcd) sets up monitoring too. V(false) removes the metrics of the status, the scrape jobs and the rules. By default, what is installed stays."]).read(Read::Play),
         Variable::new("etcd_monitor_alerts", VariableType::Dict, &["Changes to alerts, by their names. Each is a mapping with any of C(threshold), C(for), C(severity) and C(enabled)."]).default(DefaultValue::EmptyDict).read(Read::Play),
         Variable::new("etcd_monitor_interval", VariableType::Int, &["Seconds between scrapes, and between evaluations of the rules. Keep it below two minutes."]).default(DefaultValue::Int(15)).values(Values::AtLeast(1)).unit(VariableUnit::Seconds).read(Read::Play),
         Variable::new("etcd_monitor_hash_interval", VariableType::Int, &["Seconds between comparisons of the members' hashes, for which each reads all its keys, and between checks for empty passwords. V(0) turns both off.", "Above 4 MiB, the leader's host compares a snapshot of each member instead, so that no write waits."]).default(DefaultValue::Int(3600)).values(Values::AtLeast(0)).unit(VariableUnit::Seconds).read(Read::Play),

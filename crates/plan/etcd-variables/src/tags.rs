@@ -99,9 +99,10 @@ const STATUS: &[Tag] = &[
 
 const MONITOR: &[Tag] = &[
     part(
-        &["etcd_metrics"],
-        "installs the timer on the members, and runs it once; installs the autopilot, if the inventory asks for it",
+        &["etcd_autopilot"],
+        "installs the [autopilot](../guides/autopilot.md) on the members; needs no node_exporter",
     ),
+    part(&["etcd_metrics"], "the same, lets it export the status, and runs it once"),
     on_request(&["etcd_notify_test"], "sends a test message from each member to each receiver of `etcd_notify`"),
     part(&["etcd_monitor_conf"], "configures the servers, or writes their files on the controller"),
 ];

@@ -352,7 +352,7 @@ fn a_refusal_has_the_right_kind() {
 fn check_mode_knows_that_the_files_of_jobs_are_gone() {
     let keys = json!({ "path": "/etc/etcd/backup-credentials.json", "state": "absent", "sensitive": true });
     let files = Scene::new(3, &[0]).predicted()["cleanup"]["files"].take();
-    assert!(files.as_array().unwrap().contains(&keys) && files.to_string().contains("/etc/etcd/defrag.json"));
+    assert!(files.as_array().unwrap().contains(&keys) && files.to_string().contains("/etc/etcd/autopilot.json"));
 }
 
 #[test]

@@ -124,18 +124,18 @@ fn a_cluster_that_has_lost_its_last_spare_voter_is_critical(voters: usize, lost:
     assert_eq!((page.contains("<h2 class=\"bad\">"), page.contains("<h2 class=\"good\">")), (critical, lost == 0));
 }
 
-#[test_case("/timer/active_state", "inactive", "etcd-defrag.timer is inactive: ./etcd.yml -l etcd -t etcd_jobs")]
-#[test_case("/timer/unit_file_state", "disabled", "etcd-defrag.timer does not start at boot")]
-#[test_case("/timer/sub_state", "elapsed", "etcd-defrag.timer has no next time")]
-#[test_case("/service/load_state", "masked", "systemctl unmask etcd-defrag.service")]
-#[test_case("/service/active_state", "failed", "the last defragmentation on 10.0.0.2 failed")]
+#[test_case("/timer/active_state", "inactive", "etcd-drill.timer is inactive: ./etcd.yml -l etcd -t etcd_jobs")]
+#[test_case("/timer/unit_file_state", "disabled", "etcd-drill.timer does not start at boot")]
+#[test_case("/timer/sub_state", "elapsed", "etcd-drill.timer has no next time")]
+#[test_case("/service/load_state", "masked", "systemctl unmask etcd-drill.service")]
+#[test_case("/service/active_state", "failed", "the last restore drill on 10.0.0.2 failed")]
 fn timers_that_stop_or_fail_are_named(pointer: &str, value: &str, part: &str) {
     let unit = |name: &str, state: &str| {
         json!({ "name": name, "load_state": "loaded", "active_state": state, "sub_state": "", "unit_file_state": "enabled",
                 "fragment_path": "", "need_daemon_reload": false, "main_pid": 0, "result": "", "error": null })
     };
-    let mut timer = json!({ "job": "defrag", "timer": unit("etcd-defrag.timer", "active"),
-                            "service": unit("etcd-defrag.service", "inactive"), "missing": [] });
+    let mut timer = json!({ "job": "drill", "timer": unit("etcd-drill.timer", "active"),
+                            "service": unit("etcd-drill.service", "inactive"), "missing": [] });
     let mut arguments = healthy().arguments(&[]);
     for index in 0..3 {
         arguments["observed"][healthy().host(index)]["timers"] = json!([timer]);

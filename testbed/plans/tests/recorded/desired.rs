@@ -19,17 +19,18 @@ fn the_scenario_knows_each_variable() {
     assert_eq!(&known ^ &all, BTreeSet::new());
 }
 
-#[test_case("etcd", json!({ "etcd_backup_keep": 3, "etcd_backup_copy_to": [] }), "by_default by_default as_installed as_installed as_installed as_installed"; "none")]
-#[test_case("etcd", json!({ "etcd_backup_copy_to": "/mnt", "etcd_monitoring": "yes" }), "present by_default as_installed as_installed present as_installed"; "named")]
-#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_defrag_schedule": "False" }), "present present as_installed absent as_installed as_installed"; "drills")]
-#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_backup_schedule": false }), "absent absent absent as_installed as_installed as_installed"; "off")]
-#[test_case("etcd", json!({ "etcd_autopilot": "observe" }), "by_default by_default as_installed as_installed as_installed present"; "observing")]
-#[test_case("etcd_monitor", json!({ "etcd_autopilot": "off" }), "present absent"; "no autopilot")]
+#[test_case("etcd", json!({ "etcd_backup_keep": 3, "etcd_backup_copy_to": [] }), "by_default by_default as_installed by_default"; "none")]
+#[test_case("etcd", json!({ "etcd_backup_copy_to": "/mnt", "etcd_monitoring": "yes" }), "present by_default as_installed present"; "named")]
+#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_defrag_schedule": "False" }), "present present as_installed by_default"; "drills")]
+#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_backup_schedule": false }), "absent absent absent by_default"; "off")]
+#[test_case("etcd", json!({ "etcd_autopilot": "observe" }), "by_default by_default as_installed present"; "observing")]
+#[test_case("etcd_monitor", json!({ "etcd_autopilot": "off" }), "absent"; "no autopilot")]
 #[test_case("etcd_backup", json!({}), "present by_default as_installed"; "own role")]
-#[test_case("etcd_maintain", json!({}), "as_installed"; "own role of an optional job")]
-#[test_case("etcd", json!({ "etcd_recording": true }), "present by_default present as_installed as_installed as_installed"; "recording")]
-#[test_case("etcd", json!({ "etcd_recording": false }), "by_default by_default absent as_installed as_installed as_installed"; "no recording")]
-#[test_case("etcd", json!({ "etcd_recording": true, "etcd_backup_schedule": false }), "absent absent present as_installed as_installed as_installed"; "only recording")]
+#[test_case("etcd_maintain", json!({}), "as_installed"; "a maintenance")]
+#[test_case("etcd_maintain", json!({ "etcd_defrag_schedule": "daily" }), "present"; "a maintenance with a schedule")]
+#[test_case("etcd", json!({ "etcd_recording": true }), "present by_default present by_default"; "recording")]
+#[test_case("etcd", json!({ "etcd_recording": false }), "by_default by_default absent by_default"; "no recording")]
+#[test_case("etcd", json!({ "etcd_recording": true, "etcd_backup_schedule": false }), "absent absent present by_default"; "only recording")]
 fn the_inventory_decides_about_jobs(role: &str, variables: Value, expected: &str) {
     let result = Run::on("healthy").set(variables).with(json!({ "role": role })).inventory().accepted();
     let desired = result["hosts"][FIRST]["jobs"]["desired"].as_array().unwrap();
@@ -227,8 +228,8 @@ fn a_lost_file_of_a_job_comes_back_from_another_member() {
 fn no_advice_for_a_timer_applies_defaults() {
     let run = Run::on("healthy").edit(|host, facts| {
         let mut timer = facts["unit"].clone();
-        timer["name"] = json!("etcd-defrag.timer");
-        let mut scheduled = json!({ "job": "defrag", "timer": timer, "service": facts["unit"], "missing": [] });
+        timer["name"] = json!("etcd-drill.timer");
+        let mut scheduled = json!({ "job": "drill", "timer": timer, "service": facts["unit"], "missing": [] });
         scheduled["timer"]["active_state"] = json!(if host == FIRST { "inactive" } else { "active" });
         scheduled["overrides"] = json!(Vec::from_iter((host == SECOND).then_some("/etc/systemd/own.conf")));
         facts["timers"] = json!(Vec::from_iter([FIRST, SECOND].contains(&host).then_some(scheduled)));
@@ -239,13 +240,13 @@ fn no_advice_for_a_timer_applies_defaults() {
     says(
         report,
         &[
-            "etcd-defrag.timer is inactive: ./etcd.yml -l etcd -t etcd_jobs",
+            "etcd-drill.timer is inactive: ./etcd.yml -l etcd -t etcd_jobs",
             "take the times out of /etc/systemd/own.conf",
-            "set etcd_defrag_schedule in the inventory, and run ./etcd.yml -l etcd -t etcd_jobs",
+            "set etcd_drill_schedule in the inventory, and run ./etcd.yml -l etcd -t etcd_jobs",
             "different schedules for backups: set etcd_backup_schedule",
         ],
     );
-    assert!(!report.to_string().contains("etcd-maintain.yml"), "{report:#}");
+    assert!(!report.to_string().contains("etcd_backup_conf"), "{report:#}");
 }
 
 #[test]
@@ -266,7 +267,7 @@ fn with_timer(name: &str, hosts: &[&str]) -> Run {
 }
 
 #[test_case("backup", "no backup is scheduled on 192.0.2.13", "set etcd_backup_schedule")]
-#[test_case("defrag", "no defragmentation is scheduled on 192.0.2.13", "set etcd_defrag_schedule")]
+#[test_case("drill", "no restore drill is scheduled on 192.0.2.13", "set etcd_drill_schedule")]
 fn a_member_without_a_job_of_the_others_is_a_warning_and_a_finding(name: &str, what: &str, next: &str) {
     let run = with_timer(name, &[FIRST, SECOND]);
     says(&run.converge().accepted()["warnings"], &[what, next]);
@@ -277,7 +278,7 @@ fn a_member_without_a_job_of_the_others_is_a_warning_and_a_finding(name: &str, w
 fn a_step_that_runs_reports_a_blocked_job_itself() {
     let run = Run::on("healthy").edit(|_, facts| {
         facts["job_differences"] =
-            json!([["backup", { "blocked": { "cause": "it is masked" } }], ["defrag", "missing"]]);
+            json!([["backup", { "blocked": { "cause": "it is masked" } }], ["autopilot", "missing"]]);
     });
     let outcome = run.converge().unwrap();
     assert_eq!(steps::of(&outcome.values["steps"], FIRST), ["apply_jobs"]);
@@ -287,18 +288,22 @@ fn a_step_that_runs_reports_a_blocked_job_itself() {
 #[test]
 fn etcd_clean_installs_the_jobs_of_the_inventory_and_names_the_others() {
     let variables = json!({ "etcd_clean": true, "etcd_backup_schedule": "daily" });
-    let run = with_timer("defrag", &[FIRST]).set(variables).edit(|_, facts| {
-        facts["job_differences"] = json!([["backup", { "unlisted": ["etcd_backup_keep: 100"] }]]);
-    });
+    let run = Run::on("healthy")
+        .without_jobs()
+        .edit(|_, facts| facts["schedules"] = json!({ "/etc/systemd/system/etcd-recorder.service": "" }))
+        .set(variables)
+        .edit(|_, facts| {
+            facts["job_differences"] = json!([["backup", { "unlisted": ["etcd_backup_keep: 100"] }]]);
+        });
     let plan = run.plan("etcd", json!({ "state": "start", "starts": true, "inspected": true })).accepted();
     says(&plan["table"], &["install etcd-backup.timer"]);
-    says(&plan["warnings"], &["which lacks: etcd-defrag.timer; etcd_backup_keep: 100"]);
+    says(&plan["warnings"], &["which lacks: etcd-recorder.service; etcd_backup_keep: 100"]);
 }
 
 #[test]
 fn a_removal_names_the_jobs_and_the_run_that_updates_targets_on_the_controller() {
-    let run = with_timer("metrics", &[FIRST]).limit(&[FIRST]);
-    says(&run.remove().accepted()["summary"], &["done - delete the configuration, etcd-metrics.timer (192.0.2.11)"]);
+    let run = with_timer("autopilot", &[FIRST]).limit(&[FIRST]);
+    says(&run.remove().accepted()["summary"], &["done - delete the configuration, etcd-autopilot.timer (192.0.2.11)"]);
     let watched = run.set(json!({ "etcd_monitoring": true })).remove().accepted();
     says(&watched["summary"], &["./etcd.yml -l etcd -t etcd_conf,etcd_register"]);
 }
@@ -311,14 +316,14 @@ fn a_forced_restart_is_not_forced_after_a_failure() {
 
 #[test]
 fn no_advice_brings_back_a_job_that_is_turned_off() {
-    let run = with_timer("defrag", &[FIRST]).set(json!({ "etcd_defrag_schedule": false })).edit(|host, facts| {
+    let run = with_timer("drill", &[FIRST]).set(json!({ "etcd_drill_schedule": false })).edit(|host, facts| {
         let mut timer = facts["unit"].clone();
         timer["load_state"] = json!("masked");
-        let scheduled = json!({ "job": "defrag", "timer": timer, "service": facts["unit"], "missing": [] });
+        let scheduled = json!({ "job": "drill", "timer": timer, "service": facts["unit"], "missing": [] });
         facts["timers"] = json!(Vec::from_iter((host == FIRST).then_some(scheduled)));
     });
     let report = run.status().accepted()["report"].to_string();
-    assert!(!report.contains("defragmentation"), "{report}");
+    assert!(!report.contains("scheduled restore drill"), "{report}");
 }
 
 #[test]
@@ -326,7 +331,7 @@ fn the_summary_says_when_the_first_backup_is_taken() {
     let plan = Run::on("healthy").edit(|_, facts| facts["job_differences"] = json!([["backup", "missing"]]));
     let lines = &plan.converge().accepted()["summary_of_jobs"];
     says(&lines["backup"], &["done - install etcd-backup.timer", "now: ./etcd-backup.yml -l etcd -t etcd_backup_run"]);
-    assert_eq!(lines["defrag"], json!([]));
+    assert_eq!(lines["autopilot"], json!([]));
     let one = with_difference(json!("missing")).converge().accepted();
     assert!(!one["closing"].to_string().contains("first backup"), "{one:#}");
 }

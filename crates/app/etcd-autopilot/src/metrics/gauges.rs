@@ -1,16 +1,16 @@
 //! The metrics. What is not known has no series, so that no alert relies on a guess.
 
-use crate::metrics::findings;
-use crate::metrics::memory::Memory;
-use crate::metrics::settings::Settings;
+use crate::member::MemberSettings;
+use crate::memory::Memory;
 use etcd_facts::recorder::STALE_SECONDS;
-use etcd_facts::{AlarmKind, AuthState, Backups, Facts, Job, Live, clock};
+use etcd_facts::{AlarmKind, AuthState, Backups, Facts, Hashes, Job, Live, Urgency, clock};
 use etcd_local::space;
 use etcd_os::exposition::{family, gauge};
+use etcd_planner::health::{Check, HealthReport};
 use std::fmt::Display;
 
 /// The file's content.
-pub(crate) fn text(settings: &Settings, facts: &Facts, memory: &Memory) -> String {
+pub(crate) fn text(settings: &MemberSettings, facts: &Facts, report: &HealthReport, memory: &Memory) -> String {
     let mut file =
         File { labels: [("cluster", &settings.cluster), ("member", &settings.own.member)], text: String::new() };
     file.one("last_run_timestamp_seconds", "When the host was inspected.", facts.clock);
@@ -32,12 +32,22 @@ pub(crate) fn text(settings: &Settings, facts: &Facts, memory: &Memory) -> Strin
     }
     file.certificates(settings);
     file.disks(facts);
-    file.jobs(facts);
+    file.jobs(facts, settings, memory);
     file.recorder(facts);
-    let levels = findings::levels(settings, facts, memory);
+    let levels = Vec::from_iter(Check::general().filter_map(|code| Some((code.to_string(), level(report, code)?))));
     let levels = levels.iter().map(|(code, level)| (code.as_str(), level));
     file.each("finding", "The worst finding of the check: 0 none, 1 note, 2 warning, 3 critical.", "code", levels);
     file.text
+}
+
+/// The level of a check's worst finding. `None` if it has none, and was not made completely.
+fn level(report: &HealthReport, code: Check) -> Option<u8> {
+    match report.findings.iter().find(|finding| finding.code == code).map(|finding| finding.urgency) {
+        Some(Urgency::Critical) => Some(3),
+        Some(Urgency::Warning) => Some(2),
+        Some(Urgency::Note) => Some(1),
+        None => report.not_checked.iter().all(|skipped| skipped.code != code).then_some(0),
+    }
 }
 
 /// In seconds since 1970; 0 without a time.
@@ -71,7 +81,7 @@ impl File<'_> {
         self.text.push_str(&family(&format!("etcd_status_{name}"), help, &self.labels, series));
     }
 
-    fn cluster(&mut self, live: &Live, settings: &Settings, memory: &Memory, now: i64) {
+    fn cluster(&mut self, live: &Live, settings: &MemberSettings, memory: &Memory, now: i64) {
         let has = |kind| u8::from(live.alarms.iter().any(|alarm| alarm.kind == kind));
         let alarms = [("NOSPACE", has(AlarmKind::NoSpace)), ("CORRUPT", has(AlarmKind::Corrupt))];
         self.each("alarm", "Whether the cluster has this alarm.", "kind", alarms);
@@ -79,21 +89,21 @@ impl File<'_> {
         self.one("members", "The members of the cluster.", live.members.len());
         self.one("voters", "The members that vote.", voters().count());
         self.one("voters_serving", "The voters that serve.", voters().filter(|member| member.healthy).count());
-        let age = memory.learners.values().min().map_or(0, |since| (now - since).max(0));
+        let age = memory.metrics.learners.values().min().map_or(0, |since| (now - since).max(0));
         self.one("learner_age_seconds", "For how long a learner has waited for its promotion.", age);
-        if let Some(compared) = memory.hashes_compared {
+        if let Some(compared) = memory.comparison.has_succeeded() {
             self.flag("hashes_compared", "Whether the last comparison of the members' hashes had a result.", compared);
         }
-        if let Some(agree) = memory.hashes_agree {
+        if let Some(agree) = memory.comparison.hashes.as_ref().map(Hashes::agree) {
             self.flag("hashes_agree", "Whether all members had the same hash of their keys.", agree);
         }
         if settings.own.authentication {
-            let is_safe = live.auth != Some(AuthState::Off) && !memory.has_empty_password;
+            let is_safe = live.auth != Some(AuthState::Off) && !memory.metrics.has_empty_password;
             self.flag("logins_safe", "Whether authentication is enabled, and no password is empty.", is_safe);
         }
     }
 
-    fn certificates(&mut self, settings: &Settings) {
+    fn certificates(&mut self, settings: &MemberSettings) {
         let found = settings.expiries();
         let own = found.iter().map(|(kind, expiry)| (*kind, expiry.certificate));
         self.each("certificate_expiry_timestamp_seconds", "When the certificate expires.", "kind", own);
@@ -131,20 +141,27 @@ impl File<'_> {
         self.one("recorder_unbroken_timestamp_seconds", "Since when it has no gap.", seconds(Some(ended)));
     }
 
-    fn jobs(&mut self, facts: &Facts) {
+    /// The schedule of the defragmentation counts as a timer.
+    fn jobs(&mut self, facts: &Facts, settings: &MemberSettings, memory: &Memory) {
         let none = Backups::default();
         let backups = facts.backups.as_ref().unwrap_or(&none);
-        let timers = || facts.timers.iter().flatten().filter(|timer| timer.job != Job::Metrics);
-        let others = Job::ALL.into_iter().filter(|job| *job != Job::Metrics);
-        let has = |job: Job| (job.spec().name, u8::from(timers().any(|timer| timer.job == job)));
-        self.each("timer_installed", "Whether the job is scheduled.", "timer", others.clone().map(has));
+        let timers = || facts.timers.iter().flatten();
+        let has_schedule = settings.defrag_schedule().is_some();
+
+        let has = Job::ALL.map(|job| (job.spec().name, u8::from(timers().any(|timer| timer.job == job))));
+        let has = has.into_iter().chain([("defrag", u8::from(has_schedule))]);
+        self.each("timer_installed", "Whether the job is scheduled.", "timer", has);
+
         let ready = timers().map(|timer| (timer.job.spec().name, u8::from(timer.obstacle().is_none())));
+        let ready = ready.chain(has_schedule.then(|| ("defrag", u8::from(memory.schedule.has_next_time()))));
         self.each("timer_ready", "Whether it will run at its next time, and after a boot.", "timer", ready);
+
         let has_failed = |job| {
             backups.error_of(job).is_some()
                 || timers().any(|timer| timer.job == job && timer.service.active_state == "failed")
         };
-        let failed = others.map(|job| (job.spec().name, u8::from(has_failed(job))));
+        let failed = Job::ALL.into_iter().map(|job| (job.spec().name, u8::from(has_failed(job))));
+        let failed = failed.chain([("defrag", u8::from(memory.schedule.problem().is_some()))]);
         self.each("timer_failed", "Whether its last run has failed.", "timer", failed);
         self.backups(backups);
     }

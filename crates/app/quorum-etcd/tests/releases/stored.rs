@@ -149,7 +149,7 @@ fn every_other_file_loads() {
             name if name.starts_with("etcd-etcd-") => {}
             // Its reader is private, and so is the test: crates/plan/etcd-planner/src/common/restore_record.rs.
             "restore.json" => {}
-            // So are those of etcd-autopilot/src/metrics/memory.rs and etcd-operations/src/service/takeover/saved.rs.
+            // So are those of etcd-autopilot/src/member.rs and etcd-operations/src/service/takeover/saved.rs.
             "metrics.json" | "unfinished.json" => {}
             // And that of etcd-operations/src/service/reboot/record.rs.
             "quorum-etcd-reboot.json" => {}

@@ -201,7 +201,7 @@ etcd:
     summary: The clock of etcd member {{ $labels.ins }} differs by {{ $value | humanizeDuration }}
     description: 'It may reject valid certificates. To compare the clocks of all members: @run.etcd_status @limit'
 
-# These have two sources: the jobs themselves with etcd_backup_metrics_dir, and etcd-metrics.timer.
+# These have two sources: the jobs themselves with etcd_backup_metrics_dir, and the autopilot.
 etcd-backup:
   - name: EtcdBackupOld
     expr: >-
@@ -255,11 +255,11 @@ etcd-backup:
     expr: >-
       etcd_defrag_last_run_success{@cluster} == 0
       or on (cluster, member) max without (timer) (etcd_status_timer_failed{@cluster, timer="defrag"}) == 1
-    # The service tries three times within 20 minutes.
+    # The autopilot tries three times within 20 minutes.
     for: 30m
     severity: warning
     summary: The scheduled defragmentation fails on etcd member {{ $labels.member }}
-    description: 'journalctl -u etcd-defrag on its host has the reason. To try it again there: systemctl start etcd-defrag'
+    description: 'journalctl -u etcd-autopilot on its host has the reason. To try it again: @run.etcd_maintain @limit'
 
 etcd-status:
   - name: EtcdMetricsStale
@@ -272,7 +272,7 @@ etcd-status:
     for: 10m
     severity: warning
     summary: The status of etcd member {{ $labels.member }} is stale or missing
-    description: 'Its timer or its node_exporter does not run, so other alerts cannot fire. To repair that: @run.etcd_monitor @limit'
+    description: 'Its autopilot or its node_exporter does not run, so other alerts cannot fire. To repair that: @run.etcd_monitor @limit'
 
   - name: EtcdChecksFail
     expr: max by (cluster, member) (etcd_status_serving{@cluster} - etcd_status_cluster_readable{@cluster}) == 1

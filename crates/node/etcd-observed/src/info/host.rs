@@ -5,7 +5,7 @@ use etcd_catalog::Lineage;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_database::member;
-use etcd_facts::autopilot::AUTOPILOT_STATUS;
+use etcd_facts::autopilot::{AUTOPILOT_STATUS, AutopilotStatus};
 use etcd_facts::backup::{BACKUP_STATUS, Backup, CHOSEN_DRILL, DRILL_STATUS, DRILLED_COPIES, Drill};
 use etcd_facts::{
     Backups, Data, DataState, Fact, Facts, Installed, MemberRecord, StoppedMember, Supervised, clock, hex,
@@ -69,7 +69,7 @@ fn machine(params: &InfoRequest, facts: &Facts, supervised: Option<Supervised>) 
     let wanted = MemberPaths { data_dir, wal_dir, config_file, runtime_dir };
 
     let mut host = etcd_facts::Host {
-        // It takes long, and the timer for metrics asks each minute.
+        // It takes long, and the autopilot asks each minute.
         firewall: if params.probe.is_empty() { None } else { firewall::observe() },
         members: member::listed(data_dir, wal_dir),
         old_systemd: systemd::version().filter(|version| *version < systemd::OLDEST),
@@ -140,7 +140,7 @@ impl Host {
             schedules: reads_schedules.then(etcd_scheduled::InstalledJobs::read).unwrap_or_default().0,
             clock: clock::now().as_second(),
             backups: backups(params, &self.data),
-            autopilot: params.timers.then(|| recorded(Path::new(AUTOPILOT_STATUS))).flatten(),
+            autopilot: params.timers.then(autopilot).flatten(),
             ..self.facts
         }
     }
@@ -236,6 +236,11 @@ fn backups(params: &InfoRequest, data: &DataDir) -> Option<Backups> {
         storage: storage(),
         ..drills
     })
+}
+
+/// `None` if it has nothing to report.
+fn autopilot() -> Option<AutopilotStatus> {
+    recorded(Path::new(AUTOPILOT_STATUS)).filter(|status| *status != AutopilotStatus::default())
 }
 
 /// Reads the record of a restore. An unreadable record is reported, not treated as missing.

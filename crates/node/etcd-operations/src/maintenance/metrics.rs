@@ -2,20 +2,18 @@
 
 use super::apply::DatabaseSizes;
 use etcd_errors::Failure;
+use etcd_facts::autopilot::DEFRAG_METRICS;
 use etcd_facts::clock;
 use etcd_os::exposition::exposition;
 use etcd_os::files::write_public;
 use serde::Deserialize;
 use std::path::PathBuf;
 
-/// The name of the file.
-const FILE: &str = "etcd_defrag.prom";
-
 /// Where to write the metrics, and their labels.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Metrics {
-    metrics_dir: Option<PathBuf>,
-    cluster: String,
+    pub(super) metrics_dir: Option<PathBuf>,
+    pub(super) cluster: String,
     pub(crate) member: String,
 }
 
@@ -27,7 +25,7 @@ impl Metrics {
     /// Kind `io`, with the file.
     pub(crate) fn write(&self, result: Result<&[DatabaseSizes], &Failure>) -> Result<(), Failure> {
         let Some(dir) = self.metrics_dir.as_ref().filter(|dir| !dir.as_os_str().is_empty()) else { return Ok(()) };
-        write_public(&dir.join(FILE), self.text(result, clock::now().as_second()))
+        write_public(&dir.join(DEFRAG_METRICS), self.text(result, clock::now().as_second()))
     }
 
     fn text(&self, result: Result<&[DatabaseSizes], &Failure>, now: i64) -> String {

@@ -1,6 +1,7 @@
 //! Single operations of a maintenance, for the autopilot, which observes the cluster again after each. They have the same guards.
 
-use super::apply::Maintenance;
+use super::apply::{DatabaseSizes, Maintenance};
+use super::metrics::Metrics;
 use super::plan::{Alarm, Operations};
 use super::recount;
 use etcd_cluster::connection::Session;
@@ -8,6 +9,7 @@ use etcd_cluster::view::{self, MemberView};
 use etcd_errors::Failure;
 use etcd_facts::{AlarmKind, Space, hex};
 use etcd_os::wait::Wait;
+use std::path::Path;
 use std::time::Duration;
 
 /// How long a member may take to follow the leader's compaction.
@@ -54,6 +56,31 @@ pub async fn defragment(
     work.needs_lock = !has_no_space;
     Box::pin(work.defragment(id, false)).await?;
     Ok(work.done.sizes.first().and_then(|sizes| Some((sizes.before, sizes.after?))))
+}
+
+/// Whether more of the member's database is unused than this percentage, and at least that many bytes.
+#[must_use]
+pub fn is_fragmented(member: &MemberView, unused_above: u64, unused_bytes: u64) -> bool {
+    super::plan::needs_defragmentation(member, unused_above, unused_bytes)
+}
+
+/// Writes the metrics of a scheduled defragmentation, from what [`defragment`] has returned.
+pub fn export(
+    directory: &Path,
+    cluster: &str,
+    member: &str,
+    result: &Result<Option<(i64, i64)>, Failure>,
+) -> Result<(), Failure> {
+    let metrics =
+        Metrics { metrics_dir: Some(directory.to_owned()), cluster: cluster.to_owned(), member: member.to_owned() };
+    let sizes = result.iter().flatten().map(|&(before, after)| DatabaseSizes {
+        id: String::new(),
+        name: member.to_owned(),
+        before,
+        after: Some(after),
+    });
+    let sizes = Vec::from_iter(sizes);
+    metrics.write(result.as_ref().map(|_| sizes.as_slice()))
 }
 
 /// Disarms an alarm. `NOSPACE` stays while a database has reached its quota.

@@ -14,8 +14,7 @@ pub(super) fn of(inventory: &Inventory, cluster: &Cluster, member: &Member, step
     let (variables, given) = (inventory.variables(&member.host), inventory.variables_in_tasks(&member.host));
     let own = match inventory.role.as_str() {
         "etcd_backup" => Some(JobRole::Backup),
-        "etcd_maintain" => Some(JobRole::Maintain),
-        "etcd_monitor" => Some(JobRole::Monitor),
+        "etcd_maintain" | "etcd_monitor" => Some(JobRole::Monitor),
         _ => None,
     };
     let run = match own {
@@ -27,11 +26,26 @@ pub(super) fn of(inventory: &Inventory, cluster: &Cluster, member: &Member, step
     Jobs {
         cluster: cluster.name.clone(),
         member: described(variables, cluster, member),
-        desired: managed.map(|job| desired(job, given, run)).collect(),
+        desired: managed.map(|job| for_role(inventory, desired(job, given, run))).collect(),
         run,
         foreign_files: if member.is_forced(Force::Overwrite) { Policy::Backup } else { Policy::Refuse },
         node_exporter: node_exporter(variables, member),
     }
+}
+
+/// The autopilot has an output of each of two roles. A maintenance sets only the schedule, so that no problem of monitoring refuses it.
+fn for_role(inventory: &Inventory, mut desired: DesiredJob) -> DesiredJob {
+    let variables = &mut desired.variables;
+    if inventory.role == "etcd_maintain" {
+        variables.retain(|name, _| name.starts_with("etcd_defrag_") || name == "etcd_backup_metrics_dir");
+        if !variables.get("etcd_defrag_schedule").is_some_and(Value::is_string) || desired.presence == Presence::Absent
+        {
+            desired.presence = Presence::AsInstalled;
+        }
+    } else if inventory.exports_metrics {
+        variables.entry("etcd_monitoring").or_insert(true.into());
+    }
+    desired
 }
 
 fn desired(job: Job, given: &Object, run: JobRun) -> DesiredJob {
@@ -53,7 +67,10 @@ fn desired(job: Job, given: &Object, run: JobRun) -> DesiredJob {
 fn is_cleared(job: Job, given: &Object, name: &str) -> bool {
     let is_setting = job.spec().variables.iter().any(|(_, variable)| *variable == name);
     let is_optional = named(name).is_some_and(|variable| variable.default_value().is_null());
-    is_setting && is_optional && given.get(name).is_some_and(|value| value == "")
+    is_setting
+        && is_optional
+        && !job.spec().named_by.contains(&name)
+        && given.get(name).is_some_and(|value| value == "")
 }
 
 fn parsed(given: &Object, name: &str) -> Result<Value, String> {

@@ -52,8 +52,7 @@ pub(crate) fn replacements(facts: &ClusterFacts<'_>, observed: &Observed) -> BTr
 fn installing(cluster: &Cluster, job: Job) -> Command {
     let (playbook, tag) = match job.spec().role {
         JobRole::Backup => (Playbook::Backup, "etcd_backup_conf"),
-        JobRole::Maintain => (Playbook::Maintain, "etcd_maintain_conf"),
-        JobRole::Monitor => (Playbook::Monitor, "etcd_metrics"),
+        JobRole::Monitor => (Playbook::Monitor, "etcd_autopilot"),
     };
     playbook.run().limit(&cluster.name).tag(tag)
 }

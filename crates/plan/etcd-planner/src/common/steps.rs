@@ -18,6 +18,7 @@ pub(crate) enum Tag {
     EtcdHistory,
     EtcdFetch,
     EtcdDrill,
+    EtcdAutopilot,
     EtcdMetrics,
     EtcdMonitorConf,
     EtcdCompact,

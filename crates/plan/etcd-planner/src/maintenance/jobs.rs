@@ -1,4 +1,4 @@
-//! Plans `state=jobs`: installs, updates and removes the autopilot.
+//! Plans `state=jobs`: gives the autopilot its schedule of defragmentation.
 
 use crate::common::answers::HostResults;
 use crate::common::jobs;

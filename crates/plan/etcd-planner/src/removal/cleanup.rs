@@ -42,7 +42,10 @@ pub(super) fn options(check_mode: bool) -> Cleanup {
     let records = Job::ALL.into_iter().flat_map(|job| job.spec().records);
     let of_jobs = records.clone().map(PathBuf::from).chain(Job::ALL.map(Job::settings_file)).unique().map(File::absent);
     let of_jobs = of_jobs.chain([File::no_backup_credentials(), File::no_receivers()]).filter(|_| check_mode);
-    let paths = std::iter::once(Path::new("/etc/etcd")).chain(records.filter_map(|file| Path::new(file).parent()));
+    let paths = ["/etc/etcd", "/var/lib/etcd-status"]
+        .map(Path::new)
+        .into_iter()
+        .chain(records.filter_map(|file| Path::new(file).parent()));
     let directories =
         paths.unique().map(|path| Directory { state: State::Absent, ..Directory::new(path, "root", "0755") }).collect();
     let files = FILES.iter().chain(&PACKAGE_HOLDS).map(File::absent).chain(of_jobs).collect();

@@ -47,8 +47,8 @@ impl ClusterRemoval<'_> {
             results.push(format!("cluster {name} has the members {}", super::cluster::labels(stays)));
             let mut converge = Playbook::Etcd.run().limit(name).tag("etcd_conf");
             // Without monitoring hosts, the targets are on the controller.
-            let has_metrics = self.cluster.members.iter().any(|member| member.jobs_on.contains(&Job::Metrics));
-            if has_metrics && self.request.monitors.is_empty() {
+            let may_be_monitored = self.cluster.members.iter().any(|member| member.jobs_on.contains(&Job::Autopilot));
+            if may_be_monitored && self.request.monitors.is_empty() {
                 converge = converge.tag("etcd_register");
             }
             // A host that is not cleaned up yet has to stay in the inventory for that.

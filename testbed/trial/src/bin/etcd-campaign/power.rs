@@ -52,7 +52,7 @@ pub(crate) fn run(campaign: &Campaign, points: u32, seed: u64) -> Result<()> {
     let mut site = Site::new(campaign, points, seed)?;
     site.loses_unsynced_writes()?;
     let interrupted = site.chance.pick(&[steps::CREATE.name, steps::CONFIGURE.name, steps::RESTORE.name]);
-    for step in [steps::CREATE, steps::MAINTAIN, steps::BACKUP, steps::CONFIGURE, steps::RESTORE, steps::UNSCHEDULE] {
+    for step in [steps::CREATE, steps::BACKUP, steps::CONFIGURE, steps::RESTORE, steps::UNSCHEDULE] {
         let cut = site.step(&step, interrupted == Some(step.name)).context(step.name)?;
         if step.keys == Keys::Saved {
             site.works_after_boot(&cut).with_context(|| format!("the boot after: {}", step.name))?;

@@ -26,9 +26,9 @@ pub(crate) fn longest_writes(runtime: &Runtime, keys: u32) -> Result<()> {
         during(&site, Command::new("sleep").arg("20"))?,
         during(&site, &mut site.job("backup", leader)?)?,
         during(&site, site.job("backup", leader)?.arg("--drill"))?,
-        during(&site, &mut site.job("metrics", leader)?)?,
+        during(&site, &mut site.job("autopilot", leader)?)?,
     ];
-    let metrics = fs::read_to_string(site.dir(leader).join(Job::Metrics.spec().metrics))?;
+    let metrics = fs::read_to_string(site.dir(leader).join(Job::Autopilot.spec().metrics))?;
     ensure!(
         metrics.lines().any(|line| line.contains("hashes_agree") && line.ends_with(" 1")),
         "nothing was compared: {metrics}"
@@ -49,9 +49,11 @@ fn configure_metrics(site: &Site, index: usize) -> Result<()> {
         "cluster": NAME, "member": member.name(), "endpoints": [member.client_url()], "learners": [],
         "ca_cert": "", "client_cert": "", "client_key": "", "authentication": false, "password_file": dir.join("none"),
         "etcd": Version::V3_6.executable("etcd"), "data_dir": member.data_dir(),
-        "hash_interval": 1, "status_dir": dir, "metrics_dir": dir,
+        "hash_interval": 1, "status_dir": dir, "metrics_dir": dir, "mode": "observe", "exports": true,
     });
-    Ok(fs::write(dir.join("metrics.json"), settings.to_string())?)
+    // It compares only once the last run of Ansible is over.
+    fs::File::create(dir.join("tasks.lock"))?.set_modified(std::time::UNIX_EPOCH)?;
+    Ok(fs::write(dir.join("autopilot.json"), settings.to_string())?)
 }
 
 /// Writes through each member by turns, until the command has ended.

@@ -39,7 +39,6 @@ impl<'a> Site<'a> {
         let gateway = format!("10.10.{}.1", fs::read_to_string(bed.join("subnet"))?.trim());
         let site = Self { campaign, receiver: Receiver::start(gateway.parse()?) };
         let variables = json!({
-            "etcd_autopilot": true,
             "etcd_notify": [{ "url": site.receiver.url("messages"), "format": "json" }],
             "etcd_quota_backend_bytes": QUOTA * 1_000_000,
             "etcd_backup_schedule": "2199-01-01 UTC",

@@ -24,7 +24,6 @@ pub(super) struct Step {
 }
 
 const BACKUP_LINK: &str = "/etc/systemd/system/timers.target.wants/etcd-backup.timer";
-const DEFRAG_LINK: &str = "/etc/systemd/system/timers.target.wants/etcd-defrag.timer";
 const DRILL_LINK: &str = "/etc/systemd/system/timers.target.wants/etcd-drill.timer";
 const MEMBER_LINK: &str = "/etc/systemd/system/multi-user.target.wants/etcd.service";
 
@@ -32,12 +31,14 @@ const MEMBER_LINK: &str = "/etc/systemd/system/multi-user.target.wants/etcd.serv
 const SCHEDULE: &str = "2199-01-01 00:00 UTC";
 
 /// The timers that are active after [`BACKUP`].
-pub(super) const TIMERS: [&str; 3] = ["etcd-backup.timer", "etcd-defrag.timer", "etcd-drill.timer"];
+pub(super) const TIMERS: [&str; 2] = ["etcd-backup.timer", "etcd-drill.timer"];
 
 const PLAIN: Step = Step { name: "", playbook: "etcd.yml", words: &[], sets: &[], changes: &[], keys: Keys::Kept };
 
 pub(super) const CREATE: Step = Step {
     name: "create",
+    // It runs each minute, and may sync the disk.
+    sets: &[("etcd_autopilot", "false")],
     changes: &[
         "/data/etcd/member",
         "/etc/etcd/etcd.conf",
@@ -49,14 +50,6 @@ pub(super) const CREATE: Step = Step {
         "/usr/local/bin/quorum-etcd",
         MEMBER_LINK,
     ],
-    ..PLAIN
-};
-
-pub(super) const MAINTAIN: Step = Step {
-    name: "schedule the defragmentation",
-    playbook: "etcd-maintain.yml",
-    sets: &[("etcd_defrag_schedule", SCHEDULE)],
-    changes: &["/etc/etcd/defrag.json", DEFRAG_LINK],
     ..PLAIN
 };
 
@@ -92,10 +85,11 @@ pub(super) const RESTORE: Step = Step {
 };
 
 pub(super) const UNSCHEDULE: Step = Step {
-    name: "end the defragmentation",
-    playbook: "etcd-maintain.yml",
-    sets: &[("etcd_defrag_schedule", "false")],
-    changes: &[DEFRAG_LINK],
+    name: "end the drills",
+    playbook: "etcd-backup.yml",
+    words: &["-t", "etcd_backup_conf"],
+    sets: &[("etcd_drill_schedule", "false")],
+    changes: &[DRILL_LINK],
     ..PLAIN
 };
 
