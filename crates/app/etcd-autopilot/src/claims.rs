@@ -28,6 +28,12 @@ impl Claims<'_> {
         self.stored(name).is_some()
     }
 
+    /// The names of the claims that this host has.
+    pub(crate) fn own(&self) -> impl Iterator<Item = &String> {
+        let all = self.cluster.into_iter().flat_map(|cluster| cluster.claims.iter().flatten());
+        all.filter(|(_, stored)| stored.holder == self.sender).map(|(name, _)| name)
+    }
+
     /// Makes the claim, or renews it.
     pub(crate) fn hold(&self, name: &str) -> Claimant {
         let Some(cluster) = self.cluster.filter(|cluster| cluster.claims.is_some()) else { return Claimant::Nobody };

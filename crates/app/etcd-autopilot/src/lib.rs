@@ -21,6 +21,8 @@ mod memory;
 mod metrics;
 /// What one look at the cluster shows.
 mod observation;
+/// How far the recorders have come.
+mod recorders;
 /// The repairs, and what keeps them from beginning.
 mod repairs;
 /// One run.

@@ -33,6 +33,8 @@ pub(crate) struct ObservedCluster {
     pub view: ClusterView,
     /// The quotas that the members report, in bytes, by their IDs.
     pub quotas: BTreeMap<u64, i64>,
+    /// How many seconds the clock of each member is ahead of this host's, by its name.
+    clocks: BTreeMap<String, i64>,
     /// The claims of the autopilots. `None` if they cannot be read.
     pub claims: Option<BTreeMap<String, StoredClaim>>,
     /// The operation for which the cluster's lock is held.
@@ -116,6 +118,7 @@ impl Observation {
         let quotas = cluster.iter().flat_map(|cluster| &cluster.quotas).map(|(id, quota)| (hex(*id), *quota)).collect();
         let mut evidence =
             Evidence::of_cluster(settings.cluster.clone(), cluster.map(|cluster| cluster.view.facts()), &quotas);
+        evidence.member_clocks = cluster.map(|cluster| cluster.clocks.clone()).unwrap_or_default();
 
         match (&settings.site, &self.facts, cluster) {
             (AutopilotSite::Member(member), Some(facts), _) => {
@@ -151,7 +154,8 @@ impl ObservedCluster {
     /// Waits for an election, as after a transfer of the leadership.
     async fn ask(session: Session) -> Result<Self, Failure> {
         let view = Box::pin(leader::find(&session)).await?.view;
-        let mut cluster = Self { session, view, quotas: BTreeMap::new(), claims: None, locked_for: None };
+        let (quotas, clocks) = Default::default();
+        let mut cluster = Self { session, view, quotas, clocks, claims: None, locked_for: None };
         let Ok(client) = cluster.client().await else { return Ok(cluster) };
         cluster.claims = claim::list(&client, claim::AUTOPILOT).await.ok();
         cluster.locked_for = lock::operation(&client).await.ok().flatten();
@@ -159,7 +163,11 @@ impl ObservedCluster {
         // A member that is down would take its time again.
         let mut answering = cluster.view.clone();
         answering.members.retain(|member| member.status.is_some());
-        let quotas = Quotas::observe(&cluster.session(Duration::from_secs(20)), &answering, 0).await.running;
+        let session = cluster.session(Duration::from_secs(20));
+        for member in &answering.members {
+            cluster.clocks.extend(clock_offset(&session, member).await.map(|offset| (member.name.clone(), offset)));
+        }
+        let quotas = Quotas::observe(&session, &answering, 0).await.running;
         cluster.quotas =
             quotas.into_iter().filter(|(_, quota)| *quota > 0).map(|(id, quota)| (id, quota.cast_signed())).collect();
         Ok(cluster)
@@ -209,4 +217,10 @@ impl ObservedCluster {
     fn serving_voter(&self) -> Option<&MemberView> {
         self.view.voters().find(|member| member.health.is_healthy())
     }
+}
+
+/// How many seconds the member's clock is ahead of this host's.
+async fn clock_offset(session: &Session, member: &MemberView) -> Option<i64> {
+    let client = session.connect_briefly(member.reached_at().first()?).await.ok()?;
+    Some(client.clock().await.ok()? - clock::now().as_second())
 }

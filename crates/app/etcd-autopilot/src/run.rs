@@ -3,6 +3,7 @@
 use crate::memory::Memory;
 use crate::metrics;
 use crate::observation::Observation;
+use crate::recorders;
 use crate::repairs::{self, Repairing};
 use crate::settings::AutopilotSettings;
 use etcd_errors::{Failure, refused};
@@ -29,6 +30,7 @@ pub fn run(settings: &AutopilotSettings<'_>) -> Result<Vec<Finding>, Failure> {
     // Before the steps that may take minutes.
     let (seen, findings) = run.look_and_tell()?;
     run.send_heartbeat(&seen, &findings);
+    recorders::announce(settings, &seen);
 
     let before = run.memory.status(seen.now);
     let compared = run.memory.comparison.outcome();

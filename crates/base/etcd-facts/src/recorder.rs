@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 pub const RECORDER_STATUS: &str = "recorder.json";
 /// Above this age, a status says nothing about the present.
 pub const STALE_SECONDS: u64 = 60;
+/// By how many seconds a recorder may be behind its cluster.
+pub const MAX_LAG_SECONDS: u64 = 60;
 
 /// The state of a recorder. It rewrites this every few seconds.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]

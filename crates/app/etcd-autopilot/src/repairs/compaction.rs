@@ -4,6 +4,7 @@ use super::Repairing;
 use super::space_plan::MemberDatabase;
 use crate::is_within;
 use crate::observation::ObservedCluster;
+use crate::recorders::{self, RecorderProgress};
 use etcd_backup_program::DirectSettings;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
@@ -11,7 +12,7 @@ use etcd_database::{Census, Reclaimable, read_file};
 use etcd_errors::Failure;
 use etcd_facts::autopilot::RepairKind;
 use etcd_facts::usage::Breakdown;
-use etcd_facts::{Job, size};
+use etcd_facts::size;
 use etcd_operations::maintenance::steps;
 use etcd_planner::status::usage::{bytes, label};
 use itertools::Itertools;
@@ -41,7 +42,7 @@ pub(super) struct Examined {
     /// What it has left in use, in bytes.
     in_use: i64,
     had_alarm: bool,
-    /// The revision of the recorder.
+    /// The revision of the slowest recorder.
     recorded: Option<i64>,
     obstacle: Option<String>,
 }
@@ -69,7 +70,7 @@ pub(super) fn make(
         revision,
         in_use: leader.in_use,
         had_alarm: has_alarm,
-        recorded: recorded_revision(repairing),
+        recorded: recorders::slowest(repairing.settings, repairing.seen).map(|recorder| recorder.revision),
         obstacle: None,
     };
     if let Some(last) = repairing.memory.repairs.examined.as_ref().filter(|last| last.still_holds(&present, leader)) {
@@ -103,7 +104,8 @@ fn compact(
     let history = read_file(Path::new(snapshot), |file| Reclaimable::read(file, in_use.unsigned_abs()))?;
 
     let needed = needed_revision(&history, in_use, leader.quota, has_alarm);
-    let revision = needed.min(recorded_revision(repairing).unwrap_or(i64::MAX));
+    let recorder = recorders::slowest(repairing.settings, repairing.seen).filter(|recorder| recorder.revision < needed);
+    let revision = recorder.as_ref().map_or(needed, |recorder| recorder.revision);
     let released =
         Some(history.at(revision).cast_signed()).filter(|bytes| leader.percent(*bytes) >= MIN_RELEASED_PERCENT);
 
@@ -118,9 +120,9 @@ fn compact(
     let left = in_use - released.filter(|_| outcome.done.is_some()).unwrap_or(0);
     if leader.percent(in_use - history.at(i64::MAX).cast_signed()) >= CROWDED_PERCENT {
         outcome.obstacle = Some(filled_by_live_keys(repairing, &breakdown));
-    } else if revision < needed && leader.percent(left) >= CROWDED_PERCENT {
+    } else if let Some(RecorderProgress { member, .. }) = recorder.filter(|_| leader.percent(left) >= CROWDED_PERCENT) {
         outcome.obstacle = Some(format!(
-            "does not compact ahead of the recorder, which is at revision {revision}: journalctl -u etcd-recorder there has the reason"
+            "does not compact ahead of the recorder on {member}, which is at revision {revision}: journalctl -u etcd-recorder there has the reason"
         ));
     }
     Ok((outcome, left))
@@ -131,14 +133,6 @@ fn needed_revision(history: &Reclaimable, in_use: i64, quota: i64, has_alarm: bo
     let all = history.at(i64::MAX);
     let excess = u64::try_from(in_use - quota / 100 * TARGET_PERCENT).unwrap_or(0);
     history.releasing(excess.min(if has_alarm { all } else { all / 10 * 9 })).unwrap_or(0)
-}
-
-/// The last revision of this host's recorder, if it has one. Its recording then stays whole.
-fn recorded_revision(repairing: &Repairing<'_>) -> Option<i64> {
-    repairing.seen.facts.as_ref()?.timers.iter().flatten().find(|timer| timer.job == Job::Recorder)?;
-    // The observation is older than the snapshot.
-    let status = etcd_scheduled::recorder_status(Path::new(etcd_observed::info::BACKUP_STATUS_DIR));
-    Some(status.map_or(0, |status| status.revision))
 }
 
 /// The revision of the cluster, and whether Kubernetes compacts it.

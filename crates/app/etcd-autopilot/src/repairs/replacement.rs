@@ -11,11 +11,12 @@ use etcd_errors::{Failure, refused};
 use etcd_facts::autopilot::RepairKind::Replacement;
 use etcd_facts::{AlarmKind, Facts, Hashes, Mismatch, hex};
 use etcd_host::startup;
-use etcd_host::supervisor::{self, ProcessPhase};
+use etcd_host::supervisor::{self, ProcessPhase, Supervisor};
 use etcd_local::space;
 use etcd_operations::maintenance::steps;
 use etcd_operations::service::LocalMember;
 use etcd_operations::service::replacement::MemberReplacement;
+use etcd_os::systemd;
 use etcd_os::wait::Wait;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -101,16 +102,16 @@ impl MemberHost<'_> {
     fn resume(&self, repairing: &mut Repairing<'_>, unfinished: Unfinished) -> Result<Option<String>, Failure> {
         let (replacement, view) = (&unfinished.replacement, &self.cluster.view);
         // While the old member is listed, nothing but its stop has happened. After a start or a playbook, all is checked again.
-        let is_overtaken = self.may_run() || repairing.has_had_task_since(unfinished.since);
+        let is_overtaken = self.supervisor().is_wanted() || repairing.has_had_task_since(unfinished.since);
         if replacement.cluster_id != view.id
-            || self.facts.unit.is_disabled()
+            || self.is_disabled()
             || replacement.has_old_member(view) && is_overtaken
         {
             repairing.memory.repairs.unfinished = None;
             return self.begin(repairing);
         }
         if replacement.is_done(view) {
-            return Ok(Some(self.complete(repairing, &unfinished)));
+            return self.complete(repairing, &unfinished).map(Some);
         }
 
         let can_go_on = replacement.has_healthy_peers(view) && self.facts.data.unmounted.is_none();
@@ -129,7 +130,7 @@ impl MemberHost<'_> {
         if let Some(stored) = &mut repairing.memory.repairs.unfinished {
             stored.replacement.kept_in.clone_from(&unfinished.replacement.kept_in);
         }
-        result.map(|()| Some(self.complete(repairing, &unfinished)))
+        result.and_then(|()| self.complete(repairing, &unfinished)).map(Some)
     }
 
     /// Stores a new replacement directly before its first change, so that a record shows who has stopped the member.
@@ -137,7 +138,7 @@ impl MemberHost<'_> {
         if repairing.memory.repairs.unfinished.is_some() {
             return Ok(());
         }
-        if !self.may_run() {
+        if !self.supervisor().is_wanted() {
             return Err(refused!(OtherRun; "it has just been stopped"));
         }
 
@@ -151,9 +152,12 @@ impl MemberHost<'_> {
         written
     }
 
-    /// Whether the member runs, or its supervisor will start it.
-    fn may_run(&self) -> bool {
-        supervisor::of_data(&self.member.own.data_dir).state().is_ok_and(|state| state.may_run())
+    fn supervisor(&self) -> Box<dyn Supervisor> {
+        supervisor::of_data(&self.member.own.data_dir)
+    }
+
+    fn is_disabled(&self) -> bool {
+        systemd::show(self.supervisor().unit()).is_ok_and(|unit| unit.is_disabled())
     }
 
     /// `CORRUPT` outlasts a replacement whose last comparison has failed.
@@ -169,7 +173,7 @@ impl MemberHost<'_> {
         }
     }
 
-    fn complete(&self, repairing: &mut Repairing<'_>, unfinished: &Unfinished) -> String {
+    fn complete(&self, repairing: &mut Repairing<'_>, unfinished: &Unfinished) -> Result<String, Failure> {
         let Unfinished { replacement, cause, .. } = unfinished;
         let kept_in = replacement.kept_in.as_ref().map_or_else(
             || format!("a directory beside or in {}", self.member.own.data_dir.display()),
@@ -180,6 +184,8 @@ impl MemberHost<'_> {
             // The alarm remains a finding.
             Ok(false) | Err(_) => "",
         };
+        self.supervisor().start_local_clients()?;
+
         let message = format!(
             "replaced its member {}{alarm}, because {cause}: check the disk, and then delete the old data in {kept_in}",
             hex(replacement.member_id)
@@ -188,7 +194,7 @@ impl MemberHost<'_> {
         repairing.memory.repairs.unfinished = None;
         repairing.note_no_need(Replacement);
         repairing.note_completion(Replacement, &message);
-        message
+        Ok(message)
     }
 
     /// Compares all members again, and disarms `CORRUPT` if they agree. Returns whether it did.
@@ -206,34 +212,36 @@ impl MemberHost<'_> {
         Ok(disarms)
     }
 
-    /// The member that the host's record names, unless its disk is missing or holds other data. Only our own members have a record.
+    /// The member of this host, unless its disk is missing or holds other data.
     fn own_member(&self) -> Option<&MemberView> {
-        let note = self.facts.note.as_ref()?.known().filter(|_| self.facts.data.unmounted.is_none())?;
-        let is_foreign = matches!(note.contradiction, Some(Mismatch::Unmounted | Mismatch::Other));
+        let (cluster_id, member_id) = self.stored_ids().filter(|_| self.facts.data.unmounted.is_none())?;
         let view = &self.cluster.view;
-        let own = view.members.iter().find(|member| hex(member.id) == note.record.member_id);
-        own.filter(|_| !is_foreign && hex(view.id) == note.record.cluster_id)
+        view.members.iter().find(|member| hex(member.id) == *member_id && hex(view.id) == *cluster_id)
+    }
+
+    /// The IDs of the cluster and the member. Only our own members have a record, which outlasts damage to the WAL.
+    fn stored_ids(&self) -> Option<(&String, &String)> {
+        if self.facts.host.supervised.is_some() {
+            return self.facts.data.cluster_id.as_ref().zip(self.facts.data.member_id.as_ref());
+        }
+        let note = self.facts.note.as_ref()?.known()?;
+        let has_other_data = matches!(note.contradiction, Some(Mismatch::Unmounted | Mismatch::Other));
+        (!has_other_data).then_some((&note.record.cluster_id, &note.record.member_id))
     }
 
     fn cause(&self, repairing: &Repairing<'_>, own: &MemberView) -> Option<Cause> {
-        if self.facts.unit.is_disabled() {
-            None
-        } else if own.health.is_healthy() {
-            repairing
-                .memory
-                .comparison
-                .hashes
-                .as_ref()
-                .filter(|hashes| differs(hashes, own.id))
-                .map(|_| Cause::Difference)
+        let cause = if own.health.is_healthy() {
+            let hashes = repairing.memory.comparison.hashes.as_ref();
+            hashes.is_some_and(|hashes| differs(hashes, own.id)).then_some(Cause::Difference)
         } else {
             self.fails_for_damage().then_some(Cause::Damage)
-        }
+        };
+        cause.filter(|_| !self.is_disabled())
     }
 
-    /// Only while systemd keeps starting it, so not after a person has stopped it.
+    /// Not after a person has stopped it.
     fn fails_for_damage(&self) -> bool {
-        let supervisor = supervisor::of_data(&self.member.own.data_dir);
+        let supervisor = self.supervisor();
         let state = Wait::timeout(START_FAILS_WITHIN).block_until(
             || supervisor.state(),
             |state| {
@@ -242,9 +250,8 @@ impl MemberHost<'_> {
                     .is_ok_and(|state| matches!(state.phase, ProcessPhase::Preparing | ProcessPhase::Starting))
             },
         );
-        state.is_ok_and(|state| {
-            state.phase == ProcessPhase::BetweenRuns && startup::is_damaged(&supervisor.log(&state).lines)
-        })
+        let has_failed = state.ok().filter(|state| state.phase == ProcessPhase::BetweenRuns && supervisor.is_wanted());
+        has_failed.is_some_and(|state| startup::is_damaged(&supervisor.log(&state).lines))
     }
 
     /// What forbids it, as far as that needs no comparison.

@@ -23,8 +23,9 @@ const OF_HOST: [Check; 3] = [Check::Disks, Check::Jobs, Check::Autopilot];
 /// The checks whose findings the first host need not see. Each host tells them while nothing can be claimed.
 const OF_OWN_FACTS: [Check; 3] = [Check::Backups, Check::Certificates, Check::Recording];
 /// The checks that need a cluster that serves. Their findings neither begin nor end without one.
-const OF_SERVING_CLUSTER: [Check; 8] = [
+const OF_SERVING_CLUSTER: [Check; 9] = [
     Check::Backups,
+    Check::Clocks,
     Check::Alarms,
     Check::Data,
     Check::Quorum,

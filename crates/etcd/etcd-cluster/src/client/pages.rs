@@ -7,6 +7,7 @@ use etcd_errors::{Failure, Fault, refused};
 use etcd_facts::parse_id;
 use etcd_os::exposition::samples;
 use http_body_util::BodyExt;
+use jiff::fmt::rfc2822::DateTimeParser;
 use prost::bytes::Bytes;
 use tonic::body::Body;
 use tower::ServiceExt;
@@ -63,6 +64,19 @@ impl MemberClient {
 
     async fn storage_version_in_status(&self) -> Result<Option<Version>, Failure> {
         Ok(self.status().await?.storage_version().parse().ok())
+    }
+
+    /// The time of the member's host in seconds since 1970, which etcd sends with each page. Needs no login.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer, or serves no pages there.
+    pub async fn clock(&self) -> Result<i64, Failure> {
+        let what = "read the clock";
+        let response = self.response("/version", what).await?.ok_or_else(|| self.strange(what, &OnlyGrpc))?;
+        let date = response.headers().get(http::header::DATE).map(http::HeaderValue::as_bytes).unwrap_or_default();
+        let time = DateTimeParser::new().parse_timestamp(date).map_err(|error| self.strange(what, &error))?;
+        Ok(time.as_second())
     }
 
     /// Checks `/health`: the member has a leader, answers linearizable reads, and has no alarm. Needs no login.
@@ -188,17 +202,21 @@ impl MemberClient {
         self.page_if_served(path, what).await?.ok_or_else(|| self.strange(what, &OnlyGrpc))
     }
 
-    /// `None` if the member has no HTTP listener that this host reaches.
     async fn page_if_served(&self, path: &str, what: &str) -> Result<Option<Bytes>, Failure> {
+        let Some(response) = self.response(path, what).await? else { return Ok(None) };
+        let body = self.in_time(what, response.into_body().collect()).await?;
+        Ok(Some(body.map_err(|error| self.strange(what, &error))?.to_bytes()))
+    }
+
+    /// `None` if the member has no HTTP listener that this host reaches.
+    async fn response(&self, path: &str, what: &str) -> Result<Option<http::Response<Body>>, Failure> {
         let request = http::Request::get(format!("{}{path}", transport::origin(&self.endpoint))).body(Body::empty());
         let request = request.map_err(|error| self.strange(what, &error))?;
         let answer = self.in_time(what, self.channel.clone().oneshot(request)).await?;
         if answer.as_ref().is_err_and(|error| error.is::<OnlyGrpc>()) {
             return Ok(None);
         }
-        let body = answer.map_err(|error| self.strange(what, &error))?.into_body();
-        let body = self.in_time(what, body.collect()).await?.map_err(|error| self.strange(what, &error))?;
-        Ok(Some(body.to_bytes()))
+        answer.map(Some).map_err(|error| self.strange(what, &error))
     }
 
     fn strange(&self, what: &str, cause: &dyn std::fmt::Display) -> Failure {

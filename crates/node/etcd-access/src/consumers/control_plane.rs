@@ -19,9 +19,6 @@ use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use units::Units;
 
-/// An API server would wait a minute for its watches. None of these programs has anything to save.
-const GRACE: Duration = Duration::from_secs(3);
-
 /// The options.
 #[derive(Debug, Deserialize)]
 pub struct ControlPlaneRequest {
@@ -105,7 +102,7 @@ impl Node {
         let running = pods.iter().filter(|pod| kubelet::may_run(pod));
         let mut actions: Vec<String> = running.map(|pod| format!("stop {}", pod.component)).collect();
         if acts && !pods.is_empty() {
-            kubelet::stop(&pods, GRACE)?;
+            kubelet::stop(&pods, kubelet::CONTROL_PLANE_GRACE)?;
         }
         actions.extend(self.units.stop(acts)?);
         Ok(actions)

@@ -19,6 +19,8 @@ use std::time::Duration;
 
 /// The kubelet's unit.
 pub const UNIT: &str = "kubelet.service";
+/// An API server would wait a minute for its watches. No program of the control plane has anything to save.
+pub const CONTROL_PLANE_GRACE: Duration = Duration::from_secs(3);
 /// The units of container runtimes.
 const RUNTIMES: [&str; 3] = ["containerd.service", "crio.service", "cri-docker.service"];
 const POLL: Duration = Duration::from_millis(50);

@@ -218,6 +218,11 @@ impl Supervisor for Foreign {
         Ok(SupervisedState { phase, is_enabled: None, definition, ..state })
     }
 
+    /// Most such units give up after a few starts.
+    fn is_wanted(&self) -> bool {
+        !self.is_fenced() && self.systemd.state().is_ok_and(|state| state.phase != ProcessPhase::Stopped)
+    }
+
     async fn start(&self, _state: &SupervisedState) -> Result<(), Failure> {
         self.correct_owners()?;
         if self.is_fenced() || self.unit.need_daemon_reload {

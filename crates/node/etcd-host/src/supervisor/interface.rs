@@ -32,6 +32,11 @@ pub trait Supervisor {
     /// The member as it is now.
     fn state(&self) -> Result<SupervisedState, Failure>;
 
+    /// Whether it is meant to run: nobody has stopped it, although it may have failed.
+    fn is_wanted(&self) -> bool {
+        self.state().is_ok_and(|state| state.may_run())
+    }
+
     /// Sees to it that a process runs, without waiting until it serves: the first members of a cluster serve only after others have started.
     async fn start(&self, state: &SupervisedState) -> Result<(), Failure>;
 
@@ -78,6 +83,16 @@ pub trait Supervisor {
     /// Starts those services again, once the member serves. Returns a warning that says so.
     fn resume_dependents(&self, _host: &str) -> Option<String> {
         None
+    }
+
+    /// Stops the programs of this host that know only this member, and have cached its data.
+    fn stop_local_clients(&self) -> Result<(), Failure> {
+        Ok(())
+    }
+
+    /// Starts those that were stopped in that way.
+    fn start_local_clients(&self) -> Result<(), Failure> {
+        Ok(())
     }
 
     /// The end of the log of the run in `state`.

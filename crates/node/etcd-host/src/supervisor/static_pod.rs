@@ -1,6 +1,6 @@
 //! A member that is a static pod of kubeadm. Its manifest is hidden from the kubelet to stop it, and is never changed.
 
-use crate::kubernetes::{Component, MemberPod, image, kubelet, logs};
+use crate::kubernetes::{Component, Manifests, MemberPod, image, kubelet, logs};
 use crate::supervisor::dead_peers;
 use crate::supervisor::interface::{Definition, Exit, LogTail, ProcessPhase, SupervisedState, Supervisor};
 use async_trait::async_trait;
@@ -88,6 +88,10 @@ impl Supervisor for StaticPod {
         })
     }
 
+    fn is_wanted(&self) -> bool {
+        manifest().is_ok_and(|pod| !pod.is_stopped) && systemd::show(kubelet::UNIT).is_ok_and(|unit| unit.is_running())
+    }
+
     /// A pod outlives its kubelet, so that is started in any case.
     async fn start(&self, state: &SupervisedState) -> Result<(), Failure> {
         if state.is_down() {
@@ -110,6 +114,15 @@ impl Supervisor for StaticPod {
     fn disabled_units(&self) -> Result<Vec<String>, Failure> {
         let of_kubelet = (!systemd::show(kubelet::UNIT)?.starts_at_boot()).then(|| kubelet::UNIT.to_owned());
         Ok(of_kubelet.into_iter().chain(kubelet::disabled_runtime()?).collect())
+    }
+
+    fn stop_local_clients(&self) -> Result<(), Failure> {
+        kubelet::stop(&Manifests::read().control_plane(), kubelet::CONTROL_PLANE_GRACE)
+    }
+
+    fn start_local_clients(&self) -> Result<(), Failure> {
+        let manifests = Manifests::read();
+        kubelet::start(&Vec::from_iter(manifests.control_plane().into_iter().rev().filter(|pod| pod.is_stopped)))
     }
 
     fn log(&self, state: &SupervisedState) -> LogTail {

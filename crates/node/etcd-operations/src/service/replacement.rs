@@ -1,7 +1,8 @@
 //! Replaces the host's member with a new one, which gets its data from the others. The old data is renamed, and kept.
 //!
 //! Each step follows from the member list and the data directory, so a second call finishes one that was killed. The configuration
-//! never changes. Until the new data is complete, the record of the old member keeps a boot from starting etcd without any.
+//! never changes. Until the new data is complete, a boot does not start etcd: our unit refuses for the record of the old member, and the
+//! supervisor of another installer's member keeps that stopped. The caller starts the host's own clients of the member afterwards.
 
 use super::local::LocalMember;
 use super::params::{Service, ServiceParams};
@@ -102,6 +103,7 @@ impl MemberReplacement {
         before_change()?;
 
         block_on(supervisor.stop(Exit::Rolling))?;
+        supervisor.stop_local_clients()?;
         supervisor.reset_failure()?;
         if !has_new_data {
             self.get_new_data(local, &session, listed, supervisor.as_ref())?;

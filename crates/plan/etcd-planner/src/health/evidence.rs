@@ -38,6 +38,8 @@ pub struct Evidence {
     pub hosts: Vec<HostFacts>,
     /// Whether those are the hosts of all members.
     pub has_all_hosts: bool,
+    /// How many seconds the clock of each member is ahead of one clock, by its name. They stand in for hosts that were not read.
+    pub member_clocks: BTreeMap<String, i64>,
 }
 
 impl Evidence {

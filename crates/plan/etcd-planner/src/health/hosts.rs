@@ -47,17 +47,20 @@ impl Checks<'_> {
     /// Hosts whose clock differs from that of most others.
     pub(super) fn clocks(&mut self) {
         let evidence = self.evidence;
-        if !evidence.has_all_hosts {
-            self.skip(Check::Clocks, "not all hosts were read");
+        let mut clocks = evidence.member_clocks.iter().map(|(name, clock)| (name, *clock)).collect_vec();
+        if clocks.is_empty() {
+            clocks.extend(evidence.hosts.iter().map(|host| (&host.name, host.clock)));
+            if !evidence.has_all_hosts {
+                self.skip(Check::Clocks, "not all hosts were read");
+            }
         }
-        let clocks = evidence.hosts.iter().map(|host| host.clock).sorted().collect_vec();
-        let Some(middle) = clocks.get(clocks.len() / 2) else { return };
-        for host in evidence.hosts.iter().filter(|host| (host.clock - middle).abs() > MAX_CLOCK_DIFFERENCE_SECONDS) {
-            let direction = if host.clock < *middle { "behind" } else { "ahead of" };
+
+        let Some(middle) = clocks.iter().map(|(_, clock)| *clock).sorted().nth(clocks.len() / 2) else { return };
+        for (host, clock) in clocks.iter().filter(|(_, clock)| (clock - middle).abs() > MAX_CLOCK_DIFFERENCE_SECONDS) {
+            let direction = if *clock < middle { "behind" } else { "ahead of" };
             let message = format!(
-                "the clock of {} is {} s {direction} the others, so it may reject valid certificates, and its backups have wrong times: timedatectl on that host says whether it is synchronized",
-                host.name,
-                (host.clock - middle).abs()
+                "the clock of {host} is {} s {direction} the others, so it may reject valid certificates, and its backups have wrong times: timedatectl on that host says whether it is synchronized",
+                (clock - middle).abs()
             );
             self.add(Check::Clocks, Urgency::Warning, [message]);
         }

@@ -4,13 +4,11 @@ use super::backups::NO_JOBS_READ;
 use super::checks::{Check, Checks, Finding};
 use super::evidence::HostFacts;
 use etcd_errors::Playbook;
-use etcd_facts::recorder::{RecorderStatus, STALE_SECONDS, Shipped, shared_with};
+use etcd_facts::recorder::{MAX_LAG_SECONDS, RecorderStatus, STALE_SECONDS, Shipped, shared_with};
 use etcd_facts::{Job, Urgency, clock};
 use jiff::Timestamp;
 use std::collections::BTreeSet;
 
-/// By how many seconds a recorder may be behind its cluster.
-const MAX_LAG_SECONDS: u64 = 60;
 /// By how many seconds the copy in a destination may be behind.
 const MAX_COPY_LAG_SECONDS: u64 = 300;
 /// For how many seconds a gap is a warning. Nothing fills it, so it is a note afterwards.

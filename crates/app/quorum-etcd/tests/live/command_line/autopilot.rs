@@ -4,7 +4,8 @@ use super::Shell;
 use super::health::alter_value;
 use etcd_testbed::{Alertmanager, Cluster, Options, Receiver, Version, wait_for};
 use serde_json::{Value, json};
-use std::net::Ipv4Addr;
+use std::io::{Read, Write};
+use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
 
 /// A hundredth of the quota, in bytes.
 const PERCENT: i64 = 200_000;
@@ -204,6 +205,66 @@ fn a_member_that_differs_is_told_and_not_replaced() {
         "{messages:?}"
     );
     assert_eq!(site.events(), NONE);
+}
+
+#[test]
+fn no_compaction_passes_a_recorder_that_another_host_has_announced() {
+    let site = Site::new(Version::Debian, 1);
+    let claim = "/quorum.etcd/autopilot/recorder/etcd-2/10";
+    site.shell.ok(&format!("etcdctl put {claim} etcd-2"));
+    site.write("/hot", 120);
+
+    let messages = site.minute();
+    assert!(site.has_revision(10) && !site.has_revision(9), "{messages:?}");
+    assert!(messages.iter().any(|(_, text)| text.contains("ahead of the recorder on etcd-2")), "{messages:?}");
+
+    site.shell.ok(&format!("etcdctl del {claim}"));
+    site.minute();
+    assert!(!site.has_revision(10) && !site.has_alarm());
+}
+
+/// Passes connections on to a member, and changes the year in the header `Date`. The hosts of tests cannot have clocks of their own.
+fn with_wrong_clock(member_url: &str) -> String {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
+    let (url, member) = (format!("http://{}", listener.local_addr().unwrap()), member_url.replace("http://", ""));
+    let pass_on = |mut from: TcpStream, mut to: TcpStream| {
+        let mut buffer = [0; 1 << 16];
+        while let Ok(length @ 1..) = from.read(&mut buffer) {
+            if let Some(at) = buffer[..length].windows(8).position(|bytes| bytes == b"\r\nDate: ") {
+                buffer[at + 8..][..16].copy_from_slice(b"Mon, 01 Jan 2001");
+            }
+            let _ = to.write_all(&buffer[..length]);
+        }
+        let _ = to.shutdown(Shutdown::Both);
+    };
+    std::thread::spawn(move || {
+        for client in listener.incoming().flatten() {
+            let Ok(server) = TcpStream::connect(&member) else { continue };
+            for (from, to) in [(&client, &server), (&server, &client)] {
+                let (from, to) = (from.try_clone().unwrap(), to.try_clone().unwrap());
+                std::thread::spawn(move || pass_on(from, to));
+            }
+        }
+    });
+    url
+}
+
+#[test]
+fn a_member_with_a_wrong_clock_is_told_once_by_version() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
+        let site = Site::new(version, 3);
+        let member = site.cluster.member(1);
+        member.configure("advertise-client-urls", &with_wrong_clock(&member.client_url()));
+        member.restart();
+        site.cluster.wait_healthy();
+
+        let messages = site.minute();
+        assert!(
+            matches!(&messages[..], [(event, text)] if event == "firing clocks" && text.contains("the clock of etcd-2 is")),
+            "{messages:?}"
+        );
+        assert_eq!(site.events(), NONE);
+    }
 }
 
 #[test]
