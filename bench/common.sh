@@ -63,3 +63,34 @@ play() { ansible-playbook -i "$inventory" -e '{"plain_packages": []}' "$@"; }
 ratio() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.1f", a / b }'; }
 row() { printf '| %s | %s s | %s | %s s | %s |\n' "$1" "$2" "$(ratio "$2" "$3")" "$4" "$(ratio "$4" "$2")"; }
 ours() { printf '| %s | %s s | %s | | |\n' "$1" "$2" "$(ratio "$2" "$3")"; }
+
+# Copies the certificates of the first member, and sets `address` to its address.
+become_client() {
+    local file
+    for file in ca.crt server.crt server.key; do
+        testbed/hosts exec $bed etcd-1 cat "/etc/etcd/$file" >"$scratch/$file"
+    done
+    address=$(ansible-inventory -i "$inventory" --list | python3 -c 'import json, sys; print(json.load(sys.stdin)["etcd"]["hosts"][0])')
+}
+
+# written NAME COMMAND...: a client writes during the command. Appends the longest time without a write to NAME.gaps, and
+# fails after a lost write.
+written() {
+    local of=$1 writer
+    shift
+    seconds play bench/floor.yml >>"$scratch/$of.floor"
+    target/debug/etcd-writer --endpoints "https://${address%.*}.11:2379,https://${address%.*}.12:2379" --user "root:$(root_password)" --log "$scratch/writes" \
+        --cacert "$scratch/ca.crt" --cert "$scratch/server.crt" --key "$scratch/server.key" >"$scratch/report" &
+    writer=$!
+    until grep -qs . "$scratch/writes"; do kill -0 $writer; sleep 0.05; done
+    seconds "$@"
+    kill -TERM $writer
+    wait $writer
+    rm "$scratch/writes"
+    python3 - "$scratch/report" "$of" >>"$scratch/$of.gaps" <<'PYTHON'
+import json, sys
+report = json.load(open(sys.argv[1]))
+assert report["acknowledged"] and not report["lost"] and (sys.argv[2] == "etcdctl" or not report["failed"]), report
+print(report["longest_gap_ms"])
+PYTHON
+}

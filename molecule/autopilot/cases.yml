@@ -93,6 +93,20 @@ steps:
       defragments() { idle; minute; on etcd-2 journalctl --unit etcd-autopilot | grep 'defragmented etcd-2 on schedule'; }
       await defragments
 
+  - name: A recorder that is behind is announced until it has caught up
+    set: {etcd_recording: true}
+    args: [-t, etcd_jobs]
+    proves: |
+      {{ helpers }}
+      await on etcd-2 grep '"is_recording": *true' "$recorder_status"
+      on etcd-2 sh -c 'systemctl stop etcd-recorder; sed -i -E "s/(\"updated_at\": *\")..../\12001/" $0' "$recorder_status"
+      etcdctl etcd-1 put unrecorded value
+      minute
+      [[ $(announced_recorders) == /quorum.etcd/autopilot/recorder/etcd-2/* ]]
+      on etcd-2 systemctl start etcd-recorder
+      has_caught_up() { minute; prints_nothing announced_recorders; }
+      await has_caught_up
+
   - name: The autopilot is removed with its secrets
     set: {etcd_autopilot: false, etcd_defrag_schedule: false}
     predicted: true

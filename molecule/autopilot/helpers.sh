@@ -38,6 +38,10 @@ corrupt() {
 }
 has_alarm() { [[ $(etcdctl etcd-1 alarm list) == *CORRUPT* ]]; }
 
+# shellcheck disable=SC2034  # for the cases
+recorder_status=/var/lib/etcd-backup/recorder.json
+announced_recorders() { etcdctl etcd-1 get --prefix --keys-only /quorum.etcd/autopilot/recorder/; }
+
 was_replaced() { on "$1" sh -c 'ls -d /data/etcd.*/member'; }
 
 # Leaves 5 MB unused in each database.

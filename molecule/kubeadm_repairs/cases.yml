@@ -57,6 +57,24 @@ steps:
     proves: "{{ intact }}"
     foreign: true
 
+  - name: The autopilot repairs that too, but not while the kubelet is stopped
+    playbook: etcd-monitor.yml
+    args: [-t, etcd_autopilot, -e, etcd_autopilot=true]
+    proves: |
+      {{ tools }}
+      . {{ root }}/molecule/autopilot/helpers.sh
+      stop_member etcd-2
+      on etcd-2 dd if=/dev/urandom of=/var/lib/etcd/member/snap/db bs=4096 count=2 conv=notrunc
+      idle; minute
+      is_down etcd-2
+      on etcd-2 systemctl start kubelet
+      replaces() { minute; on etcd-2 journalctl --unit etcd-autopilot | grep 'replaced its member'; }
+      patience=180 await replaces
+      patience=180 await are_ready
+      has saved
+      play etcd-monitor.yml -t etcd_autopilot -e etcd_autopilot=false
+    foreign: true
+
   - name: Without a majority, the user has to choose, although empty clusters serve
     prepare: |
       {{ tools }}

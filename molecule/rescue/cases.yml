@@ -416,3 +416,32 @@ ending:
     says: [no problems found in etcd]
     unaudited: "{{ by_names }}"
     proves: "{{ is_audited }}"
+
+  - name: Its autopilot only observes, although a member is damaged
+    playbook: etcd-monitor.yml
+    args: [-t, etcd_autopilot]
+    unaudited: a member is down
+    proves: |
+      {{ tools }}
+      . {{ root }}/molecule/autopilot/helpers.sh
+      halt 2; damage 2; crash 2
+      idle; minute
+      on etcd-2 test ! -e {{ fence }}
+      halt 2
+      on etcd-2 systemctl reset-failed {{ unit }} || :
+
+  - name: If it may repair, it replaces that member, but not while a person has stopped it
+    set: {etcd_autopilot: true}
+    playbook: etcd-monitor.yml
+    args: [-t, etcd_autopilot]
+    foreign: true
+    proves: |
+      {{ tools }}
+      . {{ root }}/molecule/autopilot/helpers.sh
+      theirs >{{ pki }}/theirs
+      idle; minute
+      on etcd-2 sh -c '! pgrep -x etcd'
+      crash 2
+      replaces() { minute; on etcd-2 journalctl --unit etcd-autopilot | grep 'replaced its member'; }
+      await replaces
+      repaired

@@ -103,10 +103,7 @@ impl MemberHost<'_> {
         let (replacement, view) = (&unfinished.replacement, &self.cluster.view);
         // While the old member is listed, nothing but its stop has happened. After a start or a playbook, all is checked again.
         let is_overtaken = self.supervisor().is_wanted() || repairing.has_had_task_since(unfinished.since);
-        if replacement.cluster_id != view.id
-            || self.is_disabled()
-            || replacement.has_old_member(view) && is_overtaken
-        {
+        if replacement.cluster_id != view.id || self.is_disabled() || replacement.has_old_member(view) && is_overtaken {
             repairing.memory.repairs.unfinished = None;
             return self.begin(repairing);
         }
