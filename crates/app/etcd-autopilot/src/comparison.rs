@@ -7,7 +7,7 @@ use crate::settings::AutopilotSettings;
 use etcd_cluster::block_on;
 use etcd_cluster::view::ClusterView;
 use etcd_errors::Failure;
-use etcd_facts::{AlarmKind, Hashes, clock, hex};
+use etcd_facts::{AlarmKind, Facts, Hashes, clock, hex};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
@@ -74,7 +74,7 @@ impl Comparison {
         let present = Self {
             at: seen.now,
             voters: cluster.view.voters().filter(|member| member.health.is_healthy()).map(|member| member.id).collect(),
-            process: seen.facts.as_ref().filter(|facts| facts.serving).map(|facts| facts.unit.invocation_id.clone()),
+            process: seen.facts.as_ref().filter(|facts| facts.serving).map(process_of),
             was_doubted: claims.exists(DIFFERENCE) || cluster.has_alarm(AlarmKind::Corrupt),
             ..Self::default()
         };
@@ -118,6 +118,11 @@ impl Comparison {
         let has_restarted = self.process.is_some() && present.process.is_some() && self.process != present.process;
         interval > 0 && (has_failed || has_restarted || leads && !is_within(interval, self.at, present.at))
     }
+}
+
+/// Tells one process of the member from the next. A boot may repeat a process ID, and another installer's member may have no unit.
+fn process_of(facts: &Facts) -> String {
+    format!("{} {}", facts.unit.invocation_id, facts.host.process().map_or(0, |process| process.pid))
 }
 
 /// Compares the voters that serve. It holds up no write.

@@ -129,7 +129,7 @@ impl Observation {
                     cluster.map_or(0, |cluster| intended.saturating_sub(cluster.view.voters().count()));
             }
             (AutopilotSite::Endpoints(add), _, Some(cluster)) => {
-                add(&cluster.session(Duration::from_secs(20)), &cluster.view, &mut evidence)
+                add(&cluster.session(Duration::from_secs(20)), &cluster.view, &mut evidence);
             }
             _ => {}
         }

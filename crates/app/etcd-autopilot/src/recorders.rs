@@ -2,7 +2,7 @@
 //! a claim whose name has its revision, so that the host which compacts does not pass it.
 
 use crate::claims::Claims;
-use crate::observation::{Observation, ObservedCluster};
+use crate::observation::Observation;
 use crate::settings::AutopilotSettings;
 use etcd_facts::Job;
 use etcd_facts::recorder::{MAX_LAG_SECONDS, RecorderStatus, STALE_SECONDS};
@@ -23,7 +23,7 @@ pub(crate) struct RecorderProgress {
 pub(crate) fn announce(settings: &AutopilotSettings<'_>, seen: &Observation) {
     let Some(cluster) = seen.serving() else { return };
     let serves = seen.facts.as_ref().is_some_and(|facts| facts.serving);
-    let behind = own_status(seen).flatten().filter(|status| serves && is_behind(status, cluster, seen.now));
+    let behind = own_status(seen).flatten().filter(|status| serves && is_behind(status, seen.now));
     let wanted = behind.map(|status| format!("{CLAIM}{}/{}", settings.sender, status.revision));
 
     let claims = Claims { cluster: Some(cluster), sender: &settings.sender };
@@ -62,8 +62,6 @@ fn own_status(seen: &Observation) -> Option<Option<RecorderStatus>> {
     Some(etcd_scheduled::recorder_status(Path::new(BACKUP_STATUS_DIR)))
 }
 
-fn is_behind(status: &RecorderStatus, cluster: &ObservedCluster, now: i64) -> bool {
-    let newest = cluster.view.members.iter().filter_map(|member| Some(member.status.as_ref()?.revision)).max();
-    let is_stuck = status.age(now) > STALE_SECONDS || status.lag_seconds > MAX_LAG_SECONDS;
-    is_stuck && !status.is_learner && Some(status.revision) < newest
+fn is_behind(status: &RecorderStatus, now: i64) -> bool {
+    !status.is_learner && (status.age(now) > STALE_SECONDS || status.lag_seconds > MAX_LAG_SECONDS)
 }

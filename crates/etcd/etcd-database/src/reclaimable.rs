@@ -22,7 +22,7 @@ impl Reclaimable {
     pub fn read(file: &File, in_use: u64) -> Result<Self, Damage> {
         let (mut found, mut current) = (Self::default(), HashMap::new());
         walk_changes(file, |revision, key, put| {
-            found.add(&mut current, revision, key, put.map(|put| put.value.len()))
+            found.add(&mut current, revision, key, put.map(|put| put.value.len()));
         })?;
         Ok(found.scaled_to(in_use))
     }

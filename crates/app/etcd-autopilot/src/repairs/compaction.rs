@@ -6,6 +6,7 @@ use crate::is_within;
 use crate::observation::ObservedCluster;
 use crate::recorders::{self, RecorderProgress};
 use etcd_backup_program::DirectSettings;
+use etcd_client::ResponseHeader;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use etcd_database::{Census, Reclaimable, read_file};
@@ -139,8 +140,7 @@ fn needed_revision(history: &Reclaimable, in_use: i64, quota: i64, has_alarm: bo
 async fn read_state(cluster: &ObservedCluster) -> Result<(i64, bool), Failure> {
     let client = cluster.client().await?;
     let found = client.call("read the revision", async |mut etcd| etcd.get(KUBERNETES_COMPACTION, None).await).await?;
-    let revision = found.header().map(|header| header.revision());
-    Ok((revision.unwrap_or(0), !found.kvs().is_empty()))
+    Ok((found.header().map_or(0, ResponseHeader::revision), !found.kvs().is_empty()))
 }
 
 /// In a directory of its own, where it makes no scheduled backup expire.

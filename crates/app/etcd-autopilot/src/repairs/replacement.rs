@@ -268,7 +268,7 @@ impl MemberHost<'_> {
             Some("the cluster has a learner, and etcd may allow no second one".into())
         } else if others.len() < 2 {
             Some("no two other members can confirm the data".into())
-        } else if !others.iter().map(|member| member.version().map(|version| version.series())).all_equal() {
+        } else if !others.iter().map(|member| Some(member.version()?.series())).all_equal() {
             Some("an upgrade has not finished".into())
         } else {
             lacking

@@ -5,6 +5,7 @@
 //! cluster then accepts no lock.
 
 use crate::observation::ObservedCluster;
+use etcd_cluster::view::MemberView;
 use etcd_facts::AlarmKind;
 use itertools::Itertools;
 
@@ -58,7 +59,7 @@ impl ClusterSpace {
 
         Self {
             is_complete: databases.len() == view.members.len()
-                && view.members.iter().map(|member| member.version()).all_equal(),
+                && view.members.iter().map(MemberView::version).all_equal(),
             databases,
             has_alarm: cluster.has_alarm(AlarmKind::NoSpace),
             can_spare_voter: view.voters().count() >= 3,

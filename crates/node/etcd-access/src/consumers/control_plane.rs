@@ -16,7 +16,6 @@ use etcd_facts::{Context, Diff, Outcome};
 use etcd_host::kubernetes::{Component, Manifest, Manifests, ServerArguments, keys, kubelet};
 use etcd_os::systemd;
 use serde::{Deserialize, Serialize};
-use std::time::Duration;
 use units::Units;
 
 /// The options.

@@ -46,7 +46,7 @@ impl Webhook {
             }
             MessageFormat::Ntfy => url.set_path(&path),
             MessageFormat::Alertmanager => {
-                url.set_path(&format!("{}{ALERTS_PATH}", path.trim_end_matches(ALERTS_PATH)))
+                url.set_path(&format!("{}{ALERTS_PATH}", path.trim_end_matches(ALERTS_PATH)));
             }
             MessageFormat::Json | MessageFormat::Slack => {}
         }

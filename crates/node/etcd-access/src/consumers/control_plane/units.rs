@@ -44,7 +44,7 @@ impl Units {
                 let content = format!(
                     "{HEADER}: etcd is being restored.\n[Unit]\nAssertPathExists=!{}\n[Service]\nTimeoutStopSec={}\n",
                     path.display(),
-                    super::GRACE.as_secs()
+                    etcd_host::kubernetes::kubelet::CONTROL_PLANE_GRACE.as_secs()
                 );
                 files::create_directories(parent(&path), 0o755).map_err(|error| files::unwritten(&path, error))?;
                 files::write_public(&path, content)?;
