@@ -237,7 +237,7 @@ groups:
           severity: "warning"
         annotations:
           summary: "The scheduled defragmentation fails on etcd member {{ $labels.member }}"
-          description: "journalctl -u etcd-defrag on its host has the reason. To try it again there: systemctl start etcd-defrag"
+          description: "journalctl -u etcd-autopilot on its host has the reason. To try it again: ansible-playbook -i hosts.yml quorum.etcd.etcd_maintain -l {{ $labels.cluster }}"
           runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcddefragfails"
   - name: "etcd-status"
     rules:
@@ -248,7 +248,7 @@ groups:
           severity: "warning"
         annotations:
           summary: "The status of etcd member {{ $labels.member }} is stale or missing"
-          description: "Its timer or its node_exporter does not run, so other alerts cannot fire. To repair that: ansible-playbook -i hosts.yml quorum.etcd.etcd_monitor -l {{ $labels.cluster }}"
+          description: "Its autopilot or its node_exporter does not run, so other alerts cannot fire. To repair that: ansible-playbook -i hosts.yml quorum.etcd.etcd_monitor -l {{ $labels.cluster }}"
           runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcdmetricsstale"
       - alert: EtcdChecksFail
         expr: "max by (cluster, member) (etcd_status_serving{cluster!=\"\"} - etcd_status_cluster_readable{cluster!=\"\"}) == 1"

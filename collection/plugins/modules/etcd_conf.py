@@ -151,10 +151,6 @@ options:
           - etcd-backup.timer
           - etcd-drill.service
           - etcd-drill.timer
-          - etcd-defrag.service
-          - etcd-defrag.timer
-          - etcd-metrics.service
-          - etcd-metrics.timer
           - etcd-autopilot.service
           - etcd-autopilot.timer
       template_values:
@@ -526,10 +522,6 @@ def main():
                             "etcd-backup.timer",
                             "etcd-drill.service",
                             "etcd-drill.timer",
-                            "etcd-defrag.service",
-                            "etcd-defrag.timer",
-                            "etcd-metrics.service",
-                            "etcd-metrics.timer",
                             "etcd-autopilot.service",
                             "etcd-autopilot.timer",
                         ],

@@ -72,7 +72,7 @@ options:
     type: int
   timers:
     description:
-      - Report the timers of backups, drills, defragmentation and metrics.
+      - Report the timers of backups, drills and the autopilot.
     type: bool
     default: false
   restore_file:

@@ -15,9 +15,7 @@ description:
   - >
     B(This module is private to the roles of this collection.) Its options and results can change in
     any release, so call the roles instead.
-  - >
-    The jobs are backups, restore drills, defragmentation, the export of metrics and the autopilot.
-    Each has a timer, a service and settings.
+  - The jobs are backups, restore drills and the autopilot. Each has a timer, a service and settings.
   - The recorder is a service without a timer. If its member runs, the task waits until it records.
   - >
     A job that cannot be installed fails the task if the inventory was read for the job's own role.

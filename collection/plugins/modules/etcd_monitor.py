@@ -51,9 +51,7 @@ options:
     default: true
   status:
     description:
-      - >
-        Whether the members export their status with C(etcd-metrics.timer). Then the servers must have it
-        too.
+      - Whether the members export their status with the autopilot. Then the servers must have it too.
     type: bool
     default: false
   foreign_files:

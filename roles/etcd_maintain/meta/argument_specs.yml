@@ -29,9 +29,8 @@ argument_specs:
       etcd_defrag_schedule:
         description:
           - >
-            When members check by themselves whether they need defragmentation, in systemd's OnCalendar format,
-            such as V(Sun 03:00). By default never. If it is set, role C(etcd) installs the timer too. V(false)
-            removes it.
+            When the autopilot defragments the members that need it, in systemd's OnCalendar format, such as
+            V(Sun 03:00). By default, it does that only near the quota. V(false) removes an installed schedule.
         type: str
       etcd_leader_prefer:
         description:

@@ -5,9 +5,9 @@ argument_specs:
     short_description: Sets up the monitoring of etcd clusters with Prometheus or VictoriaMetrics
     description:
       - >
-        Installs a timer on every member that exports what etcd does not, and gives the servers on the
-        hosts of the group C(infra) a certificate, targets, scrape jobs, rules and a dashboard. It installs no
-        server.
+        Installs the autopilot on every member, lets it export what etcd does not, and gives the servers on
+        the hosts of the group C(infra) a certificate, targets, scrape jobs, rules and a dashboard. It
+        installs no server.
       - The parameters of role C(etcd) apply too.
     author:
       - The quorum.etcd authors
@@ -16,16 +16,16 @@ argument_specs:
         description:
           - >
             With V(true), each member checks the cluster every minute, makes room within the quota, and
-            replaces itself if its data is damaged.
+            replaces itself if its data is damaged. That is the default, except for the members of another installer.
           - >
-            With V(observe), it checks and sends messages, and repairs nothing. V(false) removes the job. By
-            default, what is installed stays.
+            With V(observe), it checks and sends messages, and repairs nothing. V(false) removes the job, and
+            with it the metrics of the status and the scheduled defragmentation.
         type: raw
       etcd_notify:
         description:
           - >
-            The receivers of the autopilot's messages, which it installs. Each has a C(url), and a C(format):
-            V(json), V(slack), V(ntfy) or V(alertmanager).
+            The receivers of the autopilot's messages. Each has a C(url), and a C(format): V(json), V(slack),
+            V(ntfy) or V(alertmanager).
           - V([]) removes the installed ones.
         type: list
         elements: dict
@@ -38,8 +38,8 @@ argument_specs:
       etcd_monitoring:
         description:
           - >
-            With V(true), role C(etcd) sets up monitoring too. V(false) removes the timer, the scrape jobs and
-            the rules. By default, what is installed stays.
+            With V(true), role C(etcd) sets up monitoring too. V(false) removes the metrics of the status, the
+            scrape jobs and the rules. By default, what is installed stays.
         type: bool
       etcd_monitor_alerts:
         description:
