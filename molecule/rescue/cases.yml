@@ -422,8 +422,8 @@ ending:
     args: [-t, etcd_autopilot]
     unaudited: a member is down
     proves: |
-      {{ tools }}
       . {{ root }}/molecule/autopilot/helpers.sh
+      {{ tools }}
       halt 2; damage 2; crash 2
       idle; minute
       on etcd-2 test ! -e {{ fence }}
@@ -436,8 +436,8 @@ ending:
     args: [-t, etcd_autopilot]
     foreign: true
     proves: |
-      {{ tools }}
       . {{ root }}/molecule/autopilot/helpers.sh
+      {{ tools }}
       theirs >{{ pki }}/theirs
       idle; minute
       on etcd-2 sh -c '! pgrep -x etcd'
