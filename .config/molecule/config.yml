@@ -25,7 +25,7 @@ ansible:
     ANSIBLE_STDOUT_CALLBACK: default
     HOSTS: --count 3
     # No scheduled backup or drill starts in the middle of a case.
-    IDLE_TIMERS: 'yes'
+    IDLE_TIMERS: backup drill
   playbooks:
     create: ../shared/create.yml
     destroy: ../shared/destroy.yml

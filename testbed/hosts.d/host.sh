@@ -64,15 +64,18 @@ make_disk() {
   [[ -z ${IDLE_TIMERS-} ]] || idle_timers "$host/upper"
 }
 
-# The timers that every member gets start a service that does nothing. A backup writes keys and files, so a test that compares those
-# would fail whenever it met the schedule.
+# The timers of the jobs in IDLE_TIMERS start a service that does nothing. A backup writes keys and files, so a test that compares those
+# would fail whenever it met the schedule. The autopilot may repair a fault that a test has made for a playbook.
 idle_timers() {
   local units=$1/usr/local/lib/systemd/system job
   (
     umask 022
-    mkdir -p "$units"/etcd-{backup,drill}.timer.d
+    mkdir -p "$units"
     printf '[Service]\nType=oneshot\nExecStart=true\n' >"$units/testbed-no-job.service"
-    for job in backup drill; do printf '[Timer]\nUnit=testbed-no-job.service\n' >"$units/etcd-$job.timer.d/idle.conf"; done
+    for job in $IDLE_TIMERS; do
+      mkdir -p "$units/etcd-$job.timer.d"
+      printf '[Timer]\nUnit=testbed-no-job.service\n' >"$units/etcd-$job.timer.d/idle.conf"
+    done
   )
 }
 
