@@ -24,7 +24,7 @@ impl Site {
         let cluster = Cluster::start(version, members, Options { config, ..Options::default() });
         let site = Self { shell: Shell::at(&cluster), cluster, receiver: Receiver::start(Ipv4Addr::LOCALHOST.into()) };
         site.notify(&json!([{ "url": site.receiver.url("SECRET"), "format": "json" }]));
-        site.shell.ok(&format!("head -c {PERCENT} /dev/zero | tr '\\0' v >value"));
+        site.shell.ok(&format!("head -c {} /dev/zero | tr '\\0' v >value", PERCENT / 10));
         site
     }
 
@@ -33,9 +33,11 @@ impl Site {
         std::fs::write(self.shell.path("receivers.yml"), variables.to_string()).unwrap();
     }
 
-    /// Puts that many percent of the quota, or fewer if it is used up. The key may have `$n`.
+    /// Puts that many percent of the quota, each in one revision, or fewer if it is used up. The key may have `$n`. It gets ten endings,
+    /// because each write of a large value leaves several unused copies of it.
     fn write(&self, key: &str, percent: u8) {
-        self.shell.ok(&format!("for n in $(seq {percent}); do etcdctl put {key} <value || break; done; sleep 0.3"));
+        let puts = format!(r#"echo; printf "put %s $(<value)\n" {key}-{{0..9}}; echo; echo"#);
+        self.shell.ok(&format!("for n in $(seq {percent}); do ({puts}) | etcdctl txn || break; done; sleep 0.3"));
     }
 
     /// Runs the autopilot, and returns its messages as `EVENT CODES`, each with its text.
@@ -113,7 +115,7 @@ fn nospace_ends_after_a_snapshot_and_a_compaction_that_keeps_the_newest_revision
         assert_eq!(messages[1].1.matches("defragmented").count(), 3, "{messages:?}");
         assert!(!site.has_alarm() && site.fullest() < 50 && site.shell.keys() == keys);
         assert!(site.has_revision(newest - 25) && !site.has_revision(2));
-        site.shell.ok("quorum-etcd get /hot --from state/compacted/*.db --at 2 >old; cmp old value; etcdctl put a b");
+        site.shell.ok("quorum-etcd get /hot-0 --from state/compacted/*.db --at 2 >old; cmp old value; etcdctl put a b");
         assert_eq!(site.events(), NONE);
     }
 }
@@ -167,7 +169,7 @@ fn kubernetes_compacts_for_itself_unless_nospace_keeps_it_from_that() {
 #[test]
 fn nothing_is_defragmented_while_a_member_is_down_and_a_dead_receiver_is_told_later() {
     let site = Site::new(Version::Debian, 3);
-    site.write("/hot", 72);
+    site.write("/hot", 70);
     site.shell.ok(&format!(
         "etcdctl compact --physical {}; etcdctl put a b; sleep 0.3; etcdctl put a c",
         site.shell.revision()
@@ -252,11 +254,10 @@ fn with_wrong_clock(member_url: &str) -> String {
 #[test]
 fn a_member_with_a_wrong_clock_is_told_once_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
-        let site = Site::new(version, 3);
-        let member = site.cluster.member(1);
-        member.configure("advertise-client-urls", &with_wrong_clock(&member.client_url()));
-        member.restart();
-        site.cluster.wait_healthy();
+        let mut site = Site::new(version, 3);
+        let mut endpoints = site.cluster.endpoints();
+        endpoints[1] = with_wrong_clock(&endpoints[1]);
+        site.shell.variables = vec![("ETCDCTL_ENDPOINTS", endpoints.join(","))];
 
         let messages = site.minute();
         assert!(
