@@ -24,10 +24,12 @@ steps:
       [[ $(all sh -c 'grep -rl Token.Secret /etc | xargs stat -c "%n %a"' | uniq) == '/etc/etcd/autopilot-receivers.json 600' ]]
 
   - name: An idle cluster calls the heartbeat, and keeps its revision
+    prepare: "{{ helpers }}; minute; idle"
     playbook: etcd-status.yml
     args: [-e, etcd_status_strict=true]
     proves: |
       {{ helpers }}
+      no_files all /var/lib/etcd-autopilot -name tasks.lock -mmin -30
       before=$({{ shared }}/state {{ bed }})
       minute; idle; minute
       [[ $({{ shared }}/state {{ bed }}) == "$before" ]]

@@ -427,6 +427,8 @@ ending:
       halt 2; damage 2; crash 2
       idle; minute
       on etcd-2 test ! -e {{ fence }}
+      {{ shared }}/play {{ bed }} etcd-status.yml
+      no_files all /var/lib/etcd-autopilot -name tasks.lock -mmin -30
       halt 2
       on etcd-2 systemctl reset-failed {{ unit }} || :
 

@@ -70,7 +70,7 @@ impl Comparison {
     /// Compares the members if that is due.
     pub(crate) fn update(&mut self, settings: &AutopilotSettings<'_>, seen: &Observation) {
         let Some(cluster) = seen.serving() else { return };
-        let claims = Claims { cluster: Some(cluster), sender: &settings.sender };
+        let claims = Claims::of(settings, seen);
         let present = Self {
             at: seen.now,
             voters: cluster.view.voters().filter(|member| member.health.is_healthy()).map(|member| member.id).collect(),

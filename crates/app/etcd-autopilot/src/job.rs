@@ -65,7 +65,6 @@ fn run(path: &Path) -> Result<(), Failure> {
         state_dir: member.status_dir.clone(),
         snapshot_dir: backup_dir().join("compacted"),
         receivers: receivers.clone().unwrap_or_default(),
-        status_command: None,
         log: &log,
     })?;
     receivers.map(drop)

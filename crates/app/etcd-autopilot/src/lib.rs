@@ -13,6 +13,8 @@ mod claims;
 mod comparison;
 /// The program that the timer starts.
 pub mod job;
+/// The members behind the endpoints.
+mod listed;
 /// The settings of the member on this host.
 mod member;
 /// What a run keeps for the next one.

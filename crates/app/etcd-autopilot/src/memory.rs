@@ -1,6 +1,7 @@
 //! What a run keeps for the next one. Times are in seconds since 1970.
 
 use crate::comparison::Comparison;
+use crate::listed::ListedMembers;
 use crate::metrics::MetricsMemory;
 use crate::repairs::RepairMemory;
 use crate::schedule::DefragSchedule;
@@ -21,6 +22,7 @@ const SPARE_FILE: &str = "/run/etcd-autopilot.json";
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Memory {
+    pub listed: ListedMembers,
     pub telling: TellingMemory,
     pub comparison: Comparison,
     pub repairs: RepairMemory,

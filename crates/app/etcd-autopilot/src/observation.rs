@@ -4,7 +4,7 @@ use crate::memory::Memory;
 use crate::settings::{AutopilotSettings, AutopilotSite};
 use etcd_cluster::claim::{self, StoredClaim};
 use etcd_cluster::client::MemberClient;
-use etcd_cluster::connection::Session;
+use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_cluster::{block_on, leader, lock};
@@ -42,12 +42,11 @@ pub(crate) struct ObservedCluster {
 }
 
 impl Observation {
-    pub(crate) fn make(settings: &AutopilotSettings<'_>) -> Result<Self, Failure> {
-        let request = settings.member().map(|member| member.request(settings.connection.clone()));
+    pub(crate) fn make(settings: &AutopilotSettings<'_>, connection: &Connection) -> Result<Self, Failure> {
+        let request = settings.member().map(|member| member.request(connection.clone()));
         let mut facts =
             request.map(|request| info::observe(&mut InfoRequest { cluster: false, ..request })).transpose()?;
-        let cluster =
-            Session::new(&settings.connection).and_then(|session| block_on(Box::pin(ObservedCluster::ask(session))));
+        let cluster = Session::new(connection).and_then(|session| block_on(Box::pin(ObservedCluster::ask(session))));
         if let Some((facts, cluster)) = facts.as_mut().zip(cluster.as_ref().ok()) {
             cluster.add_to(facts, &settings.sender);
         }
@@ -80,37 +79,58 @@ impl Observation {
         let mut report = evidence.status();
         // A cluster that rejects this client may be well.
         report.findings.retain(|finding| rejection.is_none() || finding.code != Check::Leader);
-        if settings.member().is_some() {
-            for finding in &mut report.findings {
-                self.name_playbook(settings, finding);
+        for finding in &mut report.findings {
+            if finding.code == Check::Leader {
+                finding.message = self.without_leader(settings);
+            } else if let Some(step) = self.playbook_for(settings, finding) {
+                finding.message = format!("{}: {step}", finding.headline());
             }
         }
         report
     }
 
     /// The checks have no inventory here, and give steps by hand, although a playbook has installed this job.
-    fn name_playbook(&self, settings: &AutopilotSettings<'_>, finding: &mut Finding) {
+    fn playbook_for(&self, settings: &AutopilotSettings<'_>, finding: &Finding) -> Option<String> {
+        let facts = self.facts.as_ref().filter(|_| finding.urgency != Urgency::Note)?;
+        let cluster = &settings.cluster;
         match finding.code {
-            Check::Leader => finding.message = self.without_leader(settings),
-            Check::Alarms | Check::Data | Check::Quorum | Check::Members if finding.urgency != Urgency::Note => {
-                let recover = Playbook::Recover.run().limit(&settings.cluster);
-                finding.message =
-                    format!("{}: if that lasts, {recover} repairs it, or says what it needs", finding.headline());
-            }
-            _ => {}
+            Check::Alarms | Check::Data | Check::Quorum | Check::Members => Some(format!(
+                "if that lasts, {} repairs it, or says what it needs",
+                Playbook::Recover.run().limit(cluster)
+            )),
+            Check::Certificates if !facts.host.has_other_installer() => Some(format!(
+                "{} renews it, or says what it needs",
+                Playbook::Etcd.run().limit(cluster).tag("etcd_cert")
+            )),
+            _ => None,
         }
     }
 
     /// A host that is cut off sees the same as the last one, so it must not advise a new cluster.
     fn without_leader(&self, settings: &AutopilotSettings<'_>) -> String {
         let running = self.cluster.iter().flat_map(ObservedCluster::running).map(|member| &member.name).join(", ");
+        let run = |playbook: Playbook| playbook.run().limit(&settings.cluster);
+        let next = match &self.facts {
+            Some(facts)
+                if running.is_empty() && facts.unit.active_state == "inactive" && !facts.host.has_other_installer() =>
+            {
+                format!("if the cluster was stopped, {} starts it", run(Playbook::Maintain).tag("etcd_start"))
+            }
+            Some(_) => format!("bring the members back, or run {}, which says what they need", run(Playbook::Recover)),
+            None => "bring the members back".into(),
+        };
         format!(
-            "{} reaches no member that has a leader (answering: {}): unless only that host is cut off, clients are not served; bring \
-             the other members back, or run {}, which says what they need",
+            "{} reaches no member that has a leader (answering: {}): unless only that host is cut off, clients are not served; {next}",
             settings.sender,
             if running.is_empty() { "none" } else { &running },
-            Playbook::Recover.run().limit(&settings.cluster)
         )
+    }
+
+    /// How many voters of the inventory the cluster lacks. A host that dies while it replaces its member leaves one that looks complete.
+    pub(crate) fn missing_voters(&self, settings: &AutopilotSettings<'_>) -> usize {
+        let Some((member, cluster)) = settings.member().zip(self.cluster.as_ref().ok()) else { return 0 };
+        let intended = member.own.endpoints.len().saturating_sub(member.own.learners.len());
+        intended.saturating_sub(cluster.view.voters().count())
     }
 
     fn evidence(&self, settings: &AutopilotSettings<'_>) -> Evidence {
@@ -118,16 +138,11 @@ impl Observation {
         let quotas = cluster.iter().flat_map(|cluster| &cluster.quotas).map(|(id, quota)| (hex(*id), *quota)).collect();
         let mut evidence =
             Evidence::of_cluster(settings.cluster.clone(), cluster.map(|cluster| cluster.view.facts()), &quotas);
+        evidence.removed_voters = self.missing_voters(settings);
         evidence.member_clocks = cluster.map(|cluster| cluster.clocks.clone()).unwrap_or_default();
 
         match (&settings.site, &self.facts, cluster) {
-            (AutopilotSite::Member(member), Some(facts), _) => {
-                member.add_host(&mut evidence, facts);
-                // A host that dies while it replaces its member leaves a cluster that looks complete.
-                let intended = member.own.endpoints.len().saturating_sub(member.own.learners.len());
-                evidence.removed_voters =
-                    cluster.map_or(0, |cluster| intended.saturating_sub(cluster.view.voters().count()));
-            }
+            (AutopilotSite::Member(member), Some(facts), _) => member.add_host(&mut evidence, facts),
             (AutopilotSite::Endpoints(add), _, Some(cluster)) => {
                 add(&cluster.session(Duration::from_secs(20)), &cluster.view, &mut evidence);
             }

@@ -26,7 +26,7 @@ pub(crate) fn announce(settings: &AutopilotSettings<'_>, seen: &Observation) {
     let behind = own_status(seen).flatten().filter(|status| serves && is_behind(status, seen.now));
     let wanted = behind.map(|status| format!("{CLAIM}{}/{}", settings.sender, status.revision));
 
-    let claims = Claims { cluster: Some(cluster), sender: &settings.sender };
+    let claims = Claims::of(settings, seen);
     if let Some(name) = &wanted {
         claims.hold(name);
     }

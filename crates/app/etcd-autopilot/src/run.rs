@@ -90,7 +90,8 @@ impl AutopilotRun<'_> {
     }
 
     fn look(&mut self) -> Result<(Observation, Vec<Finding>), Failure> {
-        let seen = Observation::make(self.settings)?;
+        let seen = Observation::make(self.settings, &self.memory.listed.extend(&self.settings.connection))?;
+        self.memory.listed.update(self.settings, &seen)?;
         if let Some(cluster) = seen.serving() {
             self.memory.comparison.forget_removed(&cluster.view);
         }

@@ -38,8 +38,6 @@ pub struct AutopilotSettings<'a> {
     pub snapshot_dir: PathBuf,
     /// The URLs that it calls.
     pub receivers: Receivers,
-    /// The command that shows the present state, if that is not the playbook.
-    pub status_command: Option<String>,
     /// Gets a line for each message, whether or not there is a receiver.
     pub log: &'a dyn Fn(&str),
 }

@@ -45,6 +45,7 @@ impl TellingMemory {
         is_worked_on: bool,
     ) {
         self.excused_since = self.has_new_outage(findings).then(|| self.excused_since.unwrap_or(seen.now));
+        let claims = Claims::of(settings, seen);
         let circumstances = Circumstances {
             now: seen.now,
             sender: &settings.sender,
@@ -53,20 +54,20 @@ impl TellingMemory {
             is_excused: is_worked_on
                 && self.excused_since.is_none_or(|since| is_within(EXCUSE_SECONDS, since, seen.now)),
             is_first_host: is_first_host(settings, seen),
+            lacks_voter: seen.missing_voters(settings) > 0,
+            is_abandoned: &|name| claims.is_abandoned(name),
         };
-
-        self.outboxes
-            .welcome(&settings.receivers.notify, &message(settings, MessageEvent::Firing, self.episodes.told()));
 
         // Without a receiver, each host writes to its journal, and no key is written.
         let has_receivers = !settings.receivers.notify.is_empty();
-        let claims = Claims { cluster: seen.serving(), sender: &settings.sender };
         let hold = |name: &str| if has_receivers { claims.hold(name) } else { Claimant::ThisHost };
         let changes = self.episodes.update(findings, &circumstances, hold);
         changes.released.iter().for_each(|name| claims.release(name));
 
         self.queue(settings, MessageEvent::Resolved, changes.ended);
         self.queue(settings, MessageEvent::Firing, changes.begun);
+        self.outboxes
+            .welcome(&settings.receivers.notify, &message(settings, MessageEvent::Firing, self.episodes.told()));
     }
 
     /// Queues a message for each repair.
@@ -117,8 +118,7 @@ impl TellingMemory {
 }
 
 fn message(settings: &AutopilotSettings<'_>, event: MessageEvent, findings: Vec<ToldFinding>) -> Notification {
-    let message = Notification::new(event, &settings.cluster, &settings.sender, findings);
-    Notification { status_command: settings.status_command.clone().unwrap_or(message.status_command), ..message }
+    Notification::new(event, &settings.cluster, &settings.sender, findings)
 }
 
 /// Whether this host tells what cannot be claimed. That is the first one whose member runs; if none is known to, each host does.

@@ -60,6 +60,7 @@ impl Wording for Call {
         let (subcommand, repeated) = match (command.playbook, command.tags.join(",").as_str()) {
             (None, "") if command.member.is_none() => (None, Vec::new()),
             (Some(Playbook::Backup), "etcd_list") => (Some("backups"), self.source.clone()),
+            (Some(Playbook::Status), "") => (Some("status"), self.cluster.clone()),
             (Some(Playbook::Status), "etcd_usage") => (Some("usage"), self.cluster.clone()),
             (Some(Playbook::Restore), "etcd_keys") => (Some("put-back"), [&self.source[..], &self.cluster].concat()),
             (Some(Playbook::Maintain), "etcd_disarm") => return Some(self.etcdctl("alarm disarm")),

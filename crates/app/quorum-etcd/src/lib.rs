@@ -28,8 +28,8 @@ fn exit_code(result: Result<(), String>) -> ExitCode {
 #[must_use]
 pub fn excludes_repairs(module: &ModuleSpec, given: &Object) -> bool {
     let is_set = |option: &str| given.get(option).is_some_and(|value| value == true);
-    let only_reads = ["etcd_kv", "etcd3", "etcd_inventory", "etcd_plan"].contains(&module.name);
-    !(only_reads || is_set("_ansible_check_mode") || module.name == "etcd_info" && is_set("timers"))
+    let spares_members = ["etcd_kv", "etcd3", "etcd_inventory", "etcd_plan", "etcd_resolve"].contains(&module.name);
+    !(spares_members || is_set("_ansible_check_mode") || module.name == "etcd_info" && is_set("timers"))
 }
 
 /// How the run of a task was started. The action plugin reports that; a call by hand does not.

@@ -44,7 +44,9 @@ fn run(name: Option<&str>, words: impl Iterator<Item = OsString>) -> ExitCode {
         _ if names_module() => return run_module(),
         _ => return etcd_cli::main(std::env::args_os(), MODULES),
     };
-    Invocation::unknown().set();
+    // Messages of the autopilot are read far from any command line that would show the inventory.
+    let inventories = Vec::from_iter((name == Some(autopilot::NAME)).then(|| "INVENTORY".to_owned()));
+    Invocation { inventories, ..Invocation::unknown() }.set();
     program(words)
 }
 

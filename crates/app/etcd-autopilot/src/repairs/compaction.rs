@@ -29,6 +29,8 @@ const MIN_RELEASED_PERCENT: i64 = 5;
 const CROWDED_PERCENT: i64 = 80;
 /// After how many seconds keys may have been deleted, so that a compaction helps although the data has not grown.
 const EXAMINE_AFTER_SECONDS: i64 = 3600;
+/// The same, after it has advised to delete keys.
+const EXAMINE_CROWDED_AFTER_SECONDS: i64 = 600;
 const KEPT_SNAPSHOTS: u32 = 3;
 const NAMED_PREFIXES: usize = 3;
 const TIMEOUT_SECONDS: u64 = 900;
@@ -58,7 +60,7 @@ pub(super) struct CompactionOutcome {
 pub(super) fn make(
     repairing: &mut Repairing<'_>,
     cluster: &ObservedCluster,
-    leader: &MemberDatabase,
+    database: &MemberDatabase,
     has_alarm: bool,
 ) -> Result<CompactionOutcome, Failure> {
     let (revision, has_kubernetes) = block_on(Box::pin(read_state(cluster)))?;
@@ -69,12 +71,12 @@ pub(super) fn make(
     let present = Examined {
         at: repairing.seen.now,
         revision,
-        in_use: leader.in_use,
+        in_use: database.in_use,
         had_alarm: has_alarm,
         recorded: recorders::slowest(repairing.settings, repairing.seen).map(|recorder| recorder.revision),
         obstacle: None,
     };
-    if let Some(last) = repairing.memory.repairs.examined.as_ref().filter(|last| last.still_holds(&present, leader)) {
+    if let Some(last) = repairing.memory.repairs.examined.as_ref().filter(|last| last.still_holds(&present, database)) {
         return Ok(CompactionOutcome { done: None, obstacle: last.obstacle.clone() });
     }
 
@@ -86,7 +88,7 @@ pub(super) fn make(
             return Ok(CompactionOutcome { done: None, obstacle: Some(obstacle) });
         }
     };
-    let (outcome, in_use) = compact(repairing, cluster, leader, has_alarm, &snapshot)?;
+    let (outcome, in_use) = compact(repairing, cluster, database, has_alarm, &snapshot)?;
     repairing.memory.repairs.examined = Some(Examined { in_use, obstacle: outcome.obstacle.clone(), ..present });
     Ok(outcome)
 }
@@ -95,7 +97,7 @@ pub(super) fn make(
 fn compact(
     repairing: &Repairing<'_>,
     cluster: &ObservedCluster,
-    leader: &MemberDatabase,
+    database: &MemberDatabase,
     has_alarm: bool,
     snapshot: &str,
 ) -> Result<(CompactionOutcome, i64), Failure> {
@@ -104,11 +106,11 @@ fn compact(
     drop(census);
     let history = read_file(Path::new(snapshot), |file| Reclaimable::read(file, in_use.unsigned_abs()))?;
 
-    let needed = needed_revision(&history, in_use, leader.quota, has_alarm);
+    let needed = needed_revision(&history, in_use, database.quota, has_alarm);
     let recorder = recorders::slowest(repairing.settings, repairing.seen).filter(|recorder| recorder.revision < needed);
     let revision = recorder.as_ref().map_or(needed, |recorder| recorder.revision);
     let released =
-        Some(history.at(revision).cast_signed()).filter(|bytes| leader.percent(*bytes) >= MIN_RELEASED_PERCENT);
+        Some(history.at(revision).cast_signed()).filter(|bytes| database.percent(*bytes) >= MIN_RELEASED_PERCENT);
 
     let mut outcome = CompactionOutcome::default();
     if let Some(released) = released {
@@ -119,9 +121,10 @@ fn compact(
     }
 
     let left = in_use - released.filter(|_| outcome.done.is_some()).unwrap_or(0);
-    if leader.percent(in_use - history.at(i64::MAX).cast_signed()) >= CROWDED_PERCENT {
+    if database.percent(in_use - history.at(i64::MAX).cast_signed()) >= CROWDED_PERCENT {
         outcome.obstacle = Some(filled_by_live_keys(repairing, &breakdown));
-    } else if let Some(RecorderProgress { member, .. }) = recorder.filter(|_| leader.percent(left) >= CROWDED_PERCENT) {
+    } else if let Some(RecorderProgress { member, .. }) = recorder.filter(|_| database.percent(left) >= CROWDED_PERCENT)
+    {
         outcome.obstacle = Some(format!(
             "does not compact ahead of the recorder on {member}, which is at revision {revision}: journalctl -u etcd-recorder there has the reason"
         ));
@@ -148,7 +151,7 @@ fn take_snapshot(repairing: &Repairing<'_>) -> Result<String, Failure> {
     let settings = repairing.settings;
     let backup = DirectSettings {
         cluster: settings.cluster.clone(),
-        connection: Connection { timeout: TIMEOUT_SECONDS, ..settings.connection.clone() },
+        connection: Connection { timeout: TIMEOUT_SECONDS, ..repairing.memory.listed.extend(&settings.connection) },
         dir: settings.snapshot_dir.clone(),
         copy_to: Vec::new(),
         credentials: Vec::new(),
@@ -163,7 +166,7 @@ fn filled_by_live_keys(repairing: &Repairing<'_>, database: &Breakdown) -> Strin
     let groups = database.resources.largest.iter().chain(&database.prefixes.largest);
     let largest = groups.sorted_by_key(|group| -group.live).take(NAMED_PREFIXES);
     format!(
-        "cannot make room, because live keys fill the database ({}): delete keys, or raise the quota; {}",
+        "cannot make room, because live keys fill the database ({}): raise the quota, or delete keys, which it notices within ten minutes; {}",
         largest.map(|group| format!("{} has {}", label(&group.name), bytes(group.live))).join(", "),
         repairing.by_a_person(RepairKind::Space)
     )
@@ -171,9 +174,10 @@ fn filled_by_live_keys(repairing: &Repairing<'_>, database: &Breakdown) -> Strin
 
 impl Examined {
     /// With `NOSPACE`, only deletes change the revision.
-    fn still_holds(&self, present: &Self, leader: &MemberDatabase) -> bool {
-        let has_grown = leader.percent(present.in_use - self.in_use) >= MIN_RELEASED_PERCENT;
-        let is_old = !is_within(EXAMINE_AFTER_SECONDS, self.at, present.at);
+    fn still_holds(&self, present: &Self, database: &MemberDatabase) -> bool {
+        let has_grown = database.percent(present.in_use - self.in_use) >= MIN_RELEASED_PERCENT;
+        let lasts = if self.obstacle.is_some() { EXAMINE_CROWDED_AFTER_SECONDS } else { EXAMINE_AFTER_SECONDS };
+        let is_old = !is_within(lasts, self.at, present.at);
         let may_have_deleted = present.revision != self.revision && (present.had_alarm || is_old);
         let is_recorded = |state: &Self| state.recorded.is_none_or(|recorded| recorded >= self.revision);
         let has_caught_up = !is_recorded(self) && is_recorded(present);

@@ -122,18 +122,18 @@ impl MemberHost<'_> {
     }
 
     fn finish(&self, repairing: &mut Repairing<'_>, mut unfinished: Unfinished) -> Result<Option<String>, Failure> {
-        let record = unfinished.clone();
-        let result = unfinished.replacement.run(&self.local, || self.record(repairing, record));
-        if let Some(stored) = &mut repairing.memory.repairs.unfinished {
-            stored.replacement.kept_in.clone_from(&unfinished.replacement.kept_in);
-        }
-        result.and_then(|()| self.complete(repairing, &unfinished)).map(Some)
+        let (cause, since) = (unfinished.cause, unfinished.since);
+        unfinished.replacement.run(&self.local, |replacement| {
+            self.record(repairing, Unfinished { replacement: replacement.clone(), cause, since })
+        })?;
+        self.complete(repairing, &unfinished).map(Some)
     }
 
     /// Stores a new replacement directly before its first change, so that a record shows who has stopped the member.
     fn record(&self, repairing: &mut Repairing<'_>, unfinished: Unfinished) -> Result<(), Failure> {
-        if repairing.memory.repairs.unfinished.is_some() {
-            return Ok(());
+        if let Some(stored) = &mut repairing.memory.repairs.unfinished {
+            *stored = unfinished;
+            return repairing.memory.write(repairing.settings, repairing.seen.now);
         }
         if !self.supervisor().is_wanted() {
             return Err(refused!(OtherRun; "it has just been stopped"));
@@ -173,7 +173,7 @@ impl MemberHost<'_> {
     fn complete(&self, repairing: &mut Repairing<'_>, unfinished: &Unfinished) -> Result<String, Failure> {
         let Unfinished { replacement, cause, .. } = unfinished;
         let kept_in = replacement.kept_in.as_ref().map_or_else(
-            || format!("a directory beside or in {}", self.member.own.data_dir.display()),
+            || format!("the directory whose name has {}, or unknown, and a time", hex(replacement.member_id)),
             |path| path.display().to_string(),
         );
         let alarm = match self.confirm(repairing) {

@@ -1,4 +1,4 @@
-//! Makes room within the quota: the leader's host compacts, each host defragments its own member, and the last one disarms `NOSPACE`.
+//! Makes room within the quota: the first host compacts, each host defragments its own member, and the last one disarms `NOSPACE`.
 //!
 //! No step needs a record, because the sizes show which one is next.
 
@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 
 /// For how long a host waits for its turn while the cluster has `NOSPACE`. The next run begins soon after that.
 const WAIT_FOR_TURN: Duration = Duration::from_secs(50);
-/// For how long it lets the leader's host compact first, so that its member is not defragmented twice.
+/// For how long it lets the first host compact first, so that its member is not defragmented twice.
 const WAIT_FOR_COMPACTION: Duration = Duration::from_secs(20);
 /// With `NOSPACE`, a turn has to last for this long, by when another member that has begun no longer answers.
 const POLL: Duration = Duration::from_secs(2);
@@ -51,6 +51,7 @@ pub(super) fn make(repairing: &mut Repairing<'_>, cluster: &ObservedCluster) -> 
         done: Vec::new(),
         has_compacted: false,
         is_finished: false,
+        awaits_member: false,
         obstacle: None,
     };
     match work.run(cluster) {
@@ -68,6 +69,8 @@ struct SpaceRepair<'a, 'b> {
     has_compacted: bool,
     /// Whether no step is left for any host.
     is_finished: bool,
+    /// Whether `NOSPACE` lasts until a member is back.
+    awaits_member: bool,
     obstacle: Option<String>,
 }
 
@@ -80,9 +83,11 @@ impl SpaceRepair<'_, '_> {
             let cluster = later.as_ref().unwrap_or(first);
             let space = ClusterSpace::of(cluster);
             self.is_finished = !space.has_alarm && space.fragmented().next().is_none();
+            // A member that is being defragmented does not answer either, but for less than a whole wait.
+            self.awaits_member = space.awaits_member() && self.taken.is_empty();
 
             let awaits_compaction = space.has_alarm
-                && space.crowded().is_some_and(|leader| !self.acts_for(&leader))
+                && space.crowded().is_some_and(|first| !self.acts_for(&first))
                 && waiting_since.elapsed() < WAIT_FOR_COMPACTION;
             let step = self.next(&space).filter(|step| !awaits_compaction && !self.taken.contains(step));
             let is_confirmed =
@@ -103,12 +108,12 @@ impl SpaceRepair<'_, '_> {
 
     fn compact(&mut self, cluster: &ObservedCluster) -> Result<bool, Failure> {
         let space = ClusterSpace::of(cluster);
-        let Some(leader) = space.crowded().filter(|leader| self.acts_for(leader)) else {
+        let Some(first) = space.crowded().filter(|first| self.acts_for(first)) else {
             self.repairing.memory.repairs.examined = None;
             return Ok(false);
         };
 
-        let outcome = compaction::make(self.repairing, cluster, &leader, space.has_alarm)?;
+        let outcome = compaction::make(self.repairing, cluster, &first, space.has_alarm)?;
         self.has_compacted = outcome.done.is_some();
         self.done.extend(outcome.done);
         self.obstacle = outcome.obstacle;
@@ -168,13 +173,15 @@ impl SpaceRepair<'_, '_> {
 
     /// One message stands for the steps of all hosts: that of the compaction or, without one, of the last step.
     fn report(self, before: &ClusterSpace) -> Option<String> {
-        self.repairing.note_obstacle(Space, self.obstacle);
+        let tells_wait = self.awaits_member && before.first().is_some_and(|first| self.acts_for(first));
+        let wait = "cannot end NOSPACE, because it defragments only while all members serve, with one release: bring the others back";
+        self.repairing.note_obstacle(Space, self.obstacle.or_else(|| tells_wait.then(|| wait.to_owned())));
         if self.done.is_empty() {
             return None;
         }
         let fullest = before.databases.iter().map(|database| database.percent(database.size)).max().unwrap_or(0);
         let cause = if before.has_alarm {
-            "the cluster had the alarm NOSPACE".to_owned()
+            "a database had reached its quota".to_owned()
         } else {
             format!("a database had {fullest} % of its quota")
         };
@@ -185,7 +192,7 @@ impl SpaceRepair<'_, '_> {
         } else {
             self.is_finished && self.repairing.recent(Space, SAME_REPAIR_SECONDS).is_none()
         };
-        let is_told = self.has_compacted || is_last;
+        let is_told = self.has_compacted && !self.awaits_member || is_last;
         self.repairing.note_completion(Space, &message);
         if !is_told {
             (self.repairing.settings.log)(&message);

@@ -70,11 +70,21 @@ impl ClusterSpace {
         self.has_alarm || self.databases.iter().any(|database| database.percent(database.size) >= NEAR_PERCENT)
     }
 
-    /// The leader's database with the smallest quota of all, if its data is near that.
+    /// The database whose host compacts, and tells what keeps the cluster full. Not the leader's, because a defragmentation moves that.
+    pub(super) fn first(&self) -> Option<&MemberDatabase> {
+        self.databases.iter().min_by_key(|database| &database.name)
+    }
+
+    /// The first database with the smallest quota of all, if its data is near that.
     pub(super) fn crowded(&self) -> Option<MemberDatabase> {
         let quota = self.databases.iter().map(|database| database.quota).min()?;
-        let leader = MemberDatabase { quota, ..self.databases.last().filter(|database| database.leads)?.clone() };
-        (leader.percent(leader.in_use) >= NEAR_PERCENT).then_some(leader)
+        let first = MemberDatabase { quota, ..self.first()?.clone() };
+        (first.percent(first.in_use) >= NEAR_PERCENT).then_some(first)
+    }
+
+    /// Whether `NOSPACE` has to last until a member is back.
+    pub(super) fn awaits_member(&self) -> bool {
+        self.has_alarm && !self.is_complete
     }
 
     /// The databases that need a defragmentation, in their order.

@@ -47,6 +47,10 @@ pub(super) struct Circumstances<'a> {
     pub is_excused: bool,
     /// Whether this host tells what cannot be claimed.
     pub is_first_host: bool,
+    /// Whether a voter is not in the member list, as during its replacement. What was found of it has not ended then.
+    pub lacks_voter: bool,
+    /// Whether the host that has this claim has left the cluster.
+    pub is_abandoned: &'a dyn Fn(&str) -> bool,
 }
 
 /// The findings that last, and those that have just ended, by the names of their claims.
@@ -105,7 +109,7 @@ impl Episodes {
     /// The findings that last, and that this host has told.
     pub(super) fn told(&self) -> Vec<ToldFinding> {
         let told = self.open.values().filter(|episode| episode.teller == Teller::ThisHost);
-        told.map(|episode| episode.finding.clone()).collect()
+        told.map(Episode::as_told).collect()
     }
 
     /// Follows the findings of a run. `hold` makes or renews a claim.
@@ -128,7 +132,7 @@ impl Episodes {
 
             let has_grown = circumstances.may_begin(episode.code) && episode.add(findings);
             if episode.teller == Teller::ThisHost && (has_grown || !was_told) {
-                changes.begun.push(episode.finding.clone());
+                changes.begun.push(episode.as_told());
             }
         }
         changes.begun.sort_by_key(|finding| finding.urgency);
@@ -138,7 +142,8 @@ impl Episodes {
     fn begin(&mut self, findings: &[Finding], circumstances: &Circumstances<'_>) {
         for finding in worst(findings).filter(|finding| circumstances.may_begin(finding.code)) {
             let name = format!("{}.{}", finding.code, finding.urgency).to_lowercase();
-            let is_flapping = self.ended_at.contains_key(&name);
+            // Each alarm stops all writes, and lasts until a repair.
+            let is_flapping = self.ended_at.contains_key(&name) && finding.code != Check::Alarms;
             self.open.entry(name).or_insert_with(|| Episode::new(finding, circumstances.sender, is_flapping));
         }
     }
@@ -146,7 +151,7 @@ impl Episodes {
     fn end(&mut self, findings: &[Finding], circumstances: &Circumstances<'_>) -> EpisodeChanges {
         let (now, mut changes) = (circumstances.now, EpisodeChanges::default());
         for (name, mut episode) in std::mem::take(&mut self.open) {
-            if circumstances.can_check(episode.code) {
+            if circumstances.may_end(episode.code) {
                 episode.gone_since = (!episode.is_among(findings)).then(|| episode.gone_since.unwrap_or(now));
             }
             if !episode.is_over(now) {
@@ -154,7 +159,8 @@ impl Episodes {
                 continue;
             }
 
-            if episode.teller == Teller::ThisHost {
+            if episode.teller == Teller::ThisHost || circumstances.is_first_host && (circumstances.is_abandoned)(&name)
+            {
                 changes.ended.push(ToldFinding {
                     message: format!("no longer true: {}", episode.headlines.values().join("; ")),
                     ..episode.finding
@@ -170,6 +176,10 @@ impl Episodes {
 impl Circumstances<'_> {
     fn can_check(&self, code: Check) -> bool {
         self.serves || !OF_SERVING_CLUSTER.contains(&code)
+    }
+
+    fn may_end(&self, code: Check) -> bool {
+        self.can_check(code) && !(self.lacks_voter && matches!(code, Check::Members | Check::Data))
     }
 
     fn may_begin(&self, code: Check) -> bool {
@@ -203,6 +213,20 @@ impl Episode {
         }
         self.finding.message = own.iter().map(|finding| &finding.message).join("\n");
         self.headlines.len() > known
+    }
+
+    fn as_told(&self) -> ToldFinding {
+        let present = &self.finding.message;
+        let message = match (self.is_flapping, self.gone_since) {
+            (false, _) => present.clone(),
+            (true, None) => {
+                format!("{present}\nThis has returned within an hour, so its end is told after an hour without it.")
+            }
+            (true, Some(_)) => {
+                format!("not true at the moment, but twice within an hour: {}", self.headlines.values().join("; "))
+            }
+        };
+        ToldFinding { message, ..self.finding.clone() }
     }
 
     /// A finding that has become worse has not ended.
@@ -268,6 +292,8 @@ mod tests {
         claims: RefCell<BTreeMap<String, usize>>,
         is_read_only: bool,
         is_excused: bool,
+        lacks_voter: bool,
+        removed: Option<usize>,
         minute: i64,
     }
 
@@ -295,6 +321,10 @@ mod tests {
                     accepts_claims: serves && !self.is_read_only,
                     is_excused,
                     is_first_host: host == 0,
+                    lacks_voter: self.lacks_voter,
+                    is_abandoned: &|name| {
+                        self.claims.borrow().get(name) == self.removed.as_ref() && self.removed.is_some()
+                    },
                 };
                 let changes = self.episodes[host].update(&findings, &circumstances, hold);
                 self.claims.borrow_mut().retain(|name, _| !changes.released.contains(name));
@@ -342,6 +372,33 @@ mod tests {
     }
 
     #[test]
+    fn the_first_host_tells_the_end_for_one_that_was_removed() {
+        let mut hosts = Hosts::default();
+        hosts.minute(&[2, 1, 0], &[DOWN]);
+        hosts.removed = Some(2);
+        assert_eq!(hosts.minute(&[1, 0], &[]), ["0 ends members"]);
+    }
+
+    #[test]
+    fn a_member_that_is_being_replaced_is_not_back() {
+        let mut hosts = Hosts::default();
+        hosts.minute(&[0], &[DOWN]);
+        hosts.lacks_voter = true;
+        assert_eq!(hosts.minute(&[0], &[]), NONE);
+        hosts.lacks_voter = false;
+        assert_eq!(hosts.minute(&[0], &[]), ["0 ends members"]);
+    }
+
+    #[test]
+    fn each_alarm_is_told() {
+        let mut hosts = Hosts::default();
+        for _ in 0..4 {
+            assert_eq!(hosts.minute(&[0], &[(Check::Alarms, Urgency::Critical)]), ["0 begins alarms"]);
+            assert_eq!(hosts.minute(&[0], &[]), ["0 ends alarms"]);
+        }
+    }
+
+    #[test]
     fn a_finding_that_gets_worse_is_told_again_and_has_not_ended() {
         let mut hosts = Hosts::default();
         hosts.minute(&[0], &[(Check::Disks, Urgency::Warning)]);
@@ -357,6 +414,8 @@ mod tests {
             accepts_claims: true,
             is_excused: false,
             is_first_host: true,
+            lacks_voter: false,
+            is_abandoned: &|_| false,
         };
         let mut episodes = Episodes::default();
         let mut begun = |messages: &[&str]| {

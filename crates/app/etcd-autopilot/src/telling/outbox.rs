@@ -19,7 +19,7 @@ const PROBLEM_AFTER_SECONDS: i64 = 50;
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Outboxes(BTreeMap<String, Outbox>);
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 struct Outbox {
     waiting: VecDeque<Notification>,
     failure: Option<Undelivered>,
@@ -35,7 +35,7 @@ pub(super) struct Undelivered {
 }
 
 impl Outboxes {
-    /// Gives each new receiver, as after its URL was corrected, the findings that were told before.
+    /// Gives each new receiver, as after its URL was corrected, the findings that last.
     pub(super) fn welcome(&mut self, webhooks: &[Webhook], lasting: &Notification) {
         for webhook in webhooks {
             let waiting = VecDeque::from_iter((!lasting.findings.is_empty()).then(|| lasting.clone()));
@@ -43,9 +43,10 @@ impl Outboxes {
         }
     }
 
+    /// Queues a message for the receivers that were welcomed.
     pub(super) fn add(&mut self, webhooks: &[Webhook], message: &Notification) {
         for webhook in webhooks {
-            let waiting = &mut self.0.entry(webhook.fingerprint()).or_default().waiting;
+            let Some(Outbox { waiting, .. }) = self.0.get_mut(&webhook.fingerprint()) else { continue };
             // The same receiver may be named twice.
             if waiting.back() != Some(message) {
                 waiting.push_back(message.clone());

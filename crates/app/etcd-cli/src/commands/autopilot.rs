@@ -10,7 +10,7 @@ use etcd_cluster::view::ClusterView;
 use etcd_errors::{Failure, refused};
 use etcd_facts::Job;
 use etcd_monitoring::notify::Receivers;
-use etcd_os::files::unread;
+use etcd_os::files::{create_directories, unread};
 use etcd_planner::health::Evidence;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -27,9 +27,9 @@ Examples:
   quorum-etcd autopilot --receivers /etc/etcd-receivers.yml --test
 
 It compacts, defragments and disarms NOSPACE when a database nears its quota, and deletes no key. It connects to all members \
-that the cluster lists. The file of --receivers has the variables etcd_notify and etcd_heartbeat_url, as YAML:
+that the cluster lists. The file of --receivers has the variables etcd_notify and etcd_heartbeat_url, as YAML. The other formats are json, slack and alertmanager.
 
-  etcd_notify: [{url: 'https://ntfy.example.org/TOPIC', format: ntfy}]      or json, slack, alertmanager
+  etcd_notify: [{url: 'https://ntfy.example.org/TOPIC', format: ntfy}]
   etcd_heartbeat_url: https://checks.example.org/ID
 
 It prints only what has begun, ended or was repaired. A cluster that is down is a message, and no failure.";
@@ -50,17 +50,18 @@ pub(crate) struct Autopilot {
     /// Repairs nothing
     #[arg(long)]
     observe: bool,
-    /// Only sends a test message to each receiver
+    /// Only sends a test message to each receiver, and does not call the heartbeat
     #[arg(long, requires = "receivers")]
     test: bool,
 }
 
 impl Autopilot {
     pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
-        let receivers = self.receivers.as_deref().map(read_receivers).transpose()?.unwrap_or_default();
+        let receivers = self.receivers.as_deref().map(read_receivers).transpose().map(Option::unwrap_or_default);
         let host = Path::new("/proc/sys/kernel/hostname");
         let sender = std::fs::read_to_string(host).map_err(|error| unread(host, error))?.trim().to_owned();
         if self.test {
+            let receivers = receivers?;
             receivers.test(&self.name, &sender)?;
             return run
                 .output
@@ -86,6 +87,12 @@ impl Autopilot {
             machine::add(evidence, given, false);
         };
         let state_dir = std::path::absolute(&self.state_dir).map_err(|error| unread(&self.state_dir, error))?;
+        create_directories(&state_dir, 0o700).map_err(|error| {
+            Failure::invalid_option(format!(
+                "cannot create {} ({error}): name another --state-dir",
+                state_dir.display()
+            ))
+        })?;
         let findings = etcd_autopilot::run(&AutopilotSettings {
             cluster: self.name.clone(),
             sender,
@@ -95,20 +102,22 @@ impl Autopilot {
             hash_interval: HASH_INTERVAL,
             snapshot_dir: state_dir.join("compacted"),
             state_dir,
-            receivers,
-            status_command: Some(format!("{} status", crate::NAME)),
+            receivers: receivers.clone().unwrap_or_default(),
             log: &|line| run.output.say(line),
         })?;
+        // A mistake in that file holds up no repair.
+        receivers?;
         run.output.result(json!({ "findings": findings }), [])
     }
 }
 
-/// The parser's message is left out, because it may quote a URL.
 fn read_receivers(path: &Path) -> Result<Receivers, Failure> {
-    let text = std::fs::read_to_string(path).map_err(|error| unread(path, error))?;
+    let bytes = std::fs::read(path).map_err(|error| unread(path, error))?;
     let name = path.display();
-    let variables = etcd_config::file::parse(&text).map_err(|_| {
-        Failure::invalid_option(format!("{name} is no mapping in YAML: quorum-etcd autopilot --help has an example"))
+    let text =
+        str::from_utf8(&bytes).map_err(|_| Failure::invalid_option(format!("{name} is not in UTF-8: save it so")))?;
+    let variables = etcd_config::file::parse(text).map_err(|error| {
+        Failure::invalid_option(format!("{name} is invalid ({error}): quorum-etcd autopilot --help has an example"))
     })?;
 
     let variables = Value::from(variables);

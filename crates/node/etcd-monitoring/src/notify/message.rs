@@ -59,7 +59,7 @@ impl Notification {
     /// The message that shows whether a receiver works.
     #[must_use]
     pub fn test(cluster: &str, sender: &str) -> Self {
-        let message = "this is a test, and nothing is wrong".to_owned();
+        let message = "this is a test, which says nothing about the cluster".to_owned();
         let finding = ToldFinding { code: "test".into(), urgency: Urgency::Note, member: None, message };
         Self::new(MessageEvent::Test, cluster, sender, vec![finding])
     }

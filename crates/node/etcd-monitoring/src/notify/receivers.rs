@@ -33,7 +33,9 @@ impl Webhook {
     fn read(item: &Value) -> Result<Self, String> {
         let fields = item.as_object().ok_or("is no mapping: write it as {url: URL, format: FORMAT}")?;
         if fields.keys().any(|key| key != "url" && key != "format") {
-            return Err("has other keys than url and format: remove them".into());
+            return Err(
+                "has other keys than url and format: write it as {url: URL, format: FORMAT}, with the spaces".into()
+            );
         }
         let format = item["format"].as_str().and_then(|format| format.trim().to_lowercase().parse().ok());
         let format = format.ok_or_else(|| format!("needs a format: {}", MessageFormat::VARIANTS.join(", ")))?;

@@ -72,11 +72,12 @@ impl MemberReplacement {
         view.member(self.member_id).is_some()
     }
 
-    /// Takes the steps that remain, and holds the cluster's lock meanwhile. `before_change` follows the last check, and may refuse.
+    /// Takes the steps that remain, and holds the cluster's lock meanwhile. `store` gets this replacement after the last check, when it
+    /// may refuse, and again once the data is renamed.
     pub fn run(
         &mut self,
         local: &LocalMember,
-        before_change: impl FnOnce() -> Result<(), Failure>,
+        mut store: impl FnMut(&Self) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
         let supervisor = etcd_host::supervisor::of_data(&local.data_dir);
         let mut session = local.session()?;
@@ -100,13 +101,15 @@ impl MemberReplacement {
             block_on(Box::pin(leader::hand_over(&session, &view, member.id)))?;
         }
         lock.as_ref().map_or(Ok(()), Lock::check_lease)?;
-        before_change()?;
+        store(self)?;
 
         block_on(supervisor.stop(Exit::Rolling))?;
         supervisor.stop_local_clients()?;
         supervisor.reset_failure()?;
         if !has_new_data {
-            self.get_new_data(local, &session, listed, supervisor.as_ref())?;
+            self.give_up_data(local, &session, listed)?;
+            store(self)?;
+            self.get_new_data(local, &session, supervisor.as_ref())?;
             self.shrink(local, &view, supervisor.as_ref())?;
         }
 
@@ -132,12 +135,11 @@ impl MemberReplacement {
         Ok(())
     }
 
-    fn get_new_data(
+    fn give_up_data(
         &mut self,
         local: &LocalMember,
         session: &Session,
         listed: Option<&MemberView>,
-        supervisor: &dyn Supervisor,
     ) -> Result<(), Failure> {
         // A learner that has never started can still be used.
         if let Some(member) = listed.filter(|member| member.id == self.member_id || !member.name.is_empty()) {
@@ -145,7 +147,10 @@ impl MemberReplacement {
         }
         let moved_to = data::rename(&local.data_dir, local.wal_dir.as_deref(), self.cluster_id)?;
         self.kept_in = self.kept_in.take().or(moved_to);
+        Ok(())
+    }
 
+    fn get_new_data(&self, local: &LocalMember, session: &Session, supervisor: &dyn Supervisor) -> Result<(), Failure> {
         for directory in [&local.data_dir].into_iter().chain(&local.wal_dir) {
             disk::make_dir(directory, 0o700)?;
             chown(directory, Some(self.owner.0), Some(self.owner.1)).map_err(|error| unwritten(directory, error))?;

@@ -195,6 +195,31 @@ fn nothing_is_defragmented_while_a_member_is_down_and_a_dead_receiver_is_told_la
 }
 
 #[test]
+fn the_others_are_asked_while_the_only_endpoint_is_down_and_no_second_cluster_shares_the_memory() {
+    let mut site = Site::new(Version::Debian, 3);
+    let down = site.cluster.member(site.cluster.follower());
+    site.shell.variables = vec![("ETCDCTL_ENDPOINTS", down.client_url())];
+    assert_eq!(site.events(), NONE);
+    down.kill();
+    assert_eq!(site.events(), ["firing quorum members"]);
+
+    let second = Cluster::start(Version::Debian, 1, Options::default());
+    site.shell.variables = vec![("ETCDCTL_ENDPOINTS", second.member(0).client_url())];
+    site.shell.refuses(RUN, "belongs to another cluster");
+}
+
+#[test]
+fn nospace_is_not_called_repaired_while_a_member_is_down() {
+    let site = Site::new(Version::Debian, 3);
+    site.write("/hot", 120);
+    site.cluster.member(site.cluster.follower()).kill();
+
+    let messages = site.minute();
+    assert!(messages.iter().all(|(event, _)| event.starts_with("firing")), "{messages:?}");
+    assert!(messages.iter().any(|(_, text)| text.contains("cannot end NOSPACE")) && site.has_alarm(), "{messages:?}");
+}
+
+#[test]
 fn a_member_that_differs_is_told_and_not_replaced() {
     let site = Site::new(Version::Debian, 3);
     site.shell.ok("etcdctl put /a sound-value");
@@ -255,9 +280,12 @@ fn with_wrong_clock(member_url: &str) -> String {
 fn a_member_with_a_wrong_clock_is_told_once_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let mut site = Site::new(version, 3);
-        let mut endpoints = site.cluster.endpoints();
-        endpoints[1] = with_wrong_clock(&endpoints[1]);
-        site.shell.variables = vec![("ETCDCTL_ENDPOINTS", endpoints.join(","))];
+        let member = site.cluster.member(1);
+        let url = with_wrong_clock(&member.client_url());
+        member.configure("advertise-client-urls", &url);
+        member.restart();
+        site.cluster.wait_healthy();
+        site.shell.variables = vec![("ETCDCTL_ENDPOINTS", url)];
 
         let messages = site.minute();
         assert!(
