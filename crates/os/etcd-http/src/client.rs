@@ -2,6 +2,7 @@
 
 use hyper::ext::ReasonPhrase;
 use reqwest::Version;
+use reqwest::header::HeaderMap;
 use reqwest::redirect::Policy;
 use rustls::{ClientConfig, RootCertStore};
 use std::io::{Error, ErrorKind, Result};
@@ -32,6 +33,8 @@ pub struct Response {
     pub status: u16,
     /// Such as `HTTP/1.0 503 Service Unavailable`.
     pub status_line: String,
+    /// The headers.
+    pub headers: HeaderMap,
     /// As much of the body as has arrived.
     pub body: Vec<u8>,
     /// Whether the body has ended properly. Some servers keep the connection open, or close it without ending TLS.
@@ -68,7 +71,14 @@ impl HttpClient {
                 end => break matches!(end, Ok(Ok(None))),
             }
         };
-        Ok(Response { is_ok: status == 200, status, status_line, body, is_complete })
+        Ok(Response {
+            is_ok: status == 200,
+            status,
+            status_line,
+            headers: response.headers().clone(),
+            body,
+            is_complete,
+        })
     }
 
     fn build(&self) -> Result<reqwest::Client> {

@@ -171,9 +171,28 @@ impl SpaceRepair<'_, '_> {
         Ok(())
     }
 
-    /// One message stands for the steps of all hosts: that of the compaction or, without one, of the last step.
+    fn is_first(&self, space: &ClusterSpace) -> bool {
+        space.first().is_some_and(|first| self.acts_for(first))
+    }
+
+    /// One message stands for the steps of all hosts: that of the compaction, if there is one.
+    fn tells(&self, before: &ClusterSpace) -> bool {
+        let is_new = self.repairing.recent(Space, SAME_REPAIR_SECONDS).is_none();
+        if !before.has_alarm {
+            return self.has_compacted || self.is_finished && is_new;
+        }
+        if self.is_first(before) {
+            let has_disarmed = self.taken.contains(&SpaceStep::Disarm);
+            return !self.awaits_member && (self.has_compacted || has_disarmed || is_new);
+        }
+        // After a compaction, the leader's host would be the last one.
+        let leads = before.databases.iter().any(|database| database.leads && self.acts_for(database));
+        self.taken.contains(&SpaceStep::Disarm) && !leads
+    }
+
     fn report(self, before: &ClusterSpace) -> Option<String> {
-        let tells_wait = self.awaits_member && before.first().is_some_and(|first| self.acts_for(first));
+        let is_told = self.tells(before);
+        let tells_wait = self.awaits_member && self.is_first(before);
         let wait = "cannot end NOSPACE, because it defragments only while all members serve, with one release: bring the others back";
         self.repairing.note_obstacle(Space, self.obstacle.or_else(|| tells_wait.then(|| wait.to_owned())));
         if self.done.is_empty() {
@@ -187,12 +206,6 @@ impl SpaceRepair<'_, '_> {
         };
         let message = format!("{}, because {cause}", self.done.join(", and "));
 
-        let is_last = if before.has_alarm {
-            self.taken.contains(&SpaceStep::Disarm)
-        } else {
-            self.is_finished && self.repairing.recent(Space, SAME_REPAIR_SECONDS).is_none()
-        };
-        let is_told = self.has_compacted && !self.awaits_member || is_last;
         self.repairing.note_completion(Space, &message);
         if !is_told {
             (self.repairing.settings.log)(&message);

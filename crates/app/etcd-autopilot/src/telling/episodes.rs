@@ -109,7 +109,7 @@ impl Episodes {
     /// The findings that last, and that this host has told.
     pub(super) fn told(&self) -> Vec<ToldFinding> {
         let told = self.open.values().filter(|episode| episode.teller == Teller::ThisHost);
-        told.map(Episode::as_told).collect()
+        told.map(Episode::as_told).sorted_by_key(|finding| finding.urgency).collect()
     }
 
     /// Follows the findings of a run. `hold` makes or renews a claim.

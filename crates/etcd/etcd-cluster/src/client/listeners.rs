@@ -11,7 +11,7 @@ use etcd_config::file;
 use etcd_facts::Object;
 use etcd_http::HttpClient;
 use etcd_http::address::{join, parts, same_url};
-use http::{Method, Request, Response};
+use http::{HeaderMap, Method, Request, Response};
 use http_body_util::{BodyExt, Full};
 use itertools::Itertools;
 use prost::bytes::Bytes;
@@ -68,17 +68,16 @@ impl Listeners {
         let path = (request.method() == Method::GET).then(|| request.uri().path().to_owned());
         if let (Some(path), Some(("unix", socket))) = (&path, socket::parts(&self.endpoint)) {
             let client = HttpClient { socket: Some(socket.into()), ..HttpClient::new(self.dial_timeout, PATIENCE) };
-            return Ok(Response::new(Body::new(Full::new(plain(&client, "http://localhost", path).await?))));
+            return plain(&client, "http://localhost", path).await;
         }
         if let Some(path) = path.as_ref().filter(|_| self.endpoint.starts_with("http://")) {
             // Without TLS, etcd takes all of HTTP/2 for gRPC.
             let client = HttpClient::new(self.dial_timeout, PATIENCE);
             let url = self.address.map_or_else(|| self.endpoint.clone(), |address| format!("http://{address}"));
-            let body = match plain(&client, &url, path).await {
-                Ok(body) => body,
-                Err(cause) => self.page(path).await.ok_or(cause)?,
+            return match plain(&client, &url, path).await {
+                Err(cause) => self.page(path).await.ok_or(cause),
+                page => page,
             };
-            return Ok(Response::new(Body::new(Full::new(body))));
         }
         let answer = channel.oneshot(request).await;
         let Some(path) = path else { return answer };
@@ -88,37 +87,47 @@ impl Listeners {
             Ok(answer) => return Ok(answer),
             Err(cause) => cause,
         };
-        let body = self.page(&path).await.ok_or(cause)?;
-        Ok(Response::new(Body::new(Full::new(body))))
+        self.page(&path).await.ok_or(cause)
     }
 
-    /// The body of a page. `None` if no listener answers.
-    async fn page(&self, path: &str) -> Option<Bytes> {
+    /// A page. `None` if no listener answers.
+    async fn page(&self, path: &str) -> Option<Response<Body>> {
         let read = |path: &PathBuf| file::parse(&std::fs::read_to_string(path).ok()?).ok();
         let configs = self.session.config_files.iter().filter_map(read);
         for url in configs.flat_map(|config| urls_for(&self.endpoint, &config)).dedup().collect_vec() {
-            if let Ok(body) = self.get(&url, path).await {
-                return Some(body);
+            if let Ok(page) = self.get(&url, path).await {
+                return Some(page);
             }
         }
         None
     }
 
-    async fn get(&self, url: &str, path: &str) -> Result<Bytes, BoxError> {
+    async fn get(&self, url: &str, path: &str) -> Result<Response<Body>, BoxError> {
         let Some(tls) = self.session.tls.as_ref().filter(|_| url.starts_with("https://")) else {
             return plain(&HttpClient::new(self.dial_timeout / SHARE, self.dial_timeout), url, path).await;
         };
         let connected = transport::open(url, None, Some(tls.config.clone()?));
         let channel = tokio::time::timeout(self.dial_timeout / SHARE, connected).await??;
         let answer = channel.oneshot(Request::get(format!("{url}{path}")).body(Body::empty())?).await?;
-        Ok(answer.into_body().collect().await?.to_bytes())
+        let (head, body) = answer.into_parts();
+        Ok(whole(head.headers, body.collect().await?.to_bytes()))
     }
 }
 
-/// The body of a page, over HTTP/1.
-async fn plain(client: &HttpClient, url: &str, path: &str) -> Result<Bytes, BoxError> {
+fn whole(headers: HeaderMap, body: Bytes) -> Response<Body> {
+    let mut page = Response::new(Body::new(Full::new(body)));
+    *page.headers_mut() = headers;
+    page
+}
+
+/// A page, over HTTP/1.
+async fn plain(client: &HttpClient, url: &str, path: &str) -> Result<Response<Body>, BoxError> {
     let response = client.get(&format!("{url}{path}")).await?;
-    if response.is_complete { Ok(response.body.into()) } else { Err("the body is incomplete".into()) }
+    if response.is_complete {
+        Ok(whole(response.headers, response.body.into()))
+    } else {
+        Err("the body is incomplete".into())
+    }
 }
 
 /// The HTTP URLs of the member with this client URL, according to the configuration of this host's member.
