@@ -54,7 +54,7 @@ pub(super) fn make(repairing: &mut Repairing<'_>, cluster: &ObservedCluster) -> 
 
     let result = match repairing.memory.repairs.unfinished.clone() {
         Some(unfinished) => host.resume(repairing, unfinished),
-        None => host.begin(repairing),
+        None => host.begin(repairing, cluster.locked_for.is_some()),
     };
     result.unwrap_or_else(|failure| {
         repairing.note_failure(Replacement, "replace its member", &failure);
@@ -71,13 +71,13 @@ struct MemberHost<'a> {
 }
 
 impl MemberHost<'_> {
-    fn begin(&self, repairing: &mut Repairing<'_>) -> Result<Option<String>, Failure> {
+    fn begin(&self, repairing: &mut Repairing<'_>, is_locked_by_others: bool) -> Result<Option<String>, Failure> {
         let Some((own, cause)) = self.own_member().and_then(|own| Some((own, self.cause(repairing, own)?))) else {
             repairing.note_no_need(Replacement);
             self.disarm_late(repairing);
             return Ok(None);
         };
-        let Some(_permit) = repairing.permit(Replacement).filter(|_| self.cluster.locked_for.is_none()) else {
+        let Some(_permit) = repairing.permit(Replacement).filter(|_| !is_locked_by_others) else {
             return Ok(None);
         };
 
@@ -105,7 +105,8 @@ impl MemberHost<'_> {
         let is_overtaken = self.supervisor().is_wanted() || repairing.has_had_task_since(unfinished.since);
         if replacement.cluster_id != view.id || self.is_disabled() || replacement.has_old_member(view) && is_overtaken {
             repairing.memory.repairs.unfinished = None;
-            return self.begin(repairing);
+            // The lock of the run that was killed outlasts it, and the replacement waits for that.
+            return self.begin(repairing, false);
         }
         if replacement.is_done(view) {
             return self.complete(repairing, &unfinished).map(Some);

@@ -109,9 +109,10 @@ impl MemberReplacement {
         if !has_new_data {
             self.give_up_data(local, &session, listed)?;
             store(self)?;
-            self.get_new_data(local, &session, supervisor.as_ref())?;
-            self.shrink(local, &view, supervisor.as_ref())?;
         }
+        // Also with new data, because a kill may have left that incomplete, or too large.
+        self.get_new_data(local, &session, supervisor.as_ref())?;
+        self.shrink(local, &view, supervisor.as_ref())?;
 
         start(local, supervisor.as_ref())?;
         block_on(Box::pin(self.rejoining(&local.session()?).promote()))
