@@ -68,7 +68,7 @@ ours() { printf '| %s | %s s | %s | | |\n' "$1" "$2" "$(ratio "$2" "$3")"; }
 become_client() {
     local file
     for file in ca.crt server.crt server.key; do
-        testbed/hosts exec $bed etcd-1 cat "/etc/etcd/$file" >"$scratch/$file"
+        testbed/hosts exec "$bed" etcd-1 cat "/etc/etcd/$file" >"$scratch/$file"
     done
     address=$(ansible-inventory -i "$inventory" --list | python3 -c 'import json, sys; print(json.load(sys.stdin)["etcd"]["hosts"][0])')
 }
