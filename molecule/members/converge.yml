@@ -5,7 +5,7 @@
   vars:
     writer: [etcd-1]
     # What changes on hosts that are members already. Their processes do not.
-    refreshed: [' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/(etcd.conf|backup.json) ', ' file /etc/profile.d/etcdctl.sh ']
+    refreshed: [' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/(etcd.conf|backup.json|autopilot.json) ', ' file /etc/profile.d/etcdctl.sh ']
   tasks:
     - name: Create a cluster of one
       ansible.builtin.include_tasks: ../shared/case.yml
