@@ -202,9 +202,9 @@ impl<'a> Round<'a> {
     }
 
     fn full_disk(&self) -> Result<Expected> {
-        self.site.on(self.victim, FILL_DISKS)?;
+        self.site.as_planned_work(self.victim, FILL_DISKS)?;
         self.two_minutes(&ALL)?;
-        self.site.on(self.victim, EMPTY_DISKS)?;
+        self.site.as_planned_work(self.victim, EMPTY_DISKS)?;
         Ok(Expected { told: &["disks"], perhaps: &[], repairs: 0..=0 })
     }
 }

@@ -71,6 +71,18 @@ impl<'a> Site<'a> {
         self.campaign.hosts(&["exec", &self.campaign.bed, &name(host), "bash", "-lec", script])
     }
 
+    /// Runs a script that restarts a member, as a run of Ansible would. On a busy machine, a timer would otherwise tell that outage.
+    pub(super) fn as_planned_work(&self, host: usize, script: &str) -> Result<()> {
+        let set_last_task = |time: &str| {
+            let touch = format!("touch --no-create --date={time} /var/lib/etcd-autopilot/tasks.lock");
+            ALL.into_iter().try_for_each(|host| self.on(host, &touch).map(drop))
+        };
+        set_last_task("now")?;
+        self.on(host, script)?;
+        self.await_members()?;
+        set_last_task("yesterday")
+    }
+
     /// A command of testbed/hosts for one host.
     pub(super) fn host(&self, command: &str, host: usize) -> Result<()> {
         self.campaign.hosts(&[command, &self.campaign.bed, &name(host)]).map(drop)
