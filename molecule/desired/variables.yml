@@ -38,7 +38,7 @@ walked:
   etcd_cert_names: {value: [etcd.example.invalid], finding: a new certificate}
   etcd_roles: {value: [{name: app, permissions: [{permission: read, key: /app/, prefix: true}]}], finding: "would change users, roles"}
   etcd_users: {value: [{name: app, password: App.Secret, roles: [app]}], finding: "would change users, roles"}
-  etcd_monitoring: {value: false, finding: the inventory turns it off}
+  etcd_monitoring: {value: false}
 
 # The scenario desired_members applies these, in this order. Beside `value` and `finding`, an entry has
 #
