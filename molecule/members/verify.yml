@@ -39,7 +39,8 @@
             kill_run $run
             etcdctl etcd-1 member list | grep -F '{{ unstarted }}'
           args: "{{ join + ['-e', 'etcd_learner=true'] }}"
-          leaves: "{{ elsewhere }}"
+          # The autopilots note who is meant to stay a learner.
+          leaves: "{{ elsewhere + ['/autopilot.json '] }}"
           alters: ["{{ unstarted }}", "{{ voter | replace('false', 'true') }}"]
 
         - name: A permanent learner stays a learner
@@ -52,7 +53,7 @@
         - name: Without etcd_learner, it is promoted
           args: "{{ join }}"
           # A learner does not answer etcdctl.
-          leaves: [' member [0-9a-f]+, ', '^etcd-5 (member|cluster|revision|authentication)']
+          leaves: [' member [0-9a-f]+, ', '^etcd-5 (member|cluster|revision|authentication)', '/autopilot.json ']
           alters: ["{{ voter }}"]
 
         - name: A run for all hosts changes nothing
