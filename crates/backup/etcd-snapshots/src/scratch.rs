@@ -5,8 +5,8 @@ use etcd_cluster::client::MemberClient;
 use etcd_cluster::snapshot::{Sink, TransferLimits, stream};
 use etcd_errors::Failure;
 use etcd_local::disk;
+use etcd_os::paced::{Paced, PacedTemporary};
 use etcd_os::progress;
-use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
 use tokio::time::Instant;
@@ -15,7 +15,7 @@ const WHAT: &str = "write a temporary snapshot";
 
 struct Scratch<'a> {
     directories: &'a [PathBuf],
-    file: Result<File, Failure>,
+    file: Result<PacedTemporary, Failure>,
     received: u64,
     size: u64,
 }
@@ -26,7 +26,7 @@ impl Sink for Scratch<'_> {
         for directory in self.directories {
             let room = disk::check_room(directory, size, "a temporary snapshot", "");
             self.file = room.and_then(|()| {
-                tempfile::tempfile_in(directory).map_err(|error| {
+                PacedTemporary::create_in(directory).map_err(|error| {
                     Failure::io(format_args!("{WHAT} in {}", directory.display()), error).at(directory)
                 })
             });
@@ -40,7 +40,7 @@ impl Sink for Scratch<'_> {
     fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
         self.received += bytes.len() as u64;
         progress::report("received", self.received, Some(self.size));
-        self.file.as_ref().map_err(Failure::clone)?.write_all(bytes).map_err(|error| Failure::io(WHAT, error))
+        Paced(self.file.as_ref().map_err(Failure::clone)?).write_all(bytes).map_err(|error| Failure::io(WHAT, error))
     }
 }
 
@@ -49,7 +49,7 @@ impl Sink for Scratch<'_> {
 /// # Errors
 ///
 /// Kind `io` if none has; those of the member.
-pub async fn save(client: &MemberClient, directories: &[PathBuf], deadline: Instant) -> Result<File, Failure> {
+pub async fn save(client: &MemberClient, directories: &[PathBuf], deadline: Instant) -> Result<PacedTemporary, Failure> {
     let mut scratch =
         Scratch { directories, file: Err(Failure::io(WHAT, "there is no directory for it")), received: 0, size: 0 };
     stream(client, TransferLimits { deadline, silence: SILENCE }, &mut scratch).await?;

@@ -53,13 +53,13 @@ impl ClusterSource<'_> {
     }
 
     fn save_current(&self, dest: &Path) -> Result<SavedSource, Failure> {
-        let mut file = block_on(async {
+        let file = block_on(async {
             let session = Session::new(self.connection)?;
             let client = session.connect_any().await?;
             Box::pin(scratch::save(&client, &[parent(dest).to_owned()], session.deadline())).await
         })?;
-        file.rewind().map_err(|error| unwritten(dest, error))?;
-        SavedSource::copy(NAME, file, dest)
+        (&*file).rewind().map_err(|error| unwritten(dest, error))?;
+        SavedSource::copy(NAME, &*file, dest)
     }
 
     async fn breakdown(&self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {

@@ -1,8 +1,10 @@
-//! Syncs a large file while it is written. A server on the same disk cannot sync its log while the disk takes the whole file at once.
+//! Writes and frees a large file in steps. A server on the same disk cannot sync its log while the disk takes, or discards, the whole file
+//! at once.
 
 use crate::files::{existing, open_unfollowed};
 use std::fs::File;
 use std::io::{self, Seek, Write};
+use std::ops::Deref;
 use std::path::Path;
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
@@ -28,6 +30,40 @@ impl Write for Paced<'_> {
 
     fn flush(&mut self) -> io::Result<()> {
         Ok(())
+    }
+}
+
+/// A large file without a name, which gives its space back in steps.
+#[derive(Debug)]
+pub struct PacedTemporary(File);
+
+impl PacedTemporary {
+    /// Creates an empty one in a directory.
+    pub fn create_in(directory: &Path) -> io::Result<Self> {
+        tempfile::tempfile_in(directory).map(Self)
+    }
+
+    fn shrink(&self) -> io::Result<()> {
+        for steps in (1..=self.0.metadata()?.len() / STEP).rev() {
+            self.0.set_len(steps * STEP)?;
+            self.0.sync_data()?;
+        }
+        Ok(())
+    }
+}
+
+impl Deref for PacedTemporary {
+    type Target = File;
+
+    fn deref(&self) -> &File {
+        &self.0
+    }
+}
+
+impl Drop for PacedTemporary {
+    fn drop(&mut self) {
+        // After an error, closing the file frees the rest.
+        let _ = self.shrink();
     }
 }
 
