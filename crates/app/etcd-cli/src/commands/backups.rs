@@ -54,11 +54,16 @@ impl ListBackups {
 
         // The exit code counts, also if nobody reads the table.
         unless_closed(run.output.result(json, all.lines))?;
-        self.max_age.map_or(Ok(()), |max_age| check_age(&backups.catalog(), max_age))
+        self.max_age.map_or(Ok(()), |max_age| check_age(backups.catalog(), max_age))
     }
 }
 
-fn check_age(catalog: &Catalog, max_age: Duration) -> Result<(), Failure> {
+fn check_age(mut catalog: Catalog, max_age: Duration) -> Result<(), Failure> {
+    // A copy to a full disk leaves an empty file with a fresh name.
+    for (_, index) in &mut catalog.indexes {
+        index.snapshots.retain(|snapshot| snapshot.size > 0);
+    }
+
     let last = catalog.most_recent()?.found;
     let age = clock::now().duration_since(last.taken);
     if age.is_negative() || age.unsigned_abs() <= max_age {

@@ -69,6 +69,9 @@ fn only_a_recent_backup_is_within_the_maximum_age() {
     shell.refuses(&format!("{check} -o json | true"), "and so 27h");
     shell.ok("quorum-etcd backups one");
 
+    shell.ok(r#"touch "$(ls one/* | sed -E "s/[0-9]{8}T[0-9]{6}Z/$(date --utc +%Y%m%dT%H%M%SZ)/")""#);
+    shell.refuses(check, "and so 27h");
+
     date_all("next year");
     shell.refuses(check, "dated in the future");
     shell.ok(&format!("quorum-etcd backup --to one; {check}"));
