@@ -63,6 +63,7 @@ sections:
       - metrics
       - thresholds
       - autopilot_rules
+      - rulebook
       - limits
       - benchmarks
       - comparison
