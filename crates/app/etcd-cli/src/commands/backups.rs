@@ -63,6 +63,11 @@ fn check_age(mut catalog: Catalog, max_age: Duration) -> Result<(), Failure> {
     for (_, index) in &mut catalog.indexes {
         index.snapshots.retain(|snapshot| snapshot.size > 0);
     }
+    if catalog.indexes.iter().all(|(_, index)| index.snapshots.is_empty() && index.timelines.is_empty()) {
+        return Err(
+            refused!(NoBackup; "all backups of cluster {} are empty files: check that their disk has room", catalog.name),
+        );
+    }
 
     let last = catalog.most_recent()?.found;
     let age = clock::now().duration_since(last.taken);

@@ -71,6 +71,8 @@ fn only_a_recent_backup_is_within_the_maximum_age() {
 
     shell.ok(r#"touch "$(ls one/* | sed -E "s/[0-9]{8}T[0-9]{6}Z/$(date --utc +%Y%m%dT%H%M%SZ)/")""#);
     shell.refuses(check, "and so 27h");
+    shell.ok("mkdir empty; find one -size 0 -exec mv {} empty ';'");
+    shell.refuses("quorum-etcd backups empty --max-age 26h", "are empty files");
 
     date_all("next year");
     shell.refuses(check, "dated in the future");
