@@ -9,10 +9,13 @@ use crate::keyspace::keys::{KeyDifference, named};
 use crate::keyspace::live::{LiveKeyspace, MAX_TXN_OPERATIONS, is_too_large};
 use crate::keyspace::room::{self, QuotaRemedy};
 use crate::view::ClusterView;
-use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
+use etcd_client::{
+    Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp, TxnOpResponse,
+    TxnResponse,
+};
 use etcd_errors::{Advice, Failure, Findings, Setting, listed, refusal, refused};
 use etcd_facts::key_names::shown;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// etcd's default allows 1.5 MiB in a request.
 const MAX_TXN_BYTES: usize = 512 << 10;
@@ -35,6 +38,15 @@ pub enum Unwritten {
     Conflicting,
     /// No member accepts a request of its size.
     TooLarge,
+}
+
+/// What has become of a transaction.
+enum Attempt {
+    Written,
+    /// Other clients have written these of its keys, at least one.
+    Conflicts(BTreeSet<Vec<u8>>),
+    /// It is not known which of its keys are the cause.
+    Rejected(Unwritten),
 }
 
 /// Changes for which a cluster has room.
@@ -80,16 +92,17 @@ impl<'a> KeyWriter<'a> {
     pub async fn write(&self) -> Result<UnwrittenKeys<'a>, Failure> {
         let all = self.all;
         let (mut left, mut written) = (UnwrittenKeys::default(), 0);
-        let mut pending = batches(all);
-        pending.reverse();
-        while let Some(batch) = pending.pop() {
-            match Box::pin(self.attempt(batch)).await.map_err(|failure| interrupted(failure, written, all.len()))? {
-                Ok(()) => written += batch.len(),
-                Err(_) if batch.len() > 1 => {
-                    let (first, second) = batch.split_at(batch.len() / 2);
-                    pending.extend([second, first]);
+        let mut pending = Vec::from_iter(batches(all).into_iter().rev().map(<[_]>::to_vec));
+        while let Some(mut batch) = pending.pop() {
+            match Box::pin(self.attempt(&batch)).await.map_err(|failure| interrupted(failure, written, all.len()))? {
+                Attempt::Written => written += batch.len(),
+                Attempt::Conflicts(keys) => {
+                    let conflicting = batch.extract_if(.., |change| keys.contains(change.key));
+                    left.extend(conflicting.map(|change| (change.key, Unwritten::Conflicting)));
+                    pending.extend((!batch.is_empty()).then_some(batch));
                 }
-                Err(reason) => left.extend(batch.iter().map(|change| (change.key, reason))),
+                Attempt::Rejected(_) if batch.len() > 1 => pending.extend([batch.split_off(batch.len() / 2), batch]),
+                Attempt::Rejected(reason) => left.extend(batch.iter().map(|change| (change.key, reason))),
             }
         }
         Ok(left)
@@ -114,7 +127,7 @@ impl<'a> KeyWriter<'a> {
         Ok(large[fitting..].iter().map(|change| (change.key, Unwritten::TooLarge)).collect())
     }
 
-    async fn attempt(&self, batch: &[&KeyDifference<'_>]) -> Result<Answer, Failure> {
+    async fn attempt(&self, batch: &[&KeyDifference<'_>]) -> Result<Attempt, Failure> {
         let client = self.live.client();
         self.check_room(batch.iter().map(|change| (PUT_COST + change.size()) as u64).sum()).await?;
         let unchanged =
@@ -123,12 +136,19 @@ impl<'a> KeyWriter<'a> {
             Some(then) => TxnOp::put(change.key, then.value.clone(), None),
             None => TxnOp::delete(change.key, None),
         });
-        let txn = Txn::new().when(unchanged.collect::<Vec<_>>()).and_then(writes.collect::<Vec<_>>());
+        // A single key may need all the room of a request.
+        let reads = batch.iter().filter(|_| batch.len() > 1);
+        let reads = reads.map(|change| TxnOp::get(change.key, Some(GetOptions::new().with_keys_only())));
+        let txn =
+            Txn::new().when(Vec::from_iter(unchanged)).and_then(Vec::from_iter(writes)).or_else(Vec::from_iter(reads));
+
         match (client.ask(WRITE, async |mut etcd| etcd.txn(txn.clone()).await).await?, batch) {
-            (Ok(answer), _) if answer.succeeded() => Ok(Ok(())),
-            (Ok(_), _) => Ok(Err(Unwritten::Conflicting)),
-            (Err(status), [change]) if is_too_large(status.message()) => Box::pin(self.without_condition(change)).await,
-            (Err(status), _) if is_too_large(status.message()) => Ok(Err(Unwritten::TooLarge)),
+            (Ok(answer), _) if answer.succeeded() => Ok(Attempt::Written),
+            (Ok(answer), _) => Ok(conflicts(batch, &answer)),
+            (Err(status), [change]) if is_too_large(status.message()) => Ok(Box::pin(self.without_condition(change))
+                .await?
+                .map_or_else(Attempt::Rejected, |()| Attempt::Written)),
+            (Err(status), _) if is_too_large(status.message()) => Ok(Attempt::Rejected(Unwritten::TooLarge)),
             (Err(status), _) => {
                 let keys = named(batch.iter().map(|change| change.key)).unwrap_or_default();
                 Err(client.refused(&format!("write {keys}"), &status))
@@ -184,11 +204,21 @@ pub fn too_large(keys: &[&KeyDifference<'_>], others: &str) -> Option<Failure> {
     Some(refused.suggesting(advice.command()).into())
 }
 
+/// Tells from the reads of a transaction that has failed which of its keys have changed.
+fn conflicts(batch: &[&KeyDifference<'_>], answer: &TxnResponse) -> Attempt {
+    let changed = batch.iter().zip(answer.op_responses()).filter(|(change, response)| {
+        matches!(response, TxnOpResponse::Get(read) if mod_revision(read.kvs().first()) != change.read_at())
+    });
+    let keys = BTreeSet::from_iter(changed.map(|(change, _)| change.key.to_vec()));
+    if keys.is_empty() { Attempt::Rejected(Unwritten::Conflicting) } else { Attempt::Conflicts(keys) }
+}
+
 fn batches<'a, 'b>(mut rest: &'a [&'a KeyDifference<'b>]) -> Vec<&'a [&'a KeyDifference<'b>]> {
     let mut batches = Vec::new();
     while !rest.is_empty() {
         let totals = rest.iter().take(MAX_TXN_OPERATIONS).scan(0, |bytes, change| {
-            *bytes += change.key.len() + change.size();
+            // The condition and the read have the key too.
+            *bytes += 2 * change.key.len() + change.size();
             Some(*bytes)
         });
         let (batch, later) = rest.split_at(totals.take_while(|bytes| *bytes <= MAX_TXN_BYTES).count().max(1));
