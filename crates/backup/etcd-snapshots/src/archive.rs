@@ -5,6 +5,7 @@
 /// The entries of a zip.
 mod zip;
 
+use crate::tar_entries::BoundedTar;
 use crate::unpacking::{Unpacking, too_large};
 use etcd_database::packing::{AGE, GZIP, PackedFormat, START, TAR, ZIP, ZSTD};
 use etcd_errors::{Failure, listed};
@@ -116,13 +117,13 @@ impl Search<'_, '_> {
     }
 
     fn search_tar(&mut self, input: Input<'_>, depth: usize) -> Result<(), Failure> {
-        let mut archive = tar::Archive::new(input.take(self.unpacking.max_size));
-        let searched = self.visit_all(&mut archive, depth);
-        self.is_too_large |= archive.into_inner().limit() == 0;
+        let mut input = input.take(self.unpacking.max_size);
+        let searched = self.visit_all(&mut BoundedTar::new(&mut input), depth);
+        self.is_too_large |= input.limit() == 0;
         searched
     }
 
-    fn visit_all(&mut self, archive: &mut tar::Archive<impl Read>, depth: usize) -> Result<(), Failure> {
+    fn visit_all(&mut self, archive: &mut BoundedTar<impl Read>, depth: usize) -> Result<(), Failure> {
         let unpacking = self.unpacking;
         for entry in archive.entries().map_err(|error| unpacking.unreadable(damaged(&error)))? {
             let entry = entry.map_err(|error| unpacking.unreadable(damaged(&error)))?;

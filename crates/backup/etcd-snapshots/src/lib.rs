@@ -25,6 +25,8 @@ pub mod scratch;
 pub mod server_keys;
 /// The results of the last backup and the last drill.
 pub mod status;
+/// Reads a tar in bounded memory.
+pub mod tar_entries;
 /// The path that a snapshot is written to.
 pub mod target;
 /// Makes a snapshot of a packed copy.

@@ -49,7 +49,11 @@ impl Sink for Scratch<'_> {
 /// # Errors
 ///
 /// Kind `io` if none has; those of the member.
-pub async fn save(client: &MemberClient, directories: &[PathBuf], deadline: Instant) -> Result<PacedTemporary, Failure> {
+pub async fn save(
+    client: &MemberClient,
+    directories: &[PathBuf],
+    deadline: Instant,
+) -> Result<PacedTemporary, Failure> {
     let mut scratch =
         Scratch { directories, file: Err(Failure::io(WHAT, "there is no directory for it")), received: 0, size: 0 };
     stream(client, TransferLimits { deadline, silence: SILENCE }, &mut scratch).await?;

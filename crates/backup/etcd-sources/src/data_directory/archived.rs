@@ -7,6 +7,7 @@ use crate::stored::Stored;
 use etcd_errors::{Failure, Setting, quoted, refused};
 use etcd_local::disk;
 use etcd_salvage::MemberFiles;
+use etcd_snapshots::tar_entries::BoundedTar;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Cursor, Read};
@@ -86,7 +87,7 @@ fn extract(
     let failed = |error| Failure::io(format_args!("unpack {address} into {}", place.display()), error).at(place);
     let (mut members, mut size) = (BTreeMap::new(), 0_u64);
 
-    for entry in tar::Archive::new(input).entries().map_err(failed)? {
+    for entry in BoundedTar::new(input).entries().map_err(failed)? {
         let mut entry = entry.map_err(failed)?;
         let (path, kind) = (entry.path().map_err(failed)?.into_owned(), entry.header().entry_type());
         let Some((member, file)) = file_of_member(&path).filter(|_| kind.is_file() || kind.is_gnu_sparse()) else {
