@@ -64,6 +64,7 @@ pub(crate) fn run(params: KeysOptions, context: &Context) -> Result<Outcome, Fai
         recorded,
         allowed: *allowed,
         show_values: *show_values,
+        encryption: &[],
         quota: *quota,
         quota_remedy: etcd_host::supervisor::applying_quota,
     };
@@ -85,7 +86,7 @@ impl KeysOptions {
     ) -> Box<dyn Source + 'a> {
         match path {
             Some(path) => Box::new(PlainSource::new(path, None, settings)),
-            None => Box::new(ClusterSource { connection: &self.connection, revision }),
+            None => Box::new(ClusterSource { connection: self.connection.clone(), revision }),
         }
     }
 }

@@ -32,7 +32,7 @@ pub(crate) fn run(params: UsageOptions, _: &Context) -> Result<Outcome, Failure>
     let settings = SourceSettings { without_hash: params.without_hash, ..SourceSettings::default() };
     let source: &mut dyn Source = match &params.path {
         Some(path) => &mut PlainSource::new(path, params.origin.as_deref(), &settings),
-        None => &mut ClusterSource { connection: &params.connection, revision: None },
+        None => &mut ClusterSource { connection: params.connection.clone(), revision: None },
     };
     Ok(Outcome::new(false).with("etcd", source.usage(top, &params.scratch_dir)?))
 }

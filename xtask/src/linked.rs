@@ -75,7 +75,7 @@ pub(crate) fn check() -> Result<()> {
         ensure!(has(name), "the list of linked crates lacks {name}");
     }
     // A macro, a compiler for build scripts, a library for tests, and one that a library for tests needs.
-    for name in ["serde_derive", "cc", "insta", "encoding_rs"] {
+    for name in ["serde_derive", "cc", "insta", "encoding_rs_io"] {
         ensure!(!has(name), "the list of linked crates has {name}, which the executable should not contain");
     }
     Ok(())

@@ -6,12 +6,14 @@ mod backups;
 mod diff;
 mod export;
 mod get;
+mod grep;
 mod history;
 mod ls;
 mod put_back;
 mod record;
 mod salvage;
 mod status;
+mod top;
 mod usage;
 mod verify;
 
@@ -30,7 +32,9 @@ pub(crate) enum Command {
     Status(status::Status),
     Ls(ls::Ls),
     Get(get::Get),
+    Grep(grep::Grep),
     Usage(usage::Usage),
+    Top(top::Top),
     Diff(diff::Diff),
     History(history::History),
     Backups(backups::ListBackups),
@@ -60,6 +64,8 @@ impl Command {
             Self::Verify(command) => return command.run(run),
             Self::Salvage(command) => return command.run(run),
             Self::Diff(command) => return command.run(run),
+            Self::Grep(command) => return command.run(run),
+            Self::Top(command) => command.run(run),
             Self::Ls(command) => command.run(run),
             Self::Get(command) => command.run(run),
             Self::Usage(command) => command.run(run),
@@ -78,7 +84,11 @@ impl Command {
 
     /// The exit code after a failure.
     pub(crate) fn failure_code(&self) -> u8 {
-        if matches!(self, Self::Diff(diff) if diff.exit_code) { 2 } else { 1 }
+        match self {
+            Self::Diff(diff) if diff.exit_code => 2,
+            Self::Grep(_) => 2,
+            _ => 1,
+        }
     }
 }
 

@@ -8,6 +8,10 @@ mod cluster;
 mod keys;
 /// Times, ages and revisions.
 mod moment;
+/// How to reach the cluster of `--from`.
+mod other_cluster;
+/// Which period is meant.
+mod period;
 /// Which source is meant.
 mod source;
 /// Where backups and recordings go.
@@ -21,24 +25,31 @@ pub(crate) use cluster::ClusterFlags;
 use etcd_cluster::connection::Connection;
 pub(crate) use keys::{KeyFlags, key_name};
 pub(crate) use moment::{Moment, duration};
+pub(crate) use other_cluster::OtherClusterFlags;
+pub(crate) use period::PeriodFlags;
 pub(crate) use source::{Side, SourceFlags, StateFlags};
 pub(crate) use target::TargetFlags;
 
 /// The call, as far as a suggested one repeats it. The environment repeats itself.
 pub(crate) fn repeated(name: String, matches: &ArgMatches, host: Option<&Connection>) -> Call {
     let matches = matches.subcommand().map_or(matches, |(_, own)| own);
-    let mut cluster = given::<ClusterFlags>(matches);
-    cluster.retain(|(flag, _)| flag != "--password" && flag != "--auth-jwt-token");
-    for user in cluster.iter_mut().filter(|(flag, _)| flag == "--user").filter_map(|(_, value)| value.as_mut()) {
-        user.truncate(user.find(':').unwrap_or(user.len()));
-    }
+    let cluster = without_passwords(given::<ClusterFlags>(matches));
 
     // etcdctl refuses a flag that its environment has too.
     let is_open = |id: &str| matches.value_source(id).is_none();
     let implied = implied(host.filter(|_| is_open("endpoints"))).into_iter().filter(|(id, _)| is_open(id));
     let implied = implied.map(|(id, value)| (format!("--{}", id.replace('_', "-")), Some(value)));
     let etcdctl = cluster.iter().cloned().chain(implied).collect();
-    Call { name, cluster, source: given::<SourceFlags>(matches), etcdctl }
+    Call { name, cluster, source: without_passwords(given::<SourceFlags>(matches)), etcdctl }
+}
+
+fn without_passwords(mut flags: Vec<(String, Option<String>)>) -> Vec<(String, Option<String>)> {
+    flags.retain(|(flag, _)| !["--password", "--from-password", "--auth-jwt-token"].contains(&flag.as_str()));
+    let users = flags.iter_mut().filter(|(flag, _)| flag == "--user" || flag == "--from-user");
+    for user in users.filter_map(|(_, value)| value.as_mut()) {
+        user.truncate(user.find(':').unwrap_or(user.len()));
+    }
+    flags
 }
 
 /// What etcdctl has to be told, by the names of the flags. Its own limit of 5 seconds is too short for a defragmentation.

@@ -9,6 +9,8 @@ mod backups;
 mod commands;
 /// The flags that several commands have.
 mod flags;
+/// The help of a command.
+mod help;
 /// What this machine knows about its etcd.
 mod host;
 /// Opens the source that the flags name.
@@ -25,7 +27,8 @@ mod run;
 mod scratch;
 
 use ansible_protocol::ModuleEntry;
-use clap::{CommandFactory, FromArgMatches, Parser};
+use clap::error::ErrorKind;
+use clap::{ArgAction, CommandFactory, FromArgMatches, Parser};
 use commands::Command;
 use etcd_errors::{Invocation, Obstacle};
 use flags::ClusterFlags;
@@ -41,6 +44,8 @@ const EXAMPLES: &str = "\
 Examples:
   quorum-etcd status --endpoints 10.0.0.1:2379      is it healthy?
   quorum-etcd ls /app/ --from snapshot.db           what does a snapshot have?
+  quorum-etcd top                                   who writes so much?
+  quorum-etcd grep -F 10.0.3.7                      where is this used?
   quorum-etcd history                               what was deleted, and how does it come back?
   quorum-etcd record --to s3://backups/etcd         keep every revision
   quorum-etcd salvage /var/lib/etcd rescued.db      etcd does not start, and there is no backup
@@ -62,6 +67,9 @@ struct Arguments {
     /// Shows each request, command and decision on standard error
     #[arg(short, long, global = true, display_order = 91)]
     verbose: bool,
+    /// Print help with the flags that commands share
+    #[arg(long = help::ALL, global = true, action = ArgAction::Help, display_order = 1000)]
+    _help_all: Option<bool>,
     #[command(flatten)]
     cluster: ClusterFlags,
 }
@@ -98,7 +106,10 @@ pub fn main(words: impl Iterator<Item = OsString>, modules: &'static [ModuleEntr
 
 fn usage(error: &clap::Error, words: &[OsString]) -> ExitCode {
     // Errors of a closed terminal are ignored.
-    let _ = error.print();
+    let _ = match help::brief(Arguments::command(), words).filter(|_| error.kind() == ErrorKind::DisplayHelp) {
+        Some(mut command) => command.print_help(),
+        None => error.print(),
+    };
     match error.exit_code() {
         0 => ExitCode::SUCCESS,
         // For Nagios, 2 would mean that the cluster is down.

@@ -1,10 +1,11 @@
 //! Opens the source that `--from` and `--at` name. Without them, that is the running cluster, and for its past this host's backups.
 
 use crate::backups::Backups;
-use crate::flags::SourceFlags;
+use crate::flags::{OtherClusterFlags, SourceFlags};
 use crate::run::Run;
 use crate::scratch::Scratch;
 use etcd_catalog::recording::RestorePoint;
+use etcd_cluster::connection::Connection;
 use etcd_errors::{Failure, quoted, refused};
 use etcd_facts::KeySelection;
 use etcd_facts::backup::Form;
@@ -12,7 +13,7 @@ use etcd_facts::location::Location;
 use etcd_os::files::{existing, unread};
 use etcd_salvage::MemberFiles;
 use etcd_sources::listing::KeyListing;
-use etcd_sources::{ClusterSource, KeyScope, SnapshotSource, Source, SourceSettings};
+use etcd_sources::{ClusterSource, DumpSource, KeyScope, SnapshotSource, Source, SourceSettings, definitions};
 use std::fs::{File, TryLockError};
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -24,6 +25,9 @@ pub(crate) enum Origin<'a> {
     /// A snapshot, or a data directory.
     Single(SnapshotSource),
     Backups(Box<Backups<'a>>),
+    /// Keys as JSON.
+    Dump(DumpSource),
+    OtherCluster(Box<Connection>),
 }
 
 /// A source at its moment.
@@ -32,11 +36,22 @@ pub(crate) struct Opened<'a> {
     pub(crate) name: String,
     /// Whether it is the running cluster itself.
     pub(crate) is_live: bool,
+    /// Whether it is a dump or another cluster, whose revisions need not be those of the running one.
+    pub(crate) is_foreign: bool,
     /// A directory for the temporary files of the source. A database on this machine seldom needs one.
     pub(crate) scratch: PathBuf,
 }
 
-impl Opened<'_> {
+impl<'a> Opened<'a> {
+    fn new(name: String, source: impl Source + 'a) -> Self {
+        Self { name, source: Box::new(source), is_live: false, is_foreign: false, scratch: Scratch::parent() }
+    }
+
+    /// The selection with the full name of a custom resource, by the definitions in this source.
+    pub(crate) fn resolve(&mut self, selection: KeySelection, flags: &SourceFlags) -> Result<KeySelection, Failure> {
+        definitions::resolve(selection, self.source.as_mut(), &flags.encryption()?, &self.scratch)
+    }
+
     /// The keys in a scope, without their values.
     pub(crate) fn listing(&mut self, scope: &KeyScope<'_>) -> Result<KeyListing, Failure> {
         KeyListing::read(self.source.as_mut(), scope, &self.scratch)
@@ -46,6 +61,9 @@ impl Opened<'_> {
 impl<'a> Origin<'a> {
     pub(crate) fn find(run: &'a Run, flags: &SourceFlags) -> Result<Self, Failure> {
         let Some(from) = &flags.from else { return Ok(Self::Cluster) };
+        if OtherClusterFlags::is_cluster(from) {
+            return Ok(Self::OtherCluster(run.connection_to(from, &flags.other_cluster)?.into()));
+        }
         let mut settings = settings(run, flags)?;
         if etcd_stores::kind_of(from).is_bucket() || from.contains(":/") && !Path::new(from).exists() {
             return Self::remote(run, flags, from, settings);
@@ -56,6 +74,10 @@ impl<'a> Origin<'a> {
         if !found.is_dir() && !found.is_file() {
             return Err(refused!(UnusablePath;
                 "{from} is no file and no directory: save the snapshot to a file, and name that"));
+        }
+        if found.is_file() && DumpSource::begins_with(&first_bytes(path)?) {
+            let content = std::fs::read(path).map_err(|error| unread(path, error))?;
+            return DumpSource::parse(from, &content, &flags.encryption()?).map(Self::Dump);
         }
         match database_in(path)? {
             None if found.is_dir() => {
@@ -114,20 +136,32 @@ impl<'a> Origin<'a> {
             (Self::Backups(backups), _) => backups.snapshot(target)?,
             (Self::Single(snapshot), RestorePoint::Time(_)) => return Err(without_times(&snapshot.name())),
             (Self::Single(snapshot), _) => snapshot.clone().at(target.revision()),
-            (Self::Cluster, RestorePoint::Time(_)) => return Err(without_times("a cluster")),
+            (Self::Dump(dump), RestorePoint::Latest) => {
+                return Ok(Opened { is_foreign: true, ..Opened::new(dump.name(), dump.clone()) });
+            }
+            (Self::Dump(dump), _) => {
+                return Err(Failure::invalid_option(format!("{} has only one state: name no moment", dump.name())));
+            }
+            (Self::Cluster | Self::OtherCluster(_), RestorePoint::Time(_)) => return Err(without_times("a cluster")),
+            (Self::OtherCluster(connection), _) => {
+                let name = format!("the cluster at {}", connection.endpoints.join(","));
+                run.output.working(format_args!("reading {name}"));
+                let source = ClusterSource { connection: (**connection).clone(), revision: target.revision() };
+                return Ok(Opened { is_foreign: true, ..Opened::new(name, source) });
+            }
             (Self::Cluster, _) => {
                 let revision = target.revision();
                 run.output.working("reading the cluster");
                 if let Some(connection) = run.serving()? {
-                    let (name, source) = ("the cluster".into(), Box::new(ClusterSource { connection, revision }));
-                    return Ok(Opened { name, source, is_live: true, scratch: Scratch::parent() });
+                    let source = ClusterSource { connection: connection.clone(), revision };
+                    return Ok(Opened { is_live: true, ..Opened::new("the cluster".into(), source) });
                 }
                 run.output.warn("no endpoint has a leader, so this is the data of the first one that answers: other members may have later writes");
-                ClusterSource { connection: run.connection()?, revision }.snapshot(run.scratch.path()?)?
+                ClusterSource { connection: run.connection()?.clone(), revision }.snapshot(run.scratch.path()?)?
             }
         };
         run.output.working(format_args!("reading {}", snapshot.name()));
-        Ok(Opened { name: snapshot.name(), source: Box::new(snapshot), is_live: false, scratch: Scratch::parent() })
+        Ok(Opened::new(snapshot.name(), snapshot))
     }
 }
 
@@ -144,11 +178,25 @@ pub(crate) fn open<'a>(run: &'a Run, flags: &SourceFlags, target: RestorePoint) 
     origin.at(run, target)
 }
 
+/// Like [`Opened::resolve`], for a command that reads its source otherwise. That is opened only if a definition is needed.
+pub(crate) fn resolve(
+    run: &Run,
+    flags: &SourceFlags,
+    target: RestorePoint,
+    selection: KeySelection,
+) -> Result<KeySelection, Failure> {
+    if definitions::undefined_object(&selection).is_none() {
+        return Ok(selection);
+    }
+    open(run, flags, target)?.resolve(selection, flags)
+}
+
 /// Whether the cluster can answer for a moment.
 fn is_live_at(run: &Run, target: RestorePoint) -> bool {
     let one = KeySelection { keys: vec!["/".into()], ..KeySelection::default() };
     let read = |revision| {
-        ClusterSource { connection: run.connection()?, revision }.keys(&KeyScope::new(&one)?, &Scratch::parent())
+        ClusterSource { connection: run.connection()?.clone(), revision }
+            .keys(&KeyScope::new(&one)?, &Scratch::parent())
     };
     match target {
         RestorePoint::Latest => true,
@@ -195,7 +243,8 @@ fn database_in(path: &Path) -> Result<Option<PathBuf>, Failure> {
 fn single(run: &Run, path: &Path, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {
     let name = path.to_string_lossy();
     let file = File::open(path).map_err(|error| unread(path, error))?;
-    if !is_plain(&file).map_err(|error| unread(path, error))? {
+    // A database begins with the number of its first page, 0. No packed form does.
+    if first_bytes(path)?.iter().take(8).any(|byte| *byte != 0) {
         return unpacked(run, &name, settings);
     }
     if let Err(TryLockError::WouldBlock) = file.try_lock_shared() {
@@ -212,11 +261,10 @@ fn single(run: &Run, path: &Path, settings: &SourceSettings) -> Result<SnapshotS
     source.snapshot(run.scratch.path()?)
 }
 
-/// A database begins with the number of its first page, 0. No packed form does.
-fn is_plain(file: &File) -> std::io::Result<bool> {
+fn first_bytes(path: &Path) -> Result<Vec<u8>, Failure> {
     let mut start = Vec::new();
-    file.take(8).read_to_end(&mut start)?;
-    Ok(start.iter().all(|byte| *byte == 0))
+    File::open(path).and_then(|file| file.take(64).read_to_end(&mut start)).map_err(|error| unread(path, error))?;
+    Ok(start)
 }
 
 fn unpacked(run: &Run, path: &str, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {

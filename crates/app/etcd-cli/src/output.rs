@@ -13,6 +13,7 @@ use etcd_facts::text::with_heading;
 use progress::ProgressLine;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
+use std::borrow::Cow;
 use std::cell::RefCell;
 use std::fmt::Display;
 use std::io::{self, BufWriter, IsTerminal, Stdout, Write};
@@ -37,7 +38,11 @@ pub(crate) struct Output {
 
 impl Output {
     pub(crate) fn new(format: Format) -> Self {
-        Self { format, stdout: RefCell::new(BufWriter::new(io::stdout())), progress: ProgressLine::new() }
+        Self {
+            format,
+            stdout: RefCell::new(BufWriter::with_capacity(1 << 16, io::stdout())),
+            progress: ProgressLine::new(),
+        }
     }
 
     pub(crate) fn is_json(&self) -> bool {
@@ -71,7 +76,7 @@ impl Output {
     }
 
     pub(crate) fn lines(&self, lines: impl IntoIterator<Item = impl AsRef<str>>) -> Result<(), Failure> {
-        lines.into_iter().try_for_each(|line| self.bytes(format!("{}\n", inert(line.as_ref())).as_bytes()))
+        lines.into_iter().try_for_each(|line| self.bytes((inert(line.as_ref()) + "\n").as_bytes()))
     }
 
     pub(crate) fn table(&self, heading: &[&str], rows: impl Iterator<Item = Vec<String>>) -> Result<(), Failure> {
@@ -150,16 +155,22 @@ fn acts(character: char) -> bool {
 }
 
 fn inert(bytes: impl AsRef<[u8]>) -> String {
-    escaped(bytes.as_ref(), |_, character| acts(character))
+    match str::from_utf8(bytes.as_ref()) {
+        Ok(text) if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) => text.to_owned(),
+        _ => escaped(bytes.as_ref(), |_, character| acts(character)),
+    }
 }
 
 /// JSON with the same meaning. serde_json escapes only the controls of ASCII.
-pub(crate) fn inert_json(text: &str) -> String {
+pub(crate) fn inert_json(text: &str) -> Cow<'_, str> {
+    if text.is_ascii() && !text.contains('\x7f') {
+        return text.into();
+    }
     let mut json = String::with_capacity(text.len());
     for character in text.chars() {
         if acts(character) { json += &format!("\\u{:04x}", u32::from(character)) } else { json.push(character) }
     }
-    json
+    json.into()
 }
 
 #[cfg(test)]
@@ -171,7 +182,7 @@ mod tests {
     #[test]
     fn no_control_character_is_left_and_json_keeps_its_meaning() {
         assert_eq!(inert(HOSTILE), r"é\x1b[2J\r\x7f\xc2\x9b\xe2\x80\xae");
-        let text = inert_json(&json!(HOSTILE).to_string());
+        let text = inert_json(&json!(HOSTILE).to_string()).into_owned();
         assert!(!text.contains(acts), "{text}");
         assert_eq!(serde_json::from_str::<String>(&text).unwrap(), HOSTILE);
     }

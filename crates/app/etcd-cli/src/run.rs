@@ -1,14 +1,14 @@
 //! What a command works with. Nothing is created or asked before a command needs it.
 
-use crate::flags::ClusterFlags;
+use crate::flags::{ClusterFlags, OtherClusterFlags};
 use crate::host::Host;
 use crate::output::{Format, Output};
 use crate::scratch::Scratch;
 use etcd_backup_program::Config;
 use etcd_cluster::connection::Connection;
-use etcd_errors::{Code, Failure};
+use etcd_errors::{Code, ErrorKind, Failure};
 use etcd_sources::ClusterSource;
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 use std::path::PathBuf;
 
 pub(crate) struct Run {
@@ -17,6 +17,8 @@ pub(crate) struct Run {
     pub(crate) flags: ClusterFlags,
     /// The data directory whose database is read.
     pub(crate) data_dir: OnceCell<PathBuf>,
+    /// Whether a source is another cluster.
+    has_other_cluster: Cell<bool>,
     host: Option<Host>,
     connection: OnceCell<Connection>,
     serving: OnceCell<Option<Connection>>,
@@ -29,6 +31,7 @@ impl Run {
             scratch: Scratch::default(),
             flags,
             data_dir: OnceCell::new(),
+            has_other_cluster: Cell::new(false),
             host,
             connection: OnceCell::new(),
             serving: OnceCell::new(),
@@ -37,6 +40,9 @@ impl Run {
 
     /// What follows the message of a failure.
     pub(crate) fn advice(&self, failure: &Failure) -> &'static str {
+        if self.has_other_cluster.get() && matches!(failure.kind, ErrorKind::Auth | ErrorKind::Tls) {
+            return "; for the cluster that is the source, the flags are --from-user, --from-cacert, --from-cert and --from-key";
+        }
         let is_damaged = self.data_dir.get().is_some() && failure.code == Some(Code::InvalidSnapshot);
         if is_damaged { "; the command salvage makes a snapshot of what is left" } else { self.scratch.advice(failure) }
     }
@@ -48,6 +54,12 @@ impl Run {
         }
         let connection = self.flags.connection(self.host.as_ref().map(|host| &host.connection))?;
         Ok(self.connection.get_or_init(|| connection))
+    }
+
+    /// How to reach a cluster that is a source.
+    pub(crate) fn connection_to(&self, urls: &str, flags: &OtherClusterFlags) -> Result<Connection, Failure> {
+        self.has_other_cluster.set(true);
+        self.flags.connection_to(urls, flags, self.host.as_ref().map(|host| &host.connection))
     }
 
     /// The connection for reading. `None` if no endpoint has a leader.

@@ -7,3 +7,4 @@ pub mod changes;
 pub mod page;
 pub mod status;
 pub mod usage;
+pub mod writes;

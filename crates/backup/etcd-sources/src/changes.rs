@@ -16,6 +16,8 @@ mod later;
 mod tally;
 /// Keys and values as text.
 mod text;
+/// The sums of the writes.
+mod writes;
 
 use crate::selector::Selector;
 pub use collector::{ChangeCollector, TimedRevision};
@@ -32,6 +34,7 @@ pub use events::EventCollector;
 use later::Later;
 use std::ops::ControlFlow;
 use std::path::Path;
+pub use writes::WriteCollector;
 
 /// Answers a query for the revisions that follow `after`, up to `last`. No segment between them may be missing.
 ///
@@ -62,6 +65,9 @@ pub fn scan(
     }
     if query.selection.until_revision.is_some() {
         return collect(recording, after, last, until, Later::new(Selector::new(&query.selection)?, after));
+    }
+    if query.counts_writes {
+        return collect(recording, after, last, until, WriteCollector::new(query)?);
     }
     if !query.is_for_deletions() {
         return collect(recording, after, last, until, events);

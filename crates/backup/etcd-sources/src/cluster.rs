@@ -6,7 +6,7 @@
 use crate::breakdown;
 use crate::scope::KeyScope;
 use crate::snapshot::SnapshotSource;
-use crate::source::{KeyVisitor, SavedSource, Source};
+use crate::source::{KeyVisitor, SavedSource, Source, ValueVisitor};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::keyspace::LiveKeyspace;
@@ -23,14 +23,14 @@ const NAME: &str = "the cluster";
 
 /// A cluster at one revision.
 #[derive(Debug)]
-pub struct ClusterSource<'a> {
+pub struct ClusterSource {
     /// How to reach it.
-    pub connection: &'a Connection,
+    pub connection: Connection,
     /// A revision that is not compacted yet. `None` for the current one, which a walk then fixes for later reads.
     pub revision: Option<i64>,
 }
 
-impl ClusterSource<'_> {
+impl ClusterSource {
     /// The connection with an endpoint first that has a leader. `None` if members answer, and none of them has one. They still send
     /// snapshots.
     ///
@@ -52,9 +52,20 @@ impl ClusterSource<'_> {
         Ok((!lacks_leader).then_some(ordered))
     }
 
+    fn visit_scope(&mut self, scope: &KeyScope<'_>, visit: &mut ValueVisitor<'_>) -> Result<i64, Failure> {
+        block_on(Box::pin(async {
+            let live = LiveKeyspace::connect(&self.connection).await?;
+            let revision = match self.revision {
+                Some(revision) => revision,
+                None => *self.revision.insert(live.revision(scope.first_key()).await?),
+            };
+            scope.visit(&live, revision, &mut |key, stored| visit(&key, stored)).await.map(|()| revision)
+        }))
+    }
+
     fn save_current(&self, dest: &Path) -> Result<SavedSource, Failure> {
         let file = block_on(async {
-            let session = Session::new(self.connection)?;
+            let session = Session::new(&self.connection)?;
             let client = session.connect_any().await?;
             Box::pin(scratch::save(&client, &[parent(dest).to_owned()], session.deadline())).await
         })?;
@@ -63,7 +74,7 @@ impl ClusterSource<'_> {
     }
 
     async fn breakdown(&self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
-        let session = Session::new(self.connection)?;
+        let session = Session::new(&self.connection)?;
         let client = session.connect_any().await?;
         let saved = Box::pin(scratch::save(&client, &[scratch.to_owned()], session.deadline())).await;
         let file = saved.map_err(|mut failure| {
@@ -84,7 +95,7 @@ impl ClusterSource<'_> {
     }
 }
 
-impl Source for ClusterSource<'_> {
+impl Source for ClusterSource {
     fn name(&self) -> String {
         self.revision.map_or_else(|| NAME.to_owned(), |revision| format!("revision {revision}"))
     }
@@ -98,14 +109,19 @@ impl Source for ClusterSource<'_> {
     }
 
     fn walk(&mut self, scope: &KeyScope<'_>, _scratch: &Path, visit: &mut KeyVisitor<'_>) -> Result<i64, Failure> {
-        block_on(Box::pin(async {
-            let live = LiveKeyspace::connect(self.connection).await?;
-            let revision = match self.revision {
-                Some(revision) => revision,
-                None => *self.revision.insert(live.revision(scope.first_key()).await?),
-            };
-            scope.visit(&live, revision, &mut |key, stored| visit(&key, Some(stored))).await.map(|()| revision)
-        }))
+        self.visit_scope(scope, &mut |key, stored| {
+            visit(key, Some(stored));
+            Ok(())
+        })
+    }
+
+    fn visit_keys(
+        &mut self,
+        scope: &KeyScope<'_>,
+        _scratch: &Path,
+        visit: &mut ValueVisitor<'_>,
+    ) -> Result<i64, Failure> {
+        self.visit_scope(scope, &mut |key, stored| if scope.selects(key) { visit(key, stored) } else { Ok(()) })
     }
 
     fn usage(&mut self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {

@@ -18,16 +18,24 @@ pub mod control_plane;
 mod control_state;
 /// The data directory of a stopped member, with its log.
 mod data_directory;
+/// The names of custom resources.
+pub mod definitions;
+/// Keys as JSON, in a file.
+mod dump;
 /// Tells a change from another one with the same revisions.
 pub mod fingerprint;
 /// What the stores have.
 mod index;
 /// The keys of a source without their values.
 pub mod listing;
+/// The objects of a namespace as files for kubectl.
+pub mod manifests;
 /// A namespace of Kubernetes.
 mod namespace;
 /// Chooses the kind of a source.
 mod open;
+/// Finds a pattern in keys and values.
+pub mod pattern;
 /// A snapshot file, or a data directory.
 mod plain;
 /// Puts keys back into a running cluster.
@@ -48,14 +56,17 @@ mod source;
 mod storage;
 /// A snapshot in a store.
 mod stored;
+/// The writes of a running cluster, as they happen.
+pub mod traffic;
 
 pub use cluster::ClusterSource;
 pub use data_directory::with_archived_log;
+pub use dump::DumpSource;
 pub use index::Search;
 pub use open::{open, open_carried};
 pub use plain::PlainSource;
 pub use scope::KeyScope;
 pub use settings::SourceSettings;
 pub use snapshot::SnapshotSource;
-pub use source::{KeyVisitor, Rebuild, SavedSource, Scan, Source};
+pub use source::{KeyVisitor, Rebuild, SavedSource, Scan, Source, ValueVisitor};
 pub use storage::SourceRequest;

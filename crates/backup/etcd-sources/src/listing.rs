@@ -82,30 +82,6 @@ impl KeyListing {
         Ok(Self { revision, keys: versions.into_iter().filter_map(|(key, entry)| Some((key, entry?))).collect() })
     }
 
-    fn get(&self, key: &[u8]) -> Option<&ListedKey> {
-        self.keys.binary_search_by(|(own, _)| (**own).cmp(key)).ok().map(|position| &self.keys[position].1)
-    }
-
-    /// Reads its source again, and passes on the value of each of its keys, in no order.
-    pub fn values(
-        &self,
-        source: &mut dyn Source,
-        scope: &KeyScope<'_>,
-        scratch: &Path,
-        mut visit: impl FnMut(&[u8], Stored) + Send,
-    ) -> Result<(), Failure> {
-        // One revision may put a key twice.
-        let is_listed = |key: &[u8], stored: &Stored| {
-            self.get(key).is_some_and(|entry| {
-                entry.mod_revision == stored.mod_revision && entry.digest == HASHER.hash_one(&stored.value)
-            })
-        };
-        let walked = source.walk(scope, scratch, &mut |key, stored| {
-            stored.filter(|stored| is_listed(key, stored)).into_iter().for_each(|stored| visit(key, stored));
-        });
-        walked.map(drop)
-    }
-
     /// The keys whose existence or value differs in a later listing, in their order.
     pub fn changes<'a>(&'a self, later: &'a Self) -> impl Iterator<Item = KeyChange<'a>> {
         self.keys.iter().merge_join_by(&later.keys, |(one, _), (other, _)| one.cmp(other)).filter_map(|pair| {

@@ -11,6 +11,7 @@ use etcd_database::{Stored, StoredKeys};
 use etcd_errors::{ErrorKind, Failure, Setting, listed, refused};
 use itertools::Itertools;
 pub(crate) use notes::of_strays;
+pub(crate) use order::FIRST;
 
 pub(crate) struct Namespace<'a> {
     roots: Roots,

@@ -15,6 +15,7 @@ use etcd_cluster::keyspace::{
 use etcd_database::StoredKeys;
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Changes;
+use etcd_facts::encryption::EncryptionKey;
 use report::Fates;
 pub use report::{Allowed, Fate, PutBackReport};
 use std::path::Path;
@@ -35,6 +36,8 @@ pub struct PutBack<'a> {
     pub allowed: Allowed,
     /// Whether the report has values.
     pub show_values: bool,
+    /// What decrypts the values in the report. They are written as they were stored.
+    pub encryption: &'a [EncryptionKey],
     /// The quota of members that report none.
     pub quota: u64,
     /// How a user applies a higher quota to these members.
@@ -159,7 +162,11 @@ impl PutBack<'_> {
             });
             let notes = notes.iter().map(|note| format!("NOTE: {note}"));
             let until = past.until.as_ref().map_or(0, |until| until.revision);
-            let lines = intro.iter().cloned().chain(fates.lines(is_predicted, self.show_values, until)).chain(notes);
+            let lines = intro
+                .iter()
+                .cloned()
+                .chain(fates.lines(is_predicted, self.show_values.then_some(self.encryption), until))
+                .chain(notes);
             fates.report(lines.collect(), is_predicted, &spared.doubt)
         };
         let writer = Box::pin(KeyWriter::check(&live, &due, self.quota, own_revision, self.quota_remedy)).await?;

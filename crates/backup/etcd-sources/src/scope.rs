@@ -47,7 +47,7 @@ impl<'a> KeyScope<'a> {
         &self,
         live: &LiveKeyspace,
         revision: i64,
-        visit: &mut impl FnMut(Vec<u8>, Stored),
+        visit: &mut impl FnMut(Vec<u8>, Stored) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
         let Selector { prefixes, keys, object, .. } = &self.selector;
         if self.namespace.is_none() && object.is_none() && keys.is_empty() {
@@ -56,8 +56,7 @@ impl<'a> KeyScope<'a> {
             }
             return Ok(());
         }
-        self.read(live, revision).await?.into_iter().for_each(|(key, stored)| visit(key, stored));
-        Ok(())
+        self.read(live, revision).await?.into_iter().try_for_each(|(key, stored)| visit(key, stored))
     }
 
     /// Its keys in the cluster at one revision; 0 stands for the current one.

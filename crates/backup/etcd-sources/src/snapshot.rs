@@ -1,12 +1,12 @@
 //! A database on this machine, which every source can become: at its last revision, or at an earlier one that it has not compacted.
 
 use crate::scope::KeyScope;
-use crate::source::{KeyVisitor, SavedSource, Scan, Source};
+use crate::source::{KeyVisitor, SavedSource, Scan, Source, ValueVisitor};
 use crate::{breakdown, changes};
 use etcd_database::draft::Draft;
 use etcd_database::{
     Census, DatabaseContents, Stored, StoredKeyValue, is_other_file, read_compacted, read_file, verify_as,
-    verify_changes, verify_with,
+    verify_changes, verify_with, walk_changes,
 };
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::Query;
@@ -142,6 +142,36 @@ impl Source for SnapshotSource {
             }
         })?;
         self.revision_in(&found.contents)
+    }
+
+    /// The first pass verifies the file, and finds the last change of each key.
+    fn visit_keys(
+        &mut self,
+        scope: &KeyScope<'_>,
+        _scratch: &Path,
+        visit: &mut ValueVisitor<'_>,
+    ) -> Result<i64, Failure> {
+        let last = self.revision.unwrap_or(i64::MAX);
+        let (mut positions, mut is_current) = (foldhash::HashMap::<Box<[u8]>, usize>::default(), Vec::new());
+        let found = verify_changes(&self.path, &self.name, self.without_hash, |revision, key, put| {
+            let counts = revision <= last && scope.selects(key);
+            if counts && let Some(earlier) = positions.insert(key.into(), is_current.len()) {
+                is_current[earlier] = false;
+            }
+            is_current.push(counts && put.is_some());
+        })?;
+        let revision = self.revision_in(&found.contents)?;
+        drop(positions);
+
+        let (mut is_current, mut visited) = (is_current.into_iter(), Ok(()));
+        read_file(&self.path, |file| {
+            walk_changes(file, |changed, key, put| {
+                if let (Some(true), Some(put), Ok(())) = (is_current.next(), put, &visited) {
+                    visited = visit(key, stored(put, changed));
+                }
+            })
+        })?;
+        visited.map(|()| revision)
     }
 
     fn usage(&mut self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {

@@ -37,6 +37,16 @@ pub trait Source {
         self.snapshot(scratch)?.walk(scope, scratch, visit)
     }
 
+    /// Passes on each selected key once, with its value, and returns its revision. Nothing of a damaged file is passed on.
+    fn visit_keys(
+        &mut self,
+        scope: &KeyScope<'_>,
+        scratch: &Path,
+        visit: &mut ValueVisitor<'_>,
+    ) -> Result<i64, Failure> {
+        self.snapshot(scratch)?.visit_keys(scope, scratch, visit)
+    }
+
     /// Its revision, and its keys within a scope.
     fn keys(&mut self, scope: &KeyScope<'_>, scratch: &Path) -> Result<(i64, StoredKeys), Failure> {
         let mut keys = StoredKeys::new();
@@ -65,6 +75,9 @@ pub trait Source {
 
 /// A callback for a key, and what it was given. `None` stands for a delete.
 pub type KeyVisitor<'v> = dyn FnMut(&[u8], Option<Stored>) + Send + 'v;
+
+/// A callback for a key that exists. Its failure ends the visit.
+pub type ValueVisitor<'v> = dyn FnMut(&[u8], Stored) -> Result<(), Failure> + 'v;
 
 /// The result of reading a part of a recording.
 #[derive(Debug)]

@@ -1,7 +1,9 @@
 //! What has happened to keys, according to a recording. Times are milliseconds since 1970.
 
 use crate::KeySelection;
+use crate::encryption::EncryptionKey;
 use crate::key_names::{bytes_of, exact, unescaped};
+use crate::writes::Writes;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,6 +35,12 @@ pub struct Query {
     pub limit: usize,
     /// Whether rows have values.
     pub show_values: bool,
+    /// What decrypts those values. It never leaves this process.
+    #[serde(skip)]
+    pub encryption: Vec<EncryptionKey>,
+    /// Whether it asks for the sums of the writes, instead of rows.
+    #[serde(skip)]
+    pub counts_writes: bool,
 }
 
 /// The result of a [`Query`].
@@ -52,6 +60,9 @@ pub struct Changes {
     /// The first and the last revision of each gap between those that were read.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gaps: Vec<[i64; 2]>,
+    /// The sums of the writes, on request.
+    #[serde(skip)]
+    pub writes: Writes,
 }
 
 /// All keys of a selection that some revisions have deleted.
@@ -198,7 +209,7 @@ impl Query {
     /// Whether it asks for the largest deletions.
     #[must_use]
     pub fn is_for_deletions(&self) -> bool {
-        self.selection.is_unset()
+        self.selection.is_unset() && !self.counts_writes
     }
 
     /// Those of the revisions after one and up to another that are in the period.
@@ -220,6 +231,7 @@ impl Changes {
     pub fn merge(parts: impl IntoIterator<Item = Self>, limit: usize) -> Self {
         let mut all = Self::default();
         for mut part in parts {
+            all.writes.add(std::mem::take(&mut part.writes));
             part.deletions.sort_by_key(|deletion| deletion.before);
             for earlier in all.deletions.iter_mut().filter(|earlier| earlier.is_open) {
                 if let Some(index) = part.deletions.iter().position(|later| earlier.is_continued_by(later)) {

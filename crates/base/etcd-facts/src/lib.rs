@@ -19,6 +19,8 @@ pub mod consumers;
 pub mod desired;
 /// The jobs that belong on a host.
 mod desired_jobs;
+/// The keys of an API server of Kubernetes.
+pub mod encryption;
 /// A value that was read, or the reason why it could not be.
 mod fact;
 /// Desired files and directories.
@@ -103,6 +105,8 @@ pub mod usage;
 mod value;
 /// The types of options and variables.
 mod variable_type;
+/// Who writes how much.
+pub mod writes;
 
 pub use cluster::{
     Alarm, AlarmKind, AuthState, ClusterClients, Contents, EndpointStatus, Hashes, KnownClient, Live, LiveLease,

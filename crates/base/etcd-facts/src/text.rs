@@ -13,11 +13,13 @@ pub fn columns(rows: &[Vec<String>]) -> Vec<String> {
     let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.chars().count()).max();
     let widths = Vec::from_iter((0..).map_while(width));
     let line = |row: &Vec<String>| {
-        let cells = row.iter().enumerate().map(|(column, cell)| {
-            let width = if column + 1 < row.len() { widths[column] } else { 0 };
-            format!("{cell:width$}")
-        });
-        cells.collect::<Vec<_>>().join("  ")
+        let Some((last, padded)) = row.split_last() else { return String::new() };
+        let mut line = String::with_capacity(row.iter().map(|cell| cell.len() + 8).sum());
+        for (cell, width) in padded.iter().zip(&widths) {
+            line += cell;
+            line.extend(std::iter::repeat_n(' ', width + 2 - cell.chars().count()));
+        }
+        line + last
     };
     rows.iter().map(line).collect()
 }

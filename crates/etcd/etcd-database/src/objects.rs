@@ -7,6 +7,10 @@
 mod decode;
 /// Compares two values.
 mod difference;
+/// An object as one line for each field.
+mod fields;
+/// An object as `kubectl apply` takes it.
+mod manifest;
 /// What a value is.
 mod object;
 /// The names and numbers of all fields.
@@ -18,3 +22,4 @@ mod wire;
 
 pub use difference::{difference, lines};
 pub use object::{DecodedObject, DecodedValue};
+pub use schema::is_built_in_resource;

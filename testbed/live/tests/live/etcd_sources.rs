@@ -40,7 +40,7 @@ fn all_kinds_give_the_same_keys() {
     let cluster = Cluster::start(Version::Debian, 1, Options::default());
     tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(write_and_record(&cluster));
     let connection =
-        &from_value(json!({ "endpoints": cluster.endpoints(), "timeout": 60, "dial_timeout": 10 })).unwrap();
+        from_value(json!({ "endpoints": cluster.endpoints(), "timeout": 60, "dial_timeout": 10 })).unwrap();
     has_the_keys(&mut etcd_sources::ClusterSource { connection, revision: None });
 
     let (dir, file) = (cluster.directory(), cluster.directory().join("file.db"));

@@ -8,6 +8,7 @@ use crate::run::Run;
 use clap::Args;
 use etcd_catalog::recording::RestorePoint;
 use etcd_cluster::claim;
+use etcd_database::kubernetes::encryption::decrypted;
 use etcd_errors::{Command, Failure, Playbook};
 use etcd_facts::KeySelection;
 use etcd_facts::key_names::shown;
@@ -23,6 +24,7 @@ Examples:
   quorum-etcd diff snapshot.db                      against the running cluster
   quorum-etcd diff 4700 4711 --values               two revisions of the running cluster
   quorum-etcd diff release.db --prefix /app/ --exit-code      for CI
+  quorum-etcd diff https://10.0.1.1:2379 --from-user root      another cluster against the running one
   quorum-etcd diff 2h 1h --from s3://backups/etcd --namespace shop --values";
 
 const NO_REWIND: &str = "no undo, because it would rewind the control plane of Kubernetes while that runs: compare one --object, or \
@@ -68,6 +70,8 @@ type Values = BTreeMap<Vec<u8>, Vec<u8>>;
 impl Diff {
     pub(super) fn run(&self, run: &Run) -> Result<u8, Failure> {
         let selection = self.keys.selection(self.prefix.as_deref(), false)?;
+        let selection =
+            origin::resolve(run, &self.source.or_from(self.earlier.from.as_deref()), self.earlier.target, selection)?;
         let scope = KeyScope::new(&selection)?;
         let mut earlier = self.read(run, self.earlier.clone(), &scope)?;
         let mut later =
@@ -84,8 +88,10 @@ impl Diff {
         let valued = earlier.listing.changes(&later.listing).filter(|_| self.values);
         let differing = BTreeSet::from_iter(valued.map(|one| one.key.to_vec()));
         let (old, new) = (earlier.values(&scope, &differing)?, later.values(&scope, &differing)?);
+        let encryption = self.source.encryption()?;
         let lines = |key: &[u8]| {
-            let [before, after] = [&old, &new].map(|values| values.get(key).map(Vec::as_slice));
+            let plain = [&old, &new].map(|values| values.get(key).map(|value| decrypted(&encryption, key, value)));
+            let [before, after] = plain.each_ref().map(Option::as_deref);
             if self.values { etcd_database::objects::difference(before, after) } else { Vec::new() }
         };
 
@@ -132,8 +138,9 @@ impl State<'_> {
     fn values(&mut self, scope: &KeyScope<'_>, keys: &BTreeSet<Vec<u8>>) -> Result<Values, Failure> {
         let mut values = Values::new();
         if !keys.is_empty() {
-            self.listing.values(self.opened.source.as_mut(), scope, &self.opened.scratch, |key, stored| {
+            self.opened.source.visit_keys(scope, &self.opened.scratch, &mut |key, stored| {
                 values.extend(keys.get(key).map(|key| (key.clone(), stored.value)));
+                Ok(())
             })?;
         }
         Ok(values)
@@ -159,8 +166,12 @@ fn is_lock(change: &KeyChange<'_>) -> bool {
     change.key.starts_with(claim::PREFIX.as_bytes())
 }
 
-/// It names revisions, because an age or the newest state moves on. `None` if put-back would write nothing.
+/// It names revisions, because an age or the newest state moves on. `None` if put-back would write nothing, or the revisions
+/// of a side are not those of the cluster.
 fn undo(earlier: &State<'_>, later: &State<'_>, selection: &KeySelection) -> Option<Command> {
+    if earlier.opened.is_foreign || later.opened.is_foreign {
+        return None;
+    }
     let kinds = BTreeSet::from_iter(earlier.listing.changes(&later.listing).filter(is_undone).map(|one| kind(&one)));
     if kinds.is_empty() || earlier.listing.revision >= later.listing.revision && !later.opened.is_live {
         return None;

@@ -1,23 +1,27 @@
-//! `export`: any source and moment as a plain snapshot, or its keys as JSON lines.
+//! `export`: any source and moment as a plain snapshot, its keys as JSON lines, or its objects as YAML.
 
-use super::ls::with_key;
+/// Keys as JSON lines.
+mod lines;
+/// Objects of Kubernetes as files for kubectl.
+mod manifests;
+
 use crate::flags::{KeyFlags, StateFlags};
 use crate::origin::Opened;
-use crate::output::{field, inert_json, unprinted};
+use crate::output::unprinted;
 use crate::restoring::{self, BUMP};
 use crate::run::Run;
 use clap::{Args, ValueEnum, value_parser};
-use etcd_database::Stored;
-use etcd_database::objects::DecodedValue;
 use etcd_errors::Failure;
+use etcd_facts::KeySelection;
+use etcd_facts::encryption::EncryptionKey;
 use etcd_os::files::{parent, unwritten};
 use etcd_os::part::{PartialFile, check_unused, sweep};
 use etcd_os::temporary;
 use etcd_snapshots::file_name;
 use etcd_sources::KeyScope;
-use etcd_sources::listing::KeyListing;
-use serde_json::{Value, json};
-use std::io::{self, BufWriter, Write};
+pub(super) use lines::JsonLine;
+use serde_json::json;
+use std::io;
 use std::path::{Path, PathBuf};
 
 const EXAMPLES: &str = "\
@@ -26,17 +30,18 @@ Examples:
   quorum-etcd export before.db --from s3://backups/etcd --at 2026-01-02T09:00:05
   quorum-etcd export bumped.db --from etcd-snapshot-node-1767225600.zip --bump-revision
   quorum-etcd export - --prefix /app/ --from snapshot.db | jq .key
+  quorum-etcd export shop --format yaml -n shop --from snapshot.db      and then: kubectl apply -R -f shop
 
 A snapshot is restored with etcdutl snapshot restore, or k3s server --cluster-reset --cluster-reset-restore-path. After a \
 restore, revisions repeat, and clients that watch, such as Kubernetes, keep stale caches: --bump-revision prevents that, for \
 a restore that cannot do it itself. A line of JSON has key and value, or key_base64 and value_base64 for other bytes than \
-UTF-8; and for Kubernetes, the object.";
+UTF-8; and for Kubernetes, the object. Such lines, edited or not, are a source for --from.";
 
-/// Writes a plain snapshot of any moment, or keys as JSON lines
+/// Writes a plain snapshot of any moment, keys as JSON lines, or a namespace of Kubernetes as YAML
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Export {
-    /// A file that does not exist yet; - is standard output
+    /// A file that does not exist yet, or for YAML a directory; - is standard output
     file: PathBuf,
     /// What to write [default: jsonl for - and for a FILE that ends with .jsonl, .ndjson or .json, otherwise snapshot]
     #[arg(long, value_enum)]
@@ -57,19 +62,31 @@ pub(crate) struct Export {
 enum Kind {
     Snapshot,
     Jsonl,
+    Yaml,
 }
 
 impl Export {
     pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let selection = self.keys.selection(self.prefix.as_deref(), false)?;
+        let (kind, encryption) = (self.kind(&selection)?, self.state.source.encryption()?);
+        let (opened, selection) = self.state.open_for(run, selection)?;
         let scope = KeyScope::new(&selection)?;
-        let kind = self.kind(selection.is_unset())?;
-        let opened = self.state.open(run)?;
 
         match kind {
             Kind::Snapshot => self.write_snapshot(run, opened),
-            Kind::Jsonl if self.is_printed() => write_lines(run, opened, &scope, io::stdout(), unprinted).map(drop),
-            Kind::Jsonl => self.write_file(run, opened, &scope),
+            Kind::Jsonl if self.is_printed() => {
+                run.output.flush()?;
+                lines::write(opened, &scope, &encryption, io::stdout(), unprinted).map(drop)
+            }
+            Kind::Jsonl => self.write_file(run, opened, &scope, &encryption),
+            Kind::Yaml => {
+                let found = manifests::read(opened, &scope, &encryption, &self.state.source)?;
+                if self.is_printed() {
+                    manifests::print(run, &found)
+                } else {
+                    manifests::write(run, &found, &self.file)
+                }
+            }
         }
     }
 
@@ -78,18 +95,24 @@ impl Export {
     }
 
     /// Refuses what cannot be written, before anything is read.
-    fn kind(&self, has_all_keys: bool) -> Result<Kind, Failure> {
+    fn kind(&self, selection: &KeySelection) -> Result<Kind, Failure> {
         let is_json = self.is_printed() || file_name::says_json(&self.file);
         let kind = self.format.unwrap_or(if is_json { Kind::Jsonl } else { Kind::Snapshot });
         let problem = match kind {
-            Kind::Snapshot if !has_all_keys => "a snapshot has all keys: for some of them, add --format jsonl",
+            Kind::Snapshot if !selection.is_unset() => {
+                "a snapshot has all keys: for some of them, add --format jsonl, or for kubectl --format yaml"
+            }
+            Kind::Yaml if selection.namespace.is_none() && selection.object.is_none() => {
+                "YAML is for objects of Kubernetes: add --namespace, or --object"
+            }
             Kind::Snapshot if self.is_printed() => "a snapshot is verified in its file: name one",
-            Kind::Jsonl if self.bump_revision.is_some() => {
+            Kind::Jsonl | Kind::Yaml if self.bump_revision.is_some() => {
                 "--bump-revision is for a snapshot: name a file that ends with .db"
             }
             _ if self.is_printed() => return Ok(kind),
             Kind::Snapshot => return self.check_file(file_name::FileContent::Snapshot).map(|()| kind),
             Kind::Jsonl => return self.check_file(file_name::FileContent::JsonLines).map(|()| kind),
+            Kind::Yaml => return manifests::check_directory(&self.file).map(|()| kind),
         };
         Err(Failure::invalid_option(problem))
     }
@@ -121,54 +144,20 @@ impl Export {
         run.output.result(json, lines)
     }
 
-    fn write_file(&self, run: &Run, opened: Opened<'_>, scope: &KeyScope<'_>) -> Result<(), Failure> {
+    fn write_file(
+        &self,
+        run: &Run,
+        opened: Opened<'_>,
+        scope: &KeyScope<'_>,
+        encryption: &[EncryptionKey],
+    ) -> Result<(), Failure> {
         let failed = |error: io::Error| unwritten(&self.file, error);
         sweep(parent(&self.file));
         let part = PartialFile::create(parent(&self.file), "export").map_err(failed)?;
-        let KeyListing { revision, keys } = write_lines(run, opened, scope, part.file(), failed)?;
+        let lines::Written { revision, keys } = lines::write(opened, scope, encryption, part.writer(), failed)?;
         part.publish(&self.file)?;
 
-        let json = json!({ "path": self.file.to_string_lossy(), "revision": revision, "total_keys": keys.len() });
-        run.output.result(json, [format!("{} has {} keys at revision {revision}", self.file.display(), keys.len())])
+        let json = json!({ "path": self.file.to_string_lossy(), "revision": revision, "total_keys": keys });
+        run.output.result(json, [format!("{} has {keys} keys at revision {revision}", self.file.display())])
     }
-}
-
-/// The first pass verifies the source, so that nothing of a damaged one is written.
-fn write_lines(
-    run: &Run,
-    mut opened: Opened<'_>,
-    scope: &KeyScope<'_>,
-    target: impl Write + Send,
-    failed: impl Fn(io::Error) -> Failure,
-) -> Result<KeyListing, Failure> {
-    let listing = opened.listing(scope)?;
-    run.output.flush()?;
-
-    let (mut target, mut written) = (BufWriter::new(target), Ok(()));
-    listing.values(opened.source.as_mut(), scope, &opened.scratch, |key, stored| {
-        if written.is_ok() {
-            written = writeln!(target, "{}", inert_json(&line(key, &stored).to_string()));
-        }
-    })?;
-    written.and_then(|()| target.flush()).map_err(failed)?;
-    Ok(listing)
-}
-
-/// A key with all that it has, without any loss.
-pub(super) fn with_value(key: &[u8], stored: &Stored) -> Value {
-    let mut fields = Value::from(field("value", &stored.value));
-    (fields["create_revision"], fields["mod_revision"]) = (stored.create_revision.into(), stored.mod_revision.into());
-    fields["leased"] = stored.has_lease.into();
-    with_key(key, fields)
-}
-
-fn line(key: &[u8], stored: &Stored) -> Value {
-    let mut line = with_value(key, stored);
-    match DecodedValue::of(&stored.value) {
-        DecodedValue::Object(object) if object.unknown.is_empty() => line["object"] = object.json,
-        DecodedValue::Object(object) => (line["object"], line["unknown_fields"]) = (object.json, object.unknown.into()),
-        DecodedValue::Opaque(what) => line["not_decoded"] = what.into(),
-        DecodedValue::Other => {}
-    }
-    line
 }

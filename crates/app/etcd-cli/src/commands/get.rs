@@ -1,9 +1,11 @@
 //! `get`: one value. An object of Kubernetes is shown as by kubectl.
 
-use super::export::with_value;
+use super::export::JsonLine;
 use crate::flags::{KeyFlags, StateFlags, key_name};
 use crate::run::Run;
 use clap::Args;
+use etcd_database::kubernetes::encryption::decrypted;
+use etcd_database::kubernetes::is_encrypted;
 use etcd_database::objects::{DecodedObject, DecodedValue};
 use etcd_errors::{Failure, refused};
 use etcd_facts::key_names::shown;
@@ -16,9 +18,10 @@ Examples:
   quorum-etcd get /app/config --at 4711 >config.old
   quorum-etcd get /registry/configmaps/shop/web --from snapshot.db -o json
   quorum-etcd get -n shop deployment/web --from /var/backups/etcd --at 2h | kubectl apply -f -
+  quorum-etcd get -n shop secret/db --from snapshot.db --encryption-config /etc/kubernetes/enc.yaml
 
-A pipe or a file gets exactly the bytes of the value. An object of Kubernetes is YAML or JSON, in the version in which it is \
-stored, and without a resourceVersion. With -o json, any other value is a field beside the key and its revisions.";
+A pipe or a file gets exactly the bytes of the value. An object of Kubernetes is YAML that kubectl apply takes, or with \
+-o json as it is stored. With -o json, any other value is a field beside the key and its revisions.";
 
 /// Prints the value of a key, or an object of Kubernetes
 #[derive(Debug, Args)]
@@ -30,11 +33,14 @@ pub(crate) struct Get {
     /// Prints the stored bytes of an object too
     #[arg(long)]
     raw: bool,
-    #[command(flatten)]
-    keys: KeyFlags,
+    /// Keeps in YAML what kubectl apply would refuse: the uid, the owners, the address of a service, the node of a pod
+    #[arg(long)]
+    as_stored: bool,
     /// Keeps metadata.managedFields, as with kubectl
     #[arg(long)]
     show_managed_fields: bool,
+    #[command(flatten)]
+    keys: KeyFlags,
     #[command(flatten)]
     state: StateFlags,
 }
@@ -47,8 +53,9 @@ impl Get {
                 "with --namespace, name an object, such as deployment/web; a whole key needs no --namespace",
             ));
         }
+        let encryption = self.state.source.encryption()?;
+        let (mut opened, selection) = self.state.open_for(run, selection)?;
         let scope = KeyScope::new(&selection)?;
-        let mut opened = self.state.open(run)?;
         let (revision, mut keys) = opened.source.keys(&scope, &opened.scratch)?;
         keys.retain(|key, _| scope.selects(key));
         // A name with backslashes may also be that of a binary key in a listing.
@@ -61,13 +68,16 @@ impl Get {
                 that it has, and history those that were deleted", opened.name),
             names => refused!(KeysNotFound; "several keys fit, so name one of them: {names}"),
         })?;
-        match DecodedValue::of(&stored.value) {
+        let value = decrypted(&encryption, key, &stored.value);
+        match DecodedValue::of(&value) {
             DecodedValue::Object(object) if !self.raw => self.print(run, object),
+            DecodedValue::Opaque(what) if !self.raw && is_encrypted(&value) => Err(refused!(KeysNotFound;
+                "the value of {} is {what}: {}; --raw prints its bytes", shown(key), self.state.source.decryption_advice(&value))),
             DecodedValue::Opaque(what) if !self.raw => {
                 Err(refused!(KeysNotFound; "the value of {} is {what}: --raw prints its bytes, and \
                 the command put-back returns it to the cluster as it is", shown(key)))
             }
-            _ if run.output.is_json() => run.output.json(with_value(key, stored)),
+            _ if run.output.is_json() => run.output.json(JsonLine::plain(key, stored)),
             _ => run.output.value(&stored.value),
         }
     }
@@ -75,6 +85,9 @@ impl Get {
     fn print(&self, run: &Run, object: DecodedObject) -> Result<(), Failure> {
         let object = if self.show_managed_fields { object } else { object.without_managed_fields() };
         object.unknown.iter().for_each(|sentence| run.output.warn(format_args!("not shown: {sentence}")));
-        if run.output.is_json() { run.output.json(&object.json) } else { run.output.value(object.yaml().as_bytes()) }
+        if run.output.is_json() {
+            return run.output.json(&object.json);
+        }
+        run.output.value(if self.as_stored { object } else { object.into_manifest() }.yaml().as_bytes())
     }
 }

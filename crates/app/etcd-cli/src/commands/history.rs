@@ -1,7 +1,7 @@
 //! `history`: the changes of some keys, or the largest deletions, each with the command that undoes it.
 
-use crate::flags::{KeyFlags, Moment, SourceFlags, key_name};
-use crate::origin::{Origin, without_times};
+use crate::flags::{KeyFlags, PeriodFlags, SourceFlags, key_name};
+use crate::origin::{self, Origin, without_times};
 use crate::run::Run;
 use clap::Args;
 use etcd_catalog::recording::RestorePoint;
@@ -34,12 +34,8 @@ pub(crate) struct History {
     /// PREFIX is a whole key
     #[arg(long, requires = "prefix")]
     exact: bool,
-    /// The start of the period: a revision, a time, or an age
-    #[arg(long, value_name = "MOMENT")]
-    since: Option<Moment>,
-    /// Its end
-    #[arg(long, value_name = "MOMENT", alias = "at")]
-    until: Option<Moment>,
+    #[command(flatten)]
+    period: PeriodFlags,
     /// How many rows to show [default: the last 50 changes, or 10 deletions]
     #[arg(long, value_name = "COUNT")]
     limit: Option<NonZeroUsize>,
@@ -54,7 +50,7 @@ pub(crate) struct History {
 
 impl History {
     pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
-        let query = self.query()?;
+        let query = self.query(run)?;
         let (changes, restore) = self.read(run, &query)?;
 
         let mut text = lines(&changes, &query, &restore);
@@ -62,29 +58,16 @@ impl History {
         run.output.result(described(&changes, &restore), text)
     }
 
-    fn query(&self) -> Result<Query, Failure> {
-        let selection = self.keys.selection(self.prefix.as_deref(), self.exact)?;
-        let (since, until) =
-            (self.since.as_ref().map(Moment::as_start), self.until.as_ref().map(|moment| moment.target));
-        let time = |target: Option<RestorePoint>| match target? {
-            RestorePoint::Time(time) => Some(time.as_millisecond()),
-            RestorePoint::Latest | RestorePoint::Revision(_) => None,
-        };
-
-        let query = Query {
-            since: time(since),
-            until: time(until),
-            after: since.and_then(RestorePoint::revision).map(|first| first - 1),
-            last: until.and_then(RestorePoint::revision),
+    fn query(&self, run: &Run) -> Result<Query, Failure> {
+        let (selection, period) = (self.keys.selection(self.prefix.as_deref(), self.exact)?, self.period.query()?);
+        let selection = origin::resolve(run, &self.source, RestorePoint::Latest, selection)?;
+        Ok(Query {
             limit: self.limit.map_or_else(|| Query::usual_limit(&selection), NonZeroUsize::get),
             show_values: self.values,
+            encryption: self.source.encryption()?,
             selection,
-        };
-        let is_reversed = |start: Option<i64>, end: Option<i64>| start.zip(end).is_some_and(|(start, end)| start > end);
-        if is_reversed(query.since, query.until) || is_reversed(query.after, query.last) {
-            return Err(Failure::invalid_option("--since is after --until: swap them"));
-        }
-        Ok(query)
+            ..period
+        })
     }
 
     /// The changes, and the start of the commands that undo them.
@@ -96,6 +79,11 @@ impl History {
         let origin = match if records { Origin::find_saved(run, &self.source)? } else { None } {
             Some(Origin::Backups(mut backups)) if backups.has_recording() => {
                 return Ok((Changes::merge(backups.changes(query)?, query.limit), Playbook::Restore.run()));
+            }
+            Some(Origin::OtherCluster(_)) => {
+                return Err(Failure::invalid_option(
+                    "the commands that undo a change write to the cluster that has it: name that with --endpoints instead of --from",
+                ));
             }
             origin => origin.filter(|_| self.source.from.is_some()).unwrap_or(Origin::Cluster),
         };

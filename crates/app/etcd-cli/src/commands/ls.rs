@@ -32,9 +32,8 @@ pub(crate) struct Ls {
 impl Ls {
     pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let selection = self.keys.selection(self.prefix.as_deref(), false)?;
-        let scope = KeyScope::new(&selection)?;
-        let mut opened = self.state.open(run)?;
-        let KeyListing { revision, keys } = opened.listing(&scope)?;
+        let (mut opened, selection) = self.state.open_for(run, selection)?;
+        let KeyListing { revision, keys } = opened.listing(&KeyScope::new(&selection)?)?;
 
         if run.output.is_json() {
             let items = keys.iter().map(|(key, entry)| with_key(key, described(entry)));

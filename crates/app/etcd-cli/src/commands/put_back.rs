@@ -1,7 +1,7 @@
 //! `put-back`: writes keys of an earlier state into the running cluster, after it has shown its plan.
 
 use crate::flags::{KeyFlags, Side, StateFlags, key_name};
-use crate::origin::{self, Origin};
+use crate::origin::{self, Opened, Origin};
 use crate::run::Run;
 use clap::Args;
 use etcd_errors::{Failure, refused};
@@ -17,11 +17,13 @@ Examples:
   quorum-etcd put-back /app/users/ --from snapshot.db
   quorum-etcd put-back /app/config --exact --at 4710 --overwrite
   quorum-etcd put-back --namespace shop --from s3://backups/etcd --at 2h
+  quorum-etcd put-back --all --from edited.jsonl --overwrite      loads the lines of export, or of etcdctl get -w json
+  quorum-etcd put-back /app/ --from https://10.0.1.1:2379        copies from another cluster
 
 It shows its plan, and asks. By default it only creates keys that are missing. Keys with a lease, and those that a client \
 writes meanwhile, are left as they are. The commands history and diff print the one that undoes a change.";
 
-/// Puts deleted or changed keys back into the running cluster
+/// Puts deleted or changed keys back into the running cluster, or loads keys from a dump or another cluster
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct PutBack {
@@ -80,8 +82,10 @@ impl PutBack {
         }
 
         let connection = run.connection()?;
+        let encryption = &self.state.source.encryption()?;
+        let (opened, selection) = self.state.open_for(run, selection)?;
         let scope = &KeyScope::new(&selection)?;
-        let mut past = self.read(run, scope)?;
+        let mut past = self.read(run, opened, scope)?;
         let recorded = &match &self.until {
             Some(side) => self.read_until(run, side, &selection, &mut past)?,
             None => Vec::new(),
@@ -105,6 +109,7 @@ impl PutBack {
             recorded,
             allowed,
             show_values: self.values,
+            encryption,
             quota: 0,
             quota_remedy: || ("restart the members with it, one by one".into(), None),
         }
@@ -118,9 +123,15 @@ impl PutBack {
         report.failure.map_or(Ok(()), Err)
     }
 
-    fn read(&self, run: &Run, scope: &KeyScope<'_>) -> Result<Past, Failure> {
-        let mut opened = self.state.open(run)?;
-        if !opened.is_live && !self.other_cluster {
+    fn read(&self, run: &Run, mut opened: Opened<'_>, scope: &KeyScope<'_>) -> Result<Past, Failure> {
+        if opened.is_foreign && self.until.is_some() {
+            return Err(Failure::invalid_option(format!(
+                "--until compares revisions, and those of {} need not be the running cluster's: leave it out",
+                opened.name
+            )));
+        }
+        // A snapshot of another cluster is usually a mistake. A dump or a URL is not.
+        if !opened.is_live && !opened.is_foreign && !self.other_cluster {
             let snapshot = opened.source.snapshot(&opened.scratch)?;
             etcd_snapshots::origin::refuse_foreign(run.connection()?, snapshot.path(), &opened.name)?;
         }

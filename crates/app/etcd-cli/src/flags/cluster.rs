@@ -3,7 +3,7 @@
 /// What is refused instead of ignored.
 mod unsupported;
 
-use super::duration;
+use super::{OtherClusterFlags, duration};
 use crate::host::is_denied;
 use clap::Args;
 use clap::builder::BoolishValueParser;
@@ -17,7 +17,7 @@ use unsupported::UnsupportedFlags;
 /// Seconds. It has to do for a large snapshot.
 const TIMEOUT: u64 = 600;
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Cluster (as for etcdctl, also in ETCDCTL_ENDPOINTS and so on)")]
 pub(crate) struct ClusterFlags {
     /// Client URLs, separated by commas. No other URL is asked, whatever the members advertise [default: this host's etcd, or 127.0.0.1:2379]
@@ -141,31 +141,74 @@ impl ClusterFlags {
 
         let own = host.filter(|host| self.are_among(&host.endpoints) && !skips_verification);
         let own = own.and_then(|host| host.login_user.clone().zip(host.login_password.clone()));
-        (connection.login_user, connection.login_password) = self.login()?.or(own).unzip();
+        (connection.login_user, connection.login_password) =
+            login(self.user.as_ref(), self.password.as_ref(), OWN_LOGIN)?.or(own).unzip();
         Ok(connection)
     }
 
-    fn login(&self) -> Result<Option<(String, SecretString)>, Failure> {
-        let Some(user) = self.user.as_ref().map(ExposeSecret::expose_secret).filter(|user| !user.is_empty()) else {
-            return Ok(None);
-        };
-        let password = self.password.as_ref().filter(|password| !password.expose_secret().is_empty());
-        Ok(Some(match (user.split_once(':'), password) {
-            // etcdctl takes all of it for the name, which messages would then show.
-            (Some(_), Some(_)) => {
-                return Err(Failure::invalid_option(
-                    "--user or ETCDCTL_USER has a password after a colon, and --password or ETCDCTL_PASSWORD has one too: give only one",
-                ));
-            }
-            (Some((name, password)), None) => (name.to_owned(), password.into()),
-            (None, Some(password)) => (user.to_owned(), password.clone()),
-            (None, None) => {
-                let typed = rpassword::prompt_password(format!("Password of {user}: "));
-                let problem = format!("no terminal can ask for the password of {user}: set ETCDCTL_PASSWORD");
-                (user.to_owned(), typed.map_err(|_| Failure::invalid_option(problem))?.into())
-            }
-        }))
+    /// The connection to the cluster at other URLs, with the same certificates unless it has its own.
+    pub(crate) fn connection_to(
+        &self,
+        urls: &str,
+        other: &OtherClusterFlags,
+        host: Option<&Connection>,
+    ) -> Result<Connection, Failure> {
+        let has_path = |url: &str| url.starts_with("http") && url.trim_end_matches('/').matches('/').count() > 2;
+        if urls.split(',').any(has_path) {
+            return Err(Failure::invalid_option(
+                "a source with http:// or https:// is a cluster, whose URL has no path: download a snapshot first, and name the file",
+            ));
+        }
+
+        let mut flags = Self { endpoints: vec![urls.to_owned()], user: None, password: None, ..self.clone() };
+        flags.cacert = other.from_cacert.clone().or(flags.cacert);
+        if other.from_cert.is_some() {
+            (flags.cert, flags.key) = (other.from_cert.clone(), other.from_key.clone());
+        }
+        let mut connection = flags.connection(host)?;
+        if let Some((user, password)) = login(other.from_user.as_ref(), other.from_password.as_ref(), OTHER_LOGIN)? {
+            (connection.login_user, connection.login_password) = (Some(user), Some(password));
+        }
+        Ok(connection)
     }
+}
+
+/// How messages name the settings of a login.
+#[derive(Clone, Copy)]
+struct LoginNames {
+    user: &'static str,
+    password: &'static str,
+    variable: &'static str,
+}
+
+const OWN_LOGIN: LoginNames =
+    LoginNames { user: "--user or ETCDCTL_USER", password: "--password", variable: "ETCDCTL_PASSWORD" };
+const OTHER_LOGIN: LoginNames =
+    LoginNames { user: "--from-user", password: "--from-password", variable: OtherClusterFlags::PASSWORD_VARIABLE };
+
+fn login(
+    user: Option<&SecretString>,
+    password: Option<&SecretString>,
+    names: LoginNames,
+) -> Result<Option<(String, SecretString)>, Failure> {
+    let Some(user) = user.map(ExposeSecret::expose_secret).filter(|user| !user.is_empty()) else { return Ok(None) };
+    let password = password.filter(|password| !password.expose_secret().is_empty());
+    Ok(Some(match (user.split_once(':'), password) {
+        // etcdctl takes all of it for the name, which messages would then show.
+        (Some(_), Some(_)) => {
+            return Err(Failure::invalid_option(format!(
+                "{} has a password after a colon, and {} or {} has one too: give only one",
+                names.user, names.password, names.variable
+            )));
+        }
+        (Some((name, password)), None) => (name.to_owned(), password.into()),
+        (None, Some(password)) => (user.to_owned(), password.clone()),
+        (None, None) => {
+            let typed = rpassword::prompt_password(format!("Password of {user}: "));
+            let problem = format!("no terminal can ask for the password of {user}: set {}", names.variable);
+            (user.to_owned(), typed.map_err(|_| Failure::invalid_option(problem))?.into())
+        }
+    }))
 }
 
 /// An endpoint as etcdctl reads it: certificates turn TLS on unless the scheme is `http`, a missing host is this one, and a path

@@ -1,11 +1,16 @@
 //! Which source is meant, and which of its moments.
 
-use super::{BucketFlags, Moment};
+use super::{BucketFlags, Moment, OtherClusterFlags};
 use crate::origin::{self, Opened};
 use crate::run::Run;
 use clap::Args;
 use etcd_catalog::recording::RestorePoint;
+use etcd_database::kubernetes::encryption::{keys_of, needs_kms};
 use etcd_errors::Failure;
+use etcd_facts::KeySelection;
+use etcd_facts::encryption::EncryptionKey;
+use etcd_os::files::unread;
+use etcd_sources::KeyScope;
 use etcd_variables::VariableUnit;
 use std::path::{Path, PathBuf};
 
@@ -14,12 +19,15 @@ use std::path::{Path, PathBuf};
 pub(crate) struct SourceFlags {
     #[arg(long, value_name = "SOURCE", help = format!(
         "Instead of the running cluster: a snapshot (plain, gz, zst, age, the zip of k3s, the archive of k0s), a data directory, a \
-         directory of backups, or {}", BucketFlags::notations()
+         directory of backups, {}, keys as JSON, or https://HOST:2379 of another cluster", BucketFlags::notations()
     ))]
     pub(crate) from: Option<String>,
     /// The private keys of age, for encrypted backups
     #[arg(short, long, value_name = "FILE")]
     pub(crate) identity: Option<PathBuf>,
+    /// The EncryptionConfiguration of the API server, to read values that Kubernetes has encrypted, such as Secrets
+    #[arg(long, value_name = "FILE", alias = "encryption-provider-config")]
+    encryption_config: Option<PathBuf>,
     /// Which cluster, if the backups have several names
     #[arg(long, value_name = "NAME")]
     pub(crate) cluster: Option<String>,
@@ -34,6 +42,8 @@ pub(crate) struct SourceFlags {
     pub(crate) max_size: u64,
     #[command(flatten)]
     pub(crate) bucket: BucketFlags,
+    #[command(flatten)]
+    pub(crate) other_cluster: OtherClusterFlags,
 }
 
 #[derive(Clone, Debug, Args)]
@@ -49,8 +59,20 @@ pub(crate) struct StateFlags {
 
 impl StateFlags {
     /// Opens the source at its moment.
-    pub(crate) fn open<'a>(&self, run: &'a Run) -> Result<Opened<'a>, Failure> {
+    fn open<'a>(&self, run: &'a Run) -> Result<Opened<'a>, Failure> {
         origin::open(run, &self.source, self.target())
+    }
+
+    /// Opens the source for a valid selection, and returns that with the full name of its resource.
+    pub(crate) fn open_for<'a>(
+        &self,
+        run: &'a Run,
+        selection: KeySelection,
+    ) -> Result<(Opened<'a>, KeySelection), Failure> {
+        KeyScope::new(&selection)?;
+        let mut opened = self.open(run)?;
+        let selection = opened.resolve(selection, &self.source)?;
+        Ok((opened, selection))
     }
 
     pub(crate) fn has_moment(&self) -> bool {
@@ -85,6 +107,32 @@ impl From<&str> for Side {
 }
 
 impl SourceFlags {
+    /// The keys of `--encryption-config`.
+    pub(crate) fn encryption(&self) -> Result<Vec<EncryptionKey>, Failure> {
+        let Some(path) = &self.encryption_config else { return Ok(Vec::new()) };
+        let content = std::fs::read(path).map_err(|error| unread(path, error))?;
+        let configuration = etcd_config::file::parse(&encoding_rs::UTF_8.decode(&content).0);
+        configuration.map_err(|error| error.to_string()).and_then(|configuration| keys_of(&configuration)).map_err(
+            |problem| {
+                Failure::invalid_option(format!(
+                    "cannot use {}: {problem}; name the file of the API server's --encryption-provider-config",
+                    path.display()
+                ))
+            },
+        )
+    }
+
+    /// What it takes to read a value that is still encrypted.
+    pub(crate) fn decryption_advice(&self, value: &[u8]) -> &'static str {
+        match self.encryption_config {
+            _ if needs_kms(value) => {
+                "only an API server with the KMS plugin can decrypt that: put it back, and read it with kubectl"
+            }
+            None => "add --encryption-config with the file of the API server's --encryption-provider-config",
+            Some(_) => "no key of --encryption-config fits: name the file as it was when the value was written",
+        }
+    }
+
     /// These flags with the source that an argument names, if there is one.
     pub(crate) fn or_from(&self, argument: Option<&str>) -> Self {
         if argument == Some("") {

@@ -2,12 +2,15 @@
 
 mod autopilot;
 mod data_directories;
+mod dumps;
 mod endpoints;
 mod files;
 mod forms;
 mod health;
 mod jobs;
 mod kubernetes;
+mod namespaces;
+mod questions;
 mod recordings;
 mod safe_backups;
 mod sources;

@@ -4,6 +4,7 @@ use super::collector::{ChangeCollector, TimedRevision};
 use super::deletions::DeletionCollector;
 use super::events::EventCollector;
 use super::later::Later;
+use super::writes::WriteCollector;
 use crate::selector::Selector;
 use etcd_database::{Damage, read_file, walk_changes};
 use etcd_errors::Failure;
@@ -19,10 +20,14 @@ const PAUSE_IN_REVISIONS: i64 = 100;
 pub(crate) fn of_database(path: &Path, compacted: i64, last: i64, query: &Query) -> Result<Changes, Failure> {
     let (after, last) = query.within(compacted, last);
     let (events, selector) = (EventCollector::new(query)?, Selector::new(&query.selection)?);
+    let writes = WriteCollector::new(query)?;
     let mut changes = read_file(path, |file| {
         if let Some(until) = query.selection.until_revision {
             let after = after.max(until);
             return collect(file, after + 1..=last, Later::new(selector, after));
+        }
+        if query.counts_writes {
+            return collect(file, after + 1..=last, writes);
         }
         if !query.is_for_deletions() {
             return collect(file, after + 1..=last, events);
@@ -32,6 +37,7 @@ pub(crate) fn of_database(path: &Path, compacted: i64, last: i64, query: &Query)
         collect(file, 1..=last, deletions)
     })?;
 
+    changes.writes.period = None;
     changes.events.iter_mut().for_each(|event| event.time = Interval::default());
     changes.deletions.iter_mut().for_each(|deletion| deletion.time = Interval::default());
     Ok(changes)

@@ -5,6 +5,7 @@ use super::text::Excerpt;
 use crate::control_state::is_control_state;
 use crate::selector::Selector;
 use etcd_database::StoredKeyValue;
+use etcd_database::kubernetes::encryption::decrypted;
 use etcd_database::objects::DecodedValue;
 use etcd_errors::Failure;
 use etcd_facts::changes::{Basis, Changes, Event, Query};
@@ -67,7 +68,9 @@ impl<'a> EventCollector<'a> {
                 revision,
                 key: Excerpt::of(key),
                 size: value.map(<[u8]>::len),
-                value: value.filter(|_| self.query.show_values).map(<[u8]>::to_vec),
+                value: value
+                    .filter(|_| self.query.show_values)
+                    .map(|value| decrypted(&self.query.encryption, key, value).into_owned()),
                 can_be_undone: put.is_none_or(|put| put.version > 1 && put.lease == 0 && !is_control_state(key))
                     && !key.starts_with(OWN)
                     && !is_its_end,

@@ -7,7 +7,7 @@ use etcd_database::kubernetes::ObjectMetadata;
 use std::collections::BTreeMap;
 
 /// The resources that workloads need, or that restrict them. Kubernetes deletes the token of a missing service account.
-const FIRST: [&str; 10] = [
+pub(crate) const FIRST: [&str; 10] = [
     "namespaces",
     "serviceaccounts",
     "secrets",

@@ -2,8 +2,10 @@
 
 use etcd_cluster::keyspace::{KeyDifference, too_large};
 use etcd_database::Stored;
+use etcd_database::kubernetes::encryption::decrypted;
 use etcd_database::objects::DecodedValue;
 use etcd_errors::{Failure, Setting, grouped, refused};
+use etcd_facts::encryption::EncryptionKey;
 use etcd_facts::key_names::shown;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -116,7 +118,13 @@ impl<'a> Fates<'a> {
         Self(fates)
     }
 
-    pub(super) fn lines(&self, check_mode: bool, values: bool, until: i64) -> impl Iterator<Item = String> {
+    /// With `values`, the lines have the values, which those keys decrypt.
+    pub(super) fn lines(
+        &self,
+        check_mode: bool,
+        values: Option<&[EncryptionKey]>,
+        until: i64,
+    ) -> impl Iterator<Item = String> {
         self.0.iter().flat_map(move |(fate, all)| {
             listing(&fate.heading(check_mode, until), all.iter().map(|one| line(one, values)))
         })
@@ -147,17 +155,21 @@ fn listing(heading: &str, lines: impl ExactSizeIterator<Item = String>) -> Vec<S
     heading.into_iter().chain(lines).chain(more).collect()
 }
 
-fn line(one: &KeyDifference<'_>, values: bool) -> String {
-    let [then, now] = [one.then, one.now].map(|stored| stored.map(|stored| stored.value.as_slice()));
-    if values && then.or(now).is_some_and(|value| DecodedValue::of(value) != DecodedValue::Other) {
+fn line(one: &KeyDifference<'_>, values: Option<&[EncryptionKey]>) -> String {
+    let plain = [one.then, one.now].map(|stored| Some(decrypted(values?, one.key, &stored?.value)));
+    let [then, now] = plain.each_ref().map(Option::as_deref);
+    if then.or(now).is_some_and(|value| DecodedValue::of(value) != DecodedValue::Other) {
         let lines = etcd_database::objects::difference(now, then);
         return lines
             .iter()
-            .fold(format!("  {}", shown(one.key)), |text, line| format!("{text}\n    {}", shown(line.as_bytes())));
+            .fold(format!("  {}", shown(one.key)), |text, line| text + "\n    " + &shown(line.as_bytes()));
     }
 
     let value = |when: &str, stored: Option<&Stored>| {
-        stored.filter(|_| values).map(|stored| format!("  {when}: {}", shown(&stored.value))).unwrap_or_default()
+        stored
+            .filter(|_| values.is_some())
+            .map(|stored| format!("  {when}: {}", shown(&stored.value)))
+            .unwrap_or_default()
     };
     format!("  {}{}{}", shown(one.key), value("then", one.then), value("now", one.now))
 }

@@ -3,11 +3,14 @@
 use crate::client::MemberClient;
 use crate::connection::{Connection, Session};
 use crate::keyspace::keys::named;
+use crate::keyspace::ranges::KeyRange;
 use crate::quota::Quotas;
 use crate::view::{self, ClusterView};
 use etcd_client::{Client, GetOptions, GetResponse, KeyValue, ResponseHeader, Txn, TxnOp, TxnOpResponse};
 use etcd_database::{Stored, StoredKeys};
 use etcd_errors::{Advice, ErrorKind, Failure, Obstacle, refused};
+use futures_util::future::try_join_all;
+use std::collections::VecDeque;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -17,6 +20,16 @@ pub(crate) const MAX_TXN_OPERATIONS: usize = 100;
 const PAGE: i64 = 500;
 const LONGEST_PAGE: i64 = 4000;
 const SMALL_PAGE: usize = 8 << 20;
+/// How many pages are requested together.
+const PAGES_AT_ONCE: usize = 4;
+/// How many parts may be read before the first one is passed on.
+const PARTS_AHEAD: usize = 8;
+
+/// A part of the keys with a prefix.
+enum Part {
+    Unread(KeyRange),
+    Read(GetResponse),
+}
 
 /// A connection for reading the keys of a cluster. Its methods fail as the calls to etcd do.
 pub struct LiveKeyspace {
@@ -86,33 +99,52 @@ impl LiveKeyspace {
     /// The keys with the prefix at one revision; 0 stands for the current one.
     pub async fn read(&self, prefix: &[u8], revision: i64) -> Result<StoredKeys, Failure> {
         let mut keys = StoredKeys::new();
-        self.visit(prefix, revision, &mut |key, stored| drop(keys.insert(key, stored))).await?;
+        self.visit(prefix, revision, &mut |key, stored| {
+            keys.insert(key, stored);
+            Ok(())
+        })
+        .await?;
         Ok(keys)
     }
 
-    /// Passes on each key with the prefix at one revision, without keeping it.
+    /// Passes on each key with the prefix at one revision, in their order, without keeping it.
     pub async fn visit(
         &self,
         prefix: &[u8],
         mut revision: i64,
-        visit: &mut impl FnMut(Vec<u8>, Stored),
+        visit: &mut impl FnMut(Vec<u8>, Stored) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
-        let (mut limit, mut from, end) = (PAGE, prefix.to_vec(), range_end(prefix));
-        if prefix.is_empty() {
-            // For etcd, that range has all keys.
-            from = vec![0];
-        }
-        loop {
-            let page = self.get(&from, GetOptions::new().with_range(end.clone()).with_limit(limit), revision).await?;
-            page.kvs().iter().map(entry).for_each(|(key, stored)| visit(key, stored));
-            let Some(last) = page.kvs().last().filter(|_| page.more()) else { return Ok(()) };
-            from = [last.key(), &[0]].concat();
-            revision = read_at(&page, revision);
+        let (mut parts, mut limit) = (VecDeque::from([Part::Unread(KeyRange::of_prefix(prefix))]), PAGE);
+        while !parts.is_empty() {
+            // Pages with large values are read one by one.
+            let at_once = if limit > PAGE { PAGES_AT_ONCE } else { 1 };
+            let unread = parts.iter().take(PARTS_AHEAD).enumerate().filter_map(|(position, part)| match part {
+                Part::Unread(range) => Some((position, range.clone())),
+                Part::Read(_) => None,
+            });
+            let unread = Vec::from_iter(unread.take(at_once));
+            let pages = try_join_all(unread.iter().map(|(_, range)| self.page(range, limit, revision))).await?;
 
-            // For each page, etcd counts all keys that are left.
-            let is_small = page.kvs().iter().map(|found| found.value().len()).sum::<usize>() < SMALL_PAGE;
-            limit = if is_small { limit * 2 } else { limit / 2 }.clamp(PAGE, LONGEST_PAGE);
+            limit = next_limit(limit, &pages);
+            for ((position, range), page) in unread.into_iter().zip(pages).rev() {
+                revision = read_at(&page, revision);
+                if let Some((first, last)) = page.kvs().first().zip(page.kvs().last()).filter(|_| page.more()) {
+                    let rest = range.rest_after(first.key(), last.key(), page.count() - page.kvs().len() as i64);
+                    rest.into_iter().rev().for_each(|range| parts.insert(position + 1, Part::Unread(range)));
+                }
+                parts[position] = Part::Read(page);
+            }
+
+            while let Some(Part::Read(page)) = parts.front() {
+                page.kvs().iter().map(entry).try_for_each(|(key, stored)| visit(key, stored))?;
+                parts.pop_front();
+            }
         }
+        Ok(())
+    }
+
+    async fn page(&self, range: &KeyRange, limit: i64, revision: i64) -> Result<GetResponse, Failure> {
+        self.get(&range.from, GetOptions::new().with_range(range.end.clone()).with_limit(limit), revision).await
     }
 
     /// This key if it exists, and the revision at which it was read.
@@ -188,13 +220,9 @@ async fn serving(session: &Session, endpoint: &str) -> Result<MemberClient, Fail
     Ok(client)
 }
 
-/// The first key after those with the prefix. If there is none, the zero byte, which etcd takes for the end of all keys.
-#[must_use]
-pub fn range_end(prefix: &[u8]) -> Vec<u8> {
-    match prefix.iter().rposition(|byte| *byte < u8::MAX) {
-        Some(last) => [&prefix[..last], &[prefix[last] + 1]].concat(),
-        None => vec![0],
-    }
+fn next_limit(limit: i64, pages: &[GetResponse]) -> i64 {
+    let bytes: usize = pages.iter().flat_map(GetResponse::kvs).map(|found| found.value().len()).sum();
+    if bytes < SMALL_PAGE { limit * 2 } else { limit / 2 }.clamp(PAGE, LONGEST_PAGE)
 }
 
 fn read_at(page: &GetResponse, requested: i64) -> i64 {

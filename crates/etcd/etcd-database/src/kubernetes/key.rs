@@ -22,22 +22,46 @@ const RENAMED: [(&str, &str); 6] = [
     ("services/specs", "services"),
 ];
 
-/// The short names of kubectl that people type most.
-const SHORT: [(&str, &str); 13] = [
+/// The short names of kubectl, and some of OpenShift.
+const SHORT: &[(&str, &str)] = &[
     ("bc", "buildconfigs"),
+    ("cj", "cronjobs"),
     ("cm", "configmaps"),
+    ("crd", "customresourcedefinitions"),
+    ("crds", "customresourcedefinitions"),
+    ("csr", "certificatesigningrequests"),
     ("dc", "deploymentconfigs"),
     ("deploy", "deployments"),
     ("ds", "daemonsets"),
+    ("ep", "endpoints"),
+    ("ev", "events"),
+    ("hpa", "horizontalpodautoscalers"),
     ("ing", "ingresses"),
+    ("ip", "ipaddresses"),
     ("is", "imagestreams"),
+    ("limits", "limitranges"),
+    ("netpol", "networkpolicies"),
+    ("no", "nodes"),
     ("ns", "namespaces"),
+    ("pc", "priorityclasses"),
+    ("pdb", "poddisruptionbudgets"),
+    ("po", "pods"),
+    ("psp", "podsecuritypolicies"),
     ("pv", "persistentvolumes"),
     ("pvc", "persistentvolumeclaims"),
+    ("quota", "resourcequotas"),
+    ("rc", "replicationcontrollers"),
+    ("rs", "replicasets"),
     ("sa", "serviceaccounts"),
+    ("sc", "storageclasses"),
     ("sts", "statefulsets"),
     ("svc", "services"),
+    ("vac", "volumeattributesclasses"),
 ];
+
+/// The resources of the API server itself whose keys have a group.
+const BUILT_IN_WITH_GROUP: [&str; 2] =
+    ["apiextensions.k8s.io/customresourcedefinitions", "apiregistration.k8s.io/apiservices"];
 
 /// The `--etcd-prefix` of an API server, with a slash at both ends.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -154,7 +178,8 @@ impl ObjectKey<'_> {
             [&resource, name].map(|name| name.split_once('.').unwrap_or((name, "")));
         // The keys of built-in resources have no group.
         let is_known_group = [".k8s.io", ".openshift.io"].iter().any(|end| group.ends_with(end));
-        let is_built_in = own_group.is_empty() && (!group.contains('.') || is_known_group);
+        let is_built_in = own_group.is_empty() && (!group.contains('.') || is_known_group)
+            || group.is_empty() && BUILT_IN_WITH_GROUP.contains(&self.directory);
         let is_named = matches!(plural.strip_prefix(word), Some("" | "s" | "es"))
             || word.strip_suffix('y').is_some_and(|stem| plural.strip_prefix(stem) == Some("ies"))
             || SHORT.contains(&(word, plural));
@@ -176,6 +201,12 @@ impl ObjectKey<'_> {
     pub fn belongs_to(&self, namespace: &str) -> bool {
         self.namespace.or((self.directory == "namespaces").then_some(self.name)) == Some(namespace)
     }
+}
+
+/// Whether kubectl knows this short name without a definition.
+#[must_use]
+pub fn is_short_name(word: &str) -> bool {
+    SHORT.iter().any(|(short, _)| *short == word)
 }
 
 /// Checks the name of a namespace.

@@ -35,6 +35,22 @@ struct ObjectMeta {
     deletion_timestamp: Option<Vec<u8>>,
     #[prost(message, repeated, tag = "13")]
     owner_references: Vec<OwnerReference>,
+    #[prost(message, repeated, tag = "17")]
+    managed_fields: Vec<ManagedFields>,
+}
+
+#[derive(Message)]
+struct ManagedFields {
+    #[prost(string, tag = "1")]
+    manager: String,
+    #[prost(message, tag = "4")]
+    time: Option<Time>,
+}
+
+#[derive(Message)]
+struct Time {
+    #[prost(int64, tag = "1")]
+    seconds: i64,
 }
 
 #[derive(Message)]
@@ -73,6 +89,17 @@ impl ObjectMetadata {
             terminating: metadata["deletionTimestamp"].is_string(),
         })
     }
+}
+
+/// The field manager that has changed an object last. Its time has whole seconds, so of several in one second, it is the one listed last.
+pub fn last_manager(value: &[u8]) -> Option<String> {
+    if let Some(Object { metadata: Some(metadata) }) = protobuf(value) {
+        let entries = metadata.managed_fields.into_iter();
+        return entries.max_by_key(|entry| entry.time.as_ref().map(|time| time.seconds)).map(|entry| entry.manager);
+    }
+    let object = json(value)?;
+    let last = object["metadata"]["managedFields"].as_array()?.iter().max_by_key(|entry| entry["time"].as_str())?;
+    last["manager"].as_str().map(str::to_owned)
 }
 
 /// The volume that a `PersistentVolumeClaim` is bound to.

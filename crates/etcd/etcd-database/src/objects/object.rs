@@ -50,6 +50,12 @@ impl DecodedValue {
             return Self::Opaque(format!("CBOR, which is not decoded ({size} bytes)"));
         }
 
+        // Most JSON is no object, and need not be parsed.
+        if !value.trim_ascii_start().starts_with(b"{")
+            || !str::from_utf8(value).is_ok_and(|text| text.contains("\"apiVersion\""))
+        {
+            return Self::Other;
+        }
         match serde_json::from_slice::<Value>(value) {
             Ok(json) if json["apiVersion"].is_string() && json["kind"].is_string() && json["metadata"].is_object() => {
                 Self::Object(DecodedObject::new(json, Vec::new()))
@@ -104,7 +110,7 @@ impl DecodedObject {
         let text = serde_saphyr::to_string_with_options(&Blocks(&self.json), options)
             .unwrap_or_else(|_| format!("{:#}\n", self.json));
         self.unknown.iter().fold(text, |text, sentence| {
-            format!("{text}# {}\n", sentence.replace(|letter: char| !matches!(letter, ' '..='~'), "?"))
+            text + &format!("# {}\n", sentence.replace(|letter: char| !matches!(letter, ' '..='~'), "?"))
         })
     }
 }

@@ -34,6 +34,16 @@ pub(crate) fn fields(message: &str) -> Option<&'static [Field]> {
     MESSAGES.get(message).map(Vec::as_slice)
 }
 
+/// Whether a word in lower case is the singular or the plural of a built-in kind.
+#[must_use]
+pub fn is_built_in_resource(word: &str) -> bool {
+    let kinds = MESSAGES.iter().filter(|(_, fields)| fields.iter().any(|field| field.name == "metadata"));
+    kinds.filter_map(|(message, _)| Some(message.rsplit_once('.')?.1.to_lowercase())).any(|kind| {
+        matches!(word.strip_prefix(&kind), Some("" | "s" | "es"))
+            || kind.strip_suffix('y').is_some_and(|stem| word.strip_prefix(stem) == Some("ies"))
+    })
+}
+
 fn read(table: &'static str) -> HashMap<&'static str, Vec<Field>> {
     let messages = table.split("\n\n").filter(|paragraph| !paragraph.starts_with('#')).map(str::lines);
     messages.filter_map(|mut lines| Some((lines.next()?, lines.filter_map(field).collect()))).collect()

@@ -14,7 +14,7 @@ const V2_VARIABLES: [(&str, &str); 6] = [
     ("ETCDCTL_USERNAME", "ETCDCTL_USER"),
 ];
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(super) struct UnsupportedFlags {
     #[arg(long, short = 'd', global = true, env = "ETCDCTL_DISCOVERY_SRV", hide = true)]
     discovery_srv: Option<String>,

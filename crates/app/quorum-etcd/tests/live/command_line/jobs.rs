@@ -53,6 +53,8 @@ fn an_etcd_whose_name_does_not_resolve_returns_from_a_bucket_to_a_second_with_s3
     let from = "--from s3://backups/site --identity key";
     assert!(shell.ok(&format!("quorum-etcd backups {from} --max-age 1h")).contains("2 to 15"));
     assert!(shell.ok(&format!("quorum-etcd verify {from}")).contains(": revision 15, 1 keys"));
+    let top = shell.json(&format!("quorum-etcd top /app/users/ {from} --since 1h -o json"));
+    assert!(top["total"]["writes"] == 23 && top["seconds"].as_f64().unwrap() > 0.0, "{top}");
     shell.refuses("quorum-etcd ls --from s3://backups/site", "set --identity");
     shell.refuses(&format!("quorum-etcd ls {from} --at 16"), "the nearest earlier state is revision 15");
     shell.ok(&format!("{} --yes", undos(&shell.ok(&format!("quorum-etcd history {from}")))[0]));

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::PermissionsExt;
 
 /// Gives the shell a `kubectl` for this server.
-fn add_kubectl(shell: &Shell, server: &ApiServer) {
+pub(super) fn add_kubectl(shell: &Shell, server: &ApiServer) {
     let kubectl = server.kubectl();
     let words = Vec::from_iter(
         [kubectl.get_program()].into_iter().chain(kubectl.get_args()).map(|word| word.to_string_lossy()),
