@@ -77,7 +77,7 @@ impl Manifests {
         for (key, object) in objects {
             match omission(key, &object.json, &selecting).filter(|_| scope.selector.object.is_none()) {
                 Some(reason) => {
-                    manifests.left_out.entry(reason).or_default().push(format!("{}/{}", key.resource(), key.name))
+                    manifests.left_out.entry(reason).or_default().push(format!("{}/{}", key.resource(), key.name));
                 }
                 None => manifests.add(key, object),
             }

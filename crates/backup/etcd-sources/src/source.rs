@@ -81,6 +81,7 @@ pub type ValueVisitor<'v> = dyn FnMut(&[u8], Stored) -> Result<(), Failure> + 'v
 
 /// The result of reading a part of a recording.
 #[derive(Debug)]
+#[expect(clippy::large_enum_variant, reason = "nearly every scan has the large one")]
 pub enum Scan {
     /// What it has.
     Changes(Changes),

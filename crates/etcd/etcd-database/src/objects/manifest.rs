@@ -34,7 +34,7 @@ impl DecodedObject {
         match [&json["apiVersion"], &json["kind"]].map(|field| field.as_str().unwrap_or_default()) {
             // Another service may have its address by now.
             ["v1", "Service"] if json["spec"]["clusterIP"] != "None" => {
-                remove(json, "/spec", &["clusterIP", "clusterIPs"])
+                remove(json, "/spec", &["clusterIP", "clusterIPs"]);
             }
             ["v1", "Pod"] => remove(json, "/spec", &["nodeName", "priority", "ephemeralContainers"]),
             // The token is valid only for the earlier service account. Its controller fills in a new one.
