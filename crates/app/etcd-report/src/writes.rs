@@ -62,7 +62,11 @@ impl WriteRates {
             namespaces: largest(&writes.namespaces),
             managers: largest(&writes.managers),
             database,
-            seconds_until_full,
+            seconds_until_full: if database.is_some_and(|full| full.refuses_writes) {
+                Some(0)
+            } else {
+                seconds_until_full
+            },
         }
     }
 
@@ -92,7 +96,10 @@ impl WriteRates {
         lines
     }
 
-    fn forecast(&self, Fullness { in_use, quota }: Fullness) -> String {
+    fn forecast(&self, Fullness { in_use, quota, refuses_writes }: Fullness) -> String {
+        if refuses_writes {
+            return "the database has reached its quota, and the alarm NOSPACE refuses writes: the command status has the steps".into();
+        }
         let forecast = self.seconds_until_full.map_or_else(
             || "nothing fills it".to_owned(),
             |seconds| format!("all writes fill it in about {}, unless old revisions are compacted", length(seconds)),
@@ -165,7 +172,8 @@ mod tests {
             "2.0       1900 B   /a/b/d",
         ];
         assert_eq!(
-            WriteRates::new(&writes, Some(Fullness { in_use: 4_000_000, quota: 10_000_000 }), 2).lines(),
+            WriteRates::new(&writes, Some(Fullness { in_use: 4_000_000, quota: 10_000_000, refuses_writes: false }), 2)
+                .lines(),
             expected
         );
     }

@@ -123,8 +123,8 @@ impl Document {
         if let Some(object) = &self.object
             && !matches!(DecodedValue::of(&decrypted(encryption, &key, &value)), DecodedValue::Object(stored) if stored.json == *object)
         {
-            return Err("has an object that is not its value, or an encrypted value without its key; only the value is loaded: \
-                delete the field object there, and edit objects of Kubernetes as YAML"
+            return Err("has an object that is not its value, and only the value is loaded: if the value is encrypted, name the encryption \
+                configuration that the export had; otherwise delete the field object there, and edit objects of Kubernetes as YAML"
                 .into());
         }
         let Self { create_revision, mod_revision, leased, .. } = self;

@@ -29,6 +29,8 @@ pub struct Manifests {
     pub unknown: Vec<String>,
     /// The volumes that its claims name.
     pub volumes: Vec<String>,
+    /// The services that get a new cluster IP.
+    pub readdressed: Vec<String>,
 }
 
 /// Why an object has no file.
@@ -90,8 +92,17 @@ impl Manifests {
         self.volumes.extend(volume.map(str::to_owned));
         self.unknown.extend(object.unknown.iter().map(|field| format!("{}/{}: {field}", key.resource(), key.name)));
 
-        let mut manifest = object.without_managed_fields().into_manifest();
-        manifest.json.as_object_mut().map(|fields| fields.shift_remove("status"));
+        let mut manifest = object.into_manifest().without_managed_fields();
+        // A custom resource may keep its data there.
+        if let Some(fields) = manifest.json.as_object_mut().filter(|_| key.definition().is_none()) {
+            fields.shift_remove("status");
+        }
+        if key.directory == "services/specs"
+            && manifest.json["spec"]["type"] != "ExternalName"
+            && manifest.json["spec"]["clusterIP"].is_null()
+        {
+            self.readdressed.push(key.name.to_owned());
+        }
         self.files.insert(path(key), manifest.yaml());
     }
 }
@@ -113,8 +124,9 @@ fn omission(key: ObjectKey<'_>, json: &Value, selecting: &BTreeSet<&str>) -> Opt
         ("services/endpoints", name) if selecting.contains(name) => Some(Omission::Recreated),
         // A controller would create these with other content, such as a new password or an empty volume.
         ("secrets" | "configmaps" | "persistentvolumeclaims", _) => None,
-        _ if has_controller => Some(Omission::Recreated),
         ("jobs", _) if items(&status["conditions"]).any(is_final) => Some(Omission::Finished),
+        ("jobs", _) if metadata["annotations"]["cronjob.kubernetes.io/instantiate"] == "manual" => None,
+        _ if has_controller => Some(Omission::Recreated),
         ("pods", _) if status["phase"] == "Succeeded" || status["phase"] == "Failed" => Some(Omission::Finished),
         _ => None,
     }
@@ -144,6 +156,7 @@ mod tests {
     }
 
     #[test_case("pods", "a", owned(), Some(Omission::Recreated); "a pod of a workload")]
+    #[test_case("jobs", "a", json!({ "metadata": { "ownerReferences": [{ "controller": true }], "annotations": { "cronjob.kubernetes.io/instantiate": "manual" } } }), None; "a job that was started by hand")]
     #[test_case("pods", "a", json!({}), None; "a pod of its own")]
     #[test_case("secrets", "a", owned(), None; "the password of an operator")]
     #[test_case("services/endpoints", "web", json!({}), Some(Omission::Recreated); "endpoints of pods")]

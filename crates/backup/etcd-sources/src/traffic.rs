@@ -76,5 +76,7 @@ fn count(collector: &mut WriteCollector<'_>, message: &WatchMessage) -> Result<(
 async fn fullness(live: &LiveKeyspace) -> Option<Fullness> {
     let client = live.client();
     let quota = client.quota().await.ok().filter(|quota| *quota > 0)?;
-    Some(Fullness { in_use: client.status().await.ok()?.raft_used_db_size().unsigned_abs(), quota })
+    let status = client.status().await.ok()?;
+    let refuses_writes = status.errors().iter().any(|error| error.contains("NOSPACE"));
+    Some(Fullness { in_use: status.raft_used_db_size().unsigned_abs(), quota, refuses_writes })
 }

@@ -30,6 +30,8 @@ pub struct Fullness {
     pub in_use: u64,
     /// Its quota in bytes.
     pub quota: u64,
+    /// Whether the alarm `NOSPACE` is raised. It stays after room was made.
+    pub refuses_writes: bool,
 }
 
 /// Counts by the name of a group.

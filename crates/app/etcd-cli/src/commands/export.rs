@@ -20,6 +20,7 @@ use etcd_os::temporary;
 use etcd_snapshots::file_name;
 use etcd_sources::KeyScope;
 pub(super) use lines::JsonLine;
+pub(super) use manifests::{APPLY_ON_SERVER, is_too_large};
 use serde_json::json;
 use std::io;
 use std::path::{Path, PathBuf};

@@ -1,6 +1,6 @@
 //! `get`: one value. An object of Kubernetes is shown as by kubectl.
 
-use super::export::JsonLine;
+use super::export::{APPLY_ON_SERVER, JsonLine, is_too_large};
 use crate::flags::{KeyFlags, StateFlags, key_name};
 use crate::run::Run;
 use clap::Args;
@@ -83,11 +83,29 @@ impl Get {
     }
 
     fn print(&self, run: &Run, object: DecodedObject) -> Result<(), Failure> {
-        let object = if self.show_managed_fields { object } else { object.without_managed_fields() };
         object.unknown.iter().for_each(|sentence| run.output.warn(format_args!("not shown: {sentence}")));
+        let object = if self.as_stored || run.output.is_json() { object } else { manifest(run, object) };
+        let object = if self.show_managed_fields { object } else { object.without_managed_fields() };
         if run.output.is_json() {
             return run.output.json(&object.json);
         }
-        run.output.value(if self.as_stored { object } else { object.into_manifest() }.yaml().as_bytes())
+
+        let yaml = object.yaml();
+        if is_too_large(&yaml) && !self.as_stored {
+            run.output.say(format_args!("an object of this size may need {APPLY_ON_SERVER}"));
+        }
+        run.output.value(yaml.as_bytes())
     }
+}
+
+/// Says so if it leaves out more than metadata.
+fn manifest(run: &Run, object: DecodedObject) -> DecodedObject {
+    let stored = object.json.clone();
+    let manifest = object.into_manifest();
+    for part in ["spec", "data"].into_iter().filter(|part| stored[part] != manifest.json[part]) {
+        run.output.say(format_args!(
+            "what Kubernetes has filled into {part} is left out for kubectl apply: --as-stored shows it"
+        ));
+    }
+    manifest
 }

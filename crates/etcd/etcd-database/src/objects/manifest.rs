@@ -33,7 +33,7 @@ impl DecodedObject {
 
         match [&json["apiVersion"], &json["kind"]].map(|field| field.as_str().unwrap_or_default()) {
             // Another service may have its address by now.
-            ["v1", "Service"] if json["spec"]["clusterIP"] != "None" => {
+            ["v1", "Service"] if json["spec"]["clusterIP"] != "None" && !has_chosen_address(json) => {
                 remove(json, "/spec", &["clusterIP", "clusterIPs"]);
             }
             ["v1", "Pod"] => remove(json, "/spec", &["nodeName", "priority", "ephemeralContainers"]),
@@ -49,6 +49,12 @@ impl DecodedObject {
         }
         self
     }
+}
+
+/// Whether a client has set the address of a service. One that the API server has allocated has no field manager.
+fn has_chosen_address(service: &Value) -> bool {
+    let mut managers = service["metadata"]["managedFields"].as_array().into_iter().flatten();
+    managers.any(|manager| !manager["fieldsV1"]["f:spec"]["f:clusterIP"].is_null())
 }
 
 fn remove(json: &mut Value, pointer: &str, names: &[&str]) {

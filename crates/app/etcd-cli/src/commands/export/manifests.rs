@@ -18,6 +18,14 @@ use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
+/// Unlike the usual form, it keeps no copy of an object in its annotations.
+pub(crate) const APPLY_ON_SERVER: &str = "kubectl apply --server-side";
+
+/// Whether a copy may exceed the 256 KiB that annotations can have. In JSON, a character may take six bytes.
+pub(crate) fn is_too_large(yaml: &str) -> bool {
+    yaml.len() > (256 << 10) / 6
+}
+
 /// Refuses a directory that [`write`] cannot create or replace, before anything is read.
 pub(super) fn check_directory(directory: &Path) -> Result<(), Failure> {
     let is_empty =
@@ -50,6 +58,9 @@ pub(super) fn read(
 pub(super) fn print(run: &Run, manifests: &Manifests) -> Result<(), Failure> {
     manifests.files.values().try_for_each(|yaml| run.output.value(format!("---\n{yaml}").as_bytes()))?;
     remarks(manifests).for_each(|remark| run.output.say(remark));
+    if manifests.files.values().any(|yaml| is_too_large(yaml)) {
+        run.output.say(format_args!("large objects need {APPLY_ON_SERVER}"));
+    }
     Ok(())
 }
 
@@ -61,7 +72,8 @@ pub(super) fn write(run: &Run, manifests: &Manifests, directory: &Path) -> Resul
     let json = json!({
         "path": path, "objects": count, "left_out": manifests.left_out, "unknown_fields": manifests.unknown, "volumes": manifests.volumes,
     });
-    let next = format!("{path} has {count} objects; this creates them: kubectl apply -R -f {}", quoted(&path));
+    let apply = if manifests.files.values().any(|yaml| is_too_large(yaml)) { APPLY_ON_SERVER } else { "kubectl apply" };
+    let next = format!("{path} has {count} objects; this creates them: {apply} -R -f {}", quoted(&path));
     run.output.result(json, remarks(manifests).chain([next]))
 }
 
@@ -96,5 +108,7 @@ fn remarks(manifests: &Manifests) -> impl Iterator<Item = String> {
             quoted(volume)
         )
     });
-    left_out.chain(unknown).chain(volumes)
+    let readdressed = (!manifests.readdressed.is_empty())
+        .then(|| format!("these services get a new cluster IP: {}", manifests.readdressed.join(", ")));
+    left_out.chain(readdressed).chain(unknown).chain(volumes)
 }

@@ -24,6 +24,7 @@ const DECRYPT: &str = "--encryption-config encryption.yml";
 /// What a user has set, and how many pods the controllers have made of it.
 const STATE: &str = "./kubectl get namespace/shop secret/db configmap/web service/web deployment/web widget/blue -n shop -o json | \
     jq '.items[] | [.metadata.labels, .data, .spec] | del(.[2].clusterIP, .[2].clusterIPs)'; \
+    ./kubectl get -n shop service/dns widget/blue configmap/large -o json | jq '.items[] | [.spec.clusterIP, .status, .data]' | cksum; \
     ./kubectl get pods -n shop -o name | wc -l";
 
 fn wait_for_pods(shell: &Shell) {
@@ -75,6 +76,7 @@ fn top_names_a_planted_writer(shell: &Shell) {
 }
 
 fn a_deleted_namespace_returns_from_a_backup(shell: &Shell) {
+    shell.ok("seq 100000 >numbers; ./kubectl create configmap large -n shop --from-file numbers");
     let before = shell.ok(STATE);
     shell.ok("quorum-etcd backup --to backups; ./kubectl delete namespace shop --timeout 90s");
     shell.refuses(&format!("quorum-etcd export shop --format yaml -n shop {DECRYPT}"), "has no namespace shop");
@@ -82,7 +84,7 @@ fn a_deleted_namespace_returns_from_a_backup(shell: &Shell) {
 
     let exported =
         shell.ok(&format!("test ! -e shop; quorum-etcd export shop --format yaml -n shop --from backups {DECRYPT}"));
-    assert!(exported.contains("3 pods, 1 replicasets") && exported.contains("shop has 7 objects"), "{exported}");
+    assert!(exported.contains("3 pods, 1 replicasets") && exported.contains("shop has 9 objects"), "{exported}");
     assert_eq!(shell.ok("find shop -perm /077"), "");
     shell.ok(exported
         .lines()

@@ -43,6 +43,16 @@ fn top_names_the_prefix_of_a_writer_now_and_in_a_snapshot() {
 }
 
 #[test]
+fn top_says_that_a_full_cluster_refuses_writes() {
+    let (_cluster, shell) = single();
+    let member = shell.ok("etcdctl endpoint status -w fields | awk '/MemberID/ { print $3; exit }'");
+    let alarm = format!(r#"{{"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": "{}"}}"#, member.trim());
+    shell.ok(&format!("curl --silent --fail $ETCDCTL_ENDPOINTS/v3/maintenance/alarm --data '{alarm}'"));
+    assert!(shell.ok("quorum-etcd top --for 1s").contains("NOSPACE refuses writes"));
+    assert_eq!(shell.json("quorum-etcd top --for 1s -o json")["seconds_until_full"], 0);
+}
+
+#[test]
 fn many_keys_are_read_in_order_as_etcdctl_reads_them() {
     let (_cluster, shell) = single();
     shell.ok(r#"seq 45000 | awk '{ printf "{\"key\":\"/%s/%x\",\"value\":\"%d\"}\n", $1 % 50 ? "hot/keys" : $1, $1 * 7919, $1 }' >keys.jsonl

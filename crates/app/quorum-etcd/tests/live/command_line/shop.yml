@@ -46,3 +46,9 @@ apiVersion: example.com/v1
 kind: Widget
 metadata: {name: blue, namespace: shop}
 spec: {size: 3}
+status: {sold: 7}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: dns, namespace: shop}
+spec: {clusterIP: 10.96.0.10, selector: {app: dns}, ports: [{port: 53}]}
