@@ -7,17 +7,17 @@ use std::collections::BTreeMap;
 /// The puts and deletes of a period.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Writes {
-    /// From the first of them to the last. `None` without times.
+    /// The time from the first write to the last. `None` without times.
     pub period: Option<Interval>,
-    /// All of the selected keys.
+    /// The writes to the selected keys.
     pub total: WriteCount,
-    /// Those of all keys, which fill the database.
+    /// The writes to all keys, which fill the database.
     pub unfiltered: WriteCount,
-    /// Those outside of Kubernetes, by each of the first prefixes of their keys.
+    /// The writes outside of Kubernetes, by each of the first prefixes of their keys.
     pub prefixes: WriteCounts,
-    /// Those of Kubernetes, by resource.
+    /// The writes of Kubernetes, by resource.
     pub resources: WriteCounts,
-    /// Those of Kubernetes, by namespace.
+    /// The writes of Kubernetes, by namespace.
     pub namespaces: WriteCounts,
     /// The puts of Kubernetes, by the field manager that has changed the object last.
     pub managers: WriteCounts,
@@ -53,7 +53,7 @@ impl std::ops::AddAssign for WriteCount {
 }
 
 impl Writes {
-    /// Adds those of a later period.
+    /// Adds the writes of a later period.
     pub fn add(&mut self, later: Self) {
         self.period = match (self.period, later.period) {
             (Some(own), Some(later)) => Some(Interval { earliest: own.earliest, latest: later.latest }),
