@@ -109,6 +109,18 @@ steps:
       has_caught_up() { minute; prints_nothing announced_recorders; }
       await has_caught_up
 
+  - name: A large database is compared after a restart, and otherwise left to the check of etcd
+    args: [-t, etcd_jobs]
+    proves: |
+      {{ helpers }}
+      fragment; idle
+      all rm /var/lib/etcd-autopilot/memory.json
+      minute; minute
+      [[ $(all cat /var/lib/etcd-autopilot/memory.json | jq .comparison.hashes | uniq) == null ]]
+      on etcd-3 systemctl restart etcd
+      has_compared() { minute; on etcd-3 cat /var/lib/etcd-autopilot/memory.json | jq --exit-status .comparison.hashes; }
+      await has_compared
+
   - name: The autopilot is removed with its secrets
     set: {etcd_autopilot: false, etcd_defrag_schedule: false}
     predicted: true

@@ -58,7 +58,9 @@ argument_specs:
           - >
             Seconds between comparisons of the members' hashes, for which each reads all its keys, and between
             checks for empty passwords. V(0) turns both off.
-          - Above 4 MiB, the leader's host compares a snapshot of each member instead, so that no write waits.
+          - >
+            Above 4 MiB, the leader's host compares a snapshot of each member instead, so that no write waits.
+            It leaves that to etcd's own check, where that runs, unless the members export metrics.
         type: raw
         default: 3600
       etcd_monitor_runbook_url:

@@ -6,8 +6,10 @@ use crate::observation::{Observation, ObservedCluster};
 use crate::settings::AutopilotSettings;
 use etcd_cluster::block_on;
 use etcd_cluster::view::ClusterView;
+use etcd_config::hash_check;
 use etcd_errors::Failure;
 use etcd_facts::{AlarmKind, Facts, Hashes, clock, hex};
+use etcd_observed::hashes::is_large;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
@@ -80,10 +82,11 @@ impl Comparison {
         };
         let leads =
             settings.member().is_none() || cluster.member(&settings.sender).map(|own| own.id) == cluster.view.leader;
+        let keeps_interval = leads && !is_left_to_etcd(settings, seen, cluster);
 
         if present.voters.len() < 2 {
             self.hashes = None;
-        } else if self.is_due(&present, settings.hash_interval, leads) {
+        } else if self.is_due(&present, settings.hash_interval, keeps_interval) {
             let (hashes, cause) = match compare(settings, cluster) {
                 Ok(hashes) => (Some(hashes), None),
                 Err(failure) => (self.hashes.take(), Some(failure.msg)),
@@ -102,7 +105,8 @@ impl Comparison {
         }
     }
 
-    fn is_due(&self, present: &Self, interval: i64, leads: bool) -> bool {
+    /// One host at most `keeps_interval`. The others compare only for a reason.
+    fn is_due(&self, present: &Self, interval: i64, keeps_interval: bool) -> bool {
         if present.was_doubted || self.has_difference() {
             let is_new =
                 present.was_doubted && !self.was_doubted && !self.has_difference() || present.voters != self.voters;
@@ -116,8 +120,20 @@ impl Comparison {
                 present.at,
             );
         let has_restarted = self.process.is_some() && present.process.is_some() && self.process != present.process;
-        interval > 0 && (has_failed || has_restarted || leads && !is_within(interval, self.at, present.at))
+        interval > 0 && (has_failed || has_restarted || keeps_interval && !is_within(interval, self.at, present.at))
     }
+}
+
+/// Whether etcd's own check takes the place of the comparisons at an interval. For a large database, each of those would write snapshots
+/// of all members to the leader's disk. The metrics report them, so they are made for those who have asked for metrics.
+fn is_left_to_etcd(settings: &AutopilotSettings<'_>, seen: &Observation, cluster: &ObservedCluster) -> bool {
+    let is_checked = || {
+        let file = seen.facts.as_ref()?.host.process()?.config_file.as_ref()?;
+        let config = etcd_config::file::parse(&std::fs::read_to_string(file).ok()?).ok()?;
+        let version = cluster.member(&settings.sender)?.status.as_ref()?.version.parse().ok()?;
+        Some(hash_check::is_regular(version, &config))
+    };
+    is_large(&cluster.view) && settings.member().is_some_and(|member| !member.exports) && is_checked() == Some(true)
 }
 
 /// Tells one process of the member from the next. A boot may repeat a process ID, and another installer's member may have no unit.

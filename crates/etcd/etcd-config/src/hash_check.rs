@@ -23,6 +23,15 @@ pub fn enable(config: &mut Object) {
     }
 }
 
+/// Whether a member of this release makes the check regularly: it is turned on, and the member compacts by itself.
+#[must_use]
+pub fn is_regular(version: Version, config: &Object) -> bool {
+    let is_on = config.get(KEY) == Some(&Value::Bool(true)) || gates(config).contains(&(GATE.into(), "true".into()));
+    let retention = normalise(config).shift_remove("auto-compaction-retention").unwrap_or_default();
+    let compacts = retention.as_str().is_some_and(|retention| retention.contains(|digit| ('1'..='9').contains(&digit)));
+    version >= UNRELIABLE.end && is_on && compacts
+}
+
 /// Removes the settings that turn the check on.
 pub(crate) fn remove_enabled(config: &mut Object) {
     config.retain(|key, value| key != KEY || *value != true);
@@ -68,6 +77,16 @@ mod tests {
     #[test_case("3.6.17", json!({ KEY: false }), json!({ GATES_KEY: "CompactHashCheck=false" }); "turned off by its key")]
     fn each_release_gets_its_own_form(version: &str, given: Value, expected: Value) {
         assert_eq!(Value::from(written(version, &given)), expected);
+    }
+
+    #[test_case("3.5.16", json!({ "auto-compaction-retention": "24h" }), true; "a key")]
+    #[test_case("3.7.4", json!({ "auto-compaction-retention": 1000 }), true; "a gate")]
+    #[test_case("3.4.23", json!({ "auto-compaction-retention": "24h" }), false; "a release that ignores the key")]
+    #[test_case("3.6.17", json!({ "auto-compaction-retention": "24h", KEY: false }), false; "turned off")]
+    #[test_case("3.6.17", json!({ "auto-compaction-retention": "0" }), false; "no compactions")]
+    #[test_case("3.6.17", json!({}), false; "no retention")]
+    fn it_is_regular_only_with_compactions(version: &str, given: Value, expected: bool) {
+        assert_eq!(is_regular(version.parse().unwrap(), &written(version, &given)), expected);
     }
 
     #[test]

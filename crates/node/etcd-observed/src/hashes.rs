@@ -89,7 +89,9 @@ async fn connect(session: &Session, view: &ClusterView) -> Result<Vec<Voter>, Fa
     Ok(clients)
 }
 
-fn is_large(view: &ClusterView) -> bool {
+/// Whether a comparison reads snapshots, because the members would take too long for their hashes.
+#[must_use]
+pub fn is_large(view: &ClusterView) -> bool {
     view.members.iter().filter_map(|member| member.status.as_ref()).any(|status| status.db_size.unsigned_abs() > SMALL)
 }
 
