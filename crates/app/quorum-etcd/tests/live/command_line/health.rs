@@ -26,6 +26,8 @@ pub(super) fn is_checked(status: &Value, code: &str) -> bool {
 
 /// Changes the value `sound-value` in the database of a member, as a faulty disk would.
 pub(super) fn alter_value(member: &Member) {
+    // A follower answers this only once it has applied the write.
+    Shell::new().ok(&format!("etcdctl get x --endpoints {}", member.client_url()));
     member.stop();
     let path = member.data_dir().join("member/snap/db");
     let mut bytes = fs::read(&path).unwrap();
