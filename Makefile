@@ -40,6 +40,7 @@ unit: tools  ## the Rust tests: those of cargo test, and the live ones with real
 	@testbed/setup cargo-nextest tests
 	@testbed/etcd/build debian 3.4 3.5 3.6 3.7 >/dev/null
 	@testbed/stores/install >/dev/null
+	@testbed/stores/emulators >/dev/null
 	@testbed/kubernetes >/dev/null
 	@testbed/unit build
 	@testbed/unit pure

@@ -16,7 +16,8 @@ const PATH: Opt = Opt::new(
 const CREDENTIALS: &[Opt] = &{
     let (mut all, mut index) = ([PATH; LOGIN_FIELDS.len() + 1], 0);
     while index < LOGIN_FIELDS.len() {
-        let field = Opt::new(LOGIN_FIELDS[index].name, Kind::Str, std::slice::from_ref(&LOGIN_FIELDS[index].about));
+        let kind = if LOGIN_FIELDS[index].is_json { Kind::Json } else { Kind::Str };
+        let field = Opt::new(LOGIN_FIELDS[index].name, kind, std::slice::from_ref(&LOGIN_FIELDS[index].about));
         all[index + 1] = if LOGIN_FIELDS[index].is_secret { field.no_log() } else { field };
         index += 1;
     }

@@ -110,6 +110,42 @@ options:
         description:
           - "For S3: the token of temporary keys."
         type: str
+      web_identity_token_file:
+        description:
+          - "For S3: the file with a token of OpenID Connect."
+        type: str
+      role_arn:
+        description:
+          - "For S3: the role that this token may assume."
+        type: str
+      profile:
+        description:
+          - "For S3: a profile in C(~/.aws/config) or C(~/.aws/credentials)."
+        type: str
+      service_account_key:
+        description:
+          - "For Google Cloud Storage: the key of a service account."
+        type: json
+      account_key:
+        description:
+          - "For Azure: a key of the storage account."
+        type: str
+      sas_token:
+        description:
+          - "For Azure: a shared access signature."
+        type: str
+      client_secret:
+        description:
+          - "For Azure: the secret of a service principal."
+        type: str
+      client_id:
+        description:
+          - "For Azure: the ID of that service principal."
+        type: str
+      tenant_id:
+        description:
+          - "For Azure: the ID of its tenant."
+        type: str
   source:
     description:
       - A snapshot or a part of a recording, as M(quorum.etcd.etcd_plan) has chosen it.
@@ -293,6 +329,38 @@ def main():
                     "session_token": {
                         "type": "str",
                         "no_log": True,
+                    },
+                    "web_identity_token_file": {
+                        "type": "str",
+                        "no_log": False,
+                    },
+                    "role_arn": {
+                        "type": "str",
+                    },
+                    "profile": {
+                        "type": "str",
+                    },
+                    "service_account_key": {
+                        "type": "json",
+                        "no_log": True,
+                    },
+                    "account_key": {
+                        "type": "str",
+                        "no_log": True,
+                    },
+                    "sas_token": {
+                        "type": "str",
+                        "no_log": True,
+                    },
+                    "client_secret": {
+                        "type": "str",
+                        "no_log": True,
+                    },
+                    "client_id": {
+                        "type": "str",
+                    },
+                    "tenant_id": {
+                        "type": "str",
                     },
                 },
             },

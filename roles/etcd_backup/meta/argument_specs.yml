@@ -42,19 +42,22 @@ argument_specs:
         description:
           - >
             Where to copy snapshots. A directory must be a mount point, unless it is given as {path, anywhere:
-            true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts. A URL, such as
-            s3://BUCKET/PREFIX, is in an object store. As a mapping with C(path), each can have compression,
-            encryption and its own retention. A backup that cannot be copied has failed. Another host or a bucket
-            needs C(recipients), C(plain) set to true, or C(server_side_encryption) where the store has that.
+            true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts.
+            s3://BUCKET/PREFIX, gs://BUCKET/PREFIX and az://CONTAINER/PREFIX are in object stores. As a mapping with C(path),
+            each can have compression, encryption and its own retention. A backup that cannot be copied has failed.
+            Another host or a bucket needs C(recipients), C(plain) set to true, or C(server_side_encryption)
+            where the store has that.
         type: list
         elements: raw
         default: []
       etcd_backup_credentials:
         description:
           - >
-            The keys for object stores. An item has the fields of one kind of store, and the C(path) of the
-            destination that it applies to. For S3, the fields are C(access_key_id), C(secret_access_key) and
-            perhaps C(session_token), and an item without C(path) applies to all buckets.
+            The keys for object stores. An item has the fields of one login, and the C(path) of the destination
+            that it applies to. For S3, those are C(access_key_id), C(secret_access_key) and perhaps
+            C(session_token); or C(profile); or C(web_identity_token_file) and C(role_arn). An item for S3 without C(path)
+            applies to all buckets. For Google Cloud Storage, it is C(service_account_key). For Azure, it is
+            C(account_key); or C(sas_token); or C(client_secret), C(client_id) and C(tenant_id).
         type: list
         elements: dict
         default: []

@@ -19,18 +19,28 @@ impl Store {
     pub const KEY_ID: &str = "GK0123456789abcdef01234567";
     /// The secret of that key.
     pub const SECRET: &str = "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff";
+    /// The account in `azure`, which has that secret as its key.
+    pub const ACCOUNT: &str = "home";
 
-    /// Starts `garage` or `minio`; the latter with TLS, if it gets certificates.
+    /// Starts `garage`, `minio`, `gcs` or `azure`; MinIO with TLS, if it gets certificates.
     ///
     /// # Panics
     ///
     /// When the test's set has no stores, or it cannot be installed, or does not start.
     #[must_use]
     pub fn start(kind: &str, tls: Option<CertFiles>) -> Self {
-        needs::require_others(kind, "end its name with _with_s3");
+        Self::with_variables(kind, tls, &[])
+    }
+
+    /// Like [`Self::start`], with further settings in the environment of the server.
+    #[must_use]
+    pub fn with_variables(kind: &str, tls: Option<CertFiles>, variables: &[(&str, &str)]) -> Self {
+        needs::require_others(kind, "end its name with _with_s3, or with _with_emulators");
 
         let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../stores");
         let programs = PathBuf::from(output(&mut Command::new(scripts.join("install"))).trim());
+        let is_emulated = matches!(kind, "gcs" | "azure");
+        let emulators = if is_emulated { output(&mut Command::new(scripts.join("emulators"))) } else { "/bin".into() };
         let (directory, port) = (tempfile::tempdir().expect("a directory"), free_port());
         if let Some(files) = &tls {
             let certs = directory.path().join("certs");
@@ -42,14 +52,26 @@ impl Store {
         command.args(["--pdeathsig", "KILL"]).arg(scripts.join("serve")).arg(kind).arg(directory.path());
         command.args(["127.0.0.1", &port.to_string(), &free_port().to_string()]).env_clear();
         command
-            .env("PATH", format!("/usr/bin:/bin:{}", programs.display()))
+            .env("PATH", format!("{}:/usr/bin:/bin:{}", emulators.trim(), programs.display()))
+            .envs(variables.iter().copied())
             .env("STORE_KEY_ID", Self::KEY_ID)
             .env("STORE_SECRET", Self::SECRET);
         let server = command.stdin(Stdio::null()).spawn().expect("the store");
         let endpoint = format!("{}://127.0.0.1:{port}", if tls.is_some() { "https" } else { "http" });
+        let endpoint = if kind == "azure" { format!("{endpoint}/{}", Self::ACCOUNT) } else { endpoint };
         let store = Self { server, command, programs, endpoint, directory };
         wait_for("the store", || store.directory.path().join("ready").exists());
         store
+    }
+
+    /// The key of a service account of Google, as JSON.
+    #[must_use]
+    pub fn service_account_key() -> String {
+        let key = output(needs::program("openssl", "openssl").args(["genpkey", "-algorithm", "RSA"]));
+        let account = serde_json::json!({
+            "type": "service_account", "project_id": "backups", "private_key_id": "1", "private_key": key, "client_email": "etcd@backups.invalid",
+        });
+        format!("{account:#}\n")
     }
 
     /// Where it has its files.

@@ -87,7 +87,10 @@ impl Check {
             let beside = option.no_log_if.and_then(|sibling| given.get(sibling)).cloned();
             let secret = beside.is_some_and(|flag| coerce::coerce(Kind::Bool, flag) == Ok(Value::Bool(true)));
             if option.no_log || secret {
-                self.masker.learn(value);
+                // Parts of a document, such as the name of a project, are no secrets, and may be in a path of the result.
+                let document =
+                    matches!(option.kind, Kind::Json).then(|| coerce::coerce(Kind::Json, value.clone()).ok());
+                self.masker.learn(document.flatten().as_ref().unwrap_or(value));
             }
             let parts = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
             for part in parts.iter().filter_map(Value::as_object) {

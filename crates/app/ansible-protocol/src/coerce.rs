@@ -18,7 +18,8 @@ pub(crate) struct WrongType {
 pub(crate) fn coerce(kind: Kind, value: Value) -> Result<Value, WrongType> {
     match kind {
         Kind::Raw => Ok(value),
-        Kind::Str => to_text(value),
+        Kind::Json if value.is_object() || value.is_array() => Ok(value.to_string().into()),
+        Kind::Str | Kind::Json => to_text(value),
         Kind::Path => to_text(value).map(expand),
         Kind::Int => to_int(value),
         Kind::Bool => boolean(&value).map(Value::Bool).ok_or_else(|| wrong_type("a bool", &value)),

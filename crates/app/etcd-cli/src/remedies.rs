@@ -1,7 +1,7 @@
 //! Commands and settings as a user of `quorum-etcd` writes them. What only a playbook can do stays a command of Ansible.
 
 use etcd_errors::{Advice, Command, Force, Playbook, Setting, Wording, quoted};
-use etcd_stores::kind_of;
+use etcd_stores::{StoreLogin, kind_of};
 use itertools::Itertools;
 use serde_json::Value;
 
@@ -38,11 +38,11 @@ impl Wording for Call {
             Advice::RaiseRequestLimit(bytes) => {
                 format!("restart the members one by one with etcd's --max-request-bytes {bytes}")
             }
-            Advice::SetStoreLogin(address) => kind_of(address)
-                .login_fields()
-                .filter(|field| field.is_required)
-                .map(|field| field.variable)
-                .join(" and "),
+            Advice::SetStoreLogin(address) => {
+                let required = |login: StoreLogin| login.iter().filter(|field| field.is_required);
+                let logins = kind_of(address).logins().map(|login| required(login).map(|field| field.variable));
+                logins.map(|mut variables| variables.join(" and ")).join(", or ")
+            }
             Advice::SetStoreOption { address, name, value } => {
                 format!("--{} {name}={value}", crate::flags::store_flag(kind_of(address), "option"))
             }

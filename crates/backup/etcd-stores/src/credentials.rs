@@ -1,58 +1,56 @@
 //! The keys for object stores.
 
 use crate::kind::StoreKind;
-use crate::kinds::{KINDS, kind_of};
+use crate::kinds::kind_of;
+use crate::logins::{LoginField, StoreLogin, all_logins};
 use crate::place::StorePlace;
 use etcd_errors::{Advice, Failure};
+use etcd_os::files::unread;
 use itertools::Itertools;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// A field of the login for one kind of store.
-#[derive(Debug)]
-pub struct LoginField {
-    /// What the addresses of that kind begin with.
-    pub(crate) kind: &'static str,
-    /// Its name in an item of `etcd_backup_credentials`. No other kind has it, so no store gets the keys of another kind.
-    pub name: &'static str,
-    /// A sentence about it, for the documentation of modules.
-    pub about: &'static str,
-    /// The variable of the environment that gives it to the command line.
-    pub variable: &'static str,
-    /// Whether the login is incomplete without it.
-    pub is_required: bool,
-    /// Whether Ansible must hide it. A name must not be hidden, because it may also be part of a path.
-    pub is_secret: bool,
-}
-
-/// An item of `etcd_backup_credentials`, with the fields of one kind of store.
+/// An item of `etcd_backup_credentials`, with the fields of one login.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(try_from = "Fields")]
 pub struct Credentials {
     kind: &'static StoreKind,
+    login: StoreLogin,
     /// The destination, or the start of those that it applies to.
     path: Option<String>,
     fields: BTreeMap<String, SecretString>,
 }
 
 /// An item as it is written. Ansible fills in null for each field that it lacks.
-type Fields = BTreeMap<String, Option<SecretString>>;
+type Fields = BTreeMap<String, Value>;
 
 impl TryFrom<Fields> for Credentials {
     type Error = String;
 
     fn try_from(written: Fields) -> Result<Self, String> {
-        let mut fields = BTreeMap::from_iter(written.into_iter().filter_map(|(name, value)| Some((name, value?))));
+        let is_json = |name: &str| all_logins().flatten().any(|field| field.name == name && field.is_json);
+        let mut fields = BTreeMap::<String, SecretString>::new();
+        for (name, value) in written {
+            let text = match value {
+                Value::Null => continue,
+                Value::String(text) => text,
+                // Up to ansible-core 2.18, a template makes a mapping of JSON.
+                Value::Object(_) if is_json(&name) => value.to_string(),
+                _ => return Err(expected_fields()),
+            };
+            fields.insert(name, text.into());
+        }
         let path = fields.remove("path").map(|path| path.expose_secret().to_owned());
 
-        let fits = |kind: &&StoreKind| {
-            fields.keys().all(|name| kind.login_fields().any(|field| field.name == name))
-                && kind.login_fields().all(|field| !field.is_required || fields.contains_key(field.name))
+        let fits = |login: &StoreLogin| {
+            fields.keys().all(|name| login.iter().any(|field| field.name == name))
+                && login.iter().all(|field| !field.is_required || fields.contains_key(field.name))
         };
-        let kind = KINDS.iter().find(fits).filter(|_| !fields.is_empty()).ok_or_else(expected_fields)?;
-        Ok(Self { kind, path, fields })
+        let login = all_logins().find(fits).ok_or_else(expected_fields)?;
+        Ok(Self { kind: kind_of(login[0].kind), login, path, fields })
     }
 }
 
@@ -82,17 +80,33 @@ impl Credentials {
         })
     }
 
-    /// The keys for the store with this address, if the environment has the variable of their first field.
-    #[must_use]
-    pub fn from_environment(address: &str) -> Option<Self> {
-        let (kind, value) = (kind_of(address), |field: &LoginField| {
-            std::env::var(field.variable).ok().filter(|value| !value.is_empty())
-        });
-        value(kind.login_fields().next()?)?;
+    /// The keys for the store with this address, if the environment has the variable of a login's first field.
+    ///
+    /// # Errors
+    ///
+    /// If a variable names a file that cannot be read.
+    pub fn from_environment(address: &str) -> Result<Option<Self>, Failure> {
+        let variable = |field: &LoginField| std::env::var(field.variable).ok().filter(|value| !value.is_empty());
+        let kind = kind_of(address);
+        let Some(login) = kind.logins().find(|login| variable(&login[0]).is_some()) else { return Ok(None) };
 
-        let fields = kind.login_fields().filter_map(|field| Some((field.name.to_owned(), value(field)?.into())));
+        let mut fields = BTreeMap::new();
+        for (field, mut value) in login.iter().filter_map(|field| Some((field, variable(field)?))) {
+            if field.is_json {
+                let read = std::fs::read_to_string(&value);
+                value = read.map_err(|error| unread(Path::new(&value), error).context(field.variable))?;
+            }
+            fields.insert(field.name.to_owned(), value.into());
+        }
         let server = kind.sends_secret.then(|| address.split('/').take(3).join("/"));
-        Some(Self { kind, path: server, fields: fields.collect() })
+        Ok(Some(Self { kind, login, path: server, fields }))
+    }
+
+    /// The login that the store's own programs would take from the user's home directory.
+    #[must_use]
+    pub fn of_user(address: &str) -> Option<Self> {
+        let (name, value) = (kind_of(address).user_login)()?;
+        Self::try_from(Fields::from([(name.to_owned(), value.into())])).ok()
     }
 
     /// The value of a field, without the white space around it.
@@ -104,7 +118,7 @@ impl Credentials {
     #[must_use]
     pub fn are_same(some: &[Self], others: &[Self], bucket: &StorePlace) -> bool {
         let field = |all, name| Self::of(all, bucket)?.field(name);
-        bucket.kind().login_fields().all(|LoginField { name, .. }| field(some, name) == field(others, name))
+        bucket.kind().logins().flatten().all(|LoginField { name, .. }| field(some, name) == field(others, name))
     }
 
     /// The keys for a bucket. Fails if it needs some and has none, and for keys that no request can carry.
@@ -114,11 +128,11 @@ impl Credentials {
         };
 
         let source = Advice::SetStoreLogin(&bucket.address);
-        for LoginField { name, is_required, .. } in keys.kind.login_fields() {
+        for LoginField { name, is_required, is_json, .. } in keys.login {
             let value = keys.field(name).unwrap_or_default();
             if *is_required && value.is_empty() {
                 return Err(bucket.unusable(format_args!("its {name} in {source} is empty")));
-            } else if value.contains(char::is_control) {
+            } else if !is_json && value.contains(char::is_control) {
                 return Err(bucket.unusable(format_args!("its {name} in {source} has several lines")));
             }
         }
@@ -132,7 +146,7 @@ impl Credentials {
 
     fn applies_to(&self, bucket: &StorePlace) -> bool {
         // An empty variable, as on a machine with a role of its own.
-        let first = self.kind.login_fields().next().and_then(|field| self.field(field.name));
+        let first = self.field(self.login[0].name);
         let is_unset = bucket.has_instance_credentials() && first == Some("");
 
         let (path, address) = (Path::new(self.path.as_deref().unwrap_or_default()), Path::new(&bucket.address));
@@ -148,7 +162,7 @@ fn missing(all: &[Credentials], bucket: &StorePlace) -> Failure {
     let (kind, address) = (bucket.kind(), bucket.address.as_str());
     let mut msg = format!("there are no keys for {bucket}: set {}", Advice::SetStoreLogin(address));
     if all.iter().any(|other| other.kind.start == kind.start) {
-        msg += " for it (no item has a path that covers it)";
+        msg = format!("{msg} for it (no item has a path that covers it, such as {address})");
     }
     if kind.options.contains(&"instance_credentials") {
         let option = Advice::SetStoreOption { address, name: "instance_credentials", value: "true" };
@@ -160,8 +174,8 @@ fn missing(all: &[Credentials], bucket: &StorePlace) -> Failure {
 /// What an item must have. It shows nothing of the wrong one, where even a name may be a secret.
 fn expected_fields() -> String {
     let name = |field: &LoginField| format!("{}{}", field.name, if field.is_required { "" } else { " (optional)" });
-    let kinds = KINDS.iter().map(|kind| kind.login_fields().map(name).join(", ")).filter(|fields| !fields.is_empty());
-    format!("each item has only these fields, in quotes: path (optional), and {}", kinds.format("; or "))
+    let logins = all_logins().map(|login| login.iter().map(name).join(", "));
+    format!("each item has only these fields, in quotes: path (optional), and {}", logins.format("; or "))
 }
 
 #[cfg(test)]
@@ -185,7 +199,12 @@ mod tests {
     }
 
     fn keys(kind: &'static StoreKind, path: Option<&str>) -> [Credentials; 1] {
-        [Credentials { kind, path: path.map(String::from), fields: BTreeMap::new() }]
+        [Credentials {
+            kind,
+            login: all_logins().next().unwrap(),
+            path: path.map(String::from),
+            fields: BTreeMap::new(),
+        }]
     }
 
     #[test]
@@ -221,6 +240,8 @@ mod tests {
 
     #[test_case::test_case(r#"{"access_key_id": "id", "secret_access_key": "SECRET", "other": null}"#, true; "an unknown field without a value")]
     #[test_case::test_case(r#"{"access_key_id": "id", "secret_access_key": "SECRET", "session_token": null}"#, true; "no token")]
+    #[test_case::test_case(r#"{"service_account_key": {"private_key": "SECRET"}}"#, true; "a key that has become a mapping")]
+    #[test_case::test_case(r#"{"account_key": "SECRET", "sas_token": "SECRET"}"#, false; "two logins")]
     #[test_case::test_case(r#"{"secret_access_key": "SECRET"}"#, false; "a missing field")]
     #[test_case::test_case(r#"{"access_key_id": "id", "secret_access_key": "s", "SECRET": "s"}"#, false; "an unknown field")]
     #[test_case::test_case(r#"{"access_key_id": 7, "secret_access_key": "SECRET"}"#, false; "a number")]

@@ -1,6 +1,7 @@
 //! Where copies of snapshots go, in which form, and how long they stay.
 
-use crate::kinds::{KINDS, LOGIN_FIELDS, kind_of};
+use crate::kinds::{KINDS, kind_of};
+use crate::logins::LOGIN_FIELDS;
 use crate::options::Options;
 use crate::pack::{CopyPacking, encryptor};
 use crate::place::StorePlace;

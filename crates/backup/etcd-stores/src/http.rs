@@ -2,19 +2,28 @@
 
 /// Services that `object_store` knows.
 mod objects;
+/// Services that `object_store` also lists.
+mod paged;
+/// Cuts content into parts.
+mod parts;
 /// Connections, and retries.
 mod transport;
 
-pub(crate) use objects::{ObjectClient, RETRY};
-pub(crate) use transport::{METADATA_SERVICE, Transport};
+pub(crate) use objects::{ObjectClient, RETRY, generic};
+pub(crate) use paged::PagedClient;
+pub(crate) use parts::in_parts;
+pub(crate) use transport::Transport;
 
 use crate::place::StorePlace;
 use crate::store::StoreAccess;
-use etcd_errors::{Failure, Fault, Setting};
+use bytes::Bytes;
+use etcd_errors::{Advice, Failure, Fault, Setting};
 use etcd_http::root_cause;
 use futures_util::{Stream, TryStreamExt};
+use object_store::client::{HttpRequest, HttpService};
 use std::error::Error;
 use std::io::{self, Read};
+use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 use tokio::runtime::Runtime;
 
@@ -27,7 +36,9 @@ pub(crate) struct HttpCalls {
     pub(crate) until: Instant,
     /// How long a download may pause. It has no limit as a whole.
     limit: Duration,
-    place: StorePlace,
+    pub(crate) place: StorePlace,
+    /// Whether the last failure was that the keys lack a permission.
+    pub(crate) was_denied: AtomicBool,
 }
 
 impl HttpCalls {
@@ -40,6 +51,7 @@ impl HttpCalls {
             until: Instant::now() + access.timeout,
             limit: access.timeout,
             place: place.clone(),
+            was_denied: AtomicBool::new(false),
         })
     }
 
@@ -50,6 +62,17 @@ impl HttpCalls {
             Ok(answer) => answer.map_err(|cause| failed(Fault::Io, cause)),
             Err(_) => Err(failed(Fault::Timeout, self.lateness())),
         }
+    }
+
+    /// The next step after the store has rejected a login.
+    pub(crate) fn check_login(&self) -> String {
+        format!("; check {}, and what those keys may do", Advice::SetStoreLogin(self.place.kind().start))
+    }
+
+    /// The cause if the machine's metadata service has failed.
+    pub(crate) fn without_instance_keys(&self, error: &dyn Error) -> String {
+        let (cause, login) = (root_cause(error), Advice::SetStoreLogin(&self.place.address));
+        format!("this machine's metadata service gives no keys ({cause:.300}): set {login} for {}", self.place)
     }
 
     /// Reads the body of a response as it arrives.
@@ -83,6 +106,22 @@ impl<S: Stream<Item = Result<Vec<u8>, String>> + Unpin> Read for Download<'_, S>
             let next = next.unwrap_or_else(|_| Err(self.calls.lateness())).map_err(io::Error::other)?;
             let Some(chunk) = next else { return Ok(0) };
             self.chunk = io::Cursor::new(chunk);
+        }
+    }
+}
+
+/// Sends a request that `object_store` does not know, and returns the whole response.
+pub(crate) async fn exchange(
+    service: &impl HttpService,
+    request: HttpRequest,
+) -> object_store::Result<http::Response<Bytes>> {
+    let mut attempts = 0;
+    loop {
+        let (head, body) = service.call(request.clone()).await.map_err(generic)?.into_parts();
+        match body.bytes().await {
+            Ok(body) => return Ok(http::Response::from_parts(head, body)),
+            Err(_) if attempts < 3 => attempts += 1,
+            Err(error) => return Err(generic(error)),
         }
     }
 }

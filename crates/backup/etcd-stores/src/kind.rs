@@ -1,7 +1,6 @@
 //! What a kind of store declares about itself. Messages, flags and help texts are made from that, so none of them names a kind.
 
-use crate::credentials::LoginField;
-use crate::kinds::LOGIN_FIELDS;
+use crate::logins::{StoreLogin, all_logins};
 use crate::place::StorePlace;
 use crate::store::{Store, StoreAccess};
 use etcd_errors::Failure;
@@ -20,6 +19,8 @@ pub struct StoreKind {
     pub main_options: &'static [MainOption],
     /// Whether the server gets to see the secret, as with a password. Then a login applies only to the `path` that it names.
     pub(crate) sends_secret: bool,
+    /// The name and the value of the field that logs the user of the command line in, if no other login is given.
+    pub(crate) user_login: fn() -> Option<(&'static str, &'static str)>,
     /// Checks a place as the user has written it, and returns its address in one form. `None` if it does not have the notation.
     pub(crate) address: fn(&StorePlace) -> Result<Option<String>, String>,
     /// The options with which the same address has other copies, such as a server. Hosts keep a digest of this.
@@ -56,8 +57,8 @@ impl StoreKind {
         is_in_bucket(self.start)
     }
 
-    /// The fields of its login. A kind without any finds its credentials itself.
-    pub fn login_fields(&self) -> impl Iterator<Item = &'static LoginField> {
-        LOGIN_FIELDS.iter().filter(|field| field.kind == self.start)
+    /// The ways to log in. A kind without any finds its credentials itself.
+    pub fn logins(&self) -> impl Iterator<Item = StoreLogin> {
+        all_logins().filter(|login| login[0].kind == self.start)
     }
 }

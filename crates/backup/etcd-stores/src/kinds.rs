@@ -1,36 +1,32 @@
-//! The kinds of stores. A further one is a module with a [`StoreKind`], an entry in [`KINDS`], and its login in [`LOGIN_FIELDS`].
+//! The kinds of stores. A further one is a module with a [`StoreKind`], an entry in [`KINDS`], and its logins in `logins.rs`.
 //!
 //! Other crates tell by an address who reaches it. `/DIR` is a directory of the member, which they read directly. `SCHEME://…` is a
 //! bucket, which the controller reaches too: that is our word for every store with a URL. From any other store, a member fetches the
 //! object, as it does over SSH. A kind that speaks HTTP builds on `http.rs`, and on `http/objects.rs` if `object_store` has a client
 //! for it.
 
+/// A prefix in a container of Azure Blob Storage.
+mod azure;
 /// A directory of this host.
 pub(crate) mod directory;
-/// A prefix in a bucket.
+/// A prefix in a bucket of Google Cloud Storage.
+mod gcs;
+/// A prefix in a bucket of S3.
 mod s3;
 /// A directory of another host.
 mod ssh;
 
-use crate::credentials::LoginField;
 use crate::kind::StoreKind;
 use crate::place::StorePlace;
 use crate::store::{Store, StoreAccess};
 use etcd_errors::Failure;
 
 /// All kinds.
-pub const KINDS: &[StoreKind] = &[directory::KIND, ssh::KIND, s3::KIND];
-
-/// What an item of `etcd_backup_credentials` has for each kind of bucket.
-#[rustfmt::skip]
-pub const LOGIN_FIELDS: &[LoginField] = &[
-    LoginField { kind: "s3://", name: "access_key_id", about: "For S3: the ID of the key.", variable: "AWS_ACCESS_KEY_ID", is_required: true, is_secret: false },
-    LoginField { kind: "s3://", name: "secret_access_key", about: "For S3: the secret.", variable: "AWS_SECRET_ACCESS_KEY", is_required: true, is_secret: true },
-    LoginField { kind: "s3://", name: "session_token", about: "For S3: the token of temporary keys.", variable: "AWS_SESSION_TOKEN", is_required: false, is_secret: true },
-];
+pub const KINDS: &[StoreKind] = &[directory::KIND, ssh::KIND, s3::KIND, gcs::KIND, azure::KIND];
 
 /// Schemes that people try, and that no kind has. They are refused, and not taken for the name of a host.
-const OTHER_SCHEMES: &[&str] = &["http://", "https://", "gs://", "az://", "dav://", "davs://", "sftp://"];
+const OTHER_SCHEMES: &[&str] =
+    &["http://", "https://", "gcs://", "azure://", "abfs://", "abfss://", "dav://", "davs://", "sftp://"];
 
 /// The kind with the longest start that the address has. An unknown word before `://` is the name of a host.
 #[must_use]
@@ -59,14 +55,6 @@ pub fn open_below(place: &StorePlace, below: Option<&str>, access: StoreAccess<'
 #[cfg(test)]
 mod tests {
     use super::*;
-    use itertools::Itertools;
-
-    /// Otherwise a store could get the keys that are meant for another kind.
-    #[test]
-    fn each_field_of_a_login_belongs_to_one_kind() {
-        assert!(LOGIN_FIELDS.iter().map(|field| field.name).all_unique());
-        assert_eq!(KINDS.iter().flat_map(StoreKind::login_fields).count(), LOGIN_FIELDS.len());
-    }
 
     #[test]
     fn each_main_option_is_an_option_of_its_kind() {

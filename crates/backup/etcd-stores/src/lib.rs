@@ -16,6 +16,8 @@ mod http;
 mod kind;
 /// The kinds, and which one a place has.
 mod kinds;
+/// The ways to log in to buckets.
+mod logins;
 /// The keys of a destination.
 mod options;
 /// Compresses and encrypts.
@@ -29,12 +31,13 @@ mod unpack;
 
 pub use content::ObjectContent;
 pub use copy_to::{check_destinations, cluster_in, destinations, place_of, read_destinations};
-pub use credentials::{Credentials, LoginField};
+pub use credentials::Credentials;
 pub use destination::Destination;
 pub use kind::{MainOption, StoreKind};
 pub use kinds::directory::DirectoryStore;
-pub use kinds::{KINDS, LOGIN_FIELDS, kind_of, open, open_below};
+pub use kinds::{KINDS, kind_of, open, open_below};
+pub use logins::{LOGIN_FIELDS, LoginField, StoreLogin};
 pub use pack::{BUFFER, CopyPacking, Digest, digest};
 pub use place::StorePlace;
-pub use store::{ObjectVersion, Objects, Store, StoreAccess, StorePage};
+pub use store::{ObjectVersion, Objects, Store, StoreAccess, StorePage, WriteTimes};
 pub use unpack::{damaged, layers, peek};

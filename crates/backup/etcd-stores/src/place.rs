@@ -95,6 +95,20 @@ impl StorePlace {
         Self { address: below.unwrap_or_else(|| self.address.clone()), ..self.clone() }
     }
 
+    /// Checks the options that all kinds of buckets have, and returns the endpoint.
+    pub(crate) fn endpoint(&self) -> Result<Option<String>, String> {
+        self.options.flag("instance_credentials")?;
+        self.options.certificates("ca")?;
+        self.options.url("proxy")?;
+        self.options.url("endpoint")
+    }
+
+    /// What the keys of all its objects begin with.
+    pub(crate) fn key_start(&self) -> String {
+        let prefix = self.bucket_and_prefix().1;
+        if prefix.is_empty() { prefix } else { prefix + "/" }
+    }
+
     /// Whether to ask the machine for keys, unless some are given.
     #[must_use]
     pub fn has_instance_credentials(&self) -> bool {
@@ -104,7 +118,7 @@ impl StorePlace {
     /// Whether an item of `etcd_backup_credentials` can be meant for it.
     #[must_use]
     pub fn takes_login(&self) -> bool {
-        self.kind().login_fields().next().is_some()
+        self.kind().logins().next().is_some()
     }
 
     /// Whether it works only with an item of `etcd_backup_credentials`.

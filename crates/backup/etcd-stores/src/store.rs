@@ -12,6 +12,9 @@ use std::time::Duration;
 /// The sizes of objects, by their names.
 pub type Objects = BTreeMap<String, u64>;
 
+/// When objects were last written, in seconds since 1970, by their names.
+pub type WriteTimes = BTreeMap<String, i64>;
+
 /// Objects with names, side by side. Failures name the place. The methods after `check_writable` are for what only some kinds have.
 pub trait Store: Send {
     /// The first objects whose names begin with `start`, and follow `after`. A directory that is missing has none.
@@ -21,6 +24,9 @@ pub trait Store: Send {
     fn list(&self) -> Result<Objects, Failure> {
         Ok(self.page("", "")?.objects)
     }
+
+    /// When the store has received each object. That is only needed for those whose names have no time.
+    fn write_times(&self) -> Result<WriteTimes, Failure>;
 
     /// The content of an object, or of one of its [`Self::earlier_versions`], as it arrives. Fails at once if there is none.
     fn read(&self, name: &str, version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure>;

@@ -22,6 +22,8 @@ pub enum VariableType {
     List(&'static VariableType),
     /// Any value, unchanged.
     Raw,
+    /// A document in JSON, as text. A mapping or a list is converted.
+    Json,
 }
 
 /// The default of an option or a variable.

@@ -12,8 +12,11 @@ use std::time::Duration;
 const PLAIN: &CopyPacking = &CopyPacking { compresses: false, recipients: Vec::new() };
 
 fn suite(destination: &Value) {
-    let keys = json!([{ "access_key_id": Server::KEY_ID, "secret_access_key": Server::SECRET }]);
-    let keys = Credentials::parse(keys.to_string().as_bytes()).unwrap();
+    suite_with(destination, &json!({ "access_key_id": Server::KEY_ID, "secret_access_key": Server::SECRET }));
+}
+
+fn suite_with(destination: &Value, login: &Value) {
+    let keys = Credentials::parse(json!([login]).to_string().as_bytes()).unwrap();
     let (place, access) =
         (Destination::read(destination).unwrap().place, StoreAccess::new(&keys, Duration::from_secs(600)));
     let store = &*etcd_stores::open(&place, access).unwrap();
@@ -48,6 +51,8 @@ fn a_new_store_is_empty(store: &dyn Store) {
 }
 
 fn objects_are_listed_from_a_name_on(store: &dyn Store, below: &dyn Store) {
+    let now = || std::time::UNIX_EPOCH.elapsed().unwrap().as_secs().cast_signed();
+    let begun = now();
     for (name, text) in [("b-2", "two"), ("a", "old"), ("b-1", ""), ("c", "c"), ("a", "newer")] {
         write(store, name, text);
     }
@@ -58,6 +63,9 @@ fn objects_are_listed_from_a_name_on(store: &dyn Store, below: &dyn Store) {
     assert_eq!(names(below.list().unwrap()), ["b-3"]);
     assert_eq!(names(store.page("b-", "").unwrap().objects), ["b-1", "b-2"]);
     assert_eq!(names(store.page("", "b-1").unwrap().objects), ["b-2", "c"]);
+    let times = store.write_times().unwrap();
+    assert!(times.keys().eq(sizes.map(|(name, _)| name)));
+    assert!(times.values().all(|time| (begun - 1..=now()).contains(time)), "{times:?}");
     assert!(!store.page("", "c").unwrap().has_more);
     assert_eq!((read(store, "a"), read(store, "b-1")), (b"newer".to_vec(), Vec::new()));
 }
@@ -140,4 +148,18 @@ fn a_bucket_passes_the_suite_with_s3() {
         let server = Server::start(kind, None);
         suite(&json!({ "path": "s3://backups/site", "endpoint": server.endpoint(), "region": "home" }));
     }
+}
+
+#[test]
+fn a_bucket_of_google_passes_the_suite_with_emulators() {
+    let server = Server::start("gcs", None);
+    let login = json!({ "path": "gs://backups", "service_account_key": Server::service_account_key() });
+    suite_with(&json!({ "path": "gs://backups/site", "endpoint": server.endpoint() }), &login);
+}
+
+#[test]
+fn a_container_of_azure_passes_the_suite_with_emulators() {
+    let server = Server::start("azure", None);
+    let destination = json!({ "path": "az://backups/site", "account": Server::ACCOUNT, "endpoint": server.endpoint() });
+    suite_with(&destination, &json!({ "path": "az://backups", "account_key": Server::SECRET }));
 }

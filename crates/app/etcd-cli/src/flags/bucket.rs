@@ -30,10 +30,10 @@ impl BucketFlags {
         }
         let options = self.options(kind_of(address))?;
 
-        // At another endpoint, the same address is another bucket.
-        let own = own.filter(|_| options.iter().all(|(name, _)| name != "endpoint"));
+        // At another endpoint, or in another account, the same address is another bucket.
+        let own = own.filter(|_| options.iter().all(|(name, _)| name != "endpoint" && name != "account"));
         let known = own.and_then(|config| Some((settings_for(address, config)?, config)));
-        let credentials = match (Credentials::from_environment(address), &known) {
+        let mut credentials = match (Credentials::from_environment(address)?, &known) {
             (None, Some((_, config))) => config.credentials()?,
             (keys, _) => Vec::from_iter(keys),
         };
@@ -41,6 +41,9 @@ impl BucketFlags {
         let mut item = known.map_or_else(|| json!({}), |(item, _)| item);
         item["path"] = address.into();
         options.into_iter().for_each(|(name, value)| item[name] = value.into());
+        if credentials.is_empty() && item.get("instance_credentials").and_then(etcd_facts::boolean) != Some(true) {
+            credentials.extend(Credentials::of_user(address));
+        }
         Ok((item, credentials))
     }
 
@@ -93,7 +96,7 @@ pub(crate) fn store_flag(kind: &StoreKind, name: &str) -> String {
 }
 
 fn flags_of(kind: &StoreKind) -> Vec<Arg> {
-    let keys = kind.login_fields().map(|field| field.variable).join(", ");
+    let keys = kind.logins().map(|login| login.iter().map(|field| field.variable).join(", ")).join("; or ");
     let heading =
         format!("{}{}", kind.notation, if keys.is_empty() { keys } else { format!(" (the keys are in {keys})") });
     let flag = |name| Arg::new(store_flag(kind, name)).long(store_flag(kind, name)).help_heading(&heading);

@@ -23,7 +23,7 @@ const SILENCE: Duration = Duration::from_secs(180);
 /// A repeated request has the same signature, which stores accept for 15 minutes.
 const SIGNATURE: Duration = Duration::from_secs(600);
 /// Asked directly, and only with `instance_credentials`.
-pub(crate) const METADATA_SERVICE: &str = "169.254.169.254";
+const METADATA_SERVICE: &str = "169.254.169.254";
 
 /// Sends requests. The client of `object_store` itself would take a proxy from the environment.
 #[derive(Clone, Debug)]
@@ -87,7 +87,9 @@ impl Transport {
             .user_agent(concat!("quorum.etcd/", env!("CARGO_PKG_VERSION")));
         if let Some(proxy) = &proxy {
             let proxy = reqwest::Proxy::all(proxy).map_err(|error| root_cause(&error))?;
-            builder = builder.proxy(proxy.no_proxy(reqwest::NoProxy::from_string(METADATA_SERVICE)));
+            builder = builder.proxy(
+                proxy.no_proxy(reqwest::NoProxy::from_string(&format!("{METADATA_SERVICE},metadata.google.internal"))),
+            );
         }
         if let Some(ca) = &options.certificates("ca")? {
             let tls =

@@ -3,7 +3,7 @@
 use crate::content::ObjectContent;
 use crate::kind::StoreKind;
 use crate::pack::{BUFFER, Digest, digest};
-use crate::store::{Store, StorePage};
+use crate::store::{Store, StorePage, WriteTimes};
 use etcd_errors::{Failure, Fault};
 use etcd_local::disk;
 use etcd_local::space::nearest;
@@ -12,8 +12,9 @@ use etcd_os::mounts::is_mount_point;
 use etcd_os::part::{PartialFile, sweep};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
-use std::fs::{self, DirEntry, File};
+use std::fs::{self, DirEntry, File, Metadata};
 use std::io::{self, BufReader, Read};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 pub(super) const KIND: StoreKind = StoreKind {
@@ -22,6 +23,7 @@ pub(super) const KIND: StoreKind = StoreKind {
     options: &[],
     main_options: &[],
     sends_secret: false,
+    user_login: || None,
     address: |place| Ok(Some(place.address.clone())),
     fingerprint: |_| serde_json::Value::Null,
     open: |place, below, _| Ok(Box::new(DirectoryStore::new(place.address.as_ref(), below, !place.anywhere))),
@@ -80,6 +82,13 @@ impl DirectoryStore {
         part.replace(&self.path.join(name)).map(|()| found)
     }
 
+    fn files(&self) -> Result<Vec<(String, Metadata)>, Failure> {
+        // A listing that breaks off is no listing: the newest copy may be in its rest.
+        let entries = existing(fs::read_dir(&self.path)).and_then(|entries| entries.into_iter().flatten().collect());
+        let entries: Vec<DirEntry> = entries.map_err(|error| self.failure("list", error))?;
+        Ok(entries.iter().filter_map(object).collect())
+    }
+
     fn failure(&self, what: &str, error: io::Error) -> Failure {
         Failure::io(format_args!("{what} {}", self.path.display()), error)
     }
@@ -87,10 +96,12 @@ impl DirectoryStore {
 
 impl Store for DirectoryStore {
     fn page(&self, start: &str, after: &str) -> Result<StorePage, Failure> {
-        // A listing that breaks off is no listing: the newest copy may be in its rest.
-        let entries = existing(fs::read_dir(&self.path)).and_then(|entries| entries.into_iter().flatten().collect());
-        let entries: Vec<DirEntry> = entries.map_err(|error| self.failure("list", error))?;
-        Ok(StorePage::of_all(entries.iter().filter_map(object), start, after))
+        let sizes = self.files()?.into_iter().map(|(name, file)| (name, file.len()));
+        Ok(StorePage::of_all(sizes, start, after))
+    }
+
+    fn write_times(&self) -> Result<WriteTimes, Failure> {
+        Ok(self.files()?.into_iter().map(|(name, file)| (name, file.mtime())).collect())
     }
 
     fn read(&self, name: &str, _version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure> {
@@ -132,6 +143,6 @@ impl Store for DirectoryStore {
     }
 }
 
-fn object(entry: &DirEntry) -> Option<(String, u64)> {
-    Some((entry.file_name().into_string().ok()?, entry.metadata().ok().filter(fs::Metadata::is_file)?.len()))
+fn object(entry: &DirEntry) -> Option<(String, Metadata)> {
+    Some((entry.file_name().into_string().ok()?, entry.metadata().ok().filter(Metadata::is_file)?))
 }

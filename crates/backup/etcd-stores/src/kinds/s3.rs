@@ -6,6 +6,8 @@ mod bucket;
 mod client;
 /// Lists a bucket.
 mod listing;
+/// Keys from a profile, or for a web identity.
+mod profile;
 /// Buckets that keep what is deleted.
 mod versioning;
 
@@ -13,7 +15,7 @@ use crate::content::ObjectContent;
 use crate::http::ObjectClient;
 use crate::kind::{MainOption, StoreKind};
 use crate::pack::Digest;
-use crate::store::{ObjectVersion, Objects, Store, StorePage};
+use crate::store::{ObjectVersion, Objects, Store, StorePage, WriteTimes};
 use client::Client;
 use etcd_errors::Failure;
 use object_store::ObjectStoreExt;
@@ -27,6 +29,7 @@ pub(super) const KIND: StoreKind = StoreKind {
     options: bucket::OPTIONS,
     main_options: MAIN_OPTIONS,
     sends_secret: false,
+    user_login: || profile::has_default().then_some(("profile", "default")),
     address: |place| bucket::Bucket::of(place).and(place.bucket_address()),
     fingerprint: bucket::fingerprint,
     open: |place, below, access| Ok(Box::new(Client::new(&place.below(below), access)?)),
@@ -47,6 +50,10 @@ impl Store for Client {
     /// With tokens, because some stores ignore `start-after`.
     fn list(&self) -> Result<Objects, Failure> {
         self.current()
+    }
+
+    fn write_times(&self) -> Result<WriteTimes, Failure> {
+        self.current_times()
     }
 
     fn read(&self, name: &str, version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure> {
@@ -85,6 +92,6 @@ impl Store for Client {
     }
 
     fn was_denied(&self) -> bool {
-        self.was_denied.load(Ordering::Relaxed)
+        self.http.was_denied.load(Ordering::Relaxed)
     }
 }

@@ -4,7 +4,7 @@ use crate::content::ObjectContent;
 use crate::kind::StoreKind;
 use crate::pack::{BUFFER, Digest};
 use crate::place::StorePlace;
-use crate::store::{Store, StoreAccess, StorePage};
+use crate::store::{Store, StoreAccess, StorePage, WriteTimes};
 use etcd_errors::{Failure, Setting};
 use etcd_os::log::Logged;
 use etcd_os::programs::quoted;
@@ -27,6 +27,7 @@ pub(super) const KIND: StoreKind = StoreKind {
     options: &[],
     main_options: &[],
     sends_secret: false,
+    user_login: || None,
     address: |place| Ok(address(place)),
     fingerprint: |_| serde_json::Value::Null,
     open: |place, below, access| Ok(Box::new(Ssh::new(&place.below(below), access))),
@@ -103,6 +104,14 @@ impl Store for Ssh {
         // Variables would change the format of times and sizes.
         let listing = self.call("list", r#"[ ! -e "$d" ] || env -i PATH="$PATH" ls -ln "$d/""#, Stdio::null())?;
         Ok(StorePage::of_all(listing.lines().filter_map(object), start, after))
+    }
+
+    fn write_times(&self) -> Result<WriteTimes, Failure> {
+        // With GNU's date, BusyBox's and BSD's alike.
+        let each = r#"[ ! -f "$f" ] || printf '%s %s\n' "$(date -r "$f" +%s)" "${f##*/}""#;
+        let listing = self.call("list", &format!(r#"for f in "$d"/*; do {each}; done"#), Stdio::null())?;
+        let times = listing.lines().filter_map(|line| line.split_once(' '));
+        Ok(times.filter_map(|(time, name)| Some((name.to_owned(), time.parse().ok()?))).collect())
     }
 
     fn read(&self, name: &str, _version: Option<&str>) -> Result<Box<dyn Read + '_>, Failure> {

@@ -1,7 +1,7 @@
 //! Answers of a store that no store on loopback gives on demand, from a mock.
 
 use super::Shell;
-use std::io::{BufRead, BufReader, Write};
+use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use test_case::test_case;
 
@@ -9,18 +9,29 @@ const OBJECT: &str = "etcd-etcd-0a1b2c3d-20260102T030405Z-7.db";
 
 /// Starts a mock, whose `answer` gets the first line of each request. Returns a shell with keys for it, and the flag that names it.
 pub(super) fn mock(answer: impl Fn(&str, &mut TcpStream) + Send + 'static) -> (Shell, String) {
-    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-    let flag = format!("--s3-endpoint http://{}", listener.local_addr().unwrap());
-    std::thread::spawn(move || {
-        for mut stream in listener.incoming().flatten() {
-            let lines = BufReader::new(&stream).lines().map_while(Result::ok);
-            let head = Vec::from_iter(lines.take_while(|line| !line.is_empty()));
-            head.first().into_iter().for_each(|request| answer(request, &mut stream));
-        }
-    });
-
+    let flag = format!("--s3-endpoint {}", mock_with_heads(move |head, stream| answer(&head[0], stream)));
     let variables = vec![("AWS_ACCESS_KEY_ID", "reader".to_owned()), ("AWS_SECRET_ACCESS_KEY", "s3cret".to_owned())];
     (Shell { variables, ..Shell::new() }, flag)
+}
+
+/// Starts a mock, whose `answer` gets the lines of each request up to its body. Returns its URL.
+pub(super) fn mock_with_heads(answer: impl Fn(&[String], &mut TcpStream) + Send + 'static) -> String {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    std::thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            let mut request = BufReader::new(&stream);
+            let lines = request.by_ref().lines().map_while(Result::ok);
+            let head = Vec::from_iter(lines.take_while(|line| !line.is_empty()));
+            // Closing a connection with an unread body would reset it.
+            let length = head.iter().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+            let _ = std::io::copy(&mut request.take(length.unwrap_or(0)), &mut std::io::sink());
+            if !head.is_empty() {
+                answer(&head, &mut stream);
+            }
+        }
+    });
+    url
 }
 
 /// Sends the head of a response whose body has so many bytes.

@@ -55,12 +55,9 @@ impl Bucket {
     pub(super) fn of(place: &StorePlace) -> Result<Self, String> {
         let (options, (name, prefix)) = (&place.options, place.bucket_and_prefix());
 
-        let endpoint = options.url("endpoint")?;
+        let endpoint = place.endpoint()?;
         let kms_key_id = options.text("kms_key_id")?;
         let encryption = options.choice("server_side_encryption", &["AES256", "aws:kms", "aws:kms:dsse"])?;
-        options.flag("instance_credentials")?;
-        options.certificates("ca")?;
-        options.url("proxy")?;
 
         Ok(Self {
             name: name.to_owned(),

@@ -1,11 +1,12 @@
 //! A client of a bucket: signed requests, and the causes of their failures.
 
 use super::bucket::Bucket;
+use super::profile;
 use crate::credentials::Credentials;
-use crate::http::{HttpCalls, METADATA_SERVICE, ObjectClient, RETRY, element, unanswered};
+use crate::http::{HttpCalls, ObjectClient, RETRY, element, unanswered};
 use crate::place::StorePlace;
 use crate::store::StoreAccess;
-use etcd_errors::{Advice, Failure, Fault, quoted};
+use etcd_errors::{Failure, Fault, quoted};
 use etcd_http::root_cause;
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::{GetOptions, GetResult, ObjectStore};
@@ -19,7 +20,6 @@ pub(crate) struct Client {
     pub(super) bucket: Bucket,
     /// Whether the store has given an upload the ID of a version.
     pub(super) got_version: AtomicBool,
-    pub(super) was_denied: AtomicBool,
     /// Some stores repeat it in their errors.
     access_key_id: Option<String>,
 }
@@ -30,6 +30,7 @@ fn optional_settings(bucket: &Bucket, keys: Option<&Credentials>) -> impl Iterat
     let field = |name: &str| keys?.field(name).map(str::to_owned);
     let settings = [
         ("aws_endpoint", endpoint),
+        ("aws_metadata_endpoint", std::env::var("AWS_EC2_METADATA_SERVICE_ENDPOINT").ok()),
         ("aws_region", bucket.region.clone()),
         ("aws_access_key_id", field("access_key_id")),
         ("aws_secret_access_key", field("secret_access_key")),
@@ -47,6 +48,8 @@ impl Client {
     ///
     /// Kind `invalid_option` without credentials, or with settings that cannot be used.
     pub(super) fn new(place: &StorePlace, access: StoreAccess<'_>) -> Result<Self, Failure> {
+        let keys = Credentials::usable(access.credentials, place)?;
+        let place = &profile::completed(place, keys)?;
         let bucket = &Bucket::of(place).map_err(|problem| place.unusable(problem))?;
         let invalid = |error: &dyn Error| place.unusable(root_cause(error));
         let http = HttpCalls::new(place, &bucket.url(), access)?;
@@ -57,7 +60,6 @@ impl Client {
             .with_disable_bulk_delete(true)
             .with_retry(RETRY);
 
-        let keys = Credentials::usable(access.credentials, place)?;
         if url::Url::parse(&bucket.url()).is_err() || !bucket.region().bytes().all(|byte| byte.is_ascii_graphic()) {
             return Err(place.unusable(format_args!(
                 "its endpoint and region yield no valid request to {}; an endpoint with an IP address needs path_style: true",
@@ -68,6 +70,9 @@ impl Client {
         for (key, value) in optional_settings(bucket, keys) {
             builder = builder.with_config(key.parse().map_err(|error| invalid(&error))?, value);
         }
+        if let Some(provider) = keys.and_then(|keys| profile::provider(keys, bucket, &http.transport)) {
+            builder = builder.with_credentials(provider);
+        }
         if bucket.checksum {
             builder = builder.with_checksum_algorithm(Checksum::SHA256);
         }
@@ -77,7 +82,6 @@ impl Client {
             bucket: bucket.clone(),
             access_key_id: keys.and_then(|keys| keys.field("access_key_id")).map(str::to_owned),
             got_version: AtomicBool::new(false),
-            was_denied: AtomicBool::new(false),
             http,
         })
     }
@@ -127,21 +131,21 @@ impl ObjectClient for Client {
 
     /// The code and the message of the store, or why it was not reached.
     fn cause(&self, error: &object_store::Error) -> String {
+        if let object_store::Error::Generic { store: profile::LOGIN, source } = error {
+            return source.to_string();
+        }
         let text = error.to_string();
         let element = |name: &str| element(&text, name);
-        self.was_denied.store(element("Code") == Some("AccessDenied"), Ordering::Relaxed);
+        self.http.was_denied.store(element("Code") == Some("AccessDenied"), Ordering::Relaxed);
         let Some(code) = element("Code") else {
-            if self.access_key_id.is_none() && text.contains(METADATA_SERVICE) {
-                let (cause, bucket) = (root_cause(error), &self.bucket);
-                return format!(
-                    "this machine's metadata service gives no keys ({cause:.300}): set etcd_backup_credentials, with path: {bucket}"
-                );
+            if self.http.place.has_instance_credentials() && text.contains("/latest/") {
+                return self.http.without_instance_keys(error);
             }
             return unanswered(self.bucket.endpoint.as_deref().unwrap_or("the store"), error, "endpoint, region");
         };
         let next = match code {
             "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "ExpiredToken" | "InvalidToken" | "AccessDenied" => {
-                &format!("; check {}, and what those keys may do", Advice::SetStoreLogin(super::KIND.start))
+                &self.http.check_login()
             }
             "InvalidRequest" | "MissingContentMD5" if text.contains("MD5") => {
                 "; a bucket with object lock needs checksum: true in its destination"

@@ -3,11 +3,11 @@
 //! `object_store` knows no versions, and fails a whole listing for one key that is no path, such as `PREFIX//x`.
 
 use super::client::Client;
-use crate::http::ObjectClient;
-use crate::store::{self, ObjectVersion, Objects};
+use crate::http::{ObjectClient, exchange, generic};
+use crate::store::{self, ObjectVersion, Objects, WriteTimes};
 use etcd_errors::{Failure, Fault};
 use object_store::aws::AwsAuthorizer;
-use object_store::client::{HttpRequest, HttpRequestBody, HttpService};
+use object_store::client::{HttpRequest, HttpRequestBody};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use url::form_urlencoded;
@@ -92,9 +92,16 @@ impl Client {
         Ok(objects.into_iter().map(|object| (object.key, object.size)).collect())
     }
 
+    /// When each of them was written.
+    pub(super) fn current_times(&self) -> Result<WriteTimes, Failure> {
+        let time = |object: &Object| Some(object.last_modified.parse::<jiff::Timestamp>().ok()?.as_second());
+        let objects = self.objects(("list-type", "2"), "")??;
+        Ok(objects.iter().filter_map(|object| Some((object.key.clone(), time(object)?))).collect())
+    }
+
     /// One page of [`Self::current`]: the names that begin with `start`, and follow `after`.
     pub(super) fn current_page(&self, start: &str, after: &str) -> Result<store::StorePage, Failure> {
-        let prefix = self.prefix();
+        let prefix = self.http.place.key_start();
         let [start, marker] = [start, after].map(|name| format!("{prefix}{name}"));
         let (mut objects, mut next) =
             (Objects::new(), Vec::from_iter((!after.is_empty()).then_some(("start-after", marker))));
@@ -122,14 +129,9 @@ impl Client {
         })))
     }
 
-    /// What the keys of all objects begin with.
-    pub(super) fn prefix(&self) -> String {
-        if self.bucket.prefix.is_empty() { String::new() } else { format!("{}/", self.bucket.prefix) }
-    }
-
     /// All pages of a listing of the names that begin with `start`.
     fn objects(&self, operation: (&str, &str), start: &str) -> Result<Answer<Vec<Object>>, Failure> {
-        let (prefix, mut objects, mut next) = (self.prefix(), Vec::new(), Vec::<(&str, String)>::new());
+        let (prefix, mut objects, mut next) = (self.http.place.key_start(), Vec::new(), Vec::<(&str, String)>::new());
         let start = format!("{prefix}{start}");
         loop {
             let page = match self.one_page(operation, &start, &next)? {
@@ -189,21 +191,9 @@ impl Client {
         *request.uri_mut() = format!("{}?{query}", self.bucket.url()).parse().map_err(generic)?;
         let keys = self.store.credentials().get_credential().await?;
         AwsAuthorizer::new(&keys, "s3", self.bucket.region()).try_authorize(&mut request, None)?;
-        let mut attempts = 0;
-        loop {
-            let response = self.http.transport.call(request.clone()).await.map_err(generic)?;
-            let status = response.status().as_u16();
-            match response.into_body().bytes().await {
-                Ok(body) => return Ok((status, String::from_utf8_lossy(&body).into_owned())),
-                Err(_) if attempts < 3 => attempts += 1,
-                Err(error) => return Err(generic(error)),
-            }
-        }
+        let response = exchange(&self.http.transport, request).await?;
+        Ok((response.status().as_u16(), String::from_utf8_lossy(response.body()).into_owned()))
     }
-}
-
-fn generic(error: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> object_store::Error {
-    object_store::Error::Generic { store: "S3", source: error.into() }
 }
 
 #[cfg(test)]

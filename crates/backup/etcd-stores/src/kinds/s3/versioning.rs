@@ -66,7 +66,7 @@ impl Client {
             return None;
         }
         let lifecycle = self.ask::<Lifecycle>(&[("lifecycle", "")]).ok()?;
-        (!lifecycle.is_ok_and(|lifecycle| lifecycle.expires_versions(&self.prefix()))).then(|| {
+        (!lifecycle.is_ok_and(|lifecycle| lifecycle.expires_versions(&self.http.place.key_start()))).then(|| {
             format!(
                 "the bucket of {} keeps versions, so deleting old copies frees no space: it needs a lifecycle rule that expires \
                  noncurrent versions, and these keys see none",
