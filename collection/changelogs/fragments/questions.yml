@@ -5,6 +5,8 @@ minor_changes:
   - quorum-etcd - JSON lines, the JSON of etcdctl, and another cluster are sources for ``--from``.
   - quorum-etcd - resources have all short names of kubectl, and custom ones the names of their definitions.
   - quorum-etcd - ``--help`` of a command explains its own flags, and ``--help-all`` the shared ones too.
+  - quorum-etcd - a directory or a bucket with the snapshots of k3s, RKE2 or a cron job is a source for ``backups``, ``verify`` and ``--at``.
+  - quorum-etcd - ``history`` goes on with backups where the cluster is compacted.
 breaking_changes:
   - >-
     quorum-etcd - the YAML of ``get`` lacks the fields that ``kubectl apply`` would refuse, such as ``uid``. Add ``--as-stored`` to a script

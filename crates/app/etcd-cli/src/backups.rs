@@ -8,13 +8,11 @@ use etcd_catalog::{Catalog, Explained};
 use etcd_errors::{Command, Failure, refused};
 use etcd_facts::backup::{BACKUP_STATUS, Index};
 use etcd_facts::changes::{Changes, Query};
+use etcd_facts::location::Location;
 use etcd_sources::{Scan, Search, SnapshotSource, SourceSettings};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-
-/// How many other files a message names.
-const NAMED: usize = 3;
 
 /// What was listed.
 pub(crate) struct Backups<'a> {
@@ -28,12 +26,13 @@ pub(crate) struct Backups<'a> {
 
 impl<'a> Backups<'a> {
     /// The backups in `dir`, or without one in the destination of the settings. The flags name the cluster if there are several.
+    /// `None` if we have made none there.
     pub(crate) fn in_place(
         run: &'a Run,
         flags: &SourceFlags,
         settings: SourceSettings,
         dir: Option<PathBuf>,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Option<Self>, Failure> {
         let (dirs, place) = (Vec::from_iter(dir), flags.from.as_deref().unwrap_or_default());
         let mut backups =
             Self { run, flags: flags.clone(), settings, dirs, status_file: None, index: Index::default() };
@@ -43,7 +42,7 @@ impl<'a> Backups<'a> {
             BTreeSet::from_iter(backups.index.other_names.keys().chain(backups.index.other_recordings.keys()).cloned());
         names.extend((!backups.is_empty()).then(|| backups.settings.cluster.clone()));
         match (&flags.cluster, Vec::from_iter(&names).as_slice()) {
-            (_, []) => return Err(backups.nothing_in(place)),
+            (_, []) => return backups.check_listed().map(|()| None),
             (Some(name), _) if names.contains(name) => {}
             (None, [name]) if **name == backups.settings.cluster => {}
             (None, [name]) => {
@@ -55,7 +54,7 @@ impl<'a> Backups<'a> {
                     "{place} has the backups of {}: choose one, as with {option}", names.iter().join(" and ")));
             }
         }
-        Ok(backups)
+        Ok(Some(backups))
     }
 
     /// The backups of this host's jobs.
@@ -77,7 +76,13 @@ impl<'a> Backups<'a> {
 
         let mut backups = Self { run, flags: flags.clone(), settings, dirs, status_file, index: Index::default() };
         backups.list()?;
-        if backups.is_empty() { Err(backups.nothing_in(&config.dir.to_string_lossy())) } else { Ok(backups) }
+        if backups.is_empty() {
+            backups.check_listed()?;
+            return Err(refused!(NoBackup;
+                "{} has no backup or recording of cluster {} yet: name another source with --from",
+                config.dir.display(), backups.settings.cluster));
+        }
+        Ok(backups)
     }
 
     fn list(&mut self) -> Result<(), Failure> {
@@ -96,24 +101,9 @@ impl<'a> Backups<'a> {
         !self.index.timelines.is_empty()
     }
 
-    fn nothing_in(&self, place: &str) -> Failure {
-        if !self.index.problems.is_empty() {
-            return refused!(NoBackup; "{}", self.index.problems.join("; "));
-        }
-        let store = etcd_stores::place_of(place, &self.settings.copy_to).ok().filter(|_| self.dirs.is_empty());
-        let store = store.or_else(|| self.dirs.first().map(etcd_stores::StorePlace::local));
-        let objects = store
-            .and_then(|store| etcd_stores::open(&store, self.settings.access()).ok()?.list().ok())
-            .unwrap_or_default();
-        let others =
-            objects.keys().rev().take(NAMED).map(|name| format!("{}/{name}", place.trim_end_matches('/'))).join(", ");
-
-        let next = if others.is_empty() {
-            "check the path".to_owned()
-        } else {
-            format!("name a snapshot of another tool by its file, such as {others}")
-        };
-        refused!(NoBackup; "{place} is no data directory, and has no backup or recording that quorum-etcd has made: {next}")
+    fn check_listed(&self) -> Result<(), Failure> {
+        let problems = &self.index.problems;
+        if problems.is_empty() { Ok(()) } else { Err(refused!(NoBackup; "{}", problems.join("; "))) }
     }
 
     pub(crate) fn catalog(&self) -> Catalog {
@@ -137,10 +127,14 @@ impl<'a> Backups<'a> {
     /// The state at a moment.
     pub(crate) fn snapshot(&self, target: RestorePoint) -> Result<SnapshotSource, Failure> {
         let location = self.announced(self.catalog().choose(target)?);
+        Ok(self.open(&location)?.at(target.revision().filter(|_| location.selection.is_none())))
+    }
+
+    pub(crate) fn open(&self, location: &Location) -> Result<SnapshotSource, Failure> {
         self.run.output.working(format_args!("reading {}", location.origin()));
-        let snapshot = etcd_sources::open(&location, &self.settings)?.snapshot(self.run.scratch.path()?)?;
+        let snapshot = etcd_sources::open(location, &self.settings)?.snapshot(self.run.scratch.path()?)?;
         self.run.output.warn_all(&snapshot.warnings);
-        Ok(snapshot.at(target.revision().filter(|_| location.selection.is_none())))
+        Ok(snapshot)
     }
 
     /// What each part of the recording has for a query, oldest first. Other timelines stand in for damaged files.

@@ -15,6 +15,8 @@ mod help;
 mod host;
 /// Opens the source that the flags name.
 mod origin;
+/// The snapshots of other tools.
+mod other_tools;
 /// Standard output, and standard error.
 mod output;
 /// Words the remedies of the libraries as flags and calls.
@@ -25,6 +27,8 @@ mod restoring;
 mod run;
 /// The directory for temporary files.
 mod scratch;
+/// The changes before a compaction.
+mod trail;
 
 use ansible_protocol::ModuleEntry;
 use clap::error::ErrorKind;

@@ -2,6 +2,7 @@
 
 use crate::backups::Backups;
 use crate::flags::{OtherClusterFlags, SourceFlags};
+use crate::other_tools::OtherBackups;
 use crate::run::Run;
 use crate::scratch::Scratch;
 use etcd_catalog::recording::RestorePoint;
@@ -14,6 +15,7 @@ use etcd_os::files::{existing, unread};
 use etcd_salvage::MemberFiles;
 use etcd_sources::listing::KeyListing;
 use etcd_sources::{ClusterSource, DumpSource, KeyScope, SnapshotSource, Source, SourceSettings, definitions};
+use etcd_stores::StorePlace;
 use std::fs::{File, TryLockError};
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -25,6 +27,8 @@ pub(crate) enum Origin<'a> {
     /// A snapshot, or a data directory.
     Single(SnapshotSource),
     Backups(Box<Backups<'a>>),
+    /// A place that has only snapshots of other tools.
+    OtherBackups(Box<OtherBackups<'a>>),
     /// Keys as JSON.
     Dump(DumpSource),
     OtherCluster(Box<Connection>),
@@ -82,7 +86,7 @@ impl<'a> Origin<'a> {
         match database_in(path)? {
             None if found.is_dir() => {
                 let dir = std::path::absolute(path).map_err(|error| Failure::io(format_args!("find {from}"), error))?;
-                Ok(Self::Backups(Backups::in_place(run, flags, settings, Some(dir))?.into()))
+                Self::in_place(run, flags, &StorePlace::local(dir), settings)
             }
             database => {
                 settings.without_hash = true;
@@ -114,8 +118,22 @@ impl<'a> Origin<'a> {
             settings.without_hash = true;
             return unpacked(run, address, &settings).map(Self::Single);
         }
-        reach(address, &mut settings)?;
-        Ok(Self::Backups(Backups::in_place(run, flags, settings, None)?.into()))
+        let place = reach(address, &mut settings)?.place;
+        Self::in_place(run, flags, &place, settings)
+    }
+
+    /// Our backups in a directory or a bucket, or else those of other tools.
+    fn in_place(
+        run: &'a Run,
+        flags: &SourceFlags,
+        place: &StorePlace,
+        settings: SourceSettings,
+    ) -> Result<Self, Failure> {
+        if let Some(own) = Backups::in_place(run, flags, settings.clone(), place.directory().map(Path::to_owned))? {
+            return Ok(Self::Backups(own.into()));
+        }
+        let address = flags.from.as_deref().unwrap_or_default();
+        Ok(Self::OtherBackups(OtherBackups::list(run, address, place, settings)?.into()))
     }
 
     /// Finds the source, with this host's backups in place of the cluster. `None` if it has none.
@@ -134,6 +152,7 @@ impl<'a> Origin<'a> {
     pub(crate) fn at(&self, run: &'a Run, target: RestorePoint) -> Result<Opened<'a>, Failure> {
         let snapshot = match (self, target) {
             (Self::Backups(backups), _) => backups.snapshot(target)?,
+            (Self::OtherBackups(backups), _) => backups.snapshot(target)?,
             (Self::Single(snapshot), RestorePoint::Time(_)) => return Err(without_times(&snapshot.name())),
             (Self::Single(snapshot), _) => snapshot.clone().at(target.revision()),
             (Self::Dump(dump), RestorePoint::Latest) => {
@@ -240,7 +259,7 @@ fn database_in(path: &Path) -> Result<Option<PathBuf>, Failure> {
 }
 
 /// Its content decides how a file is read, not its name.
-fn single(run: &Run, path: &Path, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {
+pub(crate) fn single(run: &Run, path: &Path, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {
     let name = path.to_string_lossy();
     let file = File::open(path).map_err(|error| unread(path, error))?;
     // A database begins with the number of its first page, 0. No packed form does.
@@ -267,7 +286,7 @@ fn first_bytes(path: &Path) -> Result<Vec<u8>, Failure> {
     Ok(start)
 }
 
-fn unpacked(run: &Run, path: &str, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {
+pub(crate) fn unpacked(run: &Run, path: &str, settings: &SourceSettings) -> Result<SnapshotSource, Failure> {
     run.output.working(format_args!("unpacking {path}"));
     let location = Location { path: path.to_owned(), form: Form::Packed, ..Location::default() };
     let snapshot = etcd_sources::open(&location, settings)?.snapshot(run.scratch.path()?)?;

@@ -51,7 +51,7 @@ impl Output {
 
     /// Names the work from now on, until something is printed.
     pub(crate) fn working(&self, what: impl Display) {
-        self.progress.show(inert(what.to_string()));
+        self.progress.show(inert(&what.to_string()).into_owned());
     }
 
     /// A line on standard error.
@@ -59,7 +59,7 @@ impl Output {
         self.progress.clear();
         // Errors of a closed terminal are ignored.
         let _ = self.flush();
-        let _ = writeln!(io::stderr(), "{}", inert(line.to_string()));
+        let _ = writeln!(io::stderr(), "{}", inert(&line.to_string()));
     }
 
     pub(crate) fn warn(&self, warning: impl Display) {
@@ -76,7 +76,9 @@ impl Output {
     }
 
     pub(crate) fn lines(&self, lines: impl IntoIterator<Item = impl AsRef<str>>) -> Result<(), Failure> {
-        lines.into_iter().try_for_each(|line| self.bytes((inert(line.as_ref()) + "\n").as_bytes()))
+        self.progress.clear();
+        let mut stdout = self.stdout.borrow_mut();
+        lines.into_iter().try_for_each(|line| writeln!(stdout, "{}", inert(line.as_ref()))).map_err(unprinted)
     }
 
     pub(crate) fn table(&self, heading: &[&str], rows: impl Iterator<Item = Vec<String>>) -> Result<(), Failure> {
@@ -154,10 +156,10 @@ fn acts(character: char) -> bool {
         || matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
-fn inert(bytes: impl AsRef<[u8]>) -> String {
+fn inert(bytes: &(impl AsRef<[u8]> + ?Sized)) -> Cow<'_, str> {
     match str::from_utf8(bytes.as_ref()) {
-        Ok(text) if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) => text.to_owned(),
-        _ => escaped(bytes.as_ref(), |_, character| acts(character)),
+        Ok(text) if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) => text.into(),
+        _ => escaped(bytes.as_ref(), |_, character| acts(character)).into(),
     }
 }
 

@@ -13,6 +13,8 @@ pub mod ended;
 mod ids;
 /// Cluster IDs, and which ones they were restored from.
 mod lineage;
+/// The snapshots that other tools have made.
+pub mod other_tools;
 /// What a recording can restore.
 pub mod recording;
 /// Which snapshots have expired.

@@ -7,19 +7,24 @@ use crate::breakdown;
 use crate::scope::KeyScope;
 use crate::snapshot::SnapshotSource;
 use crate::source::{KeyVisitor, SavedSource, Source, ValueVisitor};
+use etcd_client::ResponseHeader;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::keyspace::LiveKeyspace;
-use etcd_database::Census;
+use etcd_database::{Census, read_compacted};
 use etcd_errors::{ErrorKind, Failure, Setting, refused};
 use etcd_facts::usage::Breakdown;
+use etcd_local::disk;
 use etcd_os::files::{parent, unwritten};
+use etcd_os::paced::PacedTemporary;
 use etcd_snapshots::scratch;
-use itertools::Itertools;
+use itertools::{Either, Itertools};
 use std::io::Seek;
 use std::path::Path;
 
 const NAME: &str = "the cluster";
+/// From so many keys on, all of them are read from a snapshot. For a range, etcd counts them first, and writes wait meanwhile.
+const MANY_KEYS: u64 = 50_000;
 
 /// A cluster at one revision.
 #[derive(Debug)]
@@ -52,23 +57,51 @@ impl ClusterSource {
         Ok((!lacks_leader).then_some(ordered))
     }
 
-    fn visit_scope(&mut self, scope: &KeyScope<'_>, visit: &mut ValueVisitor<'_>) -> Result<i64, Failure> {
+    /// The ID of the cluster.
+    ///
+    /// # Errors
+    ///
+    /// If no member answers.
+    pub fn cluster_id(&self) -> Result<u64, Failure> {
+        block_on(Box::pin(async {
+            let status = Session::new(&self.connection)?.connect_any().await?.status().await?;
+            Ok(status.header().map_or(0, ResponseHeader::cluster_id))
+        }))
+    }
+
+    /// Passes on the keys of a scope, unless it returns a snapshot that has them.
+    fn visit_or_save(
+        &mut self,
+        scope: &KeyScope<'_>,
+        scratch: &Path,
+        visit: &mut ValueVisitor<'_>,
+    ) -> Result<Either<i64, SnapshotSource>, Failure> {
         block_on(Box::pin(async {
             let live = LiveKeyspace::connect(&self.connection).await?;
+            let is_current = self.revision.is_none();
             let revision = match self.revision {
                 Some(revision) => revision,
                 None => *self.revision.insert(live.revision(scope.first_key()).await?),
             };
-            scope.visit(&live, revision, &mut |key, stored| visit(&key, stored)).await.map(|()| revision)
+
+            let is_large = is_current && scope.is_whole() && has_many_keys(&live).await;
+            if is_large && let Some(snapshot) = Box::pin(snapshot_with(&live, revision, scratch)).await {
+                return Ok(Either::Right(snapshot));
+            }
+            scope.visit(&live, revision, &mut |key, stored| visit(&key, stored)).await.map(|()| Either::Left(revision))
         }))
     }
 
-    fn save_current(&self, dest: &Path) -> Result<SavedSource, Failure> {
-        let file = block_on(async {
+    fn stream(&self, scratch: &Path) -> Result<PacedTemporary, Failure> {
+        block_on(async {
             let session = Session::new(&self.connection)?;
             let client = session.connect_any().await?;
-            Box::pin(scratch::save(&client, &[parent(dest).to_owned()], session.deadline())).await
-        })?;
+            Box::pin(scratch::save(&client, &[scratch.to_owned()], session.deadline())).await
+        })
+    }
+
+    fn save_current(&self, dest: &Path) -> Result<SavedSource, Failure> {
+        let file = self.stream(parent(dest))?;
         (&*file).rewind().map_err(|error| unwritten(dest, error))?;
         SavedSource::copy(NAME, &*file, dest)
     }
@@ -105,23 +138,27 @@ impl Source for ClusterSource {
     }
 
     fn snapshot(&mut self, scratch: &Path) -> Result<SnapshotSource, Failure> {
-        Ok(SnapshotSource::saved(NAME.to_owned(), scratch, |path| self.save_current(path))?.at(self.revision))
+        disk::make_dir(scratch, 0o700)?;
+        Ok(SnapshotSource::unlisted(NAME.to_owned(), self.stream(scratch)?).at(self.revision))
     }
 
-    fn walk(&mut self, scope: &KeyScope<'_>, _scratch: &Path, visit: &mut KeyVisitor<'_>) -> Result<i64, Failure> {
-        self.visit_scope(scope, &mut |key, stored| {
+    fn walk(&mut self, scope: &KeyScope<'_>, scratch: &Path, visit: &mut KeyVisitor<'_>) -> Result<i64, Failure> {
+        let read = self.visit_or_save(scope, scratch, &mut |key, stored| {
             visit(key, Some(stored));
             Ok(())
-        })
+        })?;
+        read.either(Ok, |mut snapshot| snapshot.walk(scope, scratch, visit))
     }
 
     fn visit_keys(
         &mut self,
         scope: &KeyScope<'_>,
-        _scratch: &Path,
+        scratch: &Path,
         visit: &mut ValueVisitor<'_>,
     ) -> Result<i64, Failure> {
-        self.visit_scope(scope, &mut |key, stored| if scope.selects(key) { visit(key, stored) } else { Ok(()) })
+        let selected = &mut |key: &[u8], stored| if scope.selects(key) { visit(key, stored) } else { Ok(()) };
+        let read = self.visit_or_save(scope, scratch, selected)?;
+        read.either(Ok, |mut snapshot| snapshot.visit_keys(scope, scratch, visit))
     }
 
     fn usage(&mut self, top: usize, scratch: &Path) -> Result<Breakdown, Failure> {
@@ -130,4 +167,15 @@ impl Source for ClusterSource {
         }
         block_on(Box::pin(self.breakdown(top, scratch)))
     }
+}
+
+async fn has_many_keys(live: &LiveKeyspace) -> bool {
+    live.client().indexed_keys().await.is_ok_and(|keys| keys >= MANY_KEYS)
+}
+
+/// `None` if ranges have to do: the user is not root, the disk has no room, or a compaction has just removed the revision.
+async fn snapshot_with(live: &LiveKeyspace, revision: i64, scratch: &Path) -> Option<SnapshotSource> {
+    let file = scratch::save(&live.client(), &[scratch.to_owned()], live.deadline()).await.ok()?;
+    let has_revision = read_compacted(&file).is_ok_and(|compacted| compacted <= revision);
+    has_revision.then(|| SnapshotSource::unlisted(NAME.to_owned(), file).at(Some(revision)))
 }

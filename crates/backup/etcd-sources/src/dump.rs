@@ -7,12 +7,13 @@ use base64::prelude::BASE64_STANDARD;
 use etcd_database::kubernetes::encryption::decrypted;
 use etcd_database::objects::DecodedValue;
 use etcd_database::{Stored, StoredKeys};
-use etcd_errors::{Failure, refused};
+use etcd_errors::{Failure, quoted, refused};
 use etcd_facts::encryption::EncryptionKey;
 use etcd_facts::key_names::shown;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
+use std::collections::btree_map::Entry;
 use std::path::Path;
 use std::rc::Rc;
 
@@ -74,7 +75,7 @@ impl DumpSource {
     /// Whether a file with these first bytes is meant to be one: JSON, perhaps after a byte order mark or an empty line.
     #[must_use]
     pub fn begins_with(start: &[u8]) -> bool {
-        encoding_rs::UTF_8.decode(start).0.trim_start().starts_with('{')
+        encoding_rs::UTF_8.decode(start).0.trim_start().starts_with(['{', '['])
     }
 
     /// Reads the content of the file with this name. `encryption` is what has decrypted its objects.
@@ -90,6 +91,10 @@ impl DumpSource {
         if let Some(offset) = text.find(char::REPLACEMENT_CHARACTER).filter(|_| is_malformed) {
             return Err(wrong(offset, "is not UTF-8: save the file with that encoding"));
         }
+        if text.trim_start().starts_with('[') {
+            return Err(refused!(InvalidSnapshot;
+                "{name} is a list in JSON, but a dump has one object for each key: jq -c '.[]' {} prints those", quoted(name)));
+        }
 
         let (mut keys, mut revision) = (StoredKeys::new(), 0);
         let mut documents = serde_json::Deserializer::from_str(&text).into_iter::<Document>();
@@ -100,11 +105,16 @@ impl DumpSource {
 
             revision = document.header.as_ref().map_or(revision, |header| revision.max(header.revision));
             for (key, stored) in document.into_keys(encryption).map_err(|problem| wrong(start, &problem))? {
-                if keys.contains_key(&key) {
-                    return Err(wrong(start, &format!("repeats the key {}: delete one of them", shown(&key))));
-                }
                 revision = revision.max(stored.mod_revision);
-                keys.insert(key, stored);
+                match keys.entry(key) {
+                    Entry::Vacant(entry) => _ = entry.insert(stored),
+                    Entry::Occupied(entry) => {
+                        return Err(wrong(
+                            start,
+                            &format!("repeats the key {}: delete one of them", shown(entry.key())),
+                        ));
+                    }
+                }
             }
         }
         Ok(Self { name: name.to_owned(), revision, keys: Rc::new(keys) })

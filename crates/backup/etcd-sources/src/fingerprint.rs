@@ -60,7 +60,7 @@ struct Row<'a> {
 /// # Errors
 ///
 /// If the database cannot be read.
-pub fn add_to_rows(changes: &mut Changes, database: &Path) -> Result<(), Failure> {
+pub(crate) fn add_to_rows(changes: &mut Changes, database: &Path) -> Result<(), Failure> {
     let events = changes.events.iter_mut().filter_map(|event| {
         Some((event.scope.as_ref()?.selection(event.revision), [event.revision - 1, event.revision], &mut event.basis))
     });
@@ -72,6 +72,10 @@ pub fn add_to_rows(changes: &mut Changes, database: &Path) -> Result<(), Failure
         Ok(Row { selector: Selector::new(selection)?, revisions: *revisions, digests: Default::default() })
     });
     let mut rows = rows.collect::<Result<Vec<_>, Failure>>()?;
+
+    if rows.is_empty() {
+        return Ok(());
+    }
 
     let mut present: HashMap<Vec<u8>, Digest> = HashMap::new();
     read_file(database, |file| {

@@ -36,6 +36,13 @@ impl<'a> KeyScope<'a> {
         self.selector.has(key)
     }
 
+    /// Whether it has all keys, or all that a usual application or Kubernetes writes.
+    pub(crate) fn is_whole(&self) -> bool {
+        let selection = self.selector.selection;
+        let is_prefix = self.namespace.is_none() && selection.object.is_none() && selection.keys.is_empty();
+        is_prefix && ["", "/", "/registry", "/registry/"].contains(&selection.prefix.as_str())
+    }
+
     /// A key that a user who may read the scope may read too.
     pub(crate) fn first_key(&self) -> &[u8] {
         let Selector { keys, prefixes, .. } = &self.selector;

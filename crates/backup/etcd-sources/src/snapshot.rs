@@ -2,21 +2,24 @@
 
 use crate::scope::KeyScope;
 use crate::source::{KeyVisitor, SavedSource, Scan, Source, ValueVisitor};
-use crate::{breakdown, changes};
+use crate::{breakdown, changes, fingerprint};
 use etcd_database::draft::Draft;
 use etcd_database::{
     Census, DatabaseContents, Stored, StoredKeyValue, is_other_file, read_compacted, read_file, verify_as,
     verify_changes, verify_with, walk_changes,
 };
 use etcd_errors::{Failure, refused};
-use etcd_facts::changes::Query;
+use etcd_facts::changes::{Changes, Query};
 use etcd_facts::usage::Breakdown;
 use etcd_local::disk;
 use etcd_os::files::{parent, unwritten};
+use etcd_os::paced::PacedTemporary;
 use etcd_os::part::{PartialFile, sweep};
 use etcd_os::temporary;
 use etcd_snapshots::target;
+use std::any::Any;
 use std::fs::File;
+use std::os::fd::AsRawFd;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -29,7 +32,7 @@ pub struct SnapshotSource {
     /// `None` for its last one.
     revision: Option<i64>,
     /// Deletes a temporary file after its last use.
-    _temporary: Option<Rc<temporary::TemporaryDirectory>>,
+    _temporary: Option<Rc<dyn Any>>,
     /// What the user should know about it.
     pub warnings: Vec<String>,
 }
@@ -54,6 +57,25 @@ impl SnapshotSource {
 
         let file = Self::of_file(path, name, true);
         Ok(Self { _temporary: Some(Rc::new(directory)), warnings, ..file })
+    }
+
+    /// A temporary file that no directory lists, so that a kill leaves nothing.
+    pub(crate) fn unlisted(name: String, file: PacedTemporary) -> Self {
+        let path = format!("/proc/self/fd/{}", file.as_raw_fd());
+        Self { _temporary: Some(Rc::new(file)), ..Self::of_file(path.into(), name, false) }
+    }
+
+    /// The rows for a query, each with its fingerprint; the revision up to which it is compacted, and its last one.
+    ///
+    /// # Errors
+    ///
+    /// If the database is damaged.
+    pub fn history(&self, query: &Query) -> Result<(Changes, [i64; 2]), Failure> {
+        let contents = verify_as(&self.path, &self.name, self.without_hash)?.contents;
+        let (compacted, last) = (contents.compacted, self.revision_in(&contents)?);
+        let mut changes = changes::of_database(&self.path, compacted, last, query)?;
+        fingerprint::add_to_rows(&mut changes, &self.path)?;
+        Ok((changes, [compacted, last]))
     }
 
     /// The database at this revision, or without one at its last.
@@ -144,7 +166,7 @@ impl Source for SnapshotSource {
         self.revision_in(&found.contents)
     }
 
-    /// The first pass verifies the file, and finds the last change of each key.
+    /// The first pass verifies the file, and finds the last change of each key that has more than its creation.
     fn visit_keys(
         &mut self,
         scope: &KeyScope<'_>,
@@ -152,21 +174,22 @@ impl Source for SnapshotSource {
         visit: &mut ValueVisitor<'_>,
     ) -> Result<i64, Failure> {
         let last = self.revision.unwrap_or(i64::MAX);
-        let (mut positions, mut is_current) = (foldhash::HashMap::<Box<[u8]>, usize>::default(), Vec::new());
+        let counts = |revision: i64, key: &[u8]| revision <= last && scope.selects(key);
+        let (mut last_changes, mut position) = (foldhash::HashMap::<Box<[u8]>, u64>::default(), 0);
         let found = verify_changes(&self.path, &self.name, self.without_hash, |revision, key, put| {
-            let counts = revision <= last && scope.selects(key);
-            if counts && let Some(earlier) = positions.insert(key.into(), is_current.len()) {
-                is_current[earlier] = false;
+            position += 1;
+            if put.is_none_or(|put| put.version != 1) && counts(revision, key) {
+                last_changes.insert(key.into(), position);
             }
-            is_current.push(counts && put.is_some());
         })?;
         let revision = self.revision_in(&found.contents)?;
-        drop(positions);
 
-        let (mut is_current, mut visited) = (is_current.into_iter(), Ok(()));
+        let (mut position, mut visited) = (0, Ok(()));
         read_file(&self.path, |file| {
             walk_changes(file, |changed, key, put| {
-                if let (Some(true), Some(put), Ok(())) = (is_current.next(), put, &visited) {
+                position += 1;
+                let is_current = counts(changed, key) && last_changes.get(key).is_none_or(|last| *last <= position);
+                if let (true, Some(put), Ok(())) = (is_current, put, &visited) {
                     visited = visit(key, stored(put, changed));
                 }
             })

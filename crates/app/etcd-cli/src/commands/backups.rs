@@ -1,14 +1,17 @@
 //! `backups`: the snapshots and the recorded periods that can be restored.
 
+use crate::backups::Backups;
 use crate::flags::{SourceFlags, duration};
 use crate::origin::Origin;
+use crate::other_tools::OtherBackups;
 use crate::output::unless_closed;
 use crate::run::Run;
 use clap::Args;
 use etcd_catalog::Catalog;
 use etcd_errors::{Failure, refused};
-use etcd_facts::clock;
-use jiff::SignedDuration;
+use etcd_facts::text::with_heading;
+use etcd_facts::{clock, size};
+use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 use std::time::Duration;
 
@@ -16,6 +19,7 @@ const EXAMPLES: &str = "\
 Examples:
   quorum-etcd backups                               on a member of quorum.etcd: all its places
   quorum-etcd backups /var/backups/etcd
+  quorum-etcd backups /var/lib/rancher/k3s/server/db/snapshots        those of another tool
   quorum-etcd backups s3://backups/etcd --s3-endpoint https://store.example.org
   quorum-etcd backups /var/backups/etcd --max-age 26h >/dev/null      for cron
 
@@ -37,11 +41,32 @@ pub(crate) struct ListBackups {
 
 impl ListBackups {
     pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
-        let Origin::Backups(backups) = saved(run, &self.source.or_from(self.named.as_deref()))? else {
-            return Err(Failure::invalid_option(
+        match saved(run, &self.source.or_from(self.named.as_deref()))? {
+            Origin::Backups(backups) => self.list_own(run, &backups),
+            Origin::OtherBackups(backups) => self.list_others(run, &backups),
+            _ => Err(Failure::invalid_option(
                 "that is one snapshot, and no directory or bucket of backups: the command verify describes it",
-            ));
-        };
+            )),
+        }
+    }
+
+    fn list_others(&self, run: &Run, backups: &OtherBackups<'_>) -> Result<(), Failure> {
+        let snapshots = || backups.snapshots.iter().map(|one| (backups.place_of(one), one));
+        let json = snapshots()
+            .map(|(place, one)| json!({ "place": place, "taken_at": one.taken.to_string(), "size": one.size }));
+        let rows = snapshots().map(|(place, one)| vec![one.taken.to_string(), size(one.size.cast_signed()), place]);
+        let json = json!({ "cluster": null, "snapshots": Vec::from_iter(json), "recordings": [] });
+        unless_closed(run.output.result(json, with_heading(&["TIME", "SIZE", "PLACE"], rows)))?;
+
+        let Some(max_age) = self.max_age else { return Ok(()) };
+        let counting = snapshots().filter(|(_, one)| one.size > 0 && one.taken <= clock::now());
+        let (place, newest) = counting.max_by_key(|(_, one)| one.taken).ok_or_else(|| {
+            refused!(NoBackup; "all snapshots are empty files, or dated in the future: check their disk, and the clocks")
+        })?;
+        check_age(&format!("the newest snapshot, {place},"), newest.taken, max_age)
+    }
+
+    fn list_own(&self, run: &Run, backups: &Backups<'_>) -> Result<(), Failure> {
         let all = backups.catalog().all()?;
         run.output.warn_all(&all.warnings);
 
@@ -54,11 +79,11 @@ impl ListBackups {
 
         // The exit code counts, also if nobody reads the table.
         unless_closed(run.output.result(json, all.lines))?;
-        self.max_age.map_or(Ok(()), |max_age| check_age(backups.catalog(), max_age))
+        self.max_age.map_or(Ok(()), |max_age| check_newest(backups.catalog(), max_age))
     }
 }
 
-fn check_age(mut catalog: Catalog, max_age: Duration) -> Result<(), Failure> {
+fn check_newest(mut catalog: Catalog, max_age: Duration) -> Result<(), Failure> {
     // A copy to a full disk leaves an empty file with a fresh name.
     for (_, index) in &mut catalog.indexes {
         index.snapshots.retain(|snapshot| snapshot.size > 0);
@@ -70,15 +95,18 @@ fn check_age(mut catalog: Catalog, max_age: Duration) -> Result<(), Failure> {
     }
 
     let last = catalog.most_recent()?.found;
-    let age = clock::now().duration_since(last.taken);
+    check_age(&format!("the newest backup of cluster {}, {},", catalog.name, last.name), last.taken, max_age)
+}
+
+fn check_age(backup: &str, taken: Timestamp, max_age: Duration) -> Result<(), Failure> {
+    let age = clock::now().duration_since(taken);
     if age.is_negative() || age.unsigned_abs() <= max_age {
         return Ok(());
     }
 
     let age = SignedDuration::from_secs(age.as_secs());
     Err(refused!(NoBackup;
-        "the newest backup of cluster {}, {}, is from {}, and so {age:#} old: check that backups still run, and reach this place",
-        catalog.name, last.name, last.taken))
+        "{backup} is from {taken}, and so {age:#} old: check that backups still run, and reach this place"))
 }
 
 /// What the flags name, or else this host's backups.

@@ -3,13 +3,15 @@
 use crate::flags::{KeyFlags, PeriodFlags, SourceFlags, key_name};
 use crate::origin::{self, Origin, without_times};
 use crate::run::Run;
+use crate::trail::Trail;
 use clap::Args;
+use etcd_catalog::Catalog;
 use etcd_catalog::recording::RestorePoint;
-use etcd_errors::{Command, ErrorKind, Failure, Playbook};
+use etcd_errors::{Code, Command, ErrorKind, Failure, Playbook};
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_facts::recorder::RECORDER_STATUS;
 use etcd_report::changes::{lines, more, undo, undo_event};
-use etcd_sources::{Scan, Source, fingerprint};
+use etcd_sources::ClusterSource;
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use std::num::NonZeroUsize;
@@ -22,7 +24,8 @@ Examples:
   quorum-etcd history --from s3://backups/etcd --since 2h
 
 A recording has all changes, with their times; a member of quorum.etcd reads its own. A cluster, a snapshot or a data \
-directory has those since the last compaction, without times.";
+directory has those since the last compaction, without times. On a member, and in a directory of backups, earlier snapshots then \
+add theirs.";
 
 /// Shows what has happened to keys, or the largest deletions, with the commands that undo them
 #[derive(Debug, Args)]
@@ -48,13 +51,29 @@ pub(crate) struct History {
     source: SourceFlags,
 }
 
+/// What was read.
+struct Found {
+    changes: Changes,
+    /// The first and the last revision of each range that lies between two backups.
+    gaps: Vec<[i64; 2]>,
+    /// The start of the commands that undo the changes.
+    restore: Command,
+}
+
 impl History {
     pub(super) fn run(&self, run: &Run) -> Result<(), Failure> {
         let query = self.query(run)?;
-        let (changes, restore) = self.read(run, &query)?;
+        let Found { mut changes, gaps, restore } = self.read(run, &query)?;
 
         let mut text = lines(&changes, &query, &restore);
+        text.extend(gaps.iter().map(|[first, last]| {
+            format!(
+                "No backup has the changes of revisions {first} to {last}. The command diff {} {last} shows their sum.",
+                first - 1
+            )
+        }));
         text.extend(more(&changes));
+        changes.gaps.extend(gaps);
         run.output.result(described(&changes, &restore), text)
     }
 
@@ -70,15 +89,15 @@ impl History {
         })
     }
 
-    /// The changes, and the start of the commands that undo them.
-    fn read(&self, run: &Run, query: &Query) -> Result<(Changes, Command), Failure> {
+    fn read(&self, run: &Run, query: &Query) -> Result<Found, Failure> {
         // What is left of a recording that was turned off lacks the recent changes.
         let has_recorder =
             run.own_backups().and_then(|config| config.status_file(RECORDER_STATUS)).is_some_and(|file| file.exists());
         let records = self.source.from.is_some() || has_recorder || query.since.or(query.until).is_some();
         let origin = match if records { Origin::find_saved(run, &self.source)? } else { None } {
             Some(Origin::Backups(mut backups)) if backups.has_recording() => {
-                return Ok((Changes::merge(backups.changes(query)?, query.limit), Playbook::Restore.run()));
+                let changes = Changes::merge(backups.changes(query)?, query.limit);
+                return Ok(Found { changes, gaps: Vec::new(), restore: Playbook::Restore.run() });
             }
             Some(Origin::OtherCluster(_)) => {
                 return Err(Failure::invalid_option(
@@ -90,25 +109,44 @@ impl History {
         if query.since.or(query.until).is_some() {
             return Err(without_times(if matches!(origin, Origin::Cluster) { "a cluster" } else { "a snapshot" }));
         }
+        self.read_databases(run, query, &origin)
+    }
 
+    fn read_databases(&self, run: &Run, query: &Query, origin: &Origin<'_>) -> Result<Found, Failure> {
         let mut opened = origin.at(run, RestorePoint::Latest)?;
         let scratch = if opened.is_live { run.scratch.path()? } else { &opened.scratch };
-        let mut snapshot = opened.source.snapshot(scratch).map_err(without_root)?;
-        let contents = snapshot.verify(scratch)?.contents;
-        let Scan::Changes(mut changes) = snapshot.changes(query, scratch)? else {
-            return Err(without_times(&opened.name));
-        };
-        fingerprint::add_to_rows(&mut changes, snapshot.path())?;
+        let snapshot = opened.source.snapshot(scratch).map_err(without_root)?;
+        let mut trail = Trail::begin(run, query, &snapshot, &opened.name)?;
+        drop(snapshot);
 
-        let (name, first, last) = (&opened.name, contents.compacted + 1, contents.revision);
-        run.output.say(if first > last {
-            format!("{name} is compacted up to its last revision, {last}, so it has no changes")
-        } else {
-            format!("{name} has the changes of revisions {first} to {last}; only a recording has times")
-        });
-        // Of the backups, only this snapshot is known to have those revisions.
+        let gone_on = match origin {
+            _ if !trail.wants_more() => Ok(()),
+            Origin::Backups(backups) => backups.catalog().line().map(|line| trail.go_on(backups, line.found)),
+            Origin::Cluster if opened.is_live => self.go_on_with_host(run, &mut trail),
+            _ => Ok(()),
+        };
+        if let Some(failure) = gone_on.err().filter(|failure| failure.code != Some(Code::NoBackup)) {
+            run.output.warn(format_args!("backups may have earlier changes, and were not read: {failure}"));
+        }
+
+        // Of the backups, only this snapshot is known to have its revisions.
+        let is_one_backup = matches!(origin, Origin::Backups(_) | Origin::OtherBackups(_)) && !trail.has_gone_on();
         let restore = Playbook::Restore.run();
-        Ok((changes, if matches!(origin, Origin::Backups(_)) { restore.set("etcd_snapshot", name) } else { restore }))
+        let (changes, gaps) = trail.finish();
+        Ok(Found {
+            changes,
+            gaps,
+            restore: if is_one_backup { restore.set("etcd_snapshot", &opened.name) } else { restore },
+        })
+    }
+
+    /// The backups of another cluster with this name have the same revisions, so only those of the running one's history count.
+    fn go_on_with_host(&self, run: &Run, trail: &mut Trail<'_>) -> Result<(), Failure> {
+        let Some(Origin::Backups(backups)) = Origin::find_saved(run, &self.source)? else { return Ok(()) };
+        let id = ClusterSource { connection: run.connection()?.clone(), revision: None }.cluster_id()?;
+        let catalog = Catalog { cluster_id: format!("{:08x}", id >> 32), ..backups.catalog() };
+        trail.go_on(&backups, catalog.line()?.found);
+        Ok(())
     }
 }
 

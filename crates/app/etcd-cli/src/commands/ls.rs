@@ -39,15 +39,26 @@ impl Ls {
             let items = keys.iter().map(|(key, entry)| with_key(key, described(entry)));
             return run.output.json_with_list(&json!({ "source": opened.name, "revision": revision }), "keys", items);
         }
-        let lease = |entry: &ListedKey| if entry.has_lease { "yes" } else { "-" }.to_owned();
-        let rows = keys
-            .iter()
-            .map(|(key, entry)| vec![entry.mod_revision.to_string(), entry.size.to_string(), lease(entry), shown(key)]);
-        run.output.table(&["REVISION", "BYTES", "LEASE", "KEY"], rows)?;
+        run.output.lines(table(&keys))?;
         run.output.flush()?;
         run.output.say(format_args!("{} has {} keys {selection} at revision {revision}", opened.name, keys.len()));
         Ok(())
     }
+}
+
+/// The widths are known beforehand, so a row is gone once it is printed.
+fn table(keys: &[(Box<[u8]>, ListedKey)]) -> impl Iterator<Item = String> {
+    let width = |heading: &str, number: fn(&ListedKey) -> i64| {
+        let largest = keys.iter().map(|(_, entry)| number(entry)).max().unwrap_or(0);
+        heading.len().max(largest.to_string().len())
+    };
+    let (revisions, sizes) = (width("REVISION", |entry| entry.mod_revision), width("BYTES", |entry| entry.size.into()));
+
+    let heading = (!keys.is_empty()).then(|| format!("{:revisions$}  {:sizes$}  LEASE  KEY", "REVISION", "BYTES"));
+    heading.into_iter().chain(keys.iter().map(move |(key, entry)| {
+        let lease = if entry.has_lease { "yes  " } else { "-    " };
+        format!("{:<revisions$}  {:<sizes$}  {lease}  {}", entry.mod_revision, entry.size, shown(key))
+    }))
 }
 
 pub(super) fn described(entry: &ListedKey) -> Value {

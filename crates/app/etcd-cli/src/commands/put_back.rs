@@ -3,6 +3,7 @@
 use crate::flags::{KeyFlags, Side, StateFlags, key_name};
 use crate::origin::{self, Opened, Origin};
 use crate::run::Run;
+use crate::trail::Trail;
 use clap::Args;
 use etcd_errors::{Failure, refused};
 use etcd_facts::KeySelection;
@@ -168,13 +169,17 @@ impl PutBack {
         {
             later.push(changes);
         }
-        // Without a recording, the cluster's own history decides.
+        // Without backups, the cluster's own history decides.
         let is_file = flags.from.as_ref().is_some_and(|from| std::path::Path::new(from).is_file());
         let places = if is_file { flags.or_from(Some("")) } else { flags };
-        if let Ok(Some(Origin::Backups(mut backups))) = Origin::find_saved(run, &places)
-            && backups.has_recording()
-        {
-            later.extend(backups.changes(&query).unwrap_or_default());
+        match Origin::find_saved(run, &places) {
+            Ok(Some(Origin::Backups(mut backups))) if backups.has_recording() => {
+                later.extend(backups.changes(&query).unwrap_or_default());
+            }
+            Ok(Some(Origin::Backups(backups))) if !opened.is_live && !is_file => {
+                later.extend(Trail::later_deletions(run, &query, &backups).unwrap_or_default());
+            }
+            _ => {}
         }
         Ok(later)
     }

@@ -4,19 +4,23 @@ use super::backups::saved;
 use crate::backups::Backups;
 use crate::flags::StateFlags;
 use crate::origin::Origin;
+use crate::other_tools::OtherBackups;
 use crate::output::unless_closed;
 use crate::run::Run;
+use crate::scratch::Scratch;
 use clap::Args;
 use etcd_database::{DatabaseContents, VerifiedFile};
 use etcd_errors::{Failure, refused};
 use etcd_facts::size;
 use etcd_salvage::MemberFiles;
+use etcd_sources::Source;
 use serde_json::{Value, json};
 
 const EXAMPLES: &str = "\
 Examples:
   quorum-etcd verify snapshot.db
   quorum-etcd verify s3://backups/etcd --identity key.txt      every file there
+  quorum-etcd verify /var/lib/rancher/k3s/server/db/snapshots  which is the last good one?
   quorum-etcd verify /var/backups/etcd --at now                only the newest state
 
 It checks the SHA-256 and each page of a snapshot, and the log of a data directory. A recording is rebuilt, and compared with the hashes that etcd gave. The \
@@ -46,6 +50,7 @@ impl Verify {
         let mut results = Results { run, all: Vec::new(), failed: false };
         match saved(run, &flags) {
             Ok(Origin::Backups(backups)) if !self.state.has_moment() => results.add_all(&backups)?,
+            Ok(Origin::OtherBackups(backups)) if !self.state.has_moment() => results.add_others(&backups)?,
             Ok(origin) => {
                 let mut opened = origin.at(run, self.state.target())?;
                 let verified = opened.source.verify(&opened.scratch);
@@ -79,6 +84,21 @@ impl Results<'_> {
             let source = etcd_sources::open(location, &backups.settings);
             self.add(&location.origin(), source.and_then(|mut source| source.verify(scratch)))?;
         }
+        Ok(())
+    }
+
+    fn add_others(&mut self, backups: &OtherBackups<'_>) -> Result<(), Failure> {
+        let mut last_sound = None;
+        for (number, one) in backups.snapshots.iter().enumerate() {
+            let place = backups.place_of(one);
+            self.run.output.working(format_args!("{} of {}: {place}", number + 1, backups.snapshots.len()));
+            let verified = backups.open(one).and_then(|mut snapshot| snapshot.verify(&Scratch::parent()));
+            if verified.is_ok() {
+                last_sound = Some(format!("the last sound one is {place}, from {}", one.taken));
+            }
+            self.add(&place, verified)?;
+        }
+        self.run.output.say(last_sound.as_deref().unwrap_or("none is sound"));
         Ok(())
     }
 

@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 pub(crate) struct SourceFlags {
     #[arg(long, value_name = "SOURCE", help = format!(
         "Instead of the running cluster: a snapshot (plain, gz, zst, age, the zip of k3s, the archive of k0s), a data directory, a \
-         directory of backups, {}, keys as JSON, or https://HOST:2379 of another cluster", BucketFlags::notations()
+         directory of backups, also of another tool, {}, keys as JSON, or https://HOST:2379 of another cluster", BucketFlags::notations()
     ))]
     pub(crate) from: Option<String>,
     /// The private keys of age, for encrypted backups

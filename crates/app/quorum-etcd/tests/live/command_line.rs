@@ -1,8 +1,10 @@
 //! The command line, as a person types it. etcdctl, etcdutl and kubectl say whether it is right.
 
 mod autopilot;
+mod clouds;
 mod data_directories;
 mod dumps;
+mod earlier_changes;
 mod endpoints;
 mod files;
 mod forms;
@@ -10,6 +12,8 @@ mod health;
 mod jobs;
 mod kubernetes;
 mod namespaces;
+mod other_tools;
+mod profiles;
 mod questions;
 mod recordings;
 mod safe_backups;

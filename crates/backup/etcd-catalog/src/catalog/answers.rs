@@ -109,6 +109,19 @@ impl Catalog {
         })
     }
 
+    /// One copy of each snapshot in the chosen history, with its revision, newest first.
+    ///
+    /// # Errors
+    ///
+    /// If there is none, or the user has to choose a history.
+    pub fn line(&self) -> Result<Explained<Vec<(i64, Location)>>, Failure> {
+        self.answer(|listing, _| {
+            let line = listing.histories.line(listing.choose("")?.snapshot.id());
+            let snapshots = line.map(|one| (one.entry.revision, location(one))).unique_by(|(revision, _)| *revision);
+            Ok((snapshots.collect(), Vec::new()))
+        })
+    }
+
     /// The snapshot, or the end of a recording, with the latest time in the cluster's history. Times in the future do not count.
     ///
     /// # Errors

@@ -150,7 +150,7 @@ impl Undo<'_> {
         match (went_back, compacted > known) {
             (true, _) => Err(WENT_BACK.into()),
             (_, true) => Err(format!(
-                "the cluster is compacted up to revision {compacted}, and no recording has all revisions until then"
+                "the cluster is compacted up to revision {compacted}, and no recording or backup has all revisions until then"
             )),
             _ => Ok(()),
         }

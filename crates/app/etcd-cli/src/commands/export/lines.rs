@@ -81,10 +81,13 @@ pub(super) fn write(
     failed: impl Fn(io::Error) -> Failure,
 ) -> Result<Written, Failure> {
     let (mut target, mut keys) = (BufWriter::with_capacity(BUFFER_BYTES, target), 0);
+    let mut line = Vec::new();
     let revision = opened.source.visit_keys(scope, &opened.scratch, &mut |key, stored| {
         keys += 1;
-        let line = serde_json::to_string(&JsonLine::decoded(key, &stored, encryption));
-        writeln!(target, "{}", inert_json(&line.map_err(|error| failed(error.into()))?)).map_err(&failed)
+        line.clear();
+        let written = serde_json::to_writer(&mut line, &JsonLine::decoded(key, &stored, encryption));
+        written.map_err(|error| failed(error.into()))?;
+        writeln!(target, "{}", inert_json(str::from_utf8(&line).unwrap_or_default())).map_err(&failed)
     })?;
     target.flush().map_err(failed)?;
     Ok(Written { revision, keys })

@@ -8,7 +8,7 @@ use nix::unistd::Pid;
 use std::process::Child;
 
 /// A recorder that ends with the test.
-struct Recorder(Child);
+pub(super) struct Recorder(pub(super) Child);
 
 impl Drop for Recorder {
     fn drop(&mut self) {
@@ -73,6 +73,9 @@ fn an_etcd_whose_name_does_not_resolve_returns_from_a_bucket_to_a_second_with_s3
     for object in [copy.as_str().unwrap(), "s3://backups/foreign/etcd-snapshot-1767225600"] {
         assert_eq!(shell.ok(&format!("quorum-etcd get /app/users/7 --from {object}")), "7");
     }
+    store.rclone(&["copyto", shell.path("then.db").to_str().unwrap(), "store:backups/foreign/latest.db"]);
+    assert!(shell.ok("quorum-etcd backups s3://backups/foreign --max-age 1h").contains("2026-01-01T00:00:00Z"));
+    assert_eq!(shell.ok("quorum-etcd get /app/users/7 --from s3://backups/foreign --at 2026-01-01"), "7");
 }
 
 #[test]

@@ -59,4 +59,17 @@ fn many_keys_are_read_in_order_as_etcdctl_reads_them() {
         quorum-etcd put-back --all --from keys.jsonl --yes"#);
     assert_eq!(shell.ok("etcdctl get '' --prefix --keys-only --command-timeout 60s | grep -c ."), "45000\n");
     shell.ok("cmp <(quorum-etcd export - | jq -r '.key, .value') <(etcdctl get '' --prefix --command-timeout 60s)");
+
+    // With more, a snapshot is read instead. Its history must not show.
+    shell.ok(r#"seq 6000 | awk '{ printf "{\"key\":\"/more/%d\",\"value\":\"%d\"}\n", $1, $1 }' >more.jsonl
+        quorum-etcd put-back --all --from more.jsonl --yes
+        etcdctl put /more/1 changed; etcdctl del /more/2; etcdctl del /more/3; etcdctl put /more/3 again"#);
+    let expected = "etcdctl get '' --prefix --command-timeout 60s | paste - -";
+    for (directory, reads_ranges) in [("$TMPDIR", false), ("/proc", true)] {
+        shell.ok(&format!(
+            "TMPDIR={directory} quorum-etcd export - -v 2>log | jq -r '.key, .value' | paste - - | sort | cmp - <({expected} | sort)
+            TMPDIR={directory} quorum-etcd ls | awk 'NR > 1 {{ print $4 }}' | cmp - <({expected} | cut -f 1)"
+        ));
+        assert_eq!(shell.ok("cat log").matches("read the keys").count() > 5, reads_ranges, "{}", shell.ok("cat log"));
+    }
 }

@@ -57,7 +57,7 @@ fn every_source_has_the_same_keys_and_stays_as_it_is() {
 fn a_wrong_source_is_refused_with_the_cause() {
     let (_cluster, shell) = single();
     shell.ok(&format!("{WRITES}; etcdctl compact 4 --physical; etcdctl snapshot save s.db"));
-    shell.ok("echo text >text; : >empty; mkfifo fifo; head -c 9000 s.db >short.db; mkdir other; gzip <s.db >other/s.gz; tar -cf no.tar text
+    shell.ok("echo text >text; : >empty; mkfifo fifo; head -c 9000 s.db >short.db; mkdir other notes; cp text notes; gzip <s.db >other/s.gz; tar -cf no.tar text
         cp s.db flipped.db; printf X | dd of=flipped.db bs=1 seek=9000 conv=notrunc; head -c 200 other/s.gz >short.gz
         head -c 200000000 /dev/zero | zstd -q >zeros.zst; head -c 3000000 /dev/zero >padding; tar -czf padded.tgz padding s.db
         age-keygen -o key 2>/dev/null; age -r $(age-keygen -y key) -o s.age s.db");
@@ -75,7 +75,7 @@ fn a_wrong_source_is_refused_with_the_cause() {
         ("--from other/s.gz --max-size 10kB", "more than 10240 bytes; if the database is that large, raise --max-size"),
         ("--from padded.tgz --max-size 1MB", "more than 1048576 bytes"),
         ("--from s.age", "it is encrypted: set --identity"),
-        ("--from other", "name a snapshot of another tool by its file, such as other/s.gz"),
+        ("--from notes", "if one of its files is a snapshot, name that, such as notes/text"),
         ("--from s.db --at 3", "s.db has revisions 4 to 6, and not 3"),
         ("--from s.db --at 1h", "s.db has revisions, but no times"),
         ("--at 3", "has compacted it away: name a snapshot or a recording with --from"),
