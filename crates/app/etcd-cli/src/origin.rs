@@ -129,10 +129,11 @@ impl<'a> Origin<'a> {
         place: &StorePlace,
         settings: SourceSettings,
     ) -> Result<Self, Failure> {
+        let address = flags.from.as_deref().unwrap_or_default();
         if let Some(own) = Backups::in_place(run, flags, settings.clone(), place.directory().map(Path::to_owned))? {
+            OtherBackups::warn_of_any(run, address, place, &settings);
             return Ok(Self::Backups(own.into()));
         }
-        let address = flags.from.as_deref().unwrap_or_default();
         Ok(Self::OtherBackups(OtherBackups::list(run, address, place, settings)?.into()))
     }
 
@@ -299,6 +300,6 @@ pub(crate) fn unpacked(run: &Run, path: &str, settings: &SourceSettings) -> Resu
 fn warn_of_hash(run: &Run, snapshot: &SnapshotSource) {
     if snapshot.lacks_hash() {
         run.output
-            .warn(format_args!("{} has no SHA-256 at its end, so only its structure can be checked", snapshot.name()));
+            .warn(format_args!("{} has no SHA-256 at its end, so only its structure can be checked, and etcdutl restores it only with --skip-hash-check", snapshot.name()));
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::origin;
 use crate::run::Run;
+use etcd_catalog::Lineage;
 use etcd_catalog::other_tools::OtherSnapshot;
 use etcd_catalog::recording::RestorePoint;
 use etcd_errors::{Failure, quoted, refused};
@@ -53,15 +54,33 @@ impl<'a> OtherBackups<'a> {
         Ok(listed)
     }
 
+    /// Warns of the snapshots of other tools in a place that is read for our backups.
+    pub(crate) fn warn_of_any(run: &Run, address: &str, place: &StorePlace, settings: &SourceSettings) {
+        let listed = etcd_stores::open(place, settings.access()).and_then(|store| store.list()).unwrap_or_default();
+        let others = listed.into_iter().filter(|(name, _)| Lineage::split(name).is_none());
+        let others = OtherSnapshot::among(others.map(|(name, size)| (name, size, Timestamp::UNIX_EPOCH)));
+        if let Some(last) = others.last() {
+            run.output.warn(format_args!(
+                "only the backups of quorum-etcd count here, and not {} other snapshots, which may be newer: name one by its file, \
+                 such as {}/{}, or keep them in a place of their own",
+                others.len(),
+                address.trim_end_matches('/'),
+                last.name
+            ));
+        }
+    }
+
     fn nothing_among<'n>(&self, names: impl DoubleEndedIterator<Item = &'n String>) -> Failure {
         let address = &self.address;
         let next = match names.rev().take(NAMED).map(|name| format!("{address}/{name}")).join(", ") {
             others if others.is_empty() => {
                 "check the path, and name the directory that has the files themselves".to_owned()
             }
-            others => format!("if one of its files is a snapshot, name that, such as {others}"),
+            others => format!(
+                "if one of its files is a snapshot, name that, such as {others}; otherwise name the subdirectory that has them"
+            ),
         };
-        refused!(NoBackup; "{address} is no data directory, and has no backup or recording: {next}")
+        refused!(NoBackup; "{address} is no data directory, and has no backup or recording among its own files: {next}")
     }
 
     pub(crate) fn place_of(&self, snapshot: &OtherSnapshot) -> String {
@@ -93,7 +112,7 @@ impl<'a> OtherBackups<'a> {
             );
         };
 
-        self.run.output.say(format_args!("the snapshot is {}, from {}: {which}", self.place_of(chosen), chosen.taken));
+        self.run.output.say(format_args!("the snapshot is {}, {}: {which}", self.place_of(chosen), chosen.when()));
         let opened =
             self.open(chosen).and_then(|mut snapshot| snapshot.verify(self.run.scratch.path()?).map(|_| snapshot));
         opened.map_err(|mut failure| {
@@ -109,8 +128,7 @@ impl<'a> OtherBackups<'a> {
                 self.open(one).and_then(|mut snapshot| Ok((snapshot.verify(self.run.scratch.path()?)?, snapshot)));
             match read {
                 Err(failure) => self.run.output.warn(failure),
-                Ok((found, _)) if found.contents.revision < revision => break,
-                Ok((found, snapshot)) if found.contents.compacted <= revision => {
+                Ok((found, snapshot)) if (found.contents.compacted..=found.contents.revision).contains(&revision) => {
                     self.run
                         .output
                         .say(format_args!("the snapshot is {}, which has revision {revision}", snapshot.name()));

@@ -4,7 +4,7 @@ use crate::backups::Backups;
 use crate::run::Run;
 use etcd_errors::Failure;
 use etcd_facts::changes::{Changes, Query, Scope};
-use etcd_facts::location::Location;
+use etcd_snapshots::continuity::continues;
 use etcd_sources::{SnapshotSource, Source};
 
 /// The changes that have been read, from the newest back.
@@ -13,6 +13,8 @@ pub(crate) struct Trail<'a> {
     query: &'a Query,
     /// Those of each database, the newest first.
     parts: Vec<Changes>,
+    /// The database that was read last. The next one must be its past.
+    later: Option<SnapshotSource>,
     /// The newest revision whose change is still to be read.
     unread: i64,
     /// The first and the last revision of each range that no database has.
@@ -21,19 +23,14 @@ pub(crate) struct Trail<'a> {
 
 impl<'a> Trail<'a> {
     /// Reads the newest database.
-    pub(crate) fn begin(
-        run: &'a Run,
-        query: &'a Query,
-        snapshot: &SnapshotSource,
-        name: &str,
-    ) -> Result<Self, Failure> {
+    pub(crate) fn begin(run: &'a Run, query: &'a Query, snapshot: SnapshotSource, name: &str) -> Result<Self, Failure> {
         let (changes, [compacted, last]) = snapshot.history(query)?;
         run.output.say(if compacted >= last {
             format!("{name} is compacted up to its last revision, {last}, so it has no changes")
         } else {
             format!("{name} has the changes of revisions {} to {last}; only a recording has times", compacted + 1)
         });
-        Ok(Self { run, query, parts: vec![changes], unread: compacted, gaps: Vec::new() })
+        Ok(Self { run, query, parts: vec![changes], later: Some(snapshot), unread: compacted, gaps: Vec::new() })
     }
 
     /// What the backups know of the deletions after the `until_revision` of a query, oldest first.
@@ -42,15 +39,20 @@ impl<'a> Trail<'a> {
         let unread = snapshots.first().map_or(0, |(revision, _)| *revision);
         let query = &Query { limit: usize::MAX, ..query.clone() };
 
-        let mut trail = Trail { run, query, parts: Vec::new(), unread, gaps: Vec::new() };
-        trail.go_on(backups, snapshots);
+        let mut trail = Trail { run, query, parts: Vec::new(), later: None, unread, gaps: Vec::new() };
+        trail.go_on(snapshots, |location| backups.open(location));
         Ok(trail.parts.into_iter().rev().collect())
     }
 
-    /// Whether earlier changes exist, and there is room for their rows. Revision 1 is the empty cluster.
+    /// Whether earlier changes are asked for, and there is room for their rows.
     pub(crate) fn wants_more(&self) -> bool {
         let rows: usize = self.parts.iter().map(|part| part.events.len() + part.deletions.len()).sum();
-        self.unread > self.query.selection.until_revision.unwrap_or(1) && rows < self.query.limit
+        self.has_unread() && rows < self.query.limit
+    }
+
+    /// Revision 1 is the empty cluster.
+    fn has_unread(&self) -> bool {
+        self.unread > self.query.selection.until_revision.max(self.query.after).unwrap_or(1).max(1)
     }
 
     /// Whether it has rows of more than one database.
@@ -58,37 +60,52 @@ impl<'a> Trail<'a> {
         self.parts.len() > 1
     }
 
-    /// Reads as few of these snapshots as cover the earlier revisions. They are in the same history, newest first.
-    pub(crate) fn go_on(&mut self, backups: &Backups<'_>, mut snapshots: Vec<(i64, Location)>) {
+    /// Reads as few of these snapshots as cover the earlier revisions. They are newest first, each with its revision, or else with 0.
+    pub(crate) fn go_on<T>(
+        &mut self,
+        mut snapshots: Vec<(i64, T)>,
+        open: impl Fn(&T) -> Result<SnapshotSource, Failure>,
+    ) {
         // The lowest one that reaches the unread revision goes back furthest. Without one, there is a gap.
         while self.wants_more() && !snapshots.is_empty() {
             let position = snapshots.iter().rposition(|(revision, _)| *revision >= self.unread).unwrap_or(0);
-            let (_, location) = snapshots.remove(position);
-            match backups.open(&location).and_then(|snapshot| self.add(&snapshot)) {
-                Ok(()) => drop(snapshots.drain(..position)),
+            let (_, next) = snapshots.remove(position);
+            match open(&next).and_then(|snapshot| self.add(snapshot)) {
+                Ok(true) => drop(snapshots.drain(..position)),
+                Ok(false) => {}
                 Err(failure) => self.run.output.warn(failure),
             }
         }
         if self.wants_more() {
             self.run.output.say(format_args!("no backup has the changes up to revision {}", self.unread));
-        } else if self.unread > 1 && !snapshots.is_empty() && self.query.selection.until_revision.is_none() {
+        } else if self.has_unread() && !snapshots.is_empty() {
             self.run.output.say("earlier backups were not read: to see their changes, raise --limit");
         }
     }
 
-    fn add(&mut self, snapshot: &SnapshotSource) -> Result<(), Failure> {
-        let (changes, [compacted, last]) =
-            snapshot.history(&Query { last: Some(self.unread), ..self.query.clone() })?;
-        let last = last.min(self.unread);
+    /// Returns whether it has added any revision.
+    fn add(&mut self, snapshot: SnapshotSource) -> Result<bool, Failure> {
+        let until = self.query.last.map_or(self.unread, |last| last.min(self.unread));
+        let (changes, [compacted, last]) = snapshot.history(&Query { last: Some(until), ..self.query.clone() })?;
+        let (name, last) = (snapshot.name(), last.min(self.unread));
         if compacted >= last {
-            return Ok(());
+            return Ok(false);
+        }
+        if let Some(later) = &self.later
+            && !continues(snapshot.path(), last, later.path())?
+        {
+            self.run.output.warn(format_args!(
+                "{name} is left out, because {} has other changes in the same revisions, as after a restore by hand",
+                later.name()
+            ));
+            return Ok(false);
         }
 
-        self.gaps.extend((last < self.unread).then_some([last + 1, self.unread]));
-        self.run.output.say(format_args!("{} has those of {} to {last}", snapshot.name(), compacted + 1));
+        self.gaps.extend((last < until).then_some([last + 1, self.unread]));
+        self.run.output.say(format_args!("{name} has those of {} to {last}", compacted + 1));
         self.parts.push(changes);
-        self.unread = compacted;
-        Ok(())
+        (self.later, self.unread) = (Some(snapshot), compacted);
+        Ok(true)
     }
 
     /// The rows of all databases, and the gaps between them, oldest first.

@@ -38,7 +38,7 @@ const MAX_OFFSET: SignedDuration = SignedDuration::from_hours(14);
 /// Seconds since 1970, from 2017 to 2033. Other ten digits are a date with an hour.
 static UNIX_TIME: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new(r"(?:^|\D)(1[5-9]\d{8})(?:\D|$)").ok());
 static CALENDAR_TIME: LazyLock<Option<Regex>> = LazyLock::new(|| {
-    Regex::new(r"(?:^|\D)(20\d\d)[-_.]?(\d\d)[-_.]?(\d\d)(?:[-_T. ]?(\d\d)(?:[-_:.]?(\d\d)(?:[-_:.]?(\d\d))?)?)?(Z)?")
+    Regex::new(r"(?:^|\D)(20\d\d)[-_.]?(\d\d)[-_.]?(\d\d)(?:[-_T. ]?(\d\d)(?:[-_:.]?(\d\d)(?:[-_:.]?(\d\d))?)?)?(Z|[+]\d\d:?\d\d|-\d\d:\d\d)?")
         .ok()
 });
 
@@ -66,6 +66,12 @@ impl OtherSnapshot {
         all
     }
 
+    /// Its time, and where that comes from if the name has none.
+    #[must_use]
+    pub fn when(&self) -> String {
+        format!("from {}{}", self.taken, if named_time(&self.name).is_none() { " by the time of its file" } else { "" })
+    }
+
     fn of(name: String, size: u64, written: Timestamp) -> Self {
         let (taken, order, is_zone_assumed) = match named_time(&name) {
             None => (written, written, false),
@@ -85,8 +91,9 @@ impl OtherSnapshot {
 fn is_snapshot(name: &str) -> bool {
     let name = name.to_lowercase();
     let suffix = name.rsplit_once('.').unwrap_or_default().1;
-    // Gardener names its lists of changes Incr-.
-    let is_other = name.starts_with('.') || name.starts_with("incr-") || OTHER_SUFFIXES.contains(&suffix);
+    // Gardener keeps lists of changes beside its snapshots, and OpenShift the files of its static pods.
+    let is_other = [".", "incr-", "static_kuberesources"].iter().any(|start| name.starts_with(start))
+        || OTHER_SUFFIXES.contains(&suffix);
     !is_other
         && (SUFFIXES.contains(&suffix) || WORDS.iter().any(|word| name.contains(word)) || named_time(&name).is_some())
 }
@@ -111,7 +118,9 @@ fn named_time(name: &str) -> Option<NamedTime> {
             TimeZone::UTC.to_timestamp(time).ok()
         };
         let (first, last) = (with([0, 0, 0])?, with([23, 59, 59])?);
-        Some(if found.get(7).is_some() { NamedTime::Exact(last) } else { NamedTime::Local([first, last]) })
+        let in_zone = |zone: &str| format!("{}{zone}", last.to_string().trim_end_matches('Z')).parse().ok();
+        let exact = found.get(7).filter(|_| part(5).is_some()).and_then(|zone| in_zone(zone.as_str()));
+        Some(exact.map_or(NamedTime::Local([first, last]), NamedTime::Exact))
     })
 }
 
@@ -128,6 +137,7 @@ mod tests {
     #[test_case("on-demand-ip-20240101-1767323045", "2026-01-02T03:04:05Z", false; "a node that is named like a date")]
     #[test_case("Full-00000000-00004711-1767323045.gz", "2026-01-02T03:04:05Z", false; "gardener")]
     #[test_case("c-x-rl-y_2026-01-02T03:04:05Z.zip", "2026-01-02T03:04:05Z", false; "a zone")]
+    #[test_case("c-2026-01-02T12:04:05+09:00.snap", "2026-01-02T03:04:05Z", false; "an offset")]
     #[test_case("etcd-2026-03-01_020000.db", "2026-03-01T10:00:07Z", false; "local time in the west")]
     #[test_case("snapshot-20260301.db", "2026-03-01T10:00:07Z", false; "only a date")]
     #[test_case("snapshot-20260102030405.db", "2026-01-02T03:04:05Z", true; "copied later")]
@@ -148,7 +158,15 @@ mod tests {
 
     #[test]
     fn what_lies_beside_snapshots_is_left_out() {
-        let names = ["etcd.db.sha256", "etcd.db.part", "backup.log", ".etcd.db", "README", "Incr-1-2-1767323045.gz"];
+        let names = [
+            "etcd.db.sha256",
+            "etcd.db.part",
+            "backup.log",
+            ".etcd.db",
+            "README",
+            "static_kuberesources_2026-01-02.tar.gz",
+            "Incr-1-2-1767323045.gz",
+        ];
         assert_eq!(among(&names.map(|name| (name, "2026-03-01T10:00:00Z"))), []);
     }
 }

@@ -36,7 +36,11 @@ pub fn mark_new_history(dir: &Path, series: &Series, name: &str) -> Result<(), F
 }
 
 /// Whether `earlier` has the last changes that `later` has up to its revision. A compaction only takes changes away.
-fn continues(earlier: &Path, revision: i64, later: &Path) -> Result<bool, Failure> {
+///
+/// # Errors
+///
+/// If a database cannot be read.
+pub fn continues(earlier: &Path, revision: i64, later: &Path) -> Result<bool, Failure> {
     let mut sample = VecDeque::new();
     walk(later, |changed, digest| {
         if changed <= revision {

@@ -146,6 +146,9 @@ fn is_sealed(name: &str, size: u64, database: u64, without_hash: bool) -> Result
 fn not_a_snapshot(name: &str, start: &[u8]) -> Failure {
     let failure = match PackedFormat::of(start) {
         Some(packing) => refused!(InvalidSnapshot; "{name} {}", packing.advice(name)),
+        None if start.is_empty() => {
+            refused!(InvalidSnapshot; "{name} is not a snapshot of etcd: it is empty, as after a full disk; use another one")
+        }
         None => refused!(InvalidSnapshot;
             "{name} is not a snapshot of etcd: it does not start with a bbolt database; if it is packed or encrypted, unpack it \
              first; otherwise use another one"),

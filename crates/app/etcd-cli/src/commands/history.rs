@@ -1,13 +1,13 @@
 //! `history`: the changes of some keys, or the largest deletions, each with the command that undoes it.
 
 use crate::flags::{KeyFlags, PeriodFlags, SourceFlags, key_name};
-use crate::origin::{self, Origin, without_times};
+use crate::origin::{self, Origin};
 use crate::run::Run;
 use crate::trail::Trail;
 use clap::Args;
 use etcd_catalog::Catalog;
 use etcd_catalog::recording::RestorePoint;
-use etcd_errors::{Code, Command, ErrorKind, Failure, Playbook};
+use etcd_errors::{Code, Command, ErrorKind, Failure, Playbook, quoted, refused};
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_facts::recorder::RECORDER_STATUS;
 use etcd_report::changes::{lines, more, undo, undo_event};
@@ -66,9 +66,10 @@ impl History {
         let Found { mut changes, gaps, restore } = self.read(run, &query)?;
 
         let mut text = lines(&changes, &query, &restore);
+        let from = self.source.from.as_ref().map(|from| format!(" --from {}", quoted(from))).unwrap_or_default();
         text.extend(gaps.iter().map(|[first, last]| {
             format!(
-                "No backup has the changes of revisions {first} to {last}. The command diff {} {last} shows their sum.",
+                "No backup has the changes of revisions {first} to {last}. The command diff {} {last}{from} shows their sum.",
                 first - 1
             )
         }));
@@ -107,7 +108,9 @@ impl History {
             origin => origin.filter(|_| self.source.from.is_some()).unwrap_or(Origin::Cluster),
         };
         if query.since.or(query.until).is_some() {
-            return Err(without_times(if matches!(origin, Origin::Cluster) { "a cluster" } else { "a snapshot" }));
+            let name = if matches!(origin, Origin::Cluster) { "a cluster" } else { "a snapshot" };
+            return Err(refused!(NotRecorded;
+                "{name} has revisions, but no times: give revisions to --since and --until, or name a recording with --from"));
         }
         self.read_databases(run, query, &origin)
     }
@@ -116,12 +119,18 @@ impl History {
         let mut opened = origin.at(run, RestorePoint::Latest)?;
         let scratch = if opened.is_live { run.scratch.path()? } else { &opened.scratch };
         let snapshot = opened.source.snapshot(scratch).map_err(without_root)?;
-        let mut trail = Trail::begin(run, query, &snapshot, &opened.name)?;
-        drop(snapshot);
+        let mut trail = Trail::begin(run, query, snapshot, &opened.name)?;
 
         let gone_on = match origin {
             _ if !trail.wants_more() => Ok(()),
-            Origin::Backups(backups) => backups.catalog().line().map(|line| trail.go_on(backups, line.found)),
+            Origin::Backups(backups) => {
+                backups.catalog().line().map(|line| trail.go_on(line.found, |location| backups.open(location)))
+            }
+            Origin::OtherBackups(backups) => {
+                let earlier = backups.snapshots.iter().rev().skip(1).map(|one| (0, one));
+                trail.go_on(earlier.collect(), |one| backups.open(one));
+                Ok(())
+            }
             Origin::Cluster if opened.is_live => self.go_on_with_host(run, &mut trail),
             _ => Ok(()),
         };
@@ -145,7 +154,7 @@ impl History {
         let Some(Origin::Backups(backups)) = Origin::find_saved(run, &self.source)? else { return Ok(()) };
         let id = ClusterSource { connection: run.connection()?.clone(), revision: None }.cluster_id()?;
         let catalog = Catalog { cluster_id: format!("{:08x}", id >> 32), ..backups.catalog() };
-        trail.go_on(&backups, catalog.line()?.found);
+        trail.go_on(catalog.line()?.found, |location| backups.open(location));
         Ok(())
     }
 }

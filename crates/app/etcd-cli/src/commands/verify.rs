@@ -88,17 +88,27 @@ impl Results<'_> {
     }
 
     fn add_others(&mut self, backups: &OtherBackups<'_>) -> Result<(), Failure> {
-        let mut last_sound = None;
+        let mut sound = Vec::new();
         for (number, one) in backups.snapshots.iter().enumerate() {
             let place = backups.place_of(one);
             self.run.output.working(format_args!("{} of {}: {place}", number + 1, backups.snapshots.len()));
             let verified = backups.open(one).and_then(|mut snapshot| snapshot.verify(&Scratch::parent()));
-            if verified.is_ok() {
-                last_sound = Some(format!("the last sound one is {place}, from {}", one.taken));
-            }
+            sound.extend(verified.iter().map(|found| (found.contents.revision, one)));
             self.add(&place, verified)?;
         }
-        self.run.output.say(last_sound.as_deref().unwrap_or("none is sound"));
+
+        let highest = sound.iter().max_by_key(|(revision, _)| *revision);
+        self.run.output.say(match sound.last().zip(highest) {
+            None => "none is sound".to_owned(),
+            Some(((revision, last), (highest, other))) if revision < highest => format!(
+                "times and revisions disagree: the last sound one by time is {}, {}, but {} has the higher revision {highest}; \
+                 if the files were copied, take that one; if the cluster was restored in between, the former",
+                backups.place_of(last),
+                last.when(),
+                backups.place_of(other)
+            ),
+            Some(((_, last), _)) => format!("the last sound one is {}, {}", backups.place_of(last), last.when()),
+        });
         Ok(())
     }
 

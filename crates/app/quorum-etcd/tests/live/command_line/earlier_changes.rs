@@ -44,6 +44,12 @@ fn a_member_goes_on_with_its_backups_and_names_their_gaps() {
     let refusal = on_member(&shell, &format!("! {} --yes", undos(&deletions)[0]));
     assert!(refusal.contains("no recording or backup has all revisions"), "{refusal}");
     assert_eq!(revisions(&shell.ok("quorum-etcd history /a --from backups")), ["3", "5", "7", "8"]);
+    assert_eq!(revisions(&shell.ok("quorum-etcd history / --from backups --since 3 --until 4")), ["3", "4"]);
+
+    shell.ok("mkdir cron; for file in backups/*.db; do cp $file cron/snapshot-176722560${file##*-}; done");
+    let history = shell.ok("quorum-etcd history /a --from cron");
+    assert!(revisions(&history) == ["3", "5", "7", "8"] && history.contains("diff 5 6 --from cron"), "{history}");
+    assert!(shell.ok("quorum-etcd diff 5 6 --from cron").contains("/a"));
 }
 
 #[test]
@@ -69,4 +75,19 @@ fn the_backups_of_an_earlier_cluster_with_that_name_add_nothing() {
     shell.ok("for value in 1 2 3 4; do etcdctl put /b $value; done; etcdctl compact 4 --physical");
 
     assert_eq!(revisions(&on_member(&shell, "quorum-etcd history /")), ["5"]);
+}
+
+#[test]
+fn the_backups_of_a_history_that_a_restore_by_hand_has_left_add_nothing() {
+    let (cluster, shell) = single();
+    let back_up = "quorum-etcd backup --to backups --keep 9";
+    shell.ok(&format!("etcdctl put /a 1; {back_up}; etcdctl put /left 1; etcdctl put /left 2; {back_up}"));
+    shell.restore(&cluster, "backups/*-2.db");
+    shell.ok(&format!(
+        "etcdctl put /new 1; etcdctl put /new 2; etcdctl compact 4 --physical; etcdctl put /a 2; {back_up}"
+    ));
+
+    let history = shell.run("quorum-etcd history / --from backups");
+    assert!(revisions(&history.out) == ["2", "5"] && history.out.contains("revisions 3 to 4"), "{history:?}");
+    assert!(history.err.contains("-4.db is left out"), "{history:?}");
 }

@@ -42,4 +42,9 @@ fn the_snapshots_of_a_cron_job_go_by_the_times_of_their_files() {
         ["1h", "1d"].map(|at| shell.ok(&format!("quorum-etcd get /a --from cron --at {at}"))),
         ["monday", "saturday"]
     );
+
+    shell.ok("touch cron/saturday.db.gz");
+    assert!(shell.run("quorum-etcd verify cron").err.contains("cron/monday.db.gz has the higher revision"));
+    let beside_ours = shell.run("quorum-etcd backup --to cron; quorum-etcd backups cron");
+    assert!(beside_ours.err.contains("and not 3 other snapshots"), "{beside_ours:?}");
 }
