@@ -62,6 +62,7 @@ fn objects_are_listed_from_a_name_on(store: &dyn Store, below: &dyn Store) {
     assert_eq!(store.list().unwrap(), sizes.map(|(name, size)| (name.to_owned(), size)).into());
     assert_eq!(names(below.list().unwrap()), ["b-3"]);
     assert_eq!(names(store.page("b-", "").unwrap().objects), ["b-1", "b-2"]);
+    assert_eq!(names(store.page("b-2", "").unwrap().objects), ["b-2"]);
     assert_eq!(names(store.page("", "b-1").unwrap().objects), ["b-2", "c"]);
     let times = store.write_times().unwrap();
     assert!(times.keys().eq(sizes.map(|(name, _)| name)));

@@ -40,19 +40,21 @@ fn listing(
     until: Until,
 ) -> Result<(BTreeMap<String, ObjectMeta>, bool), Failure> {
     let prefix = client.http().place.key_start();
-    let (start, offset) = (format!("{prefix}{start}"), (!after.is_empty()).then(|| format!("{prefix}{after}")));
+    // For Azure, `object_store` leaves out the object whose key is exactly what was asked for.
+    let asked = format!("{prefix}{}", &start[..start.char_indices().last().map_or(0, |(position, _)| position)]);
+    let offset = (!after.is_empty()).then(|| format!("{prefix}{after}"));
     let mut options = PaginatedListOptions { offset, delimiter: Some("/".into()), ..PaginatedListOptions::default() };
 
     // A service may ignore the offset, and may send empty pages.
     let mut objects = BTreeMap::new();
     loop {
-        let page = client.call("list", client.pages().list_paginated(Some(&start), options.clone()))?;
+        let page = client.call("list", client.pages().list_paginated(Some(&asked), options.clone()))?;
         let named = page
             .result
             .objects
             .into_iter()
             .filter_map(|object| Some((object.location.as_ref().strip_prefix(&prefix)?.to_owned(), object)));
-        objects.extend(named.filter(|(name, _)| name.as_str() > after));
+        objects.extend(named.filter(|(name, _)| name.starts_with(start) && name.as_str() > after));
 
         options.page_token = page.page_token;
         if options.page_token.is_none() || until == Until::FirstObjects && !objects.is_empty() {

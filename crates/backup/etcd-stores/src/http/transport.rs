@@ -14,6 +14,7 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+use url::{Origin, Url};
 
 const CONNECT: Duration = Duration::from_secs(10);
 /// How long a store that has never answered may hold up a run that has other places.
@@ -22,13 +23,13 @@ const SOON: Duration = Duration::from_secs(1);
 const SILENCE: Duration = Duration::from_secs(180);
 /// A repeated request has the same signature, which stores accept for 15 minutes.
 const SIGNATURE: Duration = Duration::from_secs(600);
-/// Asked directly, and only with `instance_credentials`.
-const METADATA_SERVICE: &str = "169.254.169.254";
 
 /// Sends requests. The client of `object_store` itself would take a proxy from the environment.
 #[derive(Clone, Debug)]
 pub(crate) struct Transport {
     http: HttpClient,
+    /// The store. Other requests go to servers of tokens.
+    server: Option<Origin>,
     /// The time limit of all calls.
     limit: Duration,
     gives_up_soon: bool,
@@ -85,11 +86,12 @@ impl Transport {
             .read_timeout(SILENCE.max(access.timeout / 2))
             .redirect(reqwest::redirect::Policy::none())
             .user_agent(concat!("quorum.etcd/", env!("CARGO_PKG_VERSION")));
+        let origin = origin_of(server);
         if let Some(proxy) = &proxy {
-            let proxy = reqwest::Proxy::all(proxy).map_err(|error| root_cause(&error))?;
-            builder = builder.proxy(
-                proxy.no_proxy(reqwest::NoProxy::from_string(&format!("{METADATA_SERVICE},metadata.google.internal"))),
-            );
+            // A metadata service has no TLS, and belongs to this machine.
+            let (proxy, store) = (proxy.clone(), origin.clone());
+            let is_remote = move |url: &Url| url.scheme() == "https" || Some(url.origin()) == store;
+            builder = builder.proxy(reqwest::Proxy::custom(move |url| is_remote(url).then(|| proxy.clone())));
         }
         if let Some(ca) = &options.certificates("ca")? {
             let tls =
@@ -100,7 +102,13 @@ impl Transport {
             builder = builder.tls_certs_only([]);
         }
         let http = HttpClient::new(builder.build().map_err(|error| root_cause(&error))?);
-        Ok(Self { http, limit: access.timeout, gives_up_soon: access.has_alternatives, history: Arc::default() })
+        Ok(Self {
+            http,
+            server: origin,
+            limit: access.timeout,
+            gives_up_soon: access.has_alternatives,
+            history: Arc::default(),
+        })
     }
 
     /// Why the last request has failed, unless one has succeeded since.
@@ -113,9 +121,9 @@ impl Transport {
     }
 
     /// Notes the result of a request. Returns the pause before it is repeated, if it is.
-    fn pause(&self, result: &Result<HttpResponse, HttpError>) -> Option<Duration> {
+    fn pause(&self, request: &HttpRequest, result: &Result<HttpResponse, HttpError>) -> Option<Duration> {
         let mut history = self.history();
-        history.has_answered |= result.is_ok();
+        history.has_answered |= result.is_ok() && origin_of(&request.uri().to_string()) == self.server;
         let fault = match result {
             Ok(response) => Fault::of_status(response.status().as_u16()).zip(Some(response.status().to_string())),
             Err(error) => Some((Fault::Silent, root_cause(error))).filter(|(_, cause)| !is_of_tls(cause)),
@@ -130,6 +138,10 @@ impl Transport {
         let patience = if is_down { SOON } else { fault.patience(history.has_answered, self.limit) };
         (since.elapsed() < patience).then_some(pause)
     }
+}
+
+fn origin_of(url: &str) -> Option<Origin> {
+    Url::parse(url).ok().map(|url| url.origin())
 }
 
 /// Whether the handshake has failed, as for a certificate that is not trusted, or a port without TLS.
@@ -150,7 +162,7 @@ impl HttpService for Transport {
             tracing::debug!("send {} {}", request.method(), request.uri().path());
             let result = self.http.execute(request.clone()).await;
             // `object_store` does not repeat a request after an error of this kind.
-            let Some(pause) = self.pause(&result) else {
+            let Some(pause) = self.pause(&request, &result) else {
                 return result.map_err(|error| HttpError::new(HttpErrorKind::Unknown, error));
             };
             tokio::time::sleep(pause).await;

@@ -7,6 +7,7 @@ use crate::content::ObjectContent;
 use crate::credentials::Credentials;
 use crate::http::{HttpCalls, ObjectClient, PagedClient, RETRY, element, exchange, generic, unanswered};
 use crate::kind::{MainOption, StoreKind};
+use crate::options::Options;
 use crate::pack::Digest;
 use crate::place::StorePlace;
 use crate::store::StoreAccess;
@@ -23,7 +24,7 @@ use std::sync::atomic::Ordering;
 pub(super) const KIND: StoreKind = StoreKind {
     start: "az://",
     notation: "az://CONTAINER/PREFIX",
-    options: &["account", "endpoint", "ca", "proxy", "instance_credentials"],
+    options: &["account", "endpoint", "ca", "proxy", "instance_credentials", "managed_identity"],
     main_options: MAIN_OPTIONS,
     sends_secret: true,
     user_login: || None,
@@ -64,6 +65,7 @@ impl Account {
             let option = Advice::SetStoreOption { address: KIND.start, name: "account", value: "NAME" };
             format!("account must be the name of the storage account, in lower-case letters and digits: set {option}")
         })?;
+        place.options.text("managed_identity")?;
         let url = place.endpoint()?.unwrap_or_else(|| format!("https://{name}.blob.core.windows.net"));
         Ok(Self { name, url })
     }
@@ -98,8 +100,10 @@ impl Client {
             .with_http_connector(connector)
             .with_retry(RETRY);
         let login = LOGIN_SETTINGS.into_iter().map(|(name, key)| (key, field(name).map(str::to_owned)));
-        let servers = TOKEN_SERVERS.into_iter().map(|(name, key)| (key, std::env::var(name).ok()));
-        for (key, value) in login.chain(servers).filter_map(|(key, value)| Some((key, value?))) {
+        let identity = place.options.text("managed_identity").ok().flatten().filter(|_| keys.is_none());
+        let others = token_servers().map_err(|problem| place.unusable(problem))?;
+        let others = others.into_iter().chain([(AzureConfigKey::ClientId, identity)]);
+        for (key, value) in login.chain(others).filter_map(|(key, value)| Some((key, value?))) {
             // The portal also offers a token as a whole URL.
             let value = value.split_once('?').filter(|_| key == AzureConfigKey::SasKey).map_or(&*value, |url| url.1);
             builder = builder.with_config(key, value);
@@ -107,6 +111,13 @@ impl Client {
 
         Ok(Self { store: builder.build().map_err(wrong_login)?, http, account })
     }
+}
+
+fn token_servers() -> Result<Vec<(AzureConfigKey, Option<String>)>, String> {
+    let variables =
+        TOKEN_SERVERS.iter().filter_map(|(name, _)| Some(((*name).to_owned(), std::env::var(name).ok()?.into())));
+    let variables = Options(variables.collect());
+    TOKEN_SERVERS.into_iter().map(|(name, key)| Ok((key, variables.url(name)?))).collect()
 }
 
 impl ObjectClient for Client {
@@ -142,7 +153,10 @@ impl ObjectClient for Client {
             }
             None => return unanswered(&self.account.url, error, "account, endpoint"),
         };
-        let message = element(&text, "Message").and_then(|message| message.lines().next()).unwrap_or_default();
+        // Other details repeat the signature.
+        let expiry = element(&text, "AuthenticationErrorDetail").filter(|detail| detail.contains("time frame"));
+        let message =
+            expiry.or(element(&text, "Message")).and_then(|message| message.lines().next()).unwrap_or_default();
         format!("{}: {}{next}", code.unwrap_or_default(), message.trim_end_matches('.'))
     }
 

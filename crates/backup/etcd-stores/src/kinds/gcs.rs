@@ -71,6 +71,7 @@ fn wrong_key(place: &StorePlace, key: &str) -> Failure {
             let option = Advice::SetStoreOption { address, name: "instance_credentials", value: "true" };
             format!("it is a login of gcloud; leave it out, and give the destination {option}")
         }
+        Some("external_account") => "identity federation is not supported, so create such a key".into(),
         _ => "give the whole JSON file that gcloud iam service-accounts keys create writes".into(),
     };
     place.unusable(format_args!("{} has no key of a service account: {next_step}", Advice::SetStoreLogin(address)))
@@ -96,7 +97,9 @@ impl ObjectClient for Client {
             Some("AccessDenied" | "AuthenticationRequired" | "InvalidSecurity") => &self.http.check_login(),
             Some("NoSuchBucket") => "; create the bucket, or correct its name",
             Some("NoSuchKey") => "; the tag etcd_list shows what there is",
+            Some("UploadLost") => "; the service has forgotten this upload, so try again",
             Some(_) => "",
+            None if text.contains("/token") => return "the login of gcloud gives no token: renew it".into(),
             None if matches!(error, Error::NotFound { .. }) => return "it is not there".into(),
             None => return unanswered(&self.endpoint, error, "endpoint"),
         };

@@ -6,6 +6,10 @@ use super::{Shell, single};
 use etcd_testbed::{Store, wait_for};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use std::io::{Read, Write};
+use std::net::{Shutdown, TcpListener, TcpStream};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use test_case::test_case;
 
 /// Gives the shell a login for the store. Returns a place in it, with its flags.
@@ -72,6 +76,7 @@ fn a_shared_access_signature_logs_in_and_is_never_shown_with_emulators() {
 }
 
 #[test_case("AZURE_STORAGE_KEY='no SECRET' quorum-etcd backups az://c --az-account a --az-endpoint http://127.0.0.1:1", "which is in base64"; "a key of azure")]
+#[test_case("AZURE_AUTHORITY_HOST=127.0.0.1:1 AZURE_STORAGE_KEY=AAAA quorum-etcd backups az://c --az-account a --az-endpoint http://127.0.0.1:1", "AZURE_AUTHORITY_HOST must be a URL"; "a server without a scheme")]
 #[test_case("quorum-etcd backups az://c --az-endpoint http://127.0.0.1:1", "must be the name of the storage account"; "no account")]
 #[test_case("quorum-etcd backups az://c --az-account a --az-endpoint http://127.0.0.1:1", "set AZURE_STORAGE_KEY, or AZURE_STORAGE_SAS_TOKEN"; "no login")]
 #[test_case("echo '{\"private_key\": \"SECRET\"}' >k; GOOGLE_APPLICATION_CREDENTIALS=k quorum-etcd backups gs://b --gs-endpoint http://127.0.0.1:1", "give the whole JSON file"; "a key of google")]
@@ -83,10 +88,11 @@ fn a_wrong_login_is_named_and_not_shown(line: &str, cause: &str) {
 /// The mock is the server of the tokens, and a store that repeats the login of a request in its rejection.
 #[test_case("GCE_METADATA_HOST=$host GCE_METADATA_IP=$host", "gs://b --gs-endpoint $url --gs-option instance_credentials=true"; "a machine of google")]
 #[test_case("IDENTITY_ENDPOINT=$url/token", "az://c --az-account a --az-endpoint $url --az-option instance_credentials=true"; "a machine of azure")]
+#[test_case("IDENTITY_ENDPOINT=$url/token", "az://c --az-account a --az-endpoint http://store.invalid --az-option proxy=$url --az-option instance_credentials=true"; "only the store is behind the proxy")]
 #[test_case("AZURE_AUTHORITY_HOST=$url AZURE_CLIENT_SECRET=s AZURE_CLIENT_ID=c AZURE_TENANT_ID=t", "az://c --az-account a --az-endpoint $url"; "a service principal")]
 fn a_token_is_got_where_the_user_says(variables: &str, place: &str) {
     let url = mock_with_heads(|head, stream| {
-        if head[0].contains("token") {
+        if head[0].contains("token") && !head[0].contains(" http://") {
             return reply(
                 stream,
                 "200 OK",
@@ -98,4 +104,39 @@ fn a_token_is_got_where_the_user_says(variables: &str, place: &str) {
     });
     let line = format!("url={url}; host=${{url#*//}}; {variables} quorum-etcd backups {place}");
     Shell::new().refuses(&line, "Seen: authorization: Bearer granted");
+}
+
+#[test]
+fn a_commit_of_blocks_whose_answer_is_lost_is_repeated_with_emulators() {
+    let ((_cluster, mut shell), store) = (single(), Store::start("azure", None));
+    let server = store.endpoint().split('/').nth(2).unwrap().to_owned();
+    let (gateway, is_lost) = (TcpListener::bind("127.0.0.1:0").unwrap(), Arc::new(AtomicBool::new(false)));
+    let place = log_in(&mut shell, "azure", &format!("http://{}/{}", gateway.local_addr().unwrap(), Store::ACCOUNT));
+    let lost = is_lost.clone();
+    std::thread::spawn(move || {
+        for client in gateway.incoming().flatten() {
+            let (server, lost) = (TcpStream::connect(&server).unwrap(), lost.clone());
+            std::thread::spawn(move || lose_first_commit(&client, &server, &lost));
+        }
+    });
+
+    shell.ok("for key in $(seq 10); do head -c 1000000 /dev/urandom | etcdctl put $key; done");
+    shell.ok(&format!("quorum-etcd backup --plain --to {place}; quorum-etcd verify {place}"));
+    assert!(is_lost.load(Ordering::Relaxed));
+}
+
+/// Passes a connection on, but closes it instead of the first answer that has an entity tag. Only that to a commit has one.
+fn lose_first_commit(mut client: &TcpStream, mut server: &TcpStream, is_lost: &AtomicBool) {
+    std::thread::scope(|scope| {
+        scope.spawn(move || std::io::copy(&mut client, &mut server).and_then(|_| server.shutdown(Shutdown::Both)));
+        let mut buffer = vec![0; 1 << 16];
+        while let Ok(count @ 1..) = server.read(&mut buffer) {
+            let answer = String::from_utf8_lossy(&buffer[..count]).to_lowercase();
+            let is_commit = answer.starts_with("http/1.1 201") && answer.contains("\netag:");
+            if is_commit && !is_lost.swap(true, Ordering::Relaxed) || client.write_all(&buffer[..count]).is_err() {
+                break;
+            }
+        }
+        let _ = client.shutdown(Shutdown::Both);
+    });
 }

@@ -80,6 +80,9 @@ fn the_backups_of_an_earlier_cluster_with_that_name_add_nothing() {
 #[test]
 fn the_backups_of_a_history_that_a_restore_by_hand_has_left_add_nothing() {
     let (cluster, shell) = single();
+    // From its first restore on, the cluster keeps its ID.
+    shell.ok("etcdctl snapshot save empty.db");
+    shell.restore(&cluster, "empty.db");
     let back_up = "quorum-etcd backup --to backups --keep 9";
     shell.ok(&format!("etcdctl put /a 1; {back_up}; etcdctl put /left 1; etcdctl put /left 2; {back_up}"));
     shell.restore(&cluster, "backups/*-2.db");

@@ -2,7 +2,7 @@
 
 use crate::http::Transport;
 use base64::prelude::{BASE64_STANDARD, Engine};
-use http::header::AUTHORIZATION;
+use http::header::{AUTHORIZATION, CONTENT_LENGTH};
 use http::{HeaderValue, Method};
 use http_body_util::BodyExt;
 use md5::{Digest, Md5};
@@ -29,7 +29,14 @@ impl WithChecksums {
     }
 
     async fn add_checksum(&self, request: &mut HttpRequest) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
-        let body = request.body().clone().collect().await?.to_bytes();
+        let mut body = request.body().clone().collect().await?.to_bytes();
+        // A commit is repeated if its answer is lost, and its blocks are then no longer uncommitted.
+        if request.uri().query().is_some_and(|query| query.contains("comp=blocklist")) {
+            body = str::from_utf8(&body)?.replace("Uncommitted>", "Latest>").into();
+            request.headers_mut().insert(CONTENT_LENGTH, body.len().into());
+            *request.body_mut() = body.clone().into();
+        }
+
         let checksum = HeaderValue::try_from(BASE64_STANDARD.encode(Md5::digest(body)))?;
         request.headers_mut().insert("Content-MD5", checksum);
 

@@ -11,7 +11,7 @@ use crc_fast::CrcAlgorithm;
 use etcd_errors::Failure;
 use http::header::{CONTENT_LENGTH, CONTENT_RANGE, CONTENT_TYPE, LOCATION, RANGE};
 use http::request::Builder;
-use http::{Request, Response, StatusCode};
+use http::{Method, Request, Response, StatusCode};
 use object_store::Result as Answer;
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -106,12 +106,14 @@ fn stored_bytes(response: &Response<Bytes>) -> usize {
 /// Sends a request. A rejection gets the form of those of the XML API, which `object_store` uses.
 async fn ask(client: &Client, request: Builder, body: Bytes) -> Answer<Response<Bytes>> {
     let request = request.header(CONTENT_LENGTH, body.len()).body(body.into()).map_err(generic)?;
+    let is_part = request.method() == Method::PUT;
     let response = exchange(&client.http.transport, request).await?;
     let code = match response.status() {
         // 308 asks for the next part.
         status if status.is_success() || status == StatusCode::PERMANENT_REDIRECT => return Ok(response),
         StatusCode::UNAUTHORIZED => "AuthenticationRequired".to_owned(),
         StatusCode::FORBIDDEN => "AccessDenied".to_owned(),
+        StatusCode::NOT_FOUND | StatusCode::GONE if is_part => "UploadLost".to_owned(),
         StatusCode::NOT_FOUND => "NoSuchBucket".to_owned(),
         status => status.to_string(),
     };

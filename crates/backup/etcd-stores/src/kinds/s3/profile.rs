@@ -11,8 +11,8 @@ use futures_util::FutureExt;
 use object_store::CredentialProvider;
 use object_store::aws::{AwsCredential, AwsCredentialProvider};
 use reqsign_aws_core::{
-    AssumeRoleWithWebIdentityCredentialProvider as WebIdentity, Credential, DefaultCredentialProvider, Profile,
-    SharedConfig,
+    AssumeRoleWithWebIdentityCredentialProvider as WebIdentity, Credential, DefaultCredentialProvider,
+    ProcessCredentialProvider, Profile, SharedConfig,
 };
 use reqsign_core::{
     CommandExecute, CommandOutput, Context, Error, FileRead, HttpSend, OsEnv, ProvideCredentialDyn, SigningCredential,
@@ -28,8 +28,13 @@ pub(super) const LOGIN: &str = "login";
 /// How long keys are used at most. Another program may write new ones into a profile.
 const RENEWAL: Duration = Duration::from_secs(600);
 
+/// How long the `credential_process` of a profile may take.
+const PROGRAM_SECONDS: &str = "120";
+
 /// A profile with one of these settings has keys.
 const KEY_SETTINGS: [&str; 5] = ["aws_access_key_id", "role_arn", "credential_process", "sso_session", "sso_start_url"];
+
+type KeySource = Box<dyn ProvideCredentialDyn<Credential = Credential>>;
 
 /// Whether this user has keys in the profile `default`.
 pub(super) fn has_default() -> bool {
@@ -69,8 +74,8 @@ fn load(name: &str) -> Result<Profile, String> {
 
 /// What gets the keys of this login. `None` if the login has them itself.
 pub(super) fn provider(keys: &Credentials, bucket: &Bucket, transport: &Transport) -> Option<AwsCredentialProvider> {
-    let (source, name): (Box<dyn ProvideCredentialDyn<Credential = Credential>>, _) = match keys.field("profile") {
-        Some(name) => (Box::new(of_profile(name)), format!("the profile {name}")),
+    let (source, name): (KeySource, _) = match keys.field("profile") {
+        Some(name) => (of_profile(name), format!("the profile {name}")),
         None => {
             let (role, file) = keys.field("role_arn").zip(keys.field("web_identity_token_file"))?;
             (Box::new(of_web_identity(role, file, bucket)), format!("the role {role} with the token in {file}"))
@@ -80,21 +85,29 @@ pub(super) fn provider(keys: &Credentials, bucket: &Bucket, transport: &Transpor
     Some(Arc::new(RenewedKeys { source, name, context, current: Mutex::default() }))
 }
 
-/// It asks a metadata service only for a profile that names one.
-fn of_profile(name: &str) -> DefaultCredentialProvider {
+/// It takes keys from the environment or from a metadata service only if the profile says so.
+fn of_profile(name: &str) -> KeySource {
+    let profile = load(name).ok();
+    let setting = |key: &str| profile.as_ref()?.get(key);
     let builder = DefaultCredentialProvider::builder().with_profile(name);
-    let names_source = load(name).is_ok_and(|profile| profile.get("role_arn").is_some());
-    if names_source { builder.build() } else { builder.no_env().no_ecs().no_imds().build() }
+    match (setting("role_arn"), setting("credential_process")) {
+        (Some(_), _) if setting("credential_source") == Some("Environment") => Box::new(builder.build()),
+        (Some(_), _) => Box::new(builder.no_env().build()),
+        // The chain would hide why the program has failed.
+        (None, Some(command)) if setting("aws_access_key_id").is_none() => {
+            Box::new(ProcessCredentialProvider::new().with_command(command))
+        }
+        (None, _) => Box::new(builder.no_env().no_ecs().no_imds().build()),
+    }
 }
 
-/// Stores other than AWS hand out keys at their own endpoint.
+/// Stores other than AWS hand out keys at their own endpoint. Without one, reqsign might send the token to that of some profile.
 fn of_web_identity(role: &str, file: &str, bucket: &Bucket) -> WebIdentity {
-    let identity = WebIdentity::with_config(role.into(), file.into()).with_region(bucket.region().into());
-    let own = bucket.endpoint.as_ref().filter(|endpoint| !endpoint.contains(".amazonaws.com"));
-    match std::env::var("AWS_ENDPOINT_URL_STS").ok().as_ref().or(own) {
-        Some(endpoint) => identity.with_sts_endpoint(endpoint),
-        None => identity.with_regional_sts_endpoint(),
-    }
+    let named = std::env::var("AWS_ENDPOINT_URL_STS").ok().filter(|endpoint| !endpoint.is_empty());
+    let own = bucket.endpoint.clone().filter(|endpoint| !endpoint.contains(".amazonaws.com"));
+    let region = bucket.region();
+    let of_aws = format!("https://sts.{region}.amazonaws.com{}", if region.starts_with("cn-") { ".cn" } else { "" });
+    WebIdentity::with_config(role.into(), file.into()).with_sts_endpoint(named.or(own).unwrap_or(of_aws))
 }
 
 fn context() -> Context {
@@ -103,7 +116,7 @@ fn context() -> Context {
 
 #[derive(Debug)]
 struct RenewedKeys {
-    source: Box<dyn ProvideCredentialDyn<Credential = Credential>>,
+    source: KeySource,
     /// What the source is, for messages.
     name: String,
     context: Context,
@@ -151,7 +164,9 @@ impl FileRead for Machine {
 
 impl CommandExecute for Machine {
     async fn command_execute(&self, program: &str, arguments: &[&str]) -> reqsign_core::Result<CommandOutput> {
-        let output = std::process::Command::new(program).args(arguments).output()?;
+        // It may ask for a code on the terminal.
+        let mut command = std::process::Command::new("timeout");
+        let output = command.args(["--foreground", PROGRAM_SECONDS, program]).args(arguments).output()?;
         Ok(CommandOutput { status: output.status.code().unwrap_or(-1), stdout: output.stdout, stderr: output.stderr })
     }
 }
