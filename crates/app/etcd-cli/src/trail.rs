@@ -11,7 +11,7 @@ use etcd_sources::{SnapshotSource, Source};
 pub(crate) struct Trail<'a> {
     run: &'a Run,
     query: &'a Query,
-    /// Those of each database, the newest first.
+    /// The rows of each database, the newest first.
     parts: Vec<Changes>,
     /// The database that was read last. The next one must be its past.
     later: Option<SnapshotSource>,
