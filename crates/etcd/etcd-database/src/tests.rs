@@ -77,7 +77,9 @@ fn every_problem_is_reported() {
                 its content; use a snapshot instead, or accept the file without a check";
     assert_eq!(trouble(body), (json!(SnapshotDefect::WithoutHash), copy.to_owned()));
     let (foreign, short) = (b"-----BEGIN CERTIFICATE-----\n".repeat(50), b"PK");
-    for bytes in [&foreign[..], &short[..], &[]] {
+    let empty = "is not a snapshot of etcd: it is empty, as after a full disk; use another one";
+    assert_eq!(trouble(&[]), (json!(SnapshotDefect::NoSnapshot), empty.to_owned()));
+    for bytes in [&foreign[..], &short[..]] {
         let (trouble, msg) = trouble(bytes);
         let wanted = "is not a snapshot of etcd: it does not start with a bbolt database; if it is packed or encrypted, unpack it \
                       first; otherwise use another one";
