@@ -1,7 +1,7 @@
 //! Who writes how much, as tables.
 
 use etcd_facts::size;
-use etcd_facts::text::with_heading;
+use etcd_facts::text::{duration, with_heading};
 use etcd_facts::writes::{Fullness, WriteCount, WriteCounts, Writes};
 use itertools::Itertools;
 use jiff::Timestamp;
@@ -76,7 +76,7 @@ impl WriteRates {
         let sum = format!("{} writes with {}", self.total.writes, amount(self.total.bytes as f64));
         let mut lines = vec![match (self.seconds, &self.since, self.total.cells()) {
             (Some(seconds), Some(since), [writes, bytes, _]) => {
-                format!("{sum} in {} from {since} on: {writes} writes and {bytes} a second", length(seconds as u64))
+                format!("{sum} in {} from {since} on: {writes} writes and {bytes} a second", duration(seconds as u64))
             }
             _ => sum,
         }];
@@ -102,7 +102,7 @@ impl WriteRates {
         }
         let forecast = self.seconds_until_full.map_or_else(
             || "nothing fills it".to_owned(),
-            |seconds| format!("all writes fill it in about {}, unless old revisions are compacted", length(seconds)),
+            |seconds| format!("all writes fill it in about {}, unless old revisions are compacted", duration(seconds)),
         );
         format!(
             "the database uses {} of its quota of {}; {forecast}",
@@ -136,15 +136,6 @@ fn most_specific(prefixes: &WriteCounts) -> WriteCounts {
 
 fn amount(bytes: f64) -> String {
     if bytes < 10_000.0 { format!("{bytes:.0} B") } else { size(bytes as i64) }
-}
-
-fn length(seconds: u64) -> String {
-    match seconds {
-        ..120 => format!("{seconds} s"),
-        120..7200 => format!("{} min", seconds / 60),
-        7200..172_800 => format!("{} h", seconds / 3600),
-        _ => format!("{} days", seconds / 86_400),
-    }
 }
 
 #[cfg(test)]

@@ -33,6 +33,17 @@ pub fn milliseconds(microseconds: u64) -> String {
     }
 }
 
+/// A number of seconds in the largest unit of which it has two.
+#[must_use]
+pub fn duration(seconds: u64) -> String {
+    match seconds {
+        ..120 => format!("{seconds} s"),
+        120..7200 => format!("{} min", seconds / 60),
+        7200..172_800 => format!("{} h", seconds / 3600),
+        _ => format!("{} days", seconds / 86_400),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -3,7 +3,7 @@
 use crate::health::{Check, Finding};
 use etcd_errors::Playbook;
 use etcd_facts::perf::{Load, Operation, Perf, Timing};
-use etcd_facts::text::{milliseconds, with_heading};
+use etcd_facts::text::{duration, milliseconds, with_heading};
 use etcd_facts::{Cluster, Context, Member, Object, Urgency};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -242,19 +242,9 @@ impl Measurements<'_> {
 
 /// When the measurement began.
 fn since(perf: &Perf) -> String {
-    perf.seconds.map_or_else(|| "its start".to_owned(), |seconds| format!("{} ago", age(seconds)))
+    perf.seconds.map_or_else(|| "its start".to_owned(), |seconds| format!("{} ago", duration(seconds)))
 }
 
 fn dash() -> String {
     "-".to_owned()
-}
-
-/// How long ago something was.
-fn age(seconds: u64) -> String {
-    match seconds {
-        ..120 => format!("{seconds} s"),
-        120..7200 => format!("{} min", seconds / 60),
-        7200..172_800 => format!("{} h", seconds / 3600),
-        _ => format!("{} days", seconds / 86400),
-    }
 }
