@@ -1,7 +1,7 @@
 ---
 namespace: quorum
 name: etcd
-version: 1.2.0
+version: 2.0.0
 readme: README.md
 authors:
   - The quorum.etcd contributors <security@example.invalid>

@@ -93,9 +93,9 @@ pub fn main(words: impl Iterator<Item = OsString>, modules: &'static [ModuleEntr
     let name = words.first().map_or_else(|| NAME.to_owned(), |name| name.to_string_lossy().into_owned());
     let host = host::Host::find();
     let program = flags::repeated(name, &matches, host.as_ref().map(|host| &host.connection));
+    let run = Run::new(arguments.cluster, arguments.output, host, program.same_flags());
     Invocation { program: Some(Arc::new(program)), ..Invocation::unknown() }.set();
 
-    let run = Run::new(arguments.cluster, arguments.output, host);
     let result = arguments.command.run(&run, modules).and_then(|code| unless_closed(run.output.flush()).map(|()| code));
     match result {
         Ok(code) => ExitCode::from(code),

@@ -74,6 +74,11 @@ impl<'a> Origin<'a> {
         }
 
         let path = Path::new(from);
+        if !path.exists() && OtherClusterFlags::lacks_only_scheme(from) {
+            return Err(
+                refused!(UnusablePath; "there is no file {from}: a cluster is written as https://{from}, or with http://"),
+            );
+        }
         let found = path.metadata().map_err(|error| unread(path, error))?;
         if !found.is_dir() && !found.is_file() {
             return Err(refused!(UnusablePath;

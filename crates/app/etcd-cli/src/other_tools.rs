@@ -3,7 +3,7 @@
 use crate::origin;
 use crate::run::Run;
 use etcd_catalog::Lineage;
-use etcd_catalog::other_tools::OtherSnapshot;
+use etcd_catalog::other_tools::{OtherSnapshot, is_delta};
 use etcd_catalog::recording::RestorePoint;
 use etcd_errors::{Failure, quoted, refused};
 use etcd_sources::{SnapshotSource, Source, SourceSettings};
@@ -44,6 +44,10 @@ impl<'a> OtherBackups<'a> {
         let listed = Self { run, address, is_local, settings, snapshots: OtherSnapshot::among(files) };
         if listed.snapshots.is_empty() {
             return Err(listed.nothing_among(sizes.keys()));
+        }
+        if let Some(delta) = sizes.keys().rfind(|name| is_delta(name)) {
+            run.output
+                .warn(format_args!("only full snapshots are read, and not the later changes in files such as {delta}"));
         }
         if let Some(one) = listed.snapshots.iter().rfind(|one| one.is_zone_assumed) {
             run.output.warn(format_args!(

@@ -8,7 +8,7 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use clap::ValueEnum;
 use etcd_errors::{Failure, Obstacle};
-use etcd_facts::key_names::escaped;
+use etcd_facts::key_names::{escaped, is_plain_ascii};
 use etcd_facts::text::with_heading;
 use progress::ProgressLine;
 use serde::Serialize;
@@ -158,7 +158,7 @@ fn acts(character: char) -> bool {
 
 fn inert(bytes: &(impl AsRef<[u8]> + ?Sized)) -> Cow<'_, str> {
     match str::from_utf8(bytes.as_ref()) {
-        Ok(text) if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) => text.into(),
+        Ok(text) if is_plain_ascii(text.as_bytes()) => text.into(),
         _ => escaped(bytes.as_ref(), |_, character| acts(character)).into(),
     }
 }

@@ -21,6 +21,13 @@ pub(crate) struct Call {
     pub(crate) etcdctl: Vec<Flag>,
 }
 
+impl Call {
+    /// The flags that reach the same source and the same cluster, each after a blank.
+    pub(crate) fn same_flags(&self) -> String {
+        self.source.iter().chain(&self.cluster).flat_map(written).map(|word| format!(" {word}")).join("")
+    }
+}
+
 impl Wording for Call {
     fn setting(&self, setting: Setting) -> Option<&'static str> {
         flag_of_setting(setting)

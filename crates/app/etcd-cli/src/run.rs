@@ -15,6 +15,8 @@ pub(crate) struct Run {
     pub(crate) output: Output,
     pub(crate) scratch: Scratch,
     pub(crate) flags: ClusterFlags,
+    /// The flags that a suggested command repeats, each after a blank.
+    pub(crate) same_flags: String,
     /// The data directory whose database is read.
     pub(crate) data_dir: OnceCell<PathBuf>,
     /// Whether a source is another cluster.
@@ -25,11 +27,12 @@ pub(crate) struct Run {
 }
 
 impl Run {
-    pub(crate) fn new(flags: ClusterFlags, format: Format, host: Option<Host>) -> Self {
+    pub(crate) fn new(flags: ClusterFlags, format: Format, host: Option<Host>, same_flags: String) -> Self {
         Self {
             output: Output::new(format),
             scratch: Scratch::default(),
             flags,
+            same_flags,
             data_dir: OnceCell::new(),
             has_other_cluster: Cell::new(false),
             host,

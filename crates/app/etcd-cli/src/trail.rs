@@ -24,13 +24,23 @@ pub(crate) struct Trail<'a> {
 impl<'a> Trail<'a> {
     /// Reads the newest database.
     pub(crate) fn begin(run: &'a Run, query: &'a Query, snapshot: SnapshotSource, name: &str) -> Result<Self, Failure> {
-        let (changes, [compacted, last]) = snapshot.history(query)?;
+        let history = snapshot.history(query)?;
+        Ok(Self { later: Some(snapshot), ..Self::with(run, query, history, name) })
+    }
+
+    /// Has these rows, which follow the first revision and end with the second.
+    pub(crate) fn with(
+        run: &'a Run,
+        query: &'a Query,
+        (changes, [compacted, last]): (Changes, [i64; 2]),
+        name: &str,
+    ) -> Self {
         run.output.say(if compacted >= last {
             format!("{name} is compacted up to its last revision, {last}, so it has no changes")
         } else {
             format!("{name} has the changes of revisions {} to {last}; only a recording has times", compacted + 1)
         });
-        Ok(Self { run, query, parts: vec![changes], later: Some(snapshot), unread: compacted, gaps: Vec::new() })
+        Self { run, query, parts: vec![changes], later: None, unread: compacted, gaps: Vec::new() }
     }
 
     /// What the backups know of the deletions after the `until_revision` of a query, oldest first.

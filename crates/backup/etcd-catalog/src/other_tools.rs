@@ -88,11 +88,18 @@ impl OtherSnapshot {
     }
 }
 
+/// Whether a file is one of the lists of changes that Gardener keeps between its snapshots.
+#[must_use]
+pub fn is_delta(name: &str) -> bool {
+    name.to_lowercase().starts_with("incr-")
+}
+
 fn is_snapshot(name: &str) -> bool {
     let name = name.to_lowercase();
     let suffix = name.rsplit_once('.').unwrap_or_default().1;
-    // Gardener keeps lists of changes beside its snapshots, and OpenShift the files of its static pods.
-    let is_other = [".", "incr-", "static_kuberesources"].iter().any(|start| name.starts_with(start))
+    // OpenShift keeps the files of its static pods beside its snapshots.
+    let is_other = [".", "static_kuberesources"].iter().any(|start| name.starts_with(start))
+        || is_delta(&name)
         || OTHER_SUFFIXES.contains(&suffix);
     !is_other
         && (SUFFIXES.contains(&suffix) || WORDS.iter().any(|word| name.contains(word)) || named_time(&name).is_some())

@@ -21,7 +21,7 @@ mod writes;
 
 use crate::selector::Selector;
 pub use collector::{ChangeCollector, TimedRevision};
-pub(crate) use database::of_database;
+pub(crate) use database::{ChangeVisitor, VersionWalk, of_versions, walk_of};
 pub use deletions::DeletionCollector;
 use deletions::LONGEST;
 use etcd_catalog::recording::{RestorePoint, TimelineFile};

@@ -3,16 +3,20 @@
 //! For all of its keys, a member streams a snapshot. Unlike a range, that takes none of its memory, and includes the history and the
 //! free pages.
 
-use crate::breakdown;
+/// The history of a few keys.
+mod versions;
+
 use crate::scope::KeyScope;
 use crate::snapshot::SnapshotSource;
 use crate::source::{KeyVisitor, SavedSource, Source, ValueVisitor};
+use crate::{breakdown, changes, fingerprint};
 use etcd_client::ResponseHeader;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::keyspace::LiveKeyspace;
-use etcd_database::{Census, read_compacted};
+use etcd_database::{Census, StoredKeys, read_compacted};
 use etcd_errors::{ErrorKind, Failure, Setting, refused};
+use etcd_facts::changes::{Changes, Query};
 use etcd_facts::usage::Breakdown;
 use etcd_local::disk;
 use etcd_os::files::{parent, unwritten};
@@ -21,6 +25,7 @@ use etcd_snapshots::scratch;
 use itertools::{Either, Itertools};
 use std::io::Seek;
 use std::path::Path;
+use versions::KeyVersions;
 
 const NAME: &str = "the cluster";
 /// From so many keys on, all of them are read from a snapshot. For a range, etcd counts them first, and writes wait meanwhile.
@@ -67,6 +72,29 @@ impl ClusterSource {
             let status = Session::new(&self.connection)?.connect_any().await?.status().await?;
             Ok(status.header().map_or(0, ResponseHeader::cluster_id))
         }))
+    }
+
+    /// Like [`SnapshotSource::history`], for a query that names its keys. `None` if it takes a snapshot.
+    ///
+    /// # Errors
+    ///
+    /// For an invalid query.
+    pub fn history_of_keys(&self, query: &Query) -> Result<Option<(Changes, [i64; 2])>, Failure> {
+        let scope = KeyScope::new(&query.selection)?;
+        if query.selection.keys.is_empty() {
+            return Ok(None);
+        }
+        let read = async { KeyVersions::read(&LiveKeyspace::connect(&self.connection).await?, &scope).await };
+        // A compaction may come in between, and a proxy has no metrics.
+        let Ok(Some(versions)) = block_on(Box::pin(read)) else { return Ok(None) };
+
+        let walk = |visit: &mut changes::ChangeVisitor<'_>| {
+            versions.walk(visit);
+            Ok(())
+        };
+        let mut changes = changes::of_versions(&walk, versions.compacted, versions.last, query)?;
+        fingerprint::add_to_rows(&mut changes, &walk)?;
+        Ok(Some((changes, [versions.compacted, versions.last])))
     }
 
     /// Passes on the keys of a scope, unless it returns a snapshot that has them.
@@ -167,6 +195,21 @@ impl Source for ClusterSource {
         }
         block_on(Box::pin(self.breakdown(top, scratch)))
     }
+}
+
+/// The current keys of a scope. `scratch` is a directory for a temporary snapshot.
+pub(crate) async fn current_keys(
+    live: &LiveKeyspace,
+    scope: &KeyScope<'_>,
+    scratch: &Path,
+) -> Result<StoredKeys, Failure> {
+    if scope.is_whole() && has_many_keys(live).await {
+        let revision = live.revision(scope.first_key()).await?;
+        if let Some(mut snapshot) = Box::pin(snapshot_with(live, revision, scratch)).await {
+            return Ok(snapshot.keys(scope, scratch)?.1);
+        }
+    }
+    scope.read(live, 0).await
 }
 
 async fn has_many_keys(live: &LiveKeyspace) -> bool {

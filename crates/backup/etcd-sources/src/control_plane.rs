@@ -21,7 +21,7 @@ pub fn is_rewound_by<'a>(
         (Some(_), _) => changes.any(|one| is_control_state(one.key)),
         (None, Some(namespace)) => SYSTEM.contains(&namespace.as_str()),
         (None, None) => {
-            let found = Root::find(listing.keys.iter().map(|(key, _)| &**key));
+            let found = Root::find(listing.keys.iter().map(|(key, _)| key));
             changes.any(|one| {
                 let has_root = USUAL_ROOTS.iter().chain(&found).any(|root| root.parse(one.key).is_some());
                 has_root

@@ -1,19 +1,24 @@
 //! Keys in a file of JSON: the lines of `export`, or what `etcdctl get --write-out=json` prints. People edit these.
 
+/// Writes a line.
+mod line;
+
+use crate::key_table::key_order;
 use crate::scope::KeyScope;
 use crate::source::{KeyVisitor, SavedSource, Source, ValueVisitor};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use etcd_database::Stored;
 use etcd_database::kubernetes::encryption::decrypted;
 use etcd_database::objects::DecodedValue;
-use etcd_database::{Stored, StoredKeys};
 use etcd_errors::{Failure, quoted, refused};
 use etcd_facts::encryption::EncryptionKey;
 use etcd_facts::key_names::shown;
+use itertools::Itertools;
+pub use line::JsonLine;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
-use std::collections::btree_map::Entry;
 use std::path::Path;
 use std::rc::Rc;
 
@@ -23,7 +28,8 @@ pub struct DumpSource {
     name: String,
     /// The highest one that the file names.
     revision: i64,
-    keys: Rc<StoredKeys>,
+    /// In their order.
+    keys: Rc<Vec<(Vec<u8>, Stored)>>,
 }
 
 /// A line of `export`, or a whole response of etcdctl. A mistyped field must not count as a missing one.
@@ -82,13 +88,13 @@ impl DumpSource {
     ///
     /// # Errors
     ///
-    /// Names the first line that is wrong.
+    /// Names a line that is wrong.
     pub fn parse(name: &str, content: &[u8], encryption: &[EncryptionKey]) -> Result<Self, Failure> {
         // It follows a byte order mark, such as that of PowerShell's UTF-16.
         let (text, _, is_malformed) = encoding_rs::UTF_8.decode(content);
         let wrong_line = |line: usize, problem: &str| refused!(InvalidSnapshot; "line {line} of {name} {problem}");
         let wrong = |offset: usize, problem: &str| wrong_line(text[..offset].split('\n').count(), problem);
-        if let Some(offset) = text.find(char::REPLACEMENT_CHARACTER).filter(|_| is_malformed) {
+        if is_malformed && let Some(offset) = text.find(char::REPLACEMENT_CHARACTER) {
             return Err(wrong(offset, "is not UTF-8: save the file with that encoding"));
         }
         if text.trim_start().starts_with('[') {
@@ -96,7 +102,7 @@ impl DumpSource {
                 "{name} is a list in JSON, but a dump has one object for each key: jq -c '.[]' {} prints those", quoted(name)));
         }
 
-        let (mut keys, mut revision) = (StoredKeys::new(), 0);
+        let (mut keys, mut revision) = (Vec::new(), 0);
         let mut documents = serde_json::Deserializer::from_str(&text).into_iter::<Document>();
         loop {
             let start = text.len() - text[documents.byte_offset()..].trim_start().len();
@@ -106,17 +112,16 @@ impl DumpSource {
             revision = document.header.as_ref().map_or(revision, |header| revision.max(header.revision));
             for (key, stored) in document.into_keys(encryption).map_err(|problem| wrong(start, &problem))? {
                 revision = revision.max(stored.mod_revision);
-                match keys.entry(key) {
-                    Entry::Vacant(entry) => _ = entry.insert(stored),
-                    Entry::Occupied(entry) => {
-                        return Err(wrong(
-                            start,
-                            &format!("repeats the key {}: delete one of them", shown(entry.key())),
-                        ));
-                    }
-                }
+                keys.push((key, stored, start));
             }
         }
+
+        keys.sort_unstable_by(|(one, _, start), (other, _, others)| key_order(one, other).then(start.cmp(others)));
+        let repeated = keys.iter().tuple_windows().filter(|(one, next)| key_order(&one.0, &next.0).is_eq());
+        if let Some((key, _, start)) = repeated.map(|(_, next)| next).min_by_key(|(_, _, start)| start) {
+            return Err(wrong(*start, &format!("repeats the key {}: delete one of them", shown(key))));
+        }
+        let keys = keys.into_iter().map(|(key, stored, _)| (key, stored)).collect();
         Ok(Self { name: name.to_owned(), revision, keys: Rc::new(keys) })
     }
 }
@@ -221,7 +226,7 @@ mod tests {
     fn a_saved_file_has_the_same_keys(content: Vec<u8>) {
         assert!(DumpSource::begins_with(&content[..8]));
         let expected = [(b"/a".to_vec(), Stored { value: "é".into(), ..Stored::default() })];
-        assert_eq!(*DumpSource::parse("dump", &content, &[]).unwrap().keys, expected.into());
+        assert_eq!(*DumpSource::parse("dump", &content, &[]).unwrap().keys, expected);
     }
 
     #[test_case(br#"{"key":"/b","vaule":""}"#, "unknown field `vaule`")]

@@ -2,14 +2,14 @@
 //!
 //! A fingerprint covers the selected keys before and after the change. It is a part of commands, so a value adds only 16 bits to it.
 
+use crate::changes::VersionWalk;
 use crate::listing::{KeyListing, checksum};
 use crate::selector::Selector;
-use etcd_database::{StoredKeys, read_file, walk_changes};
+use etcd_database::StoredKeys;
 use etcd_errors::Failure;
 use etcd_facts::changes::{Basis, Changes};
 use std::collections::HashMap;
 use std::num::Wrapping;
-use std::path::Path;
 
 /// The digest of a set of keys. It is a sum, so their order does not matter.
 type Digest = Wrapping<u32>;
@@ -55,12 +55,12 @@ struct Row<'a> {
     digests: [Digest; 2],
 }
 
-/// Gives each row that was read from this database its fingerprint, in one pass.
+/// Gives each row that was read from these versions its fingerprint, in one pass.
 ///
 /// # Errors
 ///
-/// If the database cannot be read.
-pub(crate) fn add_to_rows(changes: &mut Changes, database: &Path) -> Result<(), Failure> {
+/// If they cannot be read.
+pub(crate) fn add_to_rows(changes: &mut Changes, walk: &VersionWalk<'_>) -> Result<(), Failure> {
     let events = changes.events.iter_mut().filter_map(|event| {
         Some((event.scope.as_ref()?.selection(event.revision), [event.revision - 1, event.revision], &mut event.basis))
     });
@@ -78,17 +78,15 @@ pub(crate) fn add_to_rows(changes: &mut Changes, database: &Path) -> Result<(), 
     }
 
     let mut present: HashMap<Vec<u8>, Digest> = HashMap::new();
-    read_file(database, |file| {
-        walk_changes(file, |revision, key, put| {
-            let mut selecting = rows.iter_mut().filter(|row| row.selector.has(key)).peekable();
-            if selecting.peek().is_none() {
-                return;
-            }
-            let new = put.map_or(Wrapping(0), |put| of_key(key, revision, checksum(put.value)));
-            let old = present.insert(key.to_vec(), new).unwrap_or_default();
-            let states = selecting.flat_map(|row| row.revisions.iter().zip(&mut row.digests));
-            states.filter(|(last, _)| revision <= **last).for_each(|(_, digest)| *digest += new - old);
-        })
+    walk(&mut |revision, key, put| {
+        let mut selecting = rows.iter_mut().filter(|row| row.selector.has(key)).peekable();
+        if selecting.peek().is_none() {
+            return;
+        }
+        let new = put.map_or(Wrapping(0), |put| of_key(key, revision, checksum(put.value)));
+        let old = present.insert(key.to_vec(), new).unwrap_or_default();
+        let states = selecting.flat_map(|row| row.revisions.iter().zip(&mut row.digests));
+        states.filter(|(last, _)| revision <= **last).for_each(|(_, digest)| *digest += new - old);
     })?;
 
     for (basis, row) in bases.into_iter().zip(rows) {

@@ -26,6 +26,8 @@ mod dump;
 pub mod fingerprint;
 /// What the stores have.
 mod index;
+/// Many keys in their order.
+mod key_table;
 /// The keys of a source without their values.
 pub mod listing;
 /// The objects of a namespace as files for kubectl.
@@ -61,8 +63,9 @@ pub mod traffic;
 
 pub use cluster::ClusterSource;
 pub use data_directory::with_archived_log;
-pub use dump::DumpSource;
+pub use dump::{DumpSource, JsonLine};
 pub use index::Search;
+pub use key_table::KeyTable;
 pub use open::{open, open_carried};
 pub use plain::PlainSource;
 pub use scope::KeyScope;

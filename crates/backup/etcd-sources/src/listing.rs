@@ -1,5 +1,6 @@
 //! The keys of a selection without their values, so that those of two large databases fit into memory.
 
+use crate::key_table::{KeyTable, KeyTableBuilder, key_order};
 use crate::scope::KeyScope;
 use crate::source::Source;
 use etcd_database::Stored;
@@ -13,16 +14,13 @@ use std::sync::LazyLock;
 /// Its seed is random, so that no client can choose two values with one digest.
 static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::default);
 
-/// How many versions are collected before they are sorted. Inserting each one into a tree takes longer than reading the database.
-const BATCH: usize = 1 << 16;
-
 /// Keys at one revision.
 #[derive(Debug)]
 pub struct KeyListing {
     /// That revision.
     pub revision: i64,
     /// The keys, in their order.
-    pub keys: Vec<(Box<[u8]>, ListedKey)>,
+    pub keys: KeyTable<ListedKey>,
 }
 
 /// What is kept of a key.
@@ -69,45 +67,30 @@ impl ListedKey {
 impl KeyListing {
     /// Reads a source once.
     pub fn read(source: &mut dyn Source, scope: &KeyScope<'_>, scratch: &Path) -> Result<Self, Failure> {
-        let (mut versions, mut limit) = (Vec::new(), BATCH);
+        let mut table = KeyTableBuilder::new();
         let revision = source.walk(scope, scratch, &mut |key, stored| {
-            versions.extend(scope.selector.has(key).then(|| (key.into(), stored.as_ref().map(ListedKey::of))));
-            if versions.len() >= limit {
-                keep_latest(&mut versions);
-                limit = BATCH.max(2 * versions.len());
+            if scope.selects(key) {
+                table.add(key, stored, |stored| ListedKey::of(&stored));
             }
         })?;
-
-        keep_latest(&mut versions);
-        Ok(Self { revision, keys: versions.into_iter().filter_map(|(key, entry)| Some((key, entry?))).collect() })
+        Ok(Self { revision, keys: table.finish() })
     }
 
     /// The keys whose existence or value differs in a later listing, in their order.
     pub fn changes<'a>(&'a self, later: &'a Self) -> impl Iterator<Item = KeyChange<'a>> {
-        self.keys.iter().merge_join_by(&later.keys, |(one, _), (other, _)| one.cmp(other)).filter_map(|pair| {
-            let (before, after) = pair.left_and_right();
-            let key = &before.or(after)?.0;
-            let [before, after] = [before, after].map(|side| side.map(|(_, entry)| entry));
-            (before.map(|entry| entry.digest) != after.map(|entry| entry.digest)).then_some(KeyChange {
-                key,
-                before,
-                after,
-            })
-        })
+        self.keys.iter().merge_join_by(later.keys.iter(), |(one, _), (other, _)| key_order(one, other)).filter_map(
+            |pair| {
+                let (before, after) = pair.left_and_right();
+                let (key, _) = before.or(after)?;
+                let [before, after] = [before, after].map(|side| side.map(|(_, entry)| entry));
+                (before.map(|entry| entry.digest) != after.map(|entry| entry.digest)).then_some(KeyChange {
+                    key,
+                    before,
+                    after,
+                })
+            },
+        )
     }
-}
-
-/// Sorts the versions of keys, which are in the order of their writes, and leaves the last one of each key that still exists.
-fn keep_latest(versions: &mut Vec<(Box<[u8]>, Option<ListedKey>)>) {
-    versions.sort_by(|(one, _), (other, _)| one.cmp(other));
-    versions.dedup_by(|later, earlier| {
-        let is_same = later.0 == earlier.0;
-        if is_same {
-            earlier.1 = later.1;
-        }
-        is_same
-    });
-    versions.retain(|(_, entry)| entry.is_some());
 }
 
 /// Whether an API server has written this value, as protobuf or encrypted.

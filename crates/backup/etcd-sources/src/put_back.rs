@@ -5,6 +5,7 @@ mod report;
 /// The changes after `until_revision`.
 mod undo;
 
+use crate::cluster::current_keys;
 use crate::scope::KeyScope;
 use crate::source::Source;
 use etcd_cluster::block_on;
@@ -18,7 +19,7 @@ use etcd_facts::changes::Changes;
 use etcd_facts::encryption::EncryptionKey;
 use report::Fates;
 pub use report::{Allowed, Fate, PutBackReport};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use undo::{Spared, Undo};
 
 /// The collection's own keys describe the runs of their time.
@@ -60,6 +61,8 @@ pub struct Past {
     origin: Option<String>,
     revision: i64,
     keys: StoredKeys,
+    /// A directory for temporary files.
+    scratch: PathBuf,
     /// Where the changes to undo end.
     pub until: Option<Until>,
 }
@@ -83,7 +86,7 @@ impl Past {
         scratch: &Path,
     ) -> Result<Self, Failure> {
         let (revision, keys) = source.keys(scope, scratch)?;
-        Ok(Self { origin, revision, keys, until: None })
+        Ok(Self { origin, revision, keys, scratch: scratch.to_owned(), until: None })
     }
 
     /// Checks a revision for [`Self::until`].
@@ -202,7 +205,8 @@ impl PutBack<'_> {
         source: &str,
     ) -> Result<(StoredKeys, StoredKeys), Failure> {
         let scope = self.scope;
-        let (mut then, mut now) = (std::mem::take(&mut past.keys), scope.read(live, 0).await?);
+        let (mut then, mut now) =
+            (std::mem::take(&mut past.keys), Box::pin(current_keys(live, scope, &past.scratch)).await?);
         for keys in [&mut then, &mut now] {
             keys.retain(|key, _| !key.starts_with(OWN));
         }

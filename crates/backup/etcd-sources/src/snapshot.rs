@@ -73,8 +73,9 @@ impl SnapshotSource {
     pub fn history(&self, query: &Query) -> Result<(Changes, [i64; 2]), Failure> {
         let contents = verify_as(&self.path, &self.name, self.without_hash)?.contents;
         let (compacted, last) = (contents.compacted, self.revision_in(&contents)?);
-        let mut changes = changes::of_database(&self.path, compacted, last, query)?;
-        fingerprint::add_to_rows(&mut changes, &self.path)?;
+        let walk = changes::walk_of(&self.path);
+        let mut changes = changes::of_versions(&walk, compacted, last, query)?;
+        fingerprint::add_to_rows(&mut changes, &walk)?;
         Ok((changes, [compacted, last]))
     }
 
@@ -210,7 +211,8 @@ impl Source for SnapshotSource {
 
     fn changes(&mut self, query: &Query, scratch: &Path) -> Result<Scan, Failure> {
         let contents = self.verify(scratch)?.contents;
-        changes::of_database(&self.path, contents.compacted, self.revision_in(&contents)?, query).map(Scan::Changes)
+        changes::of_versions(&changes::walk_of(&self.path), contents.compacted, self.revision_in(&contents)?, query)
+            .map(Scan::Changes)
     }
 
     fn verify(&mut self, _scratch: &Path) -> Result<etcd_database::VerifiedFile, Failure> {

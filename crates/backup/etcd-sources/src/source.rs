@@ -1,5 +1,6 @@
 //! What every source can do. A kind only has to save a snapshot, and overrides what it can do without one.
 
+use crate::key_table::KeyTableBuilder;
 use crate::scope::KeyScope;
 use crate::snapshot::SnapshotSource;
 use etcd_database::{Stored, StoredKeys};
@@ -49,12 +50,9 @@ pub trait Source {
 
     /// Its revision, and its keys within a scope.
     fn keys(&mut self, scope: &KeyScope<'_>, scratch: &Path) -> Result<(i64, StoredKeys), Failure> {
-        let mut keys = StoredKeys::new();
-        let revision = self.walk(scope, scratch, &mut |key, stored| match stored {
-            Some(stored) => drop(keys.insert(key.to_vec(), stored)),
-            None => drop(keys.remove(key)),
-        })?;
-        Ok((revision, keys))
+        let mut table = KeyTableBuilder::new();
+        let revision = self.walk(scope, scratch, &mut |key, stored| table.add(key, stored, |stored| stored))?;
+        Ok((revision, table.finish().into_entries().collect()))
     }
 
     /// What fills it, with the `top` largest of each kind.

@@ -53,8 +53,14 @@ pub fn escaped(bytes: &[u8], is_escaped: impl Fn(&str, char) -> bool) -> String 
 /// A key or a value as text. What cannot be printed is escaped.
 #[must_use]
 pub fn shown(bytes: &[u8]) -> String {
-    let text = str::from_utf8(bytes).ok().filter(|text| !text.contains(char::is_control));
+    let text = str::from_utf8(bytes).ok().filter(|text| is_plain_ascii(bytes) || !text.contains(char::is_control));
     text.map_or_else(|| bytes.escape_ascii().to_string(), str::to_owned)
+}
+
+/// Whether all bytes are printable ASCII, as those of most keys are. It looks at all of them, which the processor does many at a time.
+#[must_use]
+pub fn is_plain_ascii(bytes: &[u8]) -> bool {
+    bytes.iter().fold(true, |is_plain, byte| is_plain & matches!(byte, b' '..=b'~'))
 }
 
 /// The name for an argument of any bytes. Printable text stays as it was typed.

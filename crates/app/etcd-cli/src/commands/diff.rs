@@ -76,6 +76,9 @@ impl Diff {
         let mut earlier = self.read(run, self.earlier.clone(), &scope)?;
         let mut later =
             self.read(run, self.later.clone().unwrap_or(Side { from: None, target: RestorePoint::Latest }), &scope)?;
+        if !selection.is_unset() && earlier.listing.keys.count() + later.listing.keys.count() == 0 {
+            run.output.warn(format_args!("neither side has a key {selection}: the command ls shows their keys"));
+        }
         let differs = self.exit_code && earlier.listing.changes(&later.listing).any(|one| !is_lock(&one));
 
         // The exit code counts, also if nobody reads the rest.

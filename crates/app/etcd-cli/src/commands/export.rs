@@ -19,7 +19,6 @@ use etcd_os::part::{PartialFile, check_unused, sweep};
 use etcd_os::temporary;
 use etcd_snapshots::file_name;
 use etcd_sources::KeyScope;
-pub(super) use lines::JsonLine;
 pub(super) use manifests::{APPLY_ON_SERVER, is_too_large};
 use serde_json::json;
 use std::io;

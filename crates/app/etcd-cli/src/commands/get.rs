@@ -1,6 +1,6 @@
 //! `get`: one value. An object of Kubernetes is shown as by kubectl.
 
-use super::export::{APPLY_ON_SERVER, JsonLine, is_too_large};
+use super::export::{APPLY_ON_SERVER, is_too_large};
 use crate::flags::{KeyFlags, StateFlags, key_name};
 use crate::run::Run;
 use clap::Args;
@@ -9,7 +9,7 @@ use etcd_database::kubernetes::is_encrypted;
 use etcd_database::objects::{DecodedObject, DecodedValue};
 use etcd_errors::{Failure, refused};
 use etcd_facts::key_names::shown;
-use etcd_sources::KeyScope;
+use etcd_sources::{JsonLine, KeyScope};
 use itertools::Itertools;
 
 const EXAMPLES: &str = "\

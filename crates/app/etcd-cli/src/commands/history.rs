@@ -7,7 +7,7 @@ use crate::trail::Trail;
 use clap::Args;
 use etcd_catalog::Catalog;
 use etcd_catalog::recording::RestorePoint;
-use etcd_errors::{Code, Command, ErrorKind, Failure, Playbook, quoted, refused};
+use etcd_errors::{Code, Command, ErrorKind, Failure, Playbook, refused};
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_facts::recorder::RECORDER_STATUS;
 use etcd_report::changes::{lines, more, undo, undo_event};
@@ -66,11 +66,11 @@ impl History {
         let Found { mut changes, gaps, restore } = self.read(run, &query)?;
 
         let mut text = lines(&changes, &query, &restore);
-        let from = self.source.from.as_ref().map(|from| format!(" --from {}", quoted(from))).unwrap_or_default();
         text.extend(gaps.iter().map(|[first, last]| {
             format!(
-                "No backup has the changes of revisions {first} to {last}. The command diff {} {last}{from} shows their sum.",
-                first - 1
+                "No backup has the changes of revisions {first} to {last}. The command diff {} {last}{} shows their sum.",
+                first - 1,
+                run.same_flags
             )
         }));
         text.extend(more(&changes));
@@ -117,6 +117,13 @@ impl History {
 
     fn read_databases(&self, run: &Run, query: &Query, origin: &Origin<'_>) -> Result<Found, Failure> {
         let mut opened = origin.at(run, RestorePoint::Latest)?;
+        if opened.is_live
+            && let Some(history) = without_snapshot(run, query)?
+        {
+            let (changes, gaps) = Trail::with(run, query, history, &opened.name).finish();
+            return Ok(Found { changes, gaps, restore: Playbook::Restore.run() });
+        }
+
         let scratch = if opened.is_live { run.scratch.path()? } else { &opened.scratch };
         let snapshot = opened.source.snapshot(scratch).map_err(without_root)?;
         let mut trail = Trail::begin(run, query, snapshot, &opened.name)?;
@@ -157,6 +164,13 @@ impl History {
         trail.go_on(catalog.line()?.found, |location| backups.open(location));
         Ok(())
     }
+}
+
+/// The history of named keys in the running cluster, unless backups may continue it. Only a snapshot shows whether they are its past.
+fn without_snapshot(run: &Run, query: &Query) -> Result<Option<(Changes, [i64; 2])>, Failure> {
+    let Some(connection) = run.serving()? else { return Ok(None) };
+    let history = ClusterSource { connection: connection.clone(), revision: None }.history_of_keys(query)?;
+    Ok(history.filter(|(_, [compacted, _])| run.own_backups().is_none() || *compacted <= 1))
 }
 
 /// Only root gets a snapshot, which the history is read from.

@@ -6,9 +6,10 @@ use crate::run::Run;
 use clap::Args;
 use etcd_errors::Failure;
 use etcd_facts::key_names::shown;
-use etcd_sources::KeyScope;
 use etcd_sources::listing::{KeyListing, ListedKey};
+use etcd_sources::{KeyScope, KeyTable};
 use serde_json::{Value, json};
+use std::fmt::Write;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -41,23 +42,25 @@ impl Ls {
         }
         run.output.lines(table(&keys))?;
         run.output.flush()?;
-        run.output.say(format_args!("{} has {} keys {selection} at revision {revision}", opened.name, keys.len()));
+        run.output.say(format_args!("{} has {} keys {selection} at revision {revision}", opened.name, keys.count()));
         Ok(())
     }
 }
 
 /// The widths are known beforehand, so a row is gone once it is printed.
-fn table(keys: &[(Box<[u8]>, ListedKey)]) -> impl Iterator<Item = String> {
+fn table(keys: &KeyTable<ListedKey>) -> impl Iterator<Item = String> {
     let width = |heading: &str, number: fn(&ListedKey) -> i64| {
         let largest = keys.iter().map(|(_, entry)| number(entry)).max().unwrap_or(0);
         heading.len().max(largest.to_string().len())
     };
     let (revisions, sizes) = (width("REVISION", |entry| entry.mod_revision), width("BYTES", |entry| entry.size.into()));
 
-    let heading = (!keys.is_empty()).then(|| format!("{:revisions$}  {:sizes$}  LEASE  KEY", "REVISION", "BYTES"));
+    let heading = (keys.count() > 0).then(|| format!("{:revisions$}  {:sizes$}  LEASE  KEY", "REVISION", "BYTES"));
     heading.into_iter().chain(keys.iter().map(move |(key, entry)| {
         let lease = if entry.has_lease { "yes  " } else { "-    " };
-        format!("{:<revisions$}  {:<sizes$}  {lease}  {}", entry.mod_revision, entry.size, shown(key))
+        let mut row = String::with_capacity(revisions + sizes + lease.len() + key.len() + 6);
+        let _ = write!(row, "{:<revisions$}  {:<sizes$}  {lease}  ", entry.mod_revision, entry.size);
+        row + &shown(key)
     }))
 }
 

@@ -159,6 +159,11 @@ impl ClusterFlags {
                 "a source with http:// or https:// is a cluster, whose URL has no path: download a snapshot first, and name the file",
             ));
         }
+        if urls.contains('@') {
+            return Err(Failure::invalid_option(
+                "the source has a login in its URL: remove it there, and add --from-user",
+            ));
+        }
 
         let mut flags = Self { endpoints: vec![urls.to_owned()], user: None, password: None, ..self.clone() };
         flags.cacert = other.from_cacert.clone().or(flags.cacert);

@@ -30,4 +30,9 @@ impl OtherClusterFlags {
     pub(crate) fn is_cluster(source: &str) -> bool {
         ["http://", "https://", "unix://", "unixs://"].iter().any(|scheme| source.starts_with(scheme))
     }
+
+    /// Whether a source is written as `HOST:PORT`.
+    pub(crate) fn lacks_only_scheme(source: &str) -> bool {
+        !source.contains(['/', '@']) && source.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok())
+    }
 }

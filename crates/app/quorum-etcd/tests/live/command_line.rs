@@ -11,6 +11,7 @@ mod forms;
 mod health;
 mod jobs;
 mod kubernetes;
+mod large;
 mod namespaces;
 mod other_tools;
 mod profiles;

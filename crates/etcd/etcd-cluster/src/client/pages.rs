@@ -130,13 +130,23 @@ impl MemberClient {
         self.metric("etcd_debugging_auth_revision", "read the auth revision").await.map(whole)
     }
 
-    /// The number of keys in the member's index, which has deleted ones until they are compacted. Needs no login.
+    /// The number of the member's keys, by its metrics. Needs no login.
     ///
     /// # Errors
     ///
     /// Fails if the member does not answer, or its metrics lack the value.
     pub async fn indexed_keys(&self) -> Result<u64, Failure> {
         self.metric("etcd_debugging_mvcc_keys_total", "read the number of keys").await.map(whole)
+    }
+
+    /// The revision up to which the member has compacted, or is compacting; 0 if it never has. Needs no login.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer, or its metrics lack the value.
+    pub async fn compacted_revision(&self) -> Result<i64, Failure> {
+        let revision = self.metric("etcd_debugging_mvcc_compact_revision", "read the compacted revision").await?;
+        Ok(whole(revision).cast_signed())
     }
 
     /// The number of watchers on the member. Needs no login.

@@ -3,7 +3,6 @@
 use etcd_database::{Stored, StoredKeys};
 use etcd_facts::key_names::shown;
 use itertools::Itertools;
-use std::collections::BTreeSet;
 
 /// How many keys a message names.
 const NAMED: usize = 5;
@@ -44,7 +43,10 @@ impl KeyDifference<'_> {
 /// The keys whose existence or value differs, in their order.
 #[must_use]
 pub fn differences<'a>(then: &'a StoredKeys, now: &'a StoredKeys) -> Vec<KeyDifference<'a>> {
-    let all: BTreeSet<&Vec<u8>> = then.keys().chain(now.keys()).collect();
-    let all = all.into_iter().map(|key| KeyDifference { key, then: then.get(key), now: now.get(key) });
+    let all = then.iter().merge_join_by(now, |(one, _), (other, _)| one.cmp(other)).filter_map(|pair| {
+        let (then, now) = pair.left_and_right();
+        let (key, _) = then.or(now)?;
+        Some(KeyDifference { key, then: then.map(|(_, stored)| stored), now: now.map(|(_, stored)| stored) })
+    });
     all.filter(|one| one.then.map(|stored| &stored.value) != one.now.map(|stored| &stored.value)).collect()
 }

@@ -11,6 +11,7 @@ use etcd_database::{Stored, StoredKeys};
 use etcd_errors::{Advice, ErrorKind, Failure, Obstacle, refused};
 use futures_util::future::try_join_all;
 use std::collections::VecDeque;
+use std::ops::Range;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -98,13 +99,13 @@ impl LiveKeyspace {
 
     /// The keys with the prefix at one revision; 0 stands for the current one.
     pub async fn read(&self, prefix: &[u8], revision: i64) -> Result<StoredKeys, Failure> {
-        let mut keys = StoredKeys::new();
+        let mut keys = Vec::new();
         self.visit(prefix, revision, &mut |key, stored| {
-            keys.insert(key, stored);
+            keys.push((key, stored));
             Ok(())
         })
         .await?;
-        Ok(keys)
+        Ok(keys.into_iter().collect())
     }
 
     /// Passes on each key with the prefix at one revision, in their order, without keeping it.
@@ -183,6 +184,20 @@ impl LiveKeyspace {
             }
         }
         Ok(keys)
+    }
+
+    /// The last of these revisions in which the key exists. They are read in one transaction.
+    pub async fn last_revision_with(&self, key: &[u8], revisions: Range<i64>) -> Result<Option<i64>, Failure> {
+        let count = |revision| TxnOp::get(key, Some(GetOptions::new().with_count_only().with_revision(revision)));
+        let txn = Txn::new().and_then(Vec::from_iter(revisions.clone().map(count)));
+        let answer = self.client().call("read a key", async |mut etcd: Client| etcd.txn(txn.clone()).await).await?;
+
+        let has_key = |response: &TxnOpResponse| matches!(response, TxnOpResponse::Get(page) if page.count() > 0);
+        Ok(revisions
+            .zip(answer.op_responses())
+            .filter(|(_, response)| has_key(response))
+            .map(|(revision, _)| revision)
+            .last())
     }
 
     /// The first key of a range.

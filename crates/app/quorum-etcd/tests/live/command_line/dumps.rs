@@ -48,6 +48,10 @@ fn another_cluster_is_compared_and_copied_with_its_own_login() {
 
     // The password would fit, if it were sent there.
     here.refuses(&format!("quorum-etcd ls --from {url} --user root:there"), "--from-user");
+    let address = url.trim_start_matches("http://");
+    here.refuses(&format!("quorum-etcd diff {address}"), &format!("written as https://{address}"));
+    let with_login = here.refuses(&format!("quorum-etcd ls --from http://root:secret@{address}"), "add --from-user");
+    assert!(!with_login.contains("secret"), "{with_login}");
     let logins = "--user root:there --from-user root:there";
     let different = here.run(&format!("quorum-etcd diff {url} --exit-code {logins}"));
     assert!(

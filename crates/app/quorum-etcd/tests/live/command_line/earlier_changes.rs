@@ -37,6 +37,8 @@ fn a_member_goes_on_with_its_backups_and_names_their_gaps() {
     assert!(!history.contains("-3.db"), "a later backup has those revisions too: {history}");
     assert!(on_member(&shell, "quorum-etcd diff 5 6").contains("/a"));
 
+    assert_eq!(revisions(&on_member(&shell, "quorum-etcd history /a --exact")), ["3", "5", "7", "8", "9"]);
+
     let recent = on_member(&shell, "quorum-etcd history / --limit 2");
     assert!(revisions(&recent) == ["8", "9"] && recent.contains("earlier backups were not read"), "{recent}");
 
@@ -49,6 +51,7 @@ fn a_member_goes_on_with_its_backups_and_names_their_gaps() {
     shell.ok("mkdir cron; for file in backups/*.db; do cp $file cron/snapshot-176722560${file##*-}; done");
     let history = shell.ok("quorum-etcd history /a --from cron");
     assert!(revisions(&history) == ["3", "5", "7", "8"] && history.contains("diff 5 6 --from cron"), "{history}");
+    assert!(shell.ok("quorum-etcd history /a --from cron --max-size 1GB").contains("--max-size 1GB shows"));
     assert!(shell.ok("quorum-etcd diff 5 6 --from cron").contains("/a"));
 }
 

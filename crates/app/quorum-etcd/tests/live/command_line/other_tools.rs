@@ -43,6 +43,10 @@ fn the_snapshots_of_a_cron_job_go_by_the_times_of_their_files() {
         ["monday", "saturday"]
     );
 
+    assert!(
+        shell.run("touch cron/Incr-3-4-1767323045.gz; quorum-etcd backups cron").err.contains("only full snapshots")
+    );
+
     shell.ok("touch cron/saturday.db.gz");
     assert!(shell.run("quorum-etcd verify cron").err.contains("cron/monday.db.gz has the higher revision"));
     let beside_ours = shell.run("quorum-etcd backup --to cron; quorum-etcd backups cron");

@@ -194,5 +194,6 @@ fn the_exit_code_of_diff_tells_a_difference_from_a_failure() {
     let differing = ["s.db --exit-code", "s.db --exit-code -o json", "s.db --exit-code --values | true"];
     assert_eq!(differing.map(code), [1; 3]);
     assert_eq!(["s.db", "s.db --exit-code --prefix /other/"].map(code), [0; 2]);
+    assert!(shell.run("quorum-etcd diff s.db --prefix /other/").err.contains("neither side has a key"));
     assert_eq!(["./absent.db", "./absent.db --exit-code"].map(code), [1, 2]);
 }

@@ -1,0 +1,132 @@
+//! Many keys in their order, each with an entry. It is made from their changes, and sorts once, where a tree would search for each.
+
+use etcd_database::Stored;
+use std::cmp::Ordering;
+
+/// So many replaced versions are kept in any case, before they are sorted out.
+const MIN_REPLACED: usize = 1 << 16;
+/// The bytes of the length before each key.
+const LENGTH_BYTES: usize = 4;
+
+/// Keys in their order.
+#[derive(Debug)]
+pub struct KeyTable<T> {
+    /// The length and the bytes of each key, in the order of the changes. An allocation for each would take half as much again.
+    names: Vec<u8>,
+    /// The position of a key in `names`, and its entry. `None` stands for a delete.
+    rows: Vec<(usize, Option<T>)>,
+}
+
+/// Collects the changes that lead to a table.
+pub(crate) struct KeyTableBuilder<T> {
+    table: KeyTable<T>,
+    /// How many rows may replace earlier ones.
+    replacing: usize,
+}
+
+impl<T> KeyTable<T> {
+    /// The keys with their entries.
+    pub fn iter(&self) -> impl Iterator<Item = (&[u8], &T)> + Clone {
+        self.rows.iter().filter_map(|(position, entry)| Some((name(&self.names, *position), entry.as_ref()?)))
+    }
+
+    /// The number of keys.
+    #[must_use]
+    pub fn count(&self) -> usize {
+        self.rows.len()
+    }
+
+    pub(crate) fn into_entries(self) -> impl Iterator<Item = (Vec<u8>, T)> {
+        let Self { names, rows } = self;
+        rows.into_iter().filter_map(move |(position, entry)| Some((name(&names, position).to_vec(), entry?)))
+    }
+
+    fn push(&mut self, key: &[u8], entry: Option<T>) {
+        self.rows.push((self.names.len(), entry));
+        self.names.extend(u32::try_from(key.len()).unwrap_or(u32::MAX).to_le_bytes());
+        self.names.extend_from_slice(key);
+    }
+
+    /// Sorts the rows, and leaves the last one of each key that still exists.
+    fn keep_latest(&mut self) {
+        let Self { names, rows } = self;
+        let order = |one: usize, other: usize| key_order(name(names, one), name(names, other));
+        rows.sort_unstable_by(|(one, _), (other, _)| order(*one, *other).then(other.cmp(one)));
+        rows.dedup_by(|(one, _), (other, _)| order(*one, *other).is_eq());
+        rows.retain(|(_, entry)| entry.is_some());
+    }
+}
+
+impl<T> KeyTableBuilder<T> {
+    pub(crate) fn new() -> Self {
+        Self { table: KeyTable { names: Vec::new(), rows: Vec::new() }, replacing: 0 }
+    }
+
+    /// Adds the next change of a key. `None` stands for a delete.
+    pub(crate) fn add(&mut self, key: &[u8], stored: Option<Stored>, entry: impl FnOnce(Stored) -> T) {
+        let is_creation = stored.as_ref().is_some_and(|stored| stored.create_revision == stored.mod_revision);
+        self.replacing += usize::from(!is_creation);
+        self.table.push(key, stored.map(entry));
+
+        if self.replacing > MIN_REPLACED + self.table.rows.len() / 2 {
+            let KeyTable { names, rows } = std::mem::replace(self, Self::new()).finish();
+            rows.into_iter().for_each(|(position, entry)| self.table.push(name(&names, position), entry));
+        }
+    }
+
+    pub(crate) fn finish(mut self) -> KeyTable<T> {
+        self.table.keep_latest();
+        self.table
+    }
+}
+
+fn name(names: &[u8], position: usize) -> &[u8] {
+    let length = names[position..].first_chunk().map_or(0, |length| u32::from_le_bytes(*length));
+    &names[position + LENGTH_BYTES..][..length as usize]
+}
+
+/// The order of two keys. Those of a cluster share long prefixes, which musl's `memcmp` would compare byte by byte.
+pub(crate) fn key_order(one: &[u8], other: &[u8]) -> Ordering {
+    let mut same = 0;
+    for (own, others) in one.as_chunks().0.iter().zip(other.as_chunks().0) {
+        match u64::from_be_bytes(*own).cmp(&u64::from_be_bytes(*others)) {
+            Ordering::Equal => same += own.len(),
+            order => return order,
+        }
+    }
+    one[same..].cmp(&other[same..])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+    use std::collections::BTreeMap;
+
+    proptest! {
+        #[test]
+        fn keys_have_the_order_of_their_bytes(
+            start in prop::collection::vec(any::<u8>(), 0..20),
+            ends in prop::array::uniform2(prop::collection::vec(prop::sample::select(&[0_u8, 1, 255][..]), 0..20)),
+        ) {
+            let [one, other] = ends.map(|end| [start.clone(), end].concat());
+            prop_assert_eq!(key_order(&one, &other), one.cmp(&other));
+        }
+    }
+
+    #[test]
+    fn the_last_change_of_each_key_counts_and_replaced_ones_are_not_kept() {
+        let (mut builder, mut expected) = (KeyTableBuilder::new(), BTreeMap::new());
+        for revision in 2..300_000 {
+            let key = format!("/app/sessions/{}", revision * 7919 % 1000).into_bytes();
+            let stored = (revision % 7 > 0).then(|| Stored { mod_revision: revision, ..Stored::default() });
+            match &stored {
+                Some(_) => expected.insert(key.clone(), revision),
+                None => expected.remove(&key),
+            };
+            builder.add(&key, stored, |stored| stored.mod_revision);
+            assert!(builder.table.rows.len() < 3 * MIN_REPLACED);
+        }
+        assert_eq!(Vec::from_iter(builder.finish().into_entries()), Vec::from_iter(expected));
+    }
+}
