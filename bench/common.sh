@@ -2,6 +2,8 @@
 # What the benchmarks share: hosts, times and rows. It is sourced in the checkout, and `bed` names the hosts.
 
 : "${bed:?}"
+# A failure within $(...) ends the run too.
+shopt -s inherit_errexit
 # With these variables, Ansible starts more slowly: no caches of bytecode, and no buffered output.
 unset PYTHONDONTWRITEBYTECODE PYTHONUNBUFFERED
 
