@@ -188,7 +188,8 @@ impl Measurements<'_> {
         }
         let urgency = if now > warning { Urgency::Warning } else { Urgency::Note };
         let than = before.map(|before| format!(", and {} before", milliseconds(before.p99))).unwrap_or_default();
-        let limit = if now > note { format!(", more than {}", milliseconds(note)) } else { String::new() };
+        let is_above = now > note && milliseconds(now) != milliseconds(note);
+        let limit = if is_above { format!(", more than {}", milliseconds(note)) } else { String::new() };
         let (now, since) = (milliseconds(now), since(perf));
         let message = format!("{label} takes {now} to {what}{than}{limit} (measured since {since}): {next}");
         Some(Finding::new(Check::Speed, urgency, message))
