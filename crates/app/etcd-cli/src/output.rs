@@ -158,7 +158,7 @@ fn acts(character: char) -> bool {
 
 fn inert(bytes: &(impl AsRef<[u8]> + ?Sized)) -> Cow<'_, str> {
     match str::from_utf8(bytes.as_ref()) {
-        Ok(text) if is_plain_ascii(text.as_bytes()) => text.into(),
+        Ok(text) if text.split('\n').all(|line| is_plain_ascii(line.as_bytes())) => text.into(),
         _ => escaped(bytes.as_ref(), |_, character| acts(character)).into(),
     }
 }

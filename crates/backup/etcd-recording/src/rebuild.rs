@@ -21,6 +21,7 @@ use etcd_database::draft::{CheckedDraft, Draft, ProofVerdict};
 use etcd_errors::{Failure, Setting, refused};
 use etcd_local::disk;
 use etcd_os::files::parent;
+use etcd_os::paced::PacedTemporary;
 use etcd_os::part::PartialFile;
 use itertools::Itertools;
 use std::path::Path;
@@ -46,8 +47,8 @@ pub fn rebuild(
     let mut damaged = Vec::new();
     for base in recording.timeline().bases_for(target).cloned().collect_vec() {
         let attempt = Attempt { address: recording.address(&base), base, dest, max_size };
-        let draft = match attempt.start(recording) {
-            Ok(draft) => draft,
+        let (_base, draft) = match attempt.start(recording) {
+            Ok(started) => started,
             Err(failure) => {
                 damaged.push(failure);
                 continue;
@@ -67,10 +68,11 @@ pub fn rebuild(
 }
 
 impl Attempt<'_> {
-    fn start(&self, recording: &mut Recording) -> Result<Draft, Failure> {
-        let (part, _) = recording.unpack_base(&self.base, self.dest, self.max_size)?;
-        let file = part.file().try_clone().map_err(|error| self.failure(error))?;
-        Draft::new(file, parent(self.dest)).map_err(|damage| self.failure(damage))
+    /// The draft reads the unpacked base, which must outlive it.
+    fn start(&self, recording: &mut Recording) -> Result<(PacedTemporary, Draft), Failure> {
+        let base = recording.unpack_base(&self.base, self.dest, self.max_size)?;
+        let file = base.try_clone().map_err(|error| self.failure(error))?;
+        Ok((base, Draft::new(file, parent(self.dest)).map_err(|damage| self.failure(damage))?))
     }
 
     fn write(&self, collected: Collected) -> Result<Rebuilt, Failure> {

@@ -3,9 +3,9 @@
 use crate::RecordingFiles;
 use crate::segment::{Header, Link, SegmentReader, SegmentRecord};
 use etcd_catalog::recording::{Timeline, TimelineFile};
-use etcd_database::VerifiedFile;
 use etcd_errors::{Failure, refused};
-use etcd_os::part::PartialFile;
+use etcd_os::files::unwritten;
+use etcd_os::paced::PacedTemporary;
 use etcd_snapshots::Unpacking;
 use etcd_stores::layers;
 use itertools::Itertools;
@@ -78,12 +78,12 @@ impl Recording {
         base: &TimelineFile,
         beside: &Path,
         max_size: u64,
-    ) -> Result<(PartialFile, VerifiedFile), Failure> {
+    ) -> Result<PacedTemporary, Failure> {
         let origin = &self.address(base);
         let unpacking = Unpacking { origin, identity: self.identity.as_ref(), max_size, without_hash: false };
         let (part, snapshot) = unpacking.beside(beside, self.store.open(base)?)?;
         match snapshot.contents.revision {
-            revision if revision == base.last => Ok((part, snapshot)),
+            revision if revision == base.last => part.unlist().map_err(|error| unwritten(beside, error)),
             revision => Err(unusable(origin, format_args!("it has revision {revision}, unlike its name"))),
         }
     }

@@ -45,7 +45,7 @@ impl Unpacking<'_> {
     /// Copies a plain snapshot, within the limits of size and room.
     fn write(&self, input: &mut dyn Read, part: &PartialFile, directory: &Path) -> Result<(), Failure> {
         let (origin, unwritable) = (self.origin, |error| self.unwritable(directory, error));
-        let (mut output, mut buffer, mut size) = (BufWriter::with_capacity(BUFFER, part.file()), vec![0; BUFFER], 0);
+        let (mut output, mut buffer, mut size) = (BufWriter::with_capacity(BUFFER, part.writer()), vec![0; BUFFER], 0);
         let mut allowed = 0;
         loop {
             let count = input.read(&mut buffer).map_err(|error| self.unreadable(damaged(&error)))?;

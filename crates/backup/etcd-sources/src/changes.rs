@@ -25,13 +25,14 @@ pub(crate) use database::{ChangeVisitor, VersionWalk, of_versions, walk_of};
 pub use deletions::DeletionCollector;
 use deletions::LONGEST;
 use etcd_catalog::recording::{RestorePoint, TimelineFile};
-use etcd_database::{key_value, walk_changes};
+use etcd_database::{Damage, key_value, walk_changes};
 use etcd_errors::{Failure, refused};
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_recording::Recording;
 use etcd_recording::segment::SegmentRecord;
 pub use events::EventCollector;
 use later::Later;
+use std::fs::File;
 use std::ops::ControlFlow;
 use std::path::Path;
 pub use writes::WriteCollector;
@@ -77,21 +78,20 @@ pub fn scan(
     let Some(base) = recording.timeline().base_for(RestorePoint::Revision(after)).cloned() else {
         return collect(recording, after, last, until, deletions);
     };
-    let (file, _) = recording.unpack_base(&base, &scratch.join("base.db"), max_size)?;
-    read_base(file.path(), &base, &mut deletions)?;
+    let file = recording.unpack_base(&base, &scratch.join("base.db"), max_size)?;
+    read_base(&file, &base, &mut deletions)
+        .map_err(|damage| refused!(InvalidSnapshot; "cannot read {}: {damage}", recording.address(&base)))?;
     drop(file);
     collect(recording, base.last, last, until, deletions)
 }
 
 /// Learns which keys have a lease or an owner, and what is Terminating.
-fn read_base(path: &Path, base: &TimelineFile, deletions: &mut DeletionCollector<'_>) -> Result<(), Failure> {
+fn read_base(file: &File, base: &TimelineFile, deletions: &mut DeletionCollector<'_>) -> Result<(), Damage> {
     let time = Interval { earliest: 0, latest: base.time.as_millisecond() };
-    etcd_database::read_file(path, |file| {
-        walk_changes(file, |_, key, _| deletions.keyspace.find_root(key))?;
-        walk_changes(file, |number, key, put| match put {
-            Some(put) => deletions.put(TimedRevision { number, time }, put),
-            None => deletions.delete(TimedRevision { number, time }, key),
-        })
+    walk_changes(file, |_, key, _| deletions.keyspace.find_root(key))?;
+    walk_changes(file, |number, key, put| match put {
+        Some(put) => deletions.put(TimedRevision { number, time }, put),
+        None => deletions.delete(TimedRevision { number, time }, key),
     })?;
     deletions.drop_assumptions(i64::MAX);
     Ok(())

@@ -106,14 +106,12 @@ impl ClusterSource {
     ) -> Result<Either<i64, SnapshotSource>, Failure> {
         block_on(Box::pin(async {
             let live = LiveKeyspace::connect(&self.connection).await?;
-            let is_current = self.revision.is_none();
             let revision = match self.revision {
                 Some(revision) => revision,
                 None => *self.revision.insert(live.revision(scope.first_key()).await?),
             };
 
-            let is_large = is_current && scope.is_whole() && has_many_keys(&live).await;
-            if is_large && let Some(snapshot) = Box::pin(snapshot_with(&live, revision, scratch)).await {
+            if let Some(snapshot) = Box::pin(snapshot_for(&live, scope, revision, scratch)).await {
                 return Ok(Either::Right(snapshot));
             }
             scope.visit(&live, revision, &mut |key, stored| visit(&key, stored)).await.map(|()| Either::Left(revision))
@@ -203,21 +201,25 @@ pub(crate) async fn current_keys(
     scope: &KeyScope<'_>,
     scratch: &Path,
 ) -> Result<StoredKeys, Failure> {
-    if scope.is_whole() && has_many_keys(live).await {
-        let revision = live.revision(scope.first_key()).await?;
-        if let Some(mut snapshot) = Box::pin(snapshot_with(live, revision, scratch)).await {
-            return Ok(snapshot.keys(scope, scratch)?.1);
-        }
+    match Box::pin(snapshot_for(live, scope, 0, scratch)).await {
+        Some(mut snapshot) => Ok(snapshot.keys(scope, scratch)?.1),
+        None => scope.read(live, 0).await,
     }
-    scope.read(live, 0).await
 }
 
-async fn has_many_keys(live: &LiveKeyspace) -> bool {
-    live.client().indexed_keys().await.is_ok_and(|keys| keys >= MANY_KEYS)
-}
+/// The snapshot from which a scope is read at a revision; 0 stands for the current one. `None` if ranges are read: the scope has few keys,
+/// the user is not root, the disk has no room, or the cluster lacks the revision.
+async fn snapshot_for(
+    live: &LiveKeyspace,
+    scope: &KeyScope<'_>,
+    revision: i64,
+    scratch: &Path,
+) -> Option<SnapshotSource> {
+    if !scope.is_whole() || live.client().indexed_keys().await.ok()? < MANY_KEYS {
+        return None;
+    }
+    let (_, revision) = live.read_one(scope.first_key(), revision).await.ok()?;
 
-/// `None` if ranges have to do: the user is not root, the disk has no room, or a compaction has just removed the revision.
-async fn snapshot_with(live: &LiveKeyspace, revision: i64, scratch: &Path) -> Option<SnapshotSource> {
     let file = scratch::save(&live.client(), &[scratch.to_owned()], live.deadline()).await.ok()?;
     let has_revision = read_compacted(&file).is_ok_and(|compacted| compacted <= revision);
     has_revision.then(|| SnapshotSource::unlisted(NAME.to_owned(), file).at(Some(revision)))

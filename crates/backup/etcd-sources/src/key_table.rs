@@ -5,16 +5,28 @@ use std::cmp::Ordering;
 
 /// So many replaced versions are kept in any case, before they are sorted out.
 const MIN_REPLACED: usize = 1 << 16;
+/// The bytes of a block of keys. One growing buffer would leave its earlier copies in memory.
+const BLOCK_BYTES: usize = 1 << 18;
 /// The bytes of the length before each key.
 const LENGTH_BYTES: usize = 4;
 
 /// Keys in their order.
 #[derive(Debug)]
 pub struct KeyTable<T> {
-    /// The length and the bytes of each key, in the order of the changes. An allocation for each would take half as much again.
-    names: Vec<u8>,
-    /// The position of a key in `names`, and its entry. `None` stands for a delete.
-    rows: Vec<(usize, Option<T>)>,
+    names: KeyNames,
+    /// A key, and its entry. `None` stands for a delete.
+    rows: Vec<(Position, Option<T>)>,
+}
+
+/// The length and the bytes of each key, in the order of the changes. An allocation for each would take half as much again.
+#[derive(Debug, Default)]
+struct KeyNames(Vec<Vec<u8>>);
+
+/// Where a key begins. That of a later change is greater.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Position {
+    block: u32,
+    offset: u32,
 }
 
 /// Collects the changes that lead to a table.
@@ -27,7 +39,12 @@ pub(crate) struct KeyTableBuilder<T> {
 impl<T> KeyTable<T> {
     /// The keys with their entries.
     pub fn iter(&self) -> impl Iterator<Item = (&[u8], &T)> + Clone {
-        self.rows.iter().filter_map(|(position, entry)| Some((name(&self.names, *position), entry.as_ref()?)))
+        self.rows.iter().filter_map(|(position, entry)| Some((self.names.get(*position), entry.as_ref()?)))
+    }
+
+    /// The entries without their keys.
+    pub fn entries(&self) -> impl Iterator<Item = &T> {
+        self.rows.iter().filter_map(|(_, entry)| entry.as_ref())
     }
 
     /// The number of keys.
@@ -38,19 +55,17 @@ impl<T> KeyTable<T> {
 
     pub(crate) fn into_entries(self) -> impl Iterator<Item = (Vec<u8>, T)> {
         let Self { names, rows } = self;
-        rows.into_iter().filter_map(move |(position, entry)| Some((name(&names, position).to_vec(), entry?)))
+        rows.into_iter().filter_map(move |(position, entry)| Some((names.get(position).to_vec(), entry?)))
     }
 
     fn push(&mut self, key: &[u8], entry: Option<T>) {
-        self.rows.push((self.names.len(), entry));
-        self.names.extend(u32::try_from(key.len()).unwrap_or(u32::MAX).to_le_bytes());
-        self.names.extend_from_slice(key);
+        self.rows.push((self.names.push(key), entry));
     }
 
     /// Sorts the rows, and leaves the last one of each key that still exists.
     fn keep_latest(&mut self) {
         let Self { names, rows } = self;
-        let order = |one: usize, other: usize| key_order(name(names, one), name(names, other));
+        let order = |one: Position, other: Position| key_order(names.get(one), names.get(other));
         rows.sort_unstable_by(|(one, _), (other, _)| order(*one, *other).then(other.cmp(one)));
         rows.dedup_by(|(one, _), (other, _)| order(*one, *other).is_eq());
         rows.retain(|(_, entry)| entry.is_some());
@@ -59,7 +74,7 @@ impl<T> KeyTable<T> {
 
 impl<T> KeyTableBuilder<T> {
     pub(crate) fn new() -> Self {
-        Self { table: KeyTable { names: Vec::new(), rows: Vec::new() }, replacing: 0 }
+        Self { table: KeyTable { names: KeyNames::default(), rows: Vec::new() }, replacing: 0 }
     }
 
     /// Adds the next change of a key. `None` stands for a delete.
@@ -70,7 +85,7 @@ impl<T> KeyTableBuilder<T> {
 
         if self.replacing > MIN_REPLACED + self.table.rows.len() / 2 {
             let KeyTable { names, rows } = std::mem::replace(self, Self::new()).finish();
-            rows.into_iter().for_each(|(position, entry)| self.table.push(name(&names, position), entry));
+            rows.into_iter().for_each(|(position, entry)| self.table.push(names.get(position), entry));
         }
     }
 
@@ -80,9 +95,28 @@ impl<T> KeyTableBuilder<T> {
     }
 }
 
-fn name(names: &[u8], position: usize) -> &[u8] {
-    let length = names[position..].first_chunk().map_or(0, |length| u32::from_le_bytes(*length));
-    &names[position + LENGTH_BYTES..][..length as usize]
+impl KeyNames {
+    /// etcd takes no request of 4 GiB, so all numbers fit.
+    fn push(&mut self, key: &[u8]) -> Position {
+        let size = LENGTH_BYTES + key.len();
+        if self.0.last().is_none_or(|block| block.len() + size > block.capacity()) {
+            self.0.push(Vec::with_capacity(size.max(BLOCK_BYTES)));
+        }
+
+        let last = self.0.len() - 1;
+        let block = &mut self.0[last];
+        let position = Position { block: last as u32, offset: block.len() as u32 };
+        block.extend((key.len() as u32).to_le_bytes());
+        block.extend_from_slice(key);
+        position
+    }
+
+    fn get(&self, position: Position) -> &[u8] {
+        let start = &self.0[position.block as usize][position.offset as usize..];
+        start
+            .split_first_chunk::<LENGTH_BYTES>()
+            .map_or(&[], |(length, rest)| &rest[..u32::from_le_bytes(*length) as usize])
+    }
 }
 
 /// The order of two keys. Those of a cluster share long prefixes, which musl's `memcmp` would compare byte by byte.

@@ -55,8 +55,9 @@ impl SnapshotSource {
         let path = directory.path().join("snapshot.db");
         let SavedSource { warnings, .. } = save(&path)?;
 
-        let file = Self::of_file(path, name, true);
-        Ok(Self { _temporary: Some(Rc::new(directory)), warnings, ..file })
+        // The directory is deleted first, and then the file gives its space back.
+        let paced = PacedTemporary::open(&path).map_err(|error| unwritten(&path, error))?;
+        Ok(Self { _temporary: Some(Rc::new((directory, paced))), warnings, ..Self::of_file(path, name, true) })
     }
 
     /// A temporary file that no directory lists, so that a kill leaves nothing.

@@ -57,10 +57,10 @@ pub fn shown(bytes: &[u8]) -> String {
     text.map_or_else(|| bytes.escape_ascii().to_string(), str::to_owned)
 }
 
-/// Whether all bytes are printable ASCII, as those of most keys are. It looks at all of them, which the processor does many at a time.
+/// Whether all bytes are printable ASCII, as those of most keys are. It is faster than looking at characters.
 #[must_use]
 pub fn is_plain_ascii(bytes: &[u8]) -> bool {
-    bytes.iter().fold(true, |is_plain, byte| is_plain & matches!(byte, b' '..=b'~'))
+    bytes.iter().all(|byte| matches!(byte, b' '..=b'~'))
 }
 
 /// The name for an argument of any bytes. Printable text stays as it was typed.

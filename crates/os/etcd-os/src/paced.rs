@@ -5,6 +5,7 @@ use crate::files::{existing, open_unfollowed};
 use std::fs::File;
 use std::io::{self, Seek, Write};
 use std::ops::Deref;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
@@ -43,8 +44,15 @@ impl PacedTemporary {
         tempfile::tempfile_in(directory).map(Self)
     }
 
+    /// Takes a file that is going to be deleted. If it still has a name when this is dropped, it stays whole.
+    pub fn open(path: &Path) -> io::Result<Self> {
+        File::options().read(true).write(true).open(path).map(Self)
+    }
+
     fn shrink(&self) -> io::Result<()> {
-        for steps in (1..=self.0.metadata()?.len() / STEP).rev() {
+        let found = self.0.metadata()?;
+        let length = if found.nlink() == 0 { found.len() } else { 0 };
+        for steps in (1..=length / STEP).rev() {
             self.0.set_len(steps * STEP)?;
             self.0.sync_data()?;
         }
@@ -82,4 +90,25 @@ pub fn syncing<T>(path: &Path, work: impl FnOnce() -> io::Result<T>) -> io::Resu
         drop(working);
         syncs.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).and(result)
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_file_without_a_name_is_cut() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("snapshot.db");
+        let file = File::create(&path).unwrap();
+        file.set_len(3 * STEP).unwrap();
+
+        drop(PacedTemporary::open(&path).unwrap());
+        assert_eq!(file.metadata().unwrap().len(), 3 * STEP);
+
+        let paced = PacedTemporary::open(&path).unwrap();
+        std::fs::remove_file(&path).unwrap();
+        drop(paced);
+        assert_eq!(file.metadata().unwrap().len(), STEP);
+    }
 }

@@ -1,7 +1,7 @@
 //! A large file under a temporary name, which gets its final name once it is complete and synced.
 
 use crate::files::{existing, parent, sync_dir, unwritten};
-use crate::paced::Paced;
+use crate::paced::{Paced, PacedTemporary};
 use crate::temporary::{self, PART_SUFFIX, Temporary};
 use etcd_errors::{Failure, refused};
 use std::fs::{File, Permissions};
@@ -55,6 +55,11 @@ impl PartialFile {
     #[must_use]
     pub fn path(&self) -> &Path {
         self.0.path()
+    }
+
+    /// Deletes its name, for a file that is only read from now on.
+    pub fn unlist(self) -> io::Result<PacedTemporary> {
+        PacedTemporary::open(self.path())
     }
 
     /// Renames it to `target`, and replaces an existing file.

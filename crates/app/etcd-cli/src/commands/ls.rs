@@ -8,8 +8,11 @@ use etcd_errors::Failure;
 use etcd_facts::key_names::shown;
 use etcd_sources::listing::{KeyListing, ListedKey};
 use etcd_sources::{KeyScope, KeyTable};
+use itertools::Itertools;
 use serde_json::{Value, json};
 use std::fmt::Write;
+
+const ROWS_AT_ONCE: usize = 256;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -47,21 +50,34 @@ impl Ls {
     }
 }
 
-/// The widths are known beforehand, so a row is gone once it is printed.
+/// Parts with many rows each. The widths are known beforehand, so a part is gone once it is printed.
 fn table(keys: &KeyTable<ListedKey>) -> impl Iterator<Item = String> {
     let width = |heading: &str, number: fn(&ListedKey) -> i64| {
-        let largest = keys.iter().map(|(_, entry)| number(entry)).max().unwrap_or(0);
+        let largest = keys.entries().map(number).max().unwrap_or(0);
         heading.len().max(largest.to_string().len())
     };
     let (revisions, sizes) = (width("REVISION", |entry| entry.mod_revision), width("BYTES", |entry| entry.size.into()));
 
     let heading = (keys.count() > 0).then(|| format!("{:revisions$}  {:sizes$}  LEASE  KEY", "REVISION", "BYTES"));
-    heading.into_iter().chain(keys.iter().map(move |(key, entry)| {
-        let lease = if entry.has_lease { "yes  " } else { "-    " };
-        let mut row = String::with_capacity(revisions + sizes + lease.len() + key.len() + 6);
-        let _ = write!(row, "{:<revisions$}  {:<sizes$}  {lease}  ", entry.mod_revision, entry.size);
-        row + &shown(key)
+    heading.into_iter().chain(keys.iter().batching(move |rest| {
+        let mut rows = String::new();
+        // Fetching the keys together is faster than fetching each between two rows.
+        for (key, entry) in Vec::from_iter(rest.take(ROWS_AT_ONCE)) {
+            push_number(&mut rows, entry.mod_revision, revisions);
+            push_number(&mut rows, entry.size.into(), sizes);
+            rows += if entry.has_lease { "yes    " } else { "-      " };
+            rows += &shown(key);
+            rows.push('\n');
+        }
+        rows.pop().map(|_| rows)
     }))
+}
+
+/// Appends a cell of this width, and the blanks after it. The padding of `format!` takes longer than reading the key.
+fn push_number(row: &mut String, number: i64, width: usize) {
+    let end = row.len() + width + 2;
+    let _ = write!(row, "{number}");
+    row.extend(std::iter::repeat_n(' ', end.saturating_sub(row.len())));
 }
 
 pub(super) fn described(entry: &ListedKey) -> Value {

@@ -46,6 +46,8 @@ fn a_put_back_among_many_keys_reads_them_from_a_snapshot() {
 
     assert!(takes_snapshot(&cluster, &shell, "quorum-etcd put-back --all --from dump --overwrite --delete --yes"));
     assert!(shell.keys() == keys);
+    assert!(takes_snapshot(&cluster, &shell, "test $(quorum-etcd ls --at 3 | wc -l) = 201"));
+    shell.refuses("quorum-etcd ls --at 9999", "has not reached it");
     assert!(
         shell.ok("quorum-etcd ls | awk 'NR > 1 { print $4 }'")
             == shell.ok("etcdctl get / --prefix --keys-only | grep .")
