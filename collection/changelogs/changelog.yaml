@@ -545,3 +545,373 @@ releases:
       name: etcd_salvage
       namespace: ''
     release_date: '2027-01-04'
+  2.0.0:
+    changes:
+      breaking_changes:
+      - A URL that checks a consumer must answer with valid HTTP, in which an empty
+        line follows the status line and the headers. If a script answers with a status
+        line alone, let it print the empty line too.
+      - A new member whose data directory or WAL would be on tmpfs or ramfs is refused,
+        also in a restore or a recovery. Mount a disk there, or set ``etcd_data``
+        or ``wal-dir`` to a directory on one. Members that have their data there already
+        keep running.
+      - 'An application''s file that has a password, and that every user can read,
+        is closed to other users, and the application reads it again as after any
+        change. If the application might then be unable to read it, the run is refused:
+        set ``group`` and ``mode`` of its ``endpoints``. ``mode: ''0644''`` keeps
+        it open.'
+      - An archive is no longer fetched from a server without ``SHA256SUMS``. Append
+        ``#sha256=DIGEST`` to the URL in ``etcd_archive``, or set that to the path
+        of a file that you have fetched.
+      - If two inventories share a CA, and their clusters have the same name, ``quorum.etcd.etcd``
+        is refused for the second one, because each would accept the other's members
+        as peers. Set ``etcd_pki_dir`` for it, copy ``ca/ca.crt`` and ``ca/ca.key``
+        there, and run ``-t etcd_ca_rotate``. Run any playbook once for an existing
+        cluster before you create another one beside it, so that it is known.
+      - In an inventory of Pigsty, a new cluster needs ``etcd_root_password``, because
+        Pigsty's other roles would not know a random one.
+      - No cluster is created with etcd 3.5.0 to 3.5.2, which can lose data. Set ``etcd_version``
+        and ``etcd_archive`` to a later release.
+      - The autopilot takes the place of the units ``etcd-metrics`` and ``etcd-defrag``.
+        Run ``quorum.etcd.etcd``, or for the members of another installer ``quorum.etcd.etcd_monitor
+        -t etcd_autopilot``, which moves their settings to it. Their variables and
+        metrics stay. In your own scripts and drop-ins, name ``etcd-autopilot`` instead.
+      - The controller no longer unpacks the executable into a temporary directory
+        when it cannot use ``~/.ansible/quorum.etcd-builds``, or when root has another
+        user's ``HOME``. Set ``QUORUM_ETCD_BUILD_CACHE`` to a directory of your own.
+      - The controller no longer unpacks the executable with the program ``xz``. Run
+        Ansible with a Python that has the standard module ``lzma``.
+      - The controller's directories of secrets and snapshots get a ``.gitignore``.
+        To commit a ``ca.key`` right after ``ansible-vault encrypt``, use ``git add
+        --force``. If you have committed plain keys, remove them with ``git rm --cached``,
+        delete those of clients, and rotate the CA.
+      - 'The modules that are only parts of the roles are private, and can change
+        in any release: ``etcd_adopt``, ``etcd_backup``, ``etcd_consumer``, ``etcd_diagnose``,
+        ``etcd_firewall``, ``etcd_inventory``, ``etcd_jobs``, ``etcd_monitor``, ``etcd_password``,
+        ``etcd_perf``, ``etcd_plan``, ``etcd_preflight``, ``etcd_reboot`` and ``etcd_resolve``.
+        Call the roles instead.'
+      - 'With etcd 3.5.14, which cannot check the names of peers, ``quorum.etcd.etcd``
+        is refused: upgrade etcd, or add ``peer-transport-security: {allowed-hostname:
+        []}`` to ``etcd_config_extra``.'
+      - 'With your own certificates for peers from the CA of clients, ``quorum.etcd.etcd``
+        is refused until the inventory says which of them belong to members: add ``peer-transport-security:
+        {allowed-cn: [NAME]}`` or ``{allowed-hostname: [NAME]}`` to ``etcd_config_extra``.
+        ``{allowed-hostname: []}`` keeps the peer port open to all of them. Clusters
+        that were taken over are not affected.'
+      - '``-t etcd_ca_rotate`` is refused while git tracks ``ca.key``, because the
+        new key is not encrypted. Run ``git rm --cached`` for it first.'
+      - '``etcd_root_password`` no longer defaults to ``Etcd.Root``. A new cluster
+        gets a random password, in ``files/pki/passwords/CLUSTER``. For a cluster
+        that has the old default, ``quorum.etcd.etcd`` is refused: run it once with
+        ``-e etcd_root_password_previous=Etcd.Root`` to get a random one, or add ``etcd_root_password:
+        Etcd.Root`` to the inventory. Status, backups, restores and recoveries work
+        as before.'
+      - '``put-back --until``, ``etcd_restore_until`` and ``until_revision`` of ``etcd_keys``
+        no longer put back a missing key whose later history is compacted and not
+        recorded, because a client may have deleted it again. They list such keys,
+        and fail. To put back every missing key, leave that option out.'
+      - '``quorum-etcd export`` and ``salvage``, ``path`` of ``etcd_snapshot`` and
+        ``dest`` of ``etcd_storage`` refuse a name for a plain snapshot that ends
+        with ``.age``, ``.zst``, ``.gz``, ``.tar``, ``.yaml`` or the like, because
+        the file never had that form. End the name with ``.db``; the message has the
+        command that packs the file afterwards.'
+      - 'etcd - members run etcd''s compact hash check, from etcd 3.5.10 on. The first
+        run after this upgrade restarts them one by one. Run ``etcd_status`` before:
+        members whose data differs already raise the alarm CORRUPT at their next compaction.
+        To keep the configuration as it is, set ``etcd_config_extra: {experimental-compact-hash-check-enabled:
+        null}``.'
+      - 'etcd - to have no scheduled backups, as before, set ``etcd_backup_schedule:
+        false``; for no drills, ``etcd_drill_schedule: false``. Backups write keys
+        below ``/quorum.etcd/backup/``.'
+      - etcd_auth - ``numbered_users`` is true by default, so the names of new users
+        show nothing of their passwords. Existing users stay until their passwords
+        change. Without ``username``, ``etcd_consumer`` finds the name by logging
+        in; where it cannot, pass it the name from ``auth.consumers``.
+      - 'etcd_backup - a new bucket, SSH host or network mount in ``etcd_backup_copy_to``
+        needs ``recipients``, ``server_side_encryption`` or ``plain: true``. Installed
+        destinations go on; add ``plain: true`` to them before you set up their cluster
+        on new hosts.'
+      - etcd_backup - older snapshots are deleted before ``etcd_backup_keep`` is reached
+        if they take more than half of the available space of a file system that has
+        etcd or ``/``, or room that etcd needs. To keep them all, move ``etcd_backup_dir``
+        to a disk of its own first.
+      - 'etcd_backup, etcd_maintain, etcd_monitor - a job or a setting that the inventory
+        does not name stays as it is installed, as with role ``etcd``. To remove a
+        job, set its variable to ``false``; to end copies, ``etcd_backup_copy_to:
+        []``; to get a default back, write it into the inventory.'
+      - etcd_remove - a run without ``-l`` that would remove several clusters is refused,
+        also with ``etcd_clean``. Select one with ``-l``, or add ``-l all``.
+      - quorum-etcd - ``ETCDCTL_DISCOVERY_SRV``, ``ETCDCTL_AUTH_JWT_TOKEN`` and, with
+        ``ETCDCTL_API=2``, the variables of the v2 API are refused, because ignoring
+        them could reach another cluster. Unset them, and use ``--endpoints`` and
+        ``--user``. An empty ``--endpoints``, ``--cacert``, ``--cert`` or ``--key``
+        is refused too, and so is a password both in ``--user`` and in ``--password``;
+        leave it out.
+      - quorum-etcd - ``backup`` and ``record`` refuse a ``--to`` off the machine
+        without ``--recipient``, the store's encryption or ``--plain``. Add one of
+        them to your scripts and units when you replace the program.
+      - quorum-etcd - ``export`` has the keys of a cluster with 50,000 keys or more
+        in the order of their last changes, like those of a snapshot. Sort its lines
+        if a script relies on their order.
+      - quorum-etcd - ``undo`` is null in the JSON of ``diff`` if it would rewind
+        the control plane of Kubernetes, and in that of ``history`` for a namespace
+        that is still Terminating, or a row after a lost segment. Check for null before
+        you run it.
+      - quorum-etcd - an archive with several snapshots is refused, instead of reading
+        the first. Unpack it, and name the one you want.
+      - quorum-etcd - on a member, ``AWS_PROFILE`` or ``AWS_WEB_IDENTITY_TOKEN_FILE``
+        comes before the keys of the member's own bucket, as ``AWS_ACCESS_KEY_ID``
+        does. Unset it if it is meant for other programs.
+      - quorum-etcd - the YAML of ``get`` lacks the fields that ``kubectl apply``
+        would refuse, such as ``uid``. Add ``--as-stored`` to a script that reads
+        them. ``-o json`` is unchanged.
+      - quorum-etcd, etcd_keys - a data directory whose log is damaged or elsewhere
+        is refused, as is one with later writes in its log on a machine without etcd.
+        Run the ``quorum-etcd salvage`` that the message gives, and read its snapshot.
+        To read the database without its log, copy ``member/snap/db`` to a file elsewhere.
+      - quorum-etcd, etcd_restore - a key or a prefix that begins with ``escaped:``
+        is read as escaped bytes. For a key that really begins with that word, write
+        it twice.
+      bugfixes:
+      - A destination such as ``gs://BUCKET`` or ``sftp://HOST/DIR`` is refused with
+        the forms that work. It was taken for a directory on a host named ``gs`` or
+        ``sftp``.
+      - A listing of a bucket that is truncated without a token, repeats a page, or
+        is another document is an error. It was taken for complete.
+      - A restore raises revisions also with a tool before etcd 3.5.10, so the refusal
+        ``revision_goes_back`` is gone. The steps that ``export`` and ``salvage``
+        print raise them too.
+      - A restore saves the keys of the v2 API, which no snapshot has, to ``DATA_DIR.v2store.TIME.json``
+        on each member. It only warned.
+      - A tar with a huge name no longer fills the memory.
+      - An object in an archive storage class such as Glacier is reported as that,
+        with the command that restores it.
+      - Backups into the same directory take turns. One could delete the new snapshot
+        of another, which then blamed the disk.
+      - Data in a renamed directory is named, with the commands that put it back,
+        before a restore or an empty cluster is advised.
+      - If WAL files fill a member's disk, the status and a failed start say so. If
+        etcd rejects its settings, that line of its log is quoted.
+      - Putting keys back is no longer slow when other clients write many of them.
+      - SIGHUP, SIGINT, SIGQUIT and SIGTERM no longer leave hidden copies of the data
+        beside the target of an export, a salvage, a backup or a drill. The next run
+        removes what SIGKILL has left.
+      - The mask that keeps a package from starting its own server is removed again,
+        also after an interrupted run.
+      - The members that a restore by etcd 3.4 leaves in the database no longer count
+        as members.
+      - The recorder compares hashes when it resumes. After a restore by hand that
+        repeated its last change, it continued the old timeline, with wrong values.
+      - The time to read many keys of a running cluster no longer grows with their
+        square.
+      - Unpacking or copying a large snapshot on the disk of a member no longer holds
+        up its writes.
+      - With etcd 3.4 or 3.5, authentication and the alarm ``NOSPACE``, the release
+        of a lock or a claim was not applied by a member that had restarted since
+        the alarm, so its revisions differed from those of the others. ``quorum.etcd.etcd_status``
+        finds such a member.
+      - '``quorum-etcd`` on a member reads a prefix in its own bucket, as in ``backups
+        s3://BUCKET/PREFIX``, also when the item of ``etcd_backup_credentials`` has
+        that prefix as its ``path``.'
+      - etcd, etcd_recover - the steps after a lost CA also work if hosts have lost
+        their data too.
+      - etcd_adopt, etcd_recover - name the cause of a crash loop of another installer's
+        unit also while its next start is under way.
+      - etcd_backup - a run without the variables of an earlier one no longer shortens
+        the retention, ends copies, or removes the recorder.
+      - etcd_backup, etcd_snapshot, quorum-etcd - retention keeps the last snapshots
+        and the last recorded state of a cluster that has lost its data and kept its
+        ID, until a person removes them. The status is critical meanwhile.
+      - etcd_recover - a snapshot is saved before the recovery from NOSPACE compacts,
+        if a host has room for it.
+      - etcd_recover - finds a database that was moved aside by itself, and starts
+        no log with the database of an empty start. etcd skipped the first writes
+        of that log.
+      - etcd_recover - finds a renamed data directory also if its database is damaged,
+        or beside data that was restored by hand.
+      - etcd_recover - makes room in a full database whose alarm was disarmed by hand.
+        It reported no problems.
+      - etcd_recover - no longer replaces the only member that has acknowledged writes,
+        after the others got older databases, or went on without it after a restore
+        by hand or force-new-cluster. You choose whose data stays.
+      - etcd_recover - no longer takes an old copy of the database for the data of
+        another installer's member that was restarted or restored since.
+      - etcd_recover - salvages a single member whose database is ahead of its log.
+        It waited for that member, and offered to replace it.
+      - etcd_recover - uses the certificate of another installer's member also if
+        its CA is ``/etc/etcd/ca.crt``.
+      - etcd_recover - with ``etcd_force=salvage`` and a snapshot, it salvages stopped
+        members, and no longer starts them first.
+      - etcd_remove - the last snapshot has the writes that were acknowledged between
+        it and the stop of the members, also with ``etcd_clean``.
+      - etcd_restore - a snapshot without keys, or whose last deletions were compacted,
+        is restored with the right revision.
+      - etcd_restore - promises no rollback if most hosts have no data, and a refused
+        rollback names the data that is left.
+      - etcd_salvage - tries the backup that was taken last before those with higher
+        revisions, as the command line does. After a restore by hand, the log continues
+        only that one.
+      - etcd_status, quorum-etcd status - members with different data, and members
+        that form several clusters, are critical.
+      - quorum-etcd - ``diff`` no longer offers to rewind a running control plane
+        of Kubernetes.
+      - quorum-etcd - ``export`` and ``salvage`` no longer replace a file that appears
+        under their target's name while they run.
+      - quorum-etcd - ``history --exact`` of a cluster reads the versions of its key,
+        instead of the whole database.
+      - quorum-etcd - a second ``--endpoints`` adds to the first, as for etcdctl.
+      - quorum-etcd - the printed steps of a restore have a line for each member,
+        also for one whose name etcd has not saved.
+      - quorum-etcd - without root, a member or a node of Kubernetes names the key
+        that cannot be read, and can ask other clusters.
+      - quorum-etcd status - it reports the certificates of servers that expire soon,
+        old backups and, on a member, full disks and stopped timers.
+      - quorum-etcd status - the advice for a cluster that has lost its quorum needs
+        neither a quorum nor Ansible.
+      - quorum-etcd, etcd_keys - a data directory is read with the writes that only
+        its log has, also through its ``member/snap/db`` or in a tar. They were missing
+        after a crash.
+      - quorum-etcd, etcd_restore - a namespace of OpenShift has its objects in ``/kubernetes.io``
+        and in ``/openshift.io``.
+      - quorum-etcd, etcd_restore - a snapshot that is packed with bzip2, xz, lz4,
+        7z or another tool is no longer called unusable. The message names the form,
+        and the command that unpacks it.
+      - quorum-etcd, etcd_restore - the history shows the changes after a lost segment,
+        and names the gap.
+      - quorum-etcd, etcd_restore - the undo that ``diff``, ``history`` and ``-t etcd_history``
+        print no longer overwrites or deletes what was written later, also after a
+        restore. It lists those keys, in the result as ``changed_later``.
+      - salvage - a log that etcd has repaired after a torn write is no longer called
+        damaged.
+      - salvage - a member's database is kept if the log has another history.
+      - salvage - a result is complete only if its base and the log belong together,
+        and no other file contradicts it. A backup from before a restore, a start
+        after the log was deleted or cut, and files of another cluster gave "complete"
+        without acknowledged writes.
+      - salvage - a result is partial if it depends on a request that some patch releases
+        of etcd deny, and others carry out.
+      - salvage - if only a backup from before a restore is left, the whole log is
+        applied to it. The result is partial.
+      - salvage - so it is if that backup was put back as the member's database. A
+        log that was moved aside, as to ``wal.bak``, is named, also by the recovery
+        and the status.
+      major_changes:
+      - etcd - members get hourly snapshots and a weekly restore drill with no variable
+        set, existing clusters at their next run, and adopted ones with their takeover.
+        On a disk that they share with etcd or the system, the snapshots are limited
+        in bytes too, and leave the room that etcd needs for its quota and a defragmentation.
+      - 'etcd - members get the autopilot, a job that checks the cluster each minute,
+        makes room within the quota, and replaces a damaged member. It sends its findings
+        to ``etcd_notify``, and calls ``etcd_heartbeat_url`` while all is well. ``etcd_autopilot:
+        observe`` leaves out the repairs.'
+      minor_changes:
+      - Backups and recordings - ``gs://BUCKET/PREFIX`` is in Google Cloud Storage,
+        and ``az://CONTAINER/PREFIX`` in Azure Blob Storage.
+      - Backups and recordings - a profile of AWS or a web identity can log in to
+        S3.
+      - The status of the playbook, of the command line and of the metrics comes from
+        one set of checks. Each finding has a ``code``, ``not_checked`` names the
+        checks that lacked their facts, and the metric ``etcd_status_finding`` has
+        the level of each check.
+      - '``--max-size`` reads sizes like ``etcd_backup_max_size``, so ``GB`` means
+        GiB, and ``1.5GB`` is valid. The default grows from 16 GB to 16 GiB. No variable
+        changes its meaning.'
+      - '``quorum-etcd -v`` shows each request, command and decision, without secrets.
+        With ``-vvv``, the result of each module has these lines as ``trace``.'
+      - etcd_recover - a cluster whose members all have new addresses comes back with
+        its data in one run.
+      - etcd_recover - if several hosts each have a cluster of their own, ``etcd_recover_from``
+        chooses the one that the others join.
+      - etcd_remove - a cluster that is down gets its last snapshot from the members'
+        data, if a majority has it.
+      - etcd_restore - a generated root password stays through a restore, so a snapshot
+        can be restored onto new hosts without its password.
+      - etcd_snapshot - ``state=replayed`` saves a stopped member with the writes
+        that only its log has.
+      - etcd_status - ``etcd_status_json`` names a file for the results as JSON.
+      - etcd_status - with ``etcd_status_strict=warning``, the run fails for warnings
+        too.
+      - quorum-etcd - JSON lines, the JSON of etcdctl, and another cluster are sources
+        for ``--from``.
+      - quorum-etcd - ``--at`` reads a snapshot that is later than the end of the
+        recording beside it.
+      - quorum-etcd - ``--encryption-config`` decrypts the values of Kubernetes, and
+        ``export --format yaml`` writes a namespace for ``kubectl apply``.
+      - quorum-etcd - ``--help`` of a command explains its own flags, and ``--help-all``
+        the shared ones too.
+      - quorum-etcd - ``backups --max-age`` fails if the newest backup is older, and
+        ``diff --exit-code`` if keys differ.
+      - quorum-etcd - ``history`` goes on with backups where the cluster is compacted.
+      - quorum-etcd - ``top`` shows who writes how much, and ``grep`` finds a pattern
+        in keys and values.
+      - quorum-etcd - a directory or a bucket with the snapshots of k3s, RKE2 or a
+        cron job is a source for ``backups``, ``verify`` and ``--at``.
+      - quorum-etcd - endpoints may be Unix sockets, load balancers, gRPC proxies,
+        or only a port as in ``:2379``.
+      - quorum-etcd - keys and prefixes may have any bytes, or be written as ``ls``
+        shows them. Printed commands name such keys exactly.
+      - quorum-etcd - resources have all short names of kubectl, and custom ones the
+        names of their definitions.
+      - quorum-etcd - the command ``autopilot`` makes room and sends messages for
+        a cluster that is known by its endpoints.
+      - quorum-etcd, etcd_restore - a snapshot in an archive is found by its content,
+        also beside the ``._`` files of macOS, or packed once more.
+      release_summary: "This release is safe with no variable set: clusters get a
+        random root password, hourly snapshots, and an autopilot that makes room,\nreplaces
+        a damaged member, and tells you. The command line answers who writes how much
+        and where a value is used, and gives back a\nnamespace of Kubernetes.\n\nSnapshots,
+        recordings, their copies, the CA and adopted inventories of earlier releases
+        keep working. To upgrade from 1.2.0:\n\n1. Install the collection with ``--force``,
+        on every controller, and run ``quorum.etcd.etcd_status``.\n2. Run ``quorum.etcd.etcd``
+        with ``--check --diff``, and then without. The members restart one by one.
+        For a cluster with the old\n   default password, add ``-e etcd_root_password_previous=Etcd.Root``,
+        or ``etcd_root_password: Etcd.Root`` to the inventory.\n\n``docs/reference/upgrade_to_2.md``
+        has all steps on one page, also those for your own plays and scripts.\n"
+      removed_features:
+      - In a checkout, replace ``make check`` with ``make lint``, and ``make scenarios``
+        with ``make journeys``.
+      - Replace ``etcd_force=found`` with ``etcd_force=bootstrap``. The commands in
+        ``refusals`` name ``bootstrap`` too.
+      - Replace ``quorum-etcd etcd-backup --newest`` with ``quorum-etcd backups -o
+        json`` or ``quorum-etcd verify``.
+      - The module ``etcd_metrics`` is removed. Run the playbook ``quorum.etcd.etcd_monitor
+        -t etcd_metrics`` instead.
+      - etcd_auth - replace the option ``previous_password`` with ``previous_passwords``.
+      - etcd_data - replace the state ``aside`` with ``renamed``, the state ``back``
+        with ``restored``, and ``aside_time`` with ``rename_time``.
+      - etcd_inventory - the option ``passwords``, the options for planning, and the
+        former names of results are removed. Call the roles instead.
+      - etcd_service - replace the state ``alone`` with ``force_new_cluster``.
+      - etcd_snapshot - replace ``aside_time`` with ``rename_time``, ``note`` with
+        ``restore_record``, and ``rehearsal`` with ``strict_check``.
+      security_fixes:
+      - A cluster no longer gets a root password that the manual prints, and ``git
+        add`` no longer stages the key of the CA, keys and passwords of applications,
+        or fetched snapshots.
+    fragments:
+    - 2.0.0.yml
+    - autopilot.yml
+    - clouds.yml
+    - default-backups.yml
+    - exit-codes.yml
+    - health-checks.yml
+    - libraries.yml
+    - log.yml
+    - nospace-release.yml
+    - old-names.yml
+    - one-cache.yml
+    - outvoted.yml
+    - questions.yml
+    - removals-and-repairs.yml
+    - root-password.yml
+    - safe-choices.yml
+    - salvage-order.yml
+    - salvage-proof.yml
+    - store-keys.yml
+    - undo.yml
+    - written-files.yml
+    modules:
+    - description: Private \- Keeps the root password of an etcd cluster on the controller
+      name: etcd_password
+      namespace: ''
+    release_date: '2027-01-10'

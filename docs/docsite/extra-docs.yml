@@ -65,5 +65,6 @@ sections:
       - autopilot_rules
       - rulebook
       - limits
+      - upgrade_to_2
       - benchmarks
       - comparison

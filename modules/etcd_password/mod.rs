@@ -4,7 +4,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_password",
-    version_added: "1.2.0",
+    version_added: "2.0.0",
     private: true,
     summary: "Keeps the root password of an etcd cluster on the controller",
     description: &[

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_password
 short_description: Private - Keeps the root password of an etcd cluster on the controller
-version_added: "1.2.0"
+version_added: "2.0.0"
 description:
   - >
     B(This module is private to the roles of this collection.) Its options and results can change in
