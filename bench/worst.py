@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints the worst of the measurements of bench/sources in all layouts of keys, as a table of commands and sources: worst FILE."""
+"""Prints the worst of the measurements of bench/sources in all layouts of keys, as a table of commands and sources: worst.py FILE."""
 
 import csv
 import sys
