@@ -5,6 +5,8 @@ use std::cmp::Ordering;
 
 /// So many replaced versions are kept in any case, before they are sorted out.
 const MIN_REPLACED: usize = 1 << 16;
+/// So many bytes of their values are kept at most, beside twice those of the keys that exist.
+const MAX_REPLACED_BYTES: usize = 16 << 20;
 /// The bytes of a block of keys. One growing buffer would leave its earlier copies in memory.
 const BLOCK_BYTES: usize = 1 << 18;
 /// The bytes of the length before each key.
@@ -34,6 +36,12 @@ pub(crate) struct KeyTableBuilder<T> {
     table: KeyTable<T>,
     /// How many rows may replace earlier ones.
     replacing: usize,
+    /// The bytes of a value that an entry keeps.
+    value_bytes: fn(&T) -> usize,
+    /// Their sum in all rows.
+    bytes: usize,
+    /// That sum when the replaced versions were last sorted out.
+    sorted_bytes: usize,
 }
 
 impl<T> KeyTable<T> {
@@ -58,10 +66,6 @@ impl<T> KeyTable<T> {
         rows.into_iter().filter_map(move |(position, entry)| Some((names.get(position).to_vec(), entry?)))
     }
 
-    fn push(&mut self, key: &[u8], entry: Option<T>) {
-        self.rows.push((self.names.push(key), entry));
-    }
-
     /// Sorts the rows, and leaves the last one of each key that still exists.
     fn keep_latest(&mut self) {
         let Self { names, rows } = self;
@@ -73,20 +77,33 @@ impl<T> KeyTable<T> {
 }
 
 impl<T> KeyTableBuilder<T> {
-    pub(crate) fn new() -> Self {
-        Self { table: KeyTable { names: KeyNames::default(), rows: Vec::new() }, replacing: 0 }
+    pub(crate) fn new(value_bytes: fn(&T) -> usize) -> Self {
+        let table = KeyTable { names: KeyNames::default(), rows: Vec::new() };
+        Self { table, replacing: 0, value_bytes, bytes: 0, sorted_bytes: 0 }
     }
 
     /// Adds the next change of a key. `None` stands for a delete.
     pub(crate) fn add(&mut self, key: &[u8], stored: Option<Stored>, entry: impl FnOnce(Stored) -> T) {
         let is_creation = stored.as_ref().is_some_and(|stored| stored.create_revision == stored.mod_revision);
         self.replacing += usize::from(!is_creation);
-        self.table.push(key, stored.map(entry));
+        self.push(key, stored.map(entry));
 
-        if self.replacing > MIN_REPLACED + self.table.rows.len() / 2 {
-            let KeyTable { names, rows } = std::mem::replace(self, Self::new()).finish();
-            rows.into_iter().for_each(|(position, entry)| self.table.push(names.get(position), entry));
+        let has_many = self.replacing > MIN_REPLACED + self.table.rows.len() / 2;
+        let has_large = self.replacing > 0 && self.bytes > MAX_REPLACED_BYTES + 2 * self.sorted_bytes;
+        if has_many || has_large {
+            self.sort_out_replaced();
         }
+    }
+
+    fn push(&mut self, key: &[u8], entry: Option<T>) {
+        self.bytes += entry.as_ref().map_or(0, self.value_bytes);
+        self.table.rows.push((self.table.names.push(key), entry));
+    }
+
+    fn sort_out_replaced(&mut self) {
+        let KeyTable { names, rows } = std::mem::replace(self, Self::new(self.value_bytes)).finish();
+        rows.into_iter().for_each(|(position, entry)| self.push(names.get(position), entry));
+        self.sorted_bytes = self.bytes;
     }
 
     pub(crate) fn finish(mut self) -> KeyTable<T> {
@@ -150,7 +167,7 @@ mod tests {
 
     #[test]
     fn the_last_change_of_each_key_counts_and_replaced_ones_are_not_kept() {
-        let (mut builder, mut expected) = (KeyTableBuilder::new(), BTreeMap::new());
+        let (mut builder, mut expected) = (KeyTableBuilder::new(|_| 0), BTreeMap::new());
         for revision in 2..300_000 {
             let key = format!("/app/sessions/{}", revision * 7919 % 1000).into_bytes();
             let stored = (revision % 7 > 0).then(|| Stored { mod_revision: revision, ..Stored::default() });
@@ -162,5 +179,16 @@ mod tests {
             assert!(builder.table.rows.len() < 3 * MIN_REPLACED);
         }
         assert_eq!(Vec::from_iter(builder.finish().into_entries()), Vec::from_iter(expected));
+    }
+
+    #[test]
+    fn the_history_of_a_large_value_is_not_kept() {
+        let mut builder = KeyTableBuilder::new(|stored: &Stored| stored.value.len());
+        for revision in 2..200 {
+            let stored = Stored { value: vec![0; 1 << 20], mod_revision: revision, ..Stored::default() };
+            builder.add(b"/large", Some(stored), |stored| stored);
+            assert!(builder.table.rows.len() < 20);
+        }
+        assert_eq!(Vec::from_iter(builder.finish().entries().map(|stored| stored.mod_revision)), [199]);
     }
 }

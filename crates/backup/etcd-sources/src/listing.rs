@@ -67,7 +67,7 @@ impl ListedKey {
 impl KeyListing {
     /// Reads a source once.
     pub fn read(source: &mut dyn Source, scope: &KeyScope<'_>, scratch: &Path) -> Result<Self, Failure> {
-        let mut table = KeyTableBuilder::new();
+        let mut table = KeyTableBuilder::new(|_| 0);
         let revision = source.walk(scope, scratch, &mut |key, stored| {
             if scope.selects(key) {
                 table.add(key, stored, |stored| ListedKey::of(&stored));

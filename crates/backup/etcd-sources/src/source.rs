@@ -50,7 +50,7 @@ pub trait Source {
 
     /// Its revision, and its keys within a scope.
     fn keys(&mut self, scope: &KeyScope<'_>, scratch: &Path) -> Result<(i64, StoredKeys), Failure> {
-        let mut table = KeyTableBuilder::new();
+        let mut table = KeyTableBuilder::new(|stored: &Stored| stored.value.len());
         let revision = self.walk(scope, scratch, &mut |key, stored| table.add(key, stored, |stored| stored))?;
         Ok((revision, table.finish().into_entries().collect()))
     }
