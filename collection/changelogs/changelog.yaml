@@ -584,7 +584,7 @@ releases:
       - The controller's directories of secrets and snapshots get a ``.gitignore``.
         To commit a ``ca.key`` right after ``ansible-vault encrypt``, use ``git add
         --force``. If you have committed plain keys, remove them with ``git rm --cached``,
-        delete those of clients, and rotate the CA.
+        and rotate the CA.
       - 'The modules that are only parts of the roles are private, and can change
         in any release: ``etcd_adopt``, ``etcd_backup``, ``etcd_consumer``, ``etcd_diagnose``,
         ``etcd_firewall``, ``etcd_inventory``, ``etcd_jobs``, ``etcd_monitor``, ``etcd_password``,
@@ -888,9 +888,13 @@ releases:
       - A cluster no longer gets a root password that the manual prints, and ``git
         add`` no longer stages the key of the CA, keys and passwords of applications,
         or fetched snapshots.
+      - Certificates - a client gets a new key when its CA changes. Before, a copy
+        of its old key still worked after a rotation, together with the new certificate.
+        If you hand out the files of applications yourself, include ``client.key``.
     fragments:
     - 2.0.0.yml
     - autopilot.yml
+    - client-keys.yml
     - clouds.yml
     - default-backups.yml
     - exit-codes.yml

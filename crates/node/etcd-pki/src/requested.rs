@@ -2,7 +2,7 @@
 
 use crate::certificate::Certificate;
 use crate::chain::anchor;
-use crate::decide::{Decision, DesiredCertificate, Observed, OnDisk, decide, expires_with_ca};
+use crate::decide::{Decision, DesiredCertificate, Observed, OnDisk, Reason, decide, expires_with_ca};
 use crate::disk::{self, Files};
 use crate::issue::{self, Subject};
 use crate::key::Key;
@@ -10,6 +10,7 @@ use crate::params::PkiRequest;
 use crate::report::{MissingFile, PkiReport, TrustedCertificates};
 use crate::{names, origin, pem};
 use etcd_errors::{Failure, Fault, Force, Playbook, refused};
+use etcd_facts::desired::CertificateUsage;
 use etcd_facts::{Context, Diff, Outcome};
 use etcd_os::files;
 use jiff::Timestamp;
@@ -34,7 +35,8 @@ pub(crate) fn run(
     let leaf = observed.leaf();
     let is_due = !decision.reasons.is_empty();
     // The key in use, if it was generated here and may be kept.
-    let kept = leaf.filter(|_| is_due && !wanted.new_key).and_then(|leaf| origin::own_key(host, leaf, subject));
+    let may_keep = is_due && !needs_new_key(wanted, &decision);
+    let kept = leaf.filter(|_| may_keep).and_then(|leaf| origin::own_key(host, leaf, subject));
     let new_key = is_due && kept.is_none();
     let key = if new_key { pending_key(host, context, &mut outcome.diff)? } else { kept };
     let csr = key.map(|key| issue::request(&key, subject)).transpose();
@@ -69,6 +71,12 @@ pub(crate) fn run(
         trusted: Vec::from_iter(trusted),
         source_addresses: sources,
     }))
+}
+
+/// A client's key is copied to other places. Whoever has such a copy must not be let in by the next CA too.
+fn needs_new_key(wanted: &DesiredCertificate, decision: &Decision) -> bool {
+    let changes_ca = |reason: &Reason| matches!(reason, Reason::Superseded { .. } | Reason::Foreign { .. });
+    wanted.new_key || wanted.usage == CertificateUsage::Client && decision.reasons.iter().any(changes_ca)
 }
 
 /// The warning for a certificate that a renewal cannot extend, because its CA expires with it.

@@ -38,3 +38,23 @@ fn only_members_add_names_and_only_addresses() {
     scene.set("usage", json!("client"));
     assert!(scene.signed(&csr).unwrap_err().msg.contains("a client has no source_addresses"));
 }
+
+#[test]
+fn the_next_ca_does_not_certify_the_old_key_of_a_client() {
+    let (mut scene, next) = (Scene::new(), Scene::new());
+    scene.set("usage", json!("client"));
+    scene.converge();
+    next.authority().unwrap();
+    let read = |path| std::fs::read_to_string(path).unwrap();
+    let [old, new, key] = [scene.ca_file("ca.crt"), next.ca_file("ca.crt"), scene.file("server.key")].map(read);
+
+    std::fs::write(scene.ca_file("ca.crt"), format!("{old}{new}")).unwrap();
+    scene.converge();
+    assert_eq!(read(scene.file("server.key")), key);
+
+    std::fs::copy(next.ca_file("ca.key"), scene.ca_file("ca.key")).unwrap();
+    std::fs::write(scene.ca_file("ca.crt"), format!("{new}{old}")).unwrap();
+    scene.converge();
+    assert_ne!(read(scene.file("server.key")), key);
+    assert!(!scene.converge().1);
+}
