@@ -1,7 +1,7 @@
 //! Reads whose way depends on how much there is: they give what the other way gives.
 
 use super::{Shell, single, undos};
-use etcd_testbed::Cluster;
+use etcd_testbed::{Cluster, Options, Version};
 
 /// Whether a command line has asked a member for its snapshot.
 fn takes_snapshot(cluster: &Cluster, shell: &Shell, line: &str) -> bool {
@@ -34,6 +34,26 @@ fn the_history_of_a_key_is_that_of_a_snapshot_and_takes_none() {
     let history = shell.ok("quorum-etcd history /a --exact");
     shell.ok(&format!("{} --yes", undos(&history).last().unwrap()));
     assert_eq!(shell.ok("etcdctl get /a --print-value-only"), "6\n");
+}
+
+#[test]
+fn the_history_of_a_key_needs_only_the_right_to_read_it_by_version() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
+        let cluster = Cluster::start(version, 1, Options::default());
+        let shell = Shell::at(&cluster);
+        shell.ok("etcdctl put /a 1; etcdctl put /b 1; etcdctl put /a 2; etcdctl del /a; etcdctl put /b 2
+            etcdctl put /a 3; etcdctl put /b 3; etcdctl del /a; etcdctl put /b 4; etcdctl compact 3 --physical
+            etcdctl role add reader; etcdctl role grant-permission reader read /a
+            etcdctl user add reader:secret; etcdctl user grant-role reader reader
+            etcdctl user add root:other; etcdctl user grant-role root root; etcdctl auth enable");
+
+        let history = "ETCDCTL_USER=reader:secret quorum-etcd history /a --exact -o json";
+        assert_eq!(
+            shell.ok(&format!("{history} | jq -c '[.changes[].revision] | sort'")),
+            "[4,5,7,9]\n",
+            "{version:?}"
+        );
+    }
 }
 
 #[test]
