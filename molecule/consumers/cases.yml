@@ -195,6 +195,7 @@ cases:
 
   # It takes PostgreSQL's leadership back to the time of the snapshot.
   - name: The cluster is restored
+    in_test_all: the restores of the scenarios disaster and kubeadm_node
     members: [4, 5]
     password: Pg.Second
     playbook: etcd-restore.yml

@@ -53,7 +53,7 @@
       vars:
         members: "{{ item.members }}"
         password: "{{ item.password | default('Pg.First') }}"
-        last_step: The cluster is restored
+        last_step: The next run finishes it, and renews their certificates
         own_keys: [members, password]
         step: "{{ item | combine({'inventory': clusters, 'alone': true}) }}"
       loop: "{{ cases }}"

@@ -86,23 +86,26 @@ steps:
       {{ complete }}
 
   - name: A rolling restart fires nothing
-    in_test_all: the reboots and upgrades that follow
+    in_test_all: the tests of the alerts
     set: {etcd_heartbeat_interval: 110}
     says: [done - write its files, done - restart in wave 3]
     proves: "{{ watch }} silent"
 
   - name: Nor does a reboot of all hosts
+    in_test_all: the tests of the alerts, and the reboots of the scenario consumers
     playbook: etcd-maintain.yml
     args: [-t, etcd_reboot]
     recap: 3
     proves: "{{ watch }} silent"
 
   - name: Nor does the upgrade to 3.6, which has the same metrics
+    in_test_all: the metrics of 3.5, and the scenario upgrade
     set: {etcd_install_method: archive, etcd_version: '3.6'}
     playbook: etcd-upgrade.yml
     proves: "{{ complete }}"
 
   - name: Nor that to 3.7
+    in_test_all: the metrics of 3.5, and the scenario upgrade
     set: {etcd_version: '3.7'}
     playbook: etcd-upgrade.yml
     args: [-e, etcd_force=release]
